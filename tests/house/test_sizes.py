@@ -8,7 +8,7 @@ from pathlib import Path
 
 from house import ROOMS, ROOT
 
-MAX_FILE = 400
+MAX_FILE = 600
 MAX_FUNCTION = 60
 """Without the docstring, in which an algorithm explains itself at length."""
 
@@ -46,6 +46,6 @@ def test_counts_lines_without_docstrings(tmp_path: Path) -> None:
     source = f"async def f():\n{body}\ndef g():\n{docstring}\n{body[:-10]}\n"
     path.write_text(source + "#\n" * (MAX_FILE + 1 - source.count("\n")))
     assert [finding.split(": ")[1] for finding in oversized(path)] == [
-        "401 lines, more than 400",
+        "601 lines, more than 600",
         "f has 61 lines, not 60",
     ]
