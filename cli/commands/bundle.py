@@ -8,7 +8,6 @@ from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import Shape, conflict_shape
 from pyvcs.cli.format.text import counted
 from pyvcs.cli.parser.command import argument, command, option
-from pyvcs.cli.rerere import reusing
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.objects.errors import NotARepository, Usage
@@ -76,10 +75,9 @@ def apply(session: Session, file: str, no_merge: bool, allow_unrelated: bool, as
     from pyvcs.cli.commands.sync import finish, print_received, print_update, received_shape
 
     path = session.beside(file)
-    with reusing(session.repository) as reused:
-        report = session.repository.apply_bundle(
-            path, allow_unrelated=allow_unrelated, merge=not no_merge
-        )
+    report = session.repository.apply_bundle(
+        path, allow_unrelated=allow_unrelated, merge=not no_merge
+    )
     if as_json:
         conflicts = [conflict_shape(conflict) for conflict in report.conflicts]
         followed = {"followed": report.followed, "conflicts": conflicts}
@@ -87,7 +85,7 @@ def apply(session: Session, file: str, no_merge: bool, allow_unrelated: bool, as
     else:
         print_received(f"applied {path}", report.pulled)
         print_update(session, report)
-    return finish(session, report, reused)
+    return finish(session, report)
 
 
 @command("bundle verify")

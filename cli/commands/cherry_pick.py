@@ -10,7 +10,6 @@ from pyvcs.cli.format.json import Shape, conflict_shape, oid_shape
 from pyvcs.cli.format.text import conflict_line
 from pyvcs.cli.parser.command import argument, command, number, option
 from pyvcs.cli.parser.revisions_and_paths import commits_of
-from pyvcs.cli.rerere import print_reused, reusing
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.objects.oid import Oid
@@ -57,8 +56,7 @@ def report(
     session: Session, name: str, pick: Callable[[Repository], Picking], as_json: bool
 ) -> int:
     """Run the command `name`, print the new commits, and return the exit code."""
-    with reusing(session.repository) as reused:
-        picking = pick(session.repository)
+    picking = pick(session.repository)
     if as_json:
         write_json([_shape(each) for each in picking.made])
     else:
@@ -66,9 +64,8 @@ def report(
     store = session.repository.store
     for oid in picking.skipped:
         info(f"skipped {oid.short()} {store.commit(oid).subject}: its changes are already here")
-    print_reused(session, reused)
     conflicts = picking.made[-1].conflicts
-    steps = ["resolve the conflicts and commit"] if len(conflicts) > len(reused) else []
+    steps = ["resolve the conflicts and commit"] if conflicts else []
     if picking.left:
         steps.append(f"continue with `pyvcs {name} {' '.join(map(Oid.short, picking.left))}`")
     if steps:

@@ -6,7 +6,6 @@ from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.text import conflict_lines, refresh_hints
 from pyvcs.cli.hooks import telling_of_moves
 from pyvcs.cli.parser.command import argument, command, option, quiet_option
-from pyvcs.cli.rerere import print_reused, reusing
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json, write_warning
 from pyvcs.merge.file_format import REFRESH
@@ -41,7 +40,7 @@ def merge(session: Session, others: tuple[str, ...], message: str | None, as_jso
       pyvcs merge topic
       pyvcs merge -m "Bring in both" topic other
     """
-    with telling_of_moves(session, "post-merge"), reusing(session.repository) as reused:
+    with telling_of_moves(session, "post-merge"):
         outcome = session.repository.merge(*others, message=message)
     if as_json:
         from pyvcs.cli.format.json import merge_shape
@@ -52,8 +51,7 @@ def merge(session: Session, others: tuple[str, ...], message: str | None, as_jso
         for line in conflict_lines(outcome.conflicts):
             write_warning(f"Conflict: {line}")
         _tell_lock_files(session, outcome)
-    print_reused(session, reused)
-    if len(outcome.conflicts) > len(reused) and not as_json:
+    if outcome.conflicts and not as_json:
         info("hint: edit the files or use `pyvcs resolve`, then `pyvcs commit`")
     return CONFLICTS if outcome.conflicts else DONE
 

@@ -27,7 +27,6 @@ from pyvcs.worktree.path_text import path_text
 @option("--pointer", metavar="P", help="Only this place in a document, like /version.")
 @option("--value", metavar="JSON", help="Set this value at the pointer.")
 @option("--tool", metavar="CMD", help="Run a merge tool on $BASE $OURS $THEIRS $MERGED.")
-@option("--forget", is_flag=True, help="Forget earlier resolutions of these conflicts.")
 @option("--json", "as_json", is_flag=True, help="Print the resolved conflicts as JSON.")
 def resolve(
     session: Session,
@@ -39,15 +38,12 @@ def resolve(
     pointer: str | None,
     value: str | None,
     tool: str | None,
-    forget: bool,
     as_json: bool,
 ) -> None:
     """Mark conflicts as resolved, or take one side.
 
     `pyvcs conflicts` shows both sides. Taking a side changes only the part in conflict, not the
-    rest of the file. Your next commit records the resolution. If the same conflict comes up
-    again, it is resolved the same way, unless you --forget it or turn off the setting
-    `resolve.reuse`.
+    rest of the file. Your next commit records the resolution.
 
     \b
     Example:
@@ -63,9 +59,6 @@ def resolve(
         raise Usage("--value needs a --pointer", hint="`pyvcs conflicts` shows it, after `at`")
     if not paths:
         raise Usage("name a PATH, or `.` for all", hint="`pyvcs conflicts` lists the conflicts")
-    if forget:
-        _forget(session, paths)
-        return
     take: Answer | None = sides[0] if sides else None  # type: ignore[assignment]
     if tool is None:
         content = None if value is None else value.encode("utf-8", "surrogateescape")
@@ -80,7 +73,7 @@ def _with_tool(
     session: Session, paths: tuple[str, ...], pointer: str | None, tool: str
 ) -> list[OpenConflict]:
     """Run a merge tool on each conflict, and resolve it with the result."""
-    from pyvcs.porcelain.resolve import conflicts_at, resolve, resolve_with_content
+    from pyvcs.porcelain.resolve import resolve, resolve_with_content
 
     repository = session.repository
     found = [conflicts_at(repository, path, pointer) for path in session.paths(paths)]
@@ -163,12 +156,3 @@ def _print(
         if any(has_markers(each.conflict, content) for each in done if each.conflict.path == path):
             info(f"note: {path_text(path)} still contains conflict markers")
     info("hint: `pyvcs commit` records it")
-
-
-def _forget(session: Session, paths: tuple[str, ...]) -> None:
-    from pyvcs.conflicts.rerere import forget
-
-    for path in session.paths(paths):
-        for item in conflicts_at(session.repository, path):
-            if forget(session.repository, item.conflict):
-                write(f"forgot the resolution of {conflict_line(item.conflict)}")

@@ -7,7 +7,6 @@ from pyvcs.cli.format.json import Shape, conflict_shape, oid_shape, path_shape
 from pyvcs.cli.format.text import conflict_line, counted, some_paths
 from pyvcs.cli.hooks import around_sync
 from pyvcs.cli.parser.command import argument, command, option, quiet_option, seconds
-from pyvcs.cli.rerere import Reused, print_reused, reusing
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json, write_notes, write_warning
 from pyvcs.objects.errors import NotARepository, Usage
@@ -80,10 +79,7 @@ def sync(
     if commits:
         raise Usage("--commit needs --watch", hint="`pyvcs commit`, then `pyvcs sync`")
     place = _place(session, remote)
-    with (
-        around_sync(session, place, verify=not no_verify) as address,
-        reusing(session.repository) as reused,
-    ):
+    with around_sync(session, place, verify=not no_verify) as address:
         session.catch_up(address)
         report = session.repository.sync(
             place,
@@ -100,7 +96,7 @@ def sync(
         _print(session, report, pull=pull or not push, push=push or not pull)
         if no_merge:
             _print_heads(session, report)
-    return finish(session, report, reused)
+    return finish(session, report)
 
 
 def _watch(
@@ -127,9 +123,8 @@ def _place(session: Session, remote: str | None) -> str:
     return session.remote(remote)
 
 
-def finish(session: Session, report: SyncReport, reused: Reused) -> int:
+def finish(session: Session, report: SyncReport) -> int:
     """Say what is left to do after a sync; return the exit code."""
-    print_reused(session, reused)
     write_notes(report.notes)
     if not report.followed:
         info(f"hint: {_why_it_stayed(session, report)}")

@@ -46,7 +46,7 @@ COMMANDS = {
     " `pyvcs cherry-pick` copies commits",
     "reflog": "`pyvcs op log` lists all operations; `main@{1}` is where main was before",
     "repack": "use `pyvcs gc`",
-    "rerere": "always on: a conflict that comes up again is resolved the same way",
+    "rerere": "a resolution is a commit: sync or merge it, and the conflict is resolved there too",
     "reset": "`pyvcs undo` undoes the last commit or other command,"
     " `pyvcs restore PATH` restores files",
     "rev-list": "`pyvcs log --json` lists commits for scripts",

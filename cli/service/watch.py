@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 import os
 import random
 import signal
@@ -11,7 +10,6 @@ from functools import partial
 
 from pyvcs.cli.exit_codes import DONE
 from pyvcs.cli.hooks import around_sync
-from pyvcs.cli.rerere import reused_lines, reusing
 from pyvcs.cli.service.background import in_background
 from pyvcs.cli.service.log import PeerLog, start_log
 from pyvcs.cli.service.quiet_edits import QuietEdits
@@ -21,8 +19,6 @@ from pyvcs.replica import Replica
 from pyvcs.sync.gossip import Gossip, patterns_of
 from pyvcs.sync.report import SyncReport
 from pyvcs.sync.sync import sync
-
-_log = logging.getLogger(__name__)
 
 
 def watch_peers(
@@ -45,11 +41,8 @@ def watch_peers(
         return Replica.open(folder, search=False)
 
     def with_hooks(replica: Replica, address: str, token: str | None) -> SyncReport:
-        with around_sync(session, address, verify=verify), reusing(replica) as reused:
-            report = sync(replica, address, token=token)
-        for line in reused_lines(replica, reused):
-            _log.info(line)
-        return report
+        with around_sync(session, address, verify=verify):
+            return sync(replica, address, token=token)
 
     is_over = threading.Event()
     for number in (signal.SIGINT, signal.SIGTERM):

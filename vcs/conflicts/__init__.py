@@ -1,1 +1,1 @@
-"""Open conflicts, and recorded resolutions."""
+"""Open conflicts."""

@@ -157,8 +157,7 @@ def _record(
     cache, parent = snapshot.cache, refs.position.commit
     found = {path: change for path, change in snapshot.changes.items() if path in contents}
     position, later = _split_marks(replica, refs.position, paths)
-    unresolved = _open_conflicts(replica, position, found)
-    info = replace(info, conflicts=tuple(unresolved.values()))
+    info = replace(info, conflicts=_open_conflicts(replica, position, found))
     oid, files = write_commit(replica, info, contents, snapshot.worktree)
     _advance(replica, refs, oid, later, replaced=None if parent in info.parents else parent)
     _update_cache(cache, found.values(), contents, files)
@@ -166,7 +165,6 @@ def _record(
     if not info.conflicts:
         cache.note_conflict_free(oid)
     cache.save(replica.backend)
-    _remember_resolutions(replica, parent, oid, unresolved, found.values())
     replica.collect_if_many()
     return oid
 
@@ -186,40 +184,14 @@ def _update_cache(
 
 def _open_conflicts(
     replica: Replica, position: Position, found: Mapping[bytes, Change]
-) -> dict[Oid, Oid]:
-    """Return the conflicts that stay open, by their old oids. Moved ones get new oids."""
+) -> tuple[Oid, ...]:
+    """Return the conflicts that stay open. Moved ones get new oids."""
     if position.commit is None or not replica.store.commit(position.commit).conflicts:
-        return {}
+        return ()
     from pyvcs.conflicts.unresolved import put_conflicts, still_unresolved
 
     left = still_unresolved(replica, position, found, for_commit=True)
-    return dict(zip(left, put_conflicts(replica, left), strict=True))
-
-
-def _remember_resolutions(
-    replica: Replica,
-    before: Oid | None,
-    oid: Oid,
-    still_open: Collection[Oid],
-    changed: Collection[Change],
-) -> None:
-    """Record how a new commit resolved the conflicts of its parent (rerere).
-
-    Deletions are not recorded if the commit also adds a file. The file may have been renamed, and
-    if the conflict came up again, pyvcs would delete it.
-    """
-    if before is None or not (was_open := replica.store.commit(before).conflicts):
-        return
-    from pyvcs.conflicts.rerere import remember
-
-    has_new = any(change.before is None for change in changed)
-    unclear = {change.path for change in changed if has_new and change.found is None}
-    settled = [
-        oid
-        for oid in was_open
-        if oid not in still_open and replica.store.conflict(oid).path not in unclear
-    ]
-    remember(replica, replica.store.commit(before), oid, settled)
+    return tuple(put_conflicts(replica, left))
 
 
 def _split_marks(

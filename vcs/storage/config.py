@@ -30,7 +30,6 @@ KNOWN_KEYS = {
     "init.branch": "the first branch of a new repository (default: main)",
     "user.name": "your name, for commits",
     "user.email": "your e-mail address, for commits",
-    "resolve.reuse": "false: don't resolve a conflict as the same one was resolved before",
     "remote.NAME.url": "the path or URL of the remote NAME",
     "remote.NAME.token": "the token for its server",
     "gossip.token": "a secret for a group: sent to all peers, and accepted from them",

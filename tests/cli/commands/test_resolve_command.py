@@ -148,30 +148,12 @@ def test_a_tool_that_was_closed_without_an_edit_resolves_nothing(terminal: Termi
     assert "contents: t.txt" in terminal.run("conflicts").out
 
 
-def test_a_conflict_met_again_says_that_it_is_settled_as_before(terminal: Terminal) -> None:
+def test_a_conflict_in_another_merge_is_open_again(terminal: Terminal) -> None:
+    terminal.run("config", "resolve.reuse", "true")  # earlier versions had this setting
     terminal.run("resolve", "x.json", "--theirs")
     terminal.commit("two, and both letters", {"t.txt": "B and β\n"})
     terminal.run("switch", "-c", "again", "HEAD~1^1")
     terminal.commit("elsewhere", {"other": "1\n"})
     done = terminal.run("merge", "main~1^2", check=False)
     assert done.code == 1
-    assert done.err.count("resolved as before: ") == 2
-    assert "two, and both letters" in done.err
-    assert "`pyvcs undo` opens the conflicts again" in done.err
-    assert terminal.read("t.txt") == "B and β\n"
-    assert terminal.run("conflicts").out == ""
-    terminal.run("undo")
-    terminal.run("resolve", "--forget", "x.json")
     assert len(json.loads(terminal.run("conflicts", "--json").out)) == 2
-
-
-def test_a_copied_commit_whose_conflicts_are_settled_as_before_leaves_nothing_to_resolve(
-    terminal: Terminal,
-) -> None:
-    terminal.run("resolve", ".", "--theirs")
-    terminal.run("commit", "-m", "two")
-    terminal.run("switch", "-c", "again", "HEAD~1^1")
-    done = terminal.run("cherry-pick", "main~1^2", check=False)
-    assert done.code == 1
-    assert done.err.count("resolved as before: ") == 2
-    assert "resolve the conflicts" not in done.err

@@ -122,19 +122,3 @@ def test_commits_of_git_travel_too(tmp_path: Path) -> None:
         git.commit({"depth.txt": b"4 m\n"}, "deeper")
         wait_until(lambda: "deeper" in replica.run("log").out, "what git committed")
     assert replica.run("cat", "main:depth.txt").out == "4 m\n"
-
-
-def test_a_conflict_is_resolved_as_before(here: Terminal) -> None:
-    there = here.at(here.folder.parent / "there")
-    ends = []
-    for terminal, depth in ((here, "4 m\n"), (there, "5 m\n")):
-        terminal.commit(depth, {"depth.txt": depth})
-        ends.append(terminal.run("rev-parse", "HEAD").out.strip())
-    here.run("sync", check=False)
-    here.commit("measured again", {"depth.txt": "6 m\n"})
-    for terminal, end in ((here, ends[0]), (there, ends[1])):
-        terminal.run("switch", "-c", "again", end)
-        terminal.commit("more", {terminal.folder.name: "1\n"})
-    with watching(here) as log:
-        wait_until(lambda: "resolved as before: " in log.read_text(), "the second merge")
-    assert here.read("depth.txt") == "6 m\n"

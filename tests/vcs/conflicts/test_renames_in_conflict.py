@@ -12,7 +12,6 @@ from terminal import Terminal
 
 from pyvcs.conflicts.edited_files import shown_paths
 from pyvcs.conflicts.open_conflict import SideName, open_conflicts
-from pyvcs.conflicts.rerere import recall
 from pyvcs.objects.errors import Refused
 from pyvcs.porcelain.resolve import resolve
 from pyvcs.porcelain.undo import undo
@@ -252,13 +251,3 @@ def test_a_file_that_still_has_the_markers_is_in_conflict_however_it_was_rewritt
     assert kinds(repository) == [("contents", "b")]
     repository.commit("renamed and rewritten")
     assert kinds(repository) == [("contents", "b")]
-
-
-def test_a_file_renamed_and_resolved_is_not_remembered_as_deleted(tmp_path: Path) -> None:
-    """Else the same conflict, met again, would take the file away."""
-    repository = in_conflict(tmp_path)
-    (item,) = open_conflicts(repository)
-    (tmp_path / "a").unlink()
-    commit(repository, {"b": TEXT.replace("line 5", "both")}, "renamed and resolved")
-    assert kinds(repository) == []
-    assert recall(repository, item.conflict) is None
