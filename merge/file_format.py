@@ -8,9 +8,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Literal, TypeAlias
 
-FileFormat: TypeAlias = (
-    "Literal['json', 'jsonl', 'yaml', 'toml', 'ini', 'lock', 'changelog', 'union']"
-)
+FileFormat: TypeAlias = "Literal['json', 'jsonl', 'yaml', 'toml', 'ini', 'lock', 'union']"
 
 NAMES: dict[FileFormat, tuple[str, ...]] = {
     "json": (
@@ -25,11 +23,6 @@ NAMES: dict[FileFormat, tuple[str, ...]] = {
     "toml": ("*.toml",),
     "ini": ("*.ini", "*.cfg", "*.properties", "*.env", ".editorconfig", ".gitmodules"),
     "lock": ("Cargo.lock", "uv.lock", "poetry.lock", "pdm.lock", "yarn.lock"),
-    "changelog": tuple(
-        f"{name}{ending}"
-        for name in ("CHANGELOG", "CHANGES", "HISTORY", "NEWS", "RELEASES")
-        for ending in ("", ".md", ".markdown", ".rst", ".txt")
-    ),
     "union": (
         *("*.gitignore", "*.pyvcsignore", "*.dockerignore", "*.npmignore"),
         *("*.eslintignore", "*.prettierignore"),

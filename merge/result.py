@@ -29,7 +29,6 @@ class ConflictKind(StrEnum):
     VALUE_DELETE = "value/delete"  # one side edited a JSON value, the other deleted it
     ORDER = "order"  # both sides inserted or moved items of a JSON list at the same place
     KEY = "key"  # an object has a duplicate key, and both sides contributed to it
-    SCHEMA = "schema"  # the merged JSON document breaks a schema that both sides match
     REVIEW = "review"  # both sides changed a file that must be merged by a person, says a rule
 
 

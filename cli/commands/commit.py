@@ -189,10 +189,16 @@ def _warn_of_rules(session: Session) -> None:
     from pyvcs.merge.rules.rules_file import read_rules
     from pyvcs.merge.tree.active_rules import MAX_BYTES, RULES_PATH
 
+    def load(schema: bytes) -> bytes | None:
+        content = worktree.read(schema)
+        if content is None:
+            info(f"warning: .pyvcs.toml names a schema that is missing: {schema.decode()!r}")
+        return content
+
     try:
         if not found.mode.is_file or found.stat.size > MAX_BYTES:
             raise InvalidRules(f"it is not a file, or is larger than {MAX_BYTES:,} bytes")
-        rules = read_rules(worktree.read(RULES_PATH) or b"", worktree.read)
+        rules = read_rules(worktree.read(RULES_PATH) or b"", load)
     except InvalidRules as error:
         info(f"warning: .pyvcs.toml is ignored: {error}")
         return

@@ -35,7 +35,6 @@ ADVICE = {
     ConflictKind.VALUE_DELETE: "take a side, or give a --value",
     ConflictKind.ORDER: "take a side, or edit the list",
     ConflictKind.KEY: "remove one of the two members, then `resolve` without a side",
-    ConflictKind.SCHEMA: "edit the document until it matches the schema",
     ConflictKind.REVIEW: "look at the file, then `resolve` without a side",
 }
 """How to resolve a conflict, by its kind."""

@@ -1,1 +1,1 @@
-"""Merge rules by path: built-in ones, those of `.pyvcs.toml`, and JSON Schemas."""
+"""Merge rules by path: built-in ones, and those of `.pyvcs.toml`."""

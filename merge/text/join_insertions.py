@@ -1,4 +1,4 @@
-"""Keep the lines that both sides insert at the same place, as in ignore files and changelogs.
+"""Keep the lines that both sides insert at the same place, as in ignore files.
 
 Idea.        Where both sides insert lines and the base has none, people keep both. So the result
              has the insertions of both sides, sorted. What both sides inserted is there once.

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 RULES_PATH = b".pyvcs.toml"
 
 MAX_BYTES = 1024 * 1024
-"""Largest rules file or schema that pyvcs reads, in bytes. Larger ones are ignored."""
+"""Largest rules file that pyvcs reads, in bytes. Larger ones are ignored."""
 
 
 def rules_of(objects: ObjectReader, *, base: Side, ours: Side, theirs: Side) -> Rules:
@@ -33,7 +33,7 @@ def rules_of(objects: ObjectReader, *, base: Side, ours: Side, theirs: Side) -> 
     from pyvcs.merge.rules.rules_file import read_rules
 
     try:
-        return read_rules(content, lambda path: _merged(objects, sides, path))
+        return read_rules(content)
     except InvalidRules as error:
         return replace(BUILTIN, problem=f".pyvcs.toml: {error}")
 

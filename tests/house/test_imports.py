@@ -33,6 +33,11 @@ LAYERS: tuple[tuple[str, ...], ...] = (
     ("pyvcs.merge.documents",),
     ("pyvcs.merge.driver",),
     ("pyvcs.merge.tree",),
+    ("pyvcs.merge.merge_bases",),
+    ("pyvcs.merge.virtual_bases",),
+    ("pyvcs.merge.canonical",),
+    ("pyvcs.merge.server_merge",),
+    ("pyvcs.merge.suggestions",),  # the engine ends above this line
     ("pyvcs.merge",),
     ("pyvcs.storage",),
     ("pyvcs.refs", "pyvcs.worktree"),

@@ -91,18 +91,12 @@ def test_rules_that_cannot_be_read_count_as_none() -> None:
     assert visits(team) == (12, 1)
 
 
-def test_a_schema_in_the_tree_is_kept() -> None:
+@pytest.mark.parametrize("schema", [{}, {"s.json": b'{"maxProperties": 0}'}, {"s.json": b"{"}])
+def test_no_merge_depends_on_a_schema(schema: dict[str, bytes]) -> None:
     team = Team(2)
-    rules = b"version = 1\n[[file]]\npath = 'a.json'\nschema = 'schemas/a.json'\n"
-    schema = json.dumps({"maxProperties": 2}).encode()
-    start = {".pyvcs.toml": rules, "schemas/a.json": schema, "a.json": b'{"x": 1}'}
-    team.commit(0, {**start})
+    rules = COUNTER.replace(b"[[file.place]]", b'schema = "s.json"\n[[file.place]]')
+    team.commit(0, {".pyvcs.toml": rules, "stats.json": stats(10), **schema})
     settle(team.replicas)
-    team.commit(0, {"a.json": b'{"x": 1, "y": 1}'})
-    team.commit(1, {"a.json": b'{"x": 1, "z": 1}'})
-    settle(team.replicas)
-    tip = team.replicas[0].tip()
-    assert tip is not None
-    [oid] = team.replicas[0].store.commit(tip).conflicts
-    conflict = team.replicas[0].store.conflict(oid)
-    assert (conflict.kind, conflict.pointer) == ("schema", "")
+    for number in range(2):
+        team.commit(number, {"stats.json": stats(11 + number)})
+    assert visits(team) == (13, 0)

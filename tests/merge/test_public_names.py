@@ -52,7 +52,6 @@ def test_the_door_loads_no_more_than_a_merge_needs() -> None:
         "driver",
         "documents.merge_document",
         "rules.rules_file",
-        "rules.schema",
         "text.conflict_markers",
         "text.merge_text",
         "tree.merge_trees",

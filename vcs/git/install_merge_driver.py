@@ -16,12 +16,13 @@ from collections.abc import Iterator, Sequence
 from pyvcs.git.merge_driver import IN_CONFLICT
 from pyvcs.git.run_git import GitRepository, worktree_of
 from pyvcs.merge.file_format import NAMES
+from pyvcs.merge.suggestions.changelog import CHANGELOGS
 from pyvcs.objects.errors import NotARepository
 from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.storage.atomic_write import replace_file
 
-PATTERNS = tuple(name for names in NAMES.values() for name in names)
-"""Default patterns: all files that pyvcs merges by their format."""
+PATTERNS = (*(name for names in NAMES.values() for name in names), *CHANGELOGS)
+"""Default patterns: all files that pyvcs merges by their format, and changelogs."""
 
 NAME = "pyvcs"
 ATTRIBUTES = ".gitattributes"

@@ -14,6 +14,7 @@ from pyvcs.merge.json.value_rules import FileRules, InvalidRules
 from pyvcs.merge.result import TEXT_KINDS
 from pyvcs.merge.rules.rules import BUILTIN
 from pyvcs.merge.rules.rules_for_path import rules_for_path
+from pyvcs.merge.suggestions.changelog import is_changelog
 from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 
 TYPE_CHECKING = False
@@ -103,7 +104,7 @@ def _rules_for(name: bytes) -> tuple[FileRules, str]:
         except InvalidRules as invalid:
             error = str(invalid)
     rules = rules_for_path(found, name)
-    if rules.driver == "auto" and format_of(name) is None:
+    if rules.driver == "auto" and format_of(name) is None and not is_changelog(name):
         rules = replace(rules, driver="json")  # gitattributes say so; invalid JSON merges as text
     return rules, error
 

@@ -160,7 +160,7 @@ def json_changes(file: FileDiff) -> tuple[JsonChange, ...] | None:
     from pyvcs.merge.json.value import NotJson
 
     old, new = file.old(), file.new()
-    if format_of(file.path, old, new) in (None, "union", "changelog"):
+    if format_of(file.path, old, new) in (None, "union"):
         return None
     try:
         before = parse_document(file.source or file.path, old)

@@ -67,32 +67,6 @@ def test_what_joins_a_scope_is_raised_with_it(
     assert clean_value(merge_values("composer.json", *sides))["require"][new] == added
 
 
-@pytest.mark.parametrize(
-    ("pinned", "updated", "is_clean"),
-    [
-        ("3.1.0", "3.1.4", False),
-        ("~3.1.0", "3.2.0", False),
-        ("^3.1.0 || ^4.0.0", "5.0.0", False),
-        ("^3.1.0", "3.2.0", True),
-        (">=3.1.0", "4.0.0", True),
-        ("file:../tide", "3.2.0", True),
-    ],
-)
-def test_a_locked_version_is_one_that_the_project_allows(
-    pinned: str, updated: str, is_clean: bool
-) -> None:
-    """One side changes what the project asks for, the other what is installed."""
-
-    def lock(wanted: str, version: str) -> Any:
-        root = {"devDependencies": {"tide": wanted}}
-        return {"packages": {"": root, "node_modules/tide": {"version": version}}}
-
-    sides = lock(">3", "3.1.0"), lock(pinned, "3.1.0"), lock(">3", updated)
-    merged = merge_values("package-lock.json", *sides)
-    pointers = [conflict.pointer for conflict in merged.conflicts]
-    assert pointers == ([] if is_clean else ["/packages/node_modules~1tide"])
-
-
 def test_the_entry_of_the_package_itself_merges_by_members() -> None:
     def lock(**dependencies: str) -> Any:
         return {"packages": {"": {"dependencies": dependencies}}}

@@ -97,17 +97,13 @@ def test_every_word_of_the_document_is_known_and_the_other_way_round() -> None:
         (b"version = 2", "unknown version 2"),
         (b"version = true", "unknown version True"),
         (b"version = 1\nbuiltin.notebooks = 'no'", "notebooks must be true or false"),
-        (b"version = 1\nbuiltin.notebook = false", "unknown key 'notebook'; use one of changelogs"),
+        (b"version = 1\nbuiltin.notebook = false", "unknown key 'notebook'; use one of "),
         (b"version = 1\n[[file]]\npath = 'data/'", "must match files"),
         (b"version = 1\n[[file]]\npath = '!x.json'", "must match files"),
         (b"version = 1\nfiles = 1", "unknown key 'files'"),
         (b"version = 1\nfile = 1", "must be a list of tables"),
         (b"version = 1\n[[file]]\ndriver = 'text'", "needs a path"),
         (b"version = 1\n[[file]]\npath = 'a'\ndriver = 'magic'", "unknown driver 'magic'"),
-        (
-            b"version = 1\n[[file]]\npath = 'a'\nschema = 'gone'",
-            "the schema 'gone' is not in the tree",
-        ),
         (b"version = 1\n[[file]]\npath = 'a'\n[[file.place]]\nmerge = 'max'", "needs a pointer"),
         (b"version = 1\n[[file]]\npath = 'a'\n[[file.place]]\npointer = 'x'", "not a JSON pointer"),
         (
@@ -271,36 +267,3 @@ def test_members_that_belong_together_are_reviewed_when_each_side_changed_anothe
     assert [each.pointer for each in merged.conflicts] == pointers
     if pointers == ["/rooms/a"]:
         assert json.loads(merged.content)["rooms"]["a"] == {**room, **ours, **theirs}
-
-
-SCHEMA = b"""{"properties": {"tags": {"type": "array", "maxItems": 3}}}"""
-
-
-@pytest.mark.parametrize(
-    ("schema", "pointers"),
-    [
-        (SCHEMA, ["/tags"]),
-        (b"{", []),
-    ],
-)
-def test_a_result_that_breaks_the_schema_is_in_conflict(schema: bytes, pointers: list[str]) -> None:
-    text = b"version = 1\n[[file]]\npath = 'x.json'\nschema = 's.json'"
-    rules = read_rules(text, lambda _path: schema)
-    base, ours, theirs = b'{"tags": [1, 2]}', b'{"tags": [0, 1, 2]}', b'{"tags": [1, 2, 3]}'
-    merged = merged_by(rules, b"x.json", base, ours, theirs)
-    assert merged.content == b'{"tags": [0, 1, 2, 3]}'
-    assert [conflict.pointer for conflict in merged.conflicts] == pointers
-    assert {str(conflict.kind) for conflict in merged.conflicts} <= {"schema"}
-
-
-def test_json_with_comments_keeps_a_schema_as_well() -> None:
-    merged = merge_file(
-        b"x.json",
-        base=b'{"tags": [1, 2], // what it is about\n}\n',
-        ours=b'{"tags": [0, 1, 2], // what it is about\n}\n',
-        theirs=b'{"tags": [1, 2, 3], // what it is about\n}\n',
-        labels=LABELS,
-        rules=FileRules(schema=SCHEMA, is_builtin=False),
-    )
-    assert b"// what it is about" in merged.content
-    assert [(str(c.kind), c.pointer) for c in merged.conflicts] == [("schema", "/tags")]

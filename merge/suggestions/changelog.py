@@ -16,17 +16,17 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 
 from pyvcs.merge.result import Chunk, ChunkKind
 from pyvcs.merge.sequence.diff3 import diff3_as_git
 from pyvcs.merge.sequence.myers import common_prefix
-from pyvcs.merge.text.changelog_sections import Key, Name, Sections, entries_of, parse_changelogs
+from pyvcs.merge.suggestions.changelog_sections import Key, Name, entries_of, parse_changelogs
 from pyvcs.merge.text.join_insertions import BLANKS, Lines, contains, filled, join
 from pyvcs.merge.text.kept_edits import keeps_edits
 from pyvcs.merge.text.line_endings import LF, line_ending
 from pyvcs.merge.text.lines import end_lines, split_lines
-from pyvcs.merge.text.merge_text import MergedText, resolve_conflicts
+from pyvcs.merge.text.merge_text import merge_text, resolve_conflicts
 
 Texts = tuple[bytes, bytes, bytes]
 Chunks = list[Chunk[bytes]]
@@ -35,32 +35,30 @@ _ITEM = re.compile(rb"\s*([-*+] |[0-9]{1,9}[.)] |\[)")  # or the target of a lin
 _PLACEHOLDER = re.compile(rb"(?i)\s*([-*+] )?[*_]*(none|n/a)[*_.]*\s*")
 
 
-def merge_changelog(
-    by_lines: MergedText,
-    merge_lines: Callable[..., MergedText],
-    *,
-    base: bytes,
-    ours: bytes,
-    theirs: bytes,
-) -> tuple[MergedText, str]:
-    """Return a better merge than the one by lines, or the same one, and what is wrong with it.
+CHANGELOGS = tuple(
+    f"{name}{ending}"
+    for name in ("CHANGELOG", "CHANGES", "HISTORY", "NEWS", "RELEASES")
+    for ending in ("", ".md", ".markdown", ".rst", ".txt")
+)
+"""The file names of changelogs. Case is ignored."""
 
-    `merge_lines` is `merge_text`. It writes the markers of what is still in conflict.
+
+def is_changelog(path: bytes) -> bool:
+    """Return whether a file is a changelog, by its name.
+
+    >>> is_changelog(b"docs/Changes.rst"), is_changelog(b"changes.py")
+    (True, False)
     """
-    problem = ""
-    if by_lines.is_clean:
-        one, other, result = parse_changelogs(ours, theirs, by_lines.content)
-        repeated = [key for key in result if key[2] and key not in one and key not in other]
-        if repeated:
-            heading = result[repeated[0]].decode(errors="replace").splitlines()[0]
-            problem = f"the merge contains the heading {heading!r} twice"
-        elif not _is_late(one, other, result) and not _is_late(other, one, result):
-            return by_lines, ""
+    return path.rpartition(b"/")[2].lower() in {name.lower().encode() for name in CHANGELOGS}
+
+
+def suggest_changelog(*, base: bytes, ours: bytes, theirs: bytes) -> bytes | None:
+    """Return a changelog with the entries of both sides, or None if a person has to decide."""
     versions = _by_headings(base, ours, theirs)
-    is_better = versions and (versions[1] == versions[2] or not by_lines.is_clean)
-    if versions and is_better and _keeps_entries((base, ours, theirs), versions):
-        return merge_lines(base=versions[0], ours=versions[1], theirs=versions[2]), ""
-    return by_lines, problem
+    if not versions or not _keeps_entries((base, ours, theirs), versions):
+        return None
+    merged = merge_text(base=versions[0], ours=versions[1], theirs=versions[2])
+    return merged.content if merged.is_clean else None
 
 
 def _keeps_entries(before: Texts, after: Texts) -> bool:
@@ -74,29 +72,6 @@ def _keeps_entries(before: Texts, after: Texts) -> bool:
 
 def _count_entries(text: bytes) -> Counter[bytes]:
     return Counter(line.strip(BLANKS) for line in split_lines(text) if _is_entry(line))
-
-
-def _is_late(released: Sections, other: Sections, result: Sections) -> bool:
-    """Whether new entries are in a release although the side that made it has unreleased ones.
-
-    The author of such an entry wrote it below the heading that these unreleased ones have.
-    """
-    made = {key[0] for key in released} - {key[0] for key in other}
-    if not made:
-        return False
-    new = (
-        _entries(text) - _entries(released.get(key, b""))
-        for key, text in result.items()
-        if key[0] in made
-    )
-    unfinished = {key[0] for key, text in released.items() if _entries(text)}
-    written = (_entries(text) for key, text in other.items() if key[0] in unfinished)
-    return not set().union(*new).isdisjoint(set().union(*written))
-
-
-def _entries(text: bytes) -> set[bytes]:
-    """Return the entries of a section."""
-    return {*filter(_is_entry, entries_of(text))}
 
 
 def _is_entry(line: bytes) -> bool:

@@ -8,32 +8,20 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pyvcs.merge.driver import merge_file
-from pyvcs.merge.merged_file import MergedFile
-from pyvcs.merge.rules.rules_file import read_rules
-from pyvcs.merge.rules.rules_for_path import rules_for_path
-from pyvcs.merge.text.changelog_sections import release_of
+from pyvcs.merge.suggestions.changelog import suggest_changelog
+from pyvcs.merge.suggestions.changelog_sections import release_of
 
 OLD = "## 1.0.0\n\n- first\n"
 BASE = f"# Changes\n\n## Unreleased\n\n### Fixed\n\n- a\n- b\n\n{OLD}"
 NEW_ENTRY = BASE.replace("- b\n", "- b\n- new\n")
 
 
-def merge(base: str, ours: str, theirs: str, path: str = "CHANGELOG.md") -> MergedFile:
-    """Merge a changelog, after checking that the result doesn't depend on the sides."""
+def merged(base: str, ours: str, theirs: str) -> str | None:
+    """Return the suggestion, after checking that it doesn't depend on the sides."""
     b, o, t = base.encode(), ours.encode(), theirs.encode()
-    one = merge_file(path, base=b, ours=o, theirs=t)
-    other = merge_file(path, base=b, ours=t, theirs=o)
-    assert one.is_clean == other.is_clean
-    assert one.content == other.content or not one.is_clean
-    return one
-
-
-def merged(base: str, ours: str, theirs: str, path: str = "CHANGELOG.md") -> str:
-    """Return the clean merge of a changelog."""
-    found = merge(base, ours, theirs, path)
-    assert found.is_clean, found.content.decode()
-    return found.content.decode()
+    found = suggest_changelog(base=b, ours=o, theirs=t)
+    assert found == suggest_changelog(base=b, ours=t, theirs=o)
+    return None if found is None else found.decode()
 
 
 def released(*unreleased: str) -> str:
@@ -50,20 +38,6 @@ def test_a_new_entry_is_not_in_a_release_that_others_follow() -> None:
     assert merged(BASE, released(*LATER), NEW_ENTRY) == both
 
 
-@pytest.mark.parametrize("unreleased", [("## Unreleased", ""), ()], ids=["with", "without"])
-def test_a_new_entry_is_in_the_newest_release_where_git_puts_it(
-    unreleased: tuple[str, ...],
-) -> None:
-    both = released(*unreleased).replace("- b\n", "- b\n- new\n")
-    assert merged(BASE, released(*unreleased), NEW_ENTRY) == both
-
-
-def test_a_corrected_entry_stays_in_its_release() -> None:
-    corrected = BASE.replace("- b\n", "- B\n")
-    expected = released(*LATER).replace("- b\n", "- B\n")
-    assert merged(BASE, released(*LATER), corrected) == expected
-
-
 def test_a_new_entry_beside_a_changed_or_removed_one_is_kept() -> None:
     for changed in ("- B\n", ""):
         ours = BASE.replace("- b\n", changed)
@@ -73,7 +47,7 @@ def test_a_new_entry_beside_a_changed_or_removed_one_is_kept() -> None:
 def test_an_entry_that_a_side_removed_doesnt_come_back_in_a_release() -> None:
     base = f"# Changes\n\n## Unreleased\n\n- a\n\n{OLD}"
     ours = base.replace("- a\n", "## 1.1.0\n\n- a\n")
-    assert not merge(base, ours, base.replace("- a\n\n", "")).is_clean
+    assert merged(base, ours, base.replace("- a\n\n", "")) is None
 
 
 def test_a_release_is_above_an_older_one_that_has_sections() -> None:
@@ -81,13 +55,6 @@ def test_a_release_is_above_an_older_one_that_has_sections() -> None:
     new = "## Next\n\n- x\n\n", "## 1.0.1\n\n- y\n\n"
     ours, theirs = (base.replace("## 1.0.0", f"{text}## 1.0.0") for text in new)
     assert merged(base, ours, theirs) == base.replace("## 1.0.0", f"{''.join(new)}## 1.0.0")
-
-
-def test_a_heading_that_a_merge_by_lines_repeats_is_a_conflict() -> None:
-    ours, theirs = f"## 1.2.0\n\n- x\n\n{BASE}", f"{BASE}\n## 1.2.0\n\n- y\n"
-    found = merge(BASE, ours, theirs)
-    assert not found.is_clean
-    assert "'## 1.2.0' twice" in found.note
 
 
 def test_unreleased_changes_are_above_a_release() -> None:
@@ -113,7 +80,7 @@ def test_headings_can_be_underlined() -> None:
     ours = base.replace("Next\n----\n", "Next\n----\n\n* later\n\n1.1\n---\n")
     theirs = base.replace("* a\n", "* a\n* new\n")
     expected = ours.replace("* later\n", "* later\n* new\n")
-    assert merged(base, ours, theirs, "CHANGES.rst") == expected
+    assert merged(base, ours, theirs) == expected
 
 
 def test_a_release_takes_no_entry_from_a_heading_that_names_its_number() -> None:
@@ -122,7 +89,7 @@ def test_a_release_takes_no_entry_from_a_heading_that_names_its_number() -> None
     ours = f"{above}{base.replace('(unreleased)', '(2026-05-01)')}"
     theirs = base.replace("- a\n", "- a\n- new\n")
     expected = ours.replace("- later\n", "- later\n- new\n")
-    assert merged(base, ours, theirs, "CHANGES.rst") == expected
+    assert merged(base, ours, theirs) == expected
 
 
 @pytest.mark.parametrize(
@@ -138,16 +105,7 @@ def test_a_release_takes_no_entry_from_a_heading_that_names_its_number() -> None
 )
 def test_lines_that_belong_together_are_not_torn_apart(ours: str, theirs: str) -> None:
     old = "1.0 (2026-01-01)\n- first\n"
-    assert not merge(old, f"{ours}\n{old}", f"{theirs}\n{old}").is_clean
-
-
-def test_a_repository_can_disable_the_rule_by_its_name() -> None:
-    rules = read_rules(b"version = 1\n[builtin]\nchangelogs = false\n")
-    sides = (BASE.replace("- b\n", f"- b\n- {new}\n").encode() for new in "xy")
-    ours, theirs = sides
-    for each, is_clean in ((None, True), (rules_for_path(rules, b"NEWS"), False)):
-        found = merge_file("NEWS", base=BASE.encode(), ours=ours, theirs=theirs, rules=each)
-        assert found.is_clean == is_clean
+    assert merged(old, f"{ours}\n{old}", f"{theirs}\n{old}") is None
 
 
 def test_a_release_candidate_is_older_than_its_release() -> None:
@@ -190,9 +148,9 @@ def edited(random: Random, name: str) -> str:
 def test_each_new_entry_is_there_once_and_in_the_release_of_its_author(seed: int) -> None:
     random = Random(seed)
     ours, theirs = edited(random, "Ada"), edited(random, "Bob")
-    found = merge(BASE, ours, theirs)
-    if found.is_clean:
-        releases = entries_by_release(found.content.decode())
+    found = merged(BASE, ours, theirs)
+    if found:
+        releases = entries_by_release(found)
         old = entries_by_release(BASE)
         new = entries_by_release(ours) | entries_by_release(theirs)
         assert releases.keys() == new.keys()
