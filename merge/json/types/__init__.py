@@ -43,6 +43,7 @@ MERGERS: Mapping[str, Merger] = MappingProxyType(
         "set": merger("sets.merge_set"),
         "grow-only-set": merger("sets.merge_grow_only_set"),
         "two-phase-set": merger("sets.merge_two_phase_set"),
+        "words": merger("words.merge_by_words"),
         "higher-version": merger("version.merge_higher_version"),
     }
 )

@@ -1,0 +1,176 @@
+"""Merge text by words: the rule `words`, for files and for strings.
+
+Idea.        Run diff3 by lines. Run it again by words on each conflict, and by characters on each
+             conflict of words. In a file, a finer merge only counts if it is certain, and the
+             other conflicts keep their markers. In a string, the last step keeps the insertions of
+             both sides, as a CRDT for text does.
+Invariant.   A clean file has no word that neither side wrote. A string loses no insertion.
+Cost.        That of diff3, on at most MAX_WORDS words or MAX_CHARACTERS characters at a time.
+Result.      The same text if ours and theirs are swapped.
+Source.      Our own; `wiggle` also merges by words where lines conflict.
+Not handled. Meaning: a comma separates words, so `1,000` is two of them. Moves, as in diff3.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+from itertools import accumulate
+from typing import TypeAlias
+
+from pyvcs.merge.sequence.diff3 import diff3
+from pyvcs.merge.sequence.matching import matched_runs
+from pyvcs.merge.sequence.myers import common_prefix
+from pyvcs.merge.text.conflict_markers import MARKER_LENGTH, Labels, Style
+from pyvcs.merge.text.lines import split_lines
+from pyvcs.merge.text.merge_text import MergedText, merge_text
+
+MAX_WORDS = 100_000
+"""Lines in conflict that have more words stay in conflict."""
+
+MAX_CHARACTERS = 256
+"""Words in conflict that have more characters don't merge by characters."""
+
+_LINE = re.compile(r"[^\n]*\n|[^\n]+")
+# The separators are listed, because Unicode's classes change with Python. A word includes the
+# blanks after it, or a diff would match the blanks of two unrelated sentences.
+_WORD = re.compile(r'\r\n|\n|(?:[^ \t\r\n,;|"()\[\]{}<>\u3001\u3002\uff0c]+|.)[ \t]*')
+_CHARACTER = re.compile(r"(?s)\r\n|.")
+
+_Merge: TypeAlias = Callable[[str, str, str], str | None]
+"""Takes base, ours and theirs. Returns the merged text, or None for a conflict."""
+
+
+def merge_words(
+    *,
+    base: bytes,
+    ours: bytes,
+    theirs: bytes,
+    labels: Labels | None = None,
+    style: Style = "diff3",
+    marker_length: int = MARKER_LENGTH,
+    open_conflicts: Sequence[Labels] = (),
+) -> MergedText:
+    r"""Merge a file like `merge_text`, but by words where lines conflict.
+
+    Two different changes of one word stay in conflict, with markers around whole lines.
+
+    >>> merge_words(base=b"a red car\n", ours=b"a blue car\n", theirs=b"a red bike\n").content
+    b'a blue bike\n'
+    >>> merge_words(base=b"cat\n", ours=b"bat\n", theirs=b"cap\n").is_clean
+    False
+    """
+    return merge_text(
+        base=base,
+        ours=ours,
+        theirs=theirs,
+        labels=labels,
+        style=style,
+        marker_length=marker_length,
+        open_conflicts=open_conflicts,
+        resolve=resolve_by_words,
+    )
+
+
+def resolve_by_words(
+    base: list[bytes], ours: list[bytes], theirs: list[bytes]
+) -> list[bytes] | None:
+    """Return the lines that resolve a conflict in a file, or None if the words conflict, too.
+
+    If a new row begins like the next one, a diff can't tell which beginning is the old one, and an
+    edit could land in the wrong row. So the merge must be the same from both ends of the text.
+    """
+    if any(b"\n" in line[:-1] for line in (*base, *ours, *theirs)):
+        return None  # an open conflict, which merges as a whole
+    texts = [b"".join(side).decode(errors="surrogateescape") for side in (base, ours, theirs)]
+    merged = _diff3(texts, _WORD, _keep_words, MAX_WORDS)
+    if merged is None or merged != _diff3(texts, _WORD, _keep_words, MAX_WORDS, step=-1):
+        return None
+    return split_lines(merged.encode(errors="surrogateescape"))
+
+
+def merge_strings(*, base: str, ours: str, theirs: str) -> str | None:
+    """Merge strings, and keep all insertions. Two at one place are sorted by code points.
+
+    Returns None only if the lines that both sides changed have more than MAX_WORDS words.
+
+    >>> merge_strings(base="Buy milk.", ours="Buy milk, tea.", theirs="Buy milk, eggs.")
+    'Buy milk, eggs, tea.'
+    """
+    return _diff3((base, ours, theirs), _LINE, _merge_typed_lines)
+
+
+def _diff3(
+    texts: Sequence[str],
+    token: re.Pattern[str],
+    resolve: _Merge | None = None,
+    max_tokens: int | None = None,
+    step: int = 1,
+) -> str | None:
+    """Merge three texts by tokens, and pass each conflict to `resolve`. Step -1 reads backwards."""
+    base, ours, theirs = (token.findall(text)[::step] for text in texts)
+    if max_tokens is not None and max(len(base), len(ours), len(theirs)) > max_tokens:
+        return None
+    parts: list[str] = []
+    for chunk in diff3(base=base, ours=ours, theirs=theirs).chunks:
+        if not chunk.is_conflict:
+            parts += chunk.result
+            continue
+        sides = ("".join(side[::step]) for side in (chunk.base, chunk.ours, chunk.theirs))
+        if resolve is None or (resolved := resolve(*sides)) is None:
+            return None
+        parts.append(resolved)
+    return "".join(parts[::step])
+
+
+def _keep_words(base: str, ours: str, theirs: str) -> str | None:
+    """Merge by characters, if this adds and removes exactly the words that the sides did."""
+    merged = _diff3((base, ours, theirs), _CHARACTER, max_tokens=MAX_CHARACTERS)
+    if merged is None or _count(merged) + _count(base) != _count(ours) + _count(theirs):
+        return None
+    return merged
+
+
+def _count(text: str) -> Counter[str]:
+    return Counter(word.rstrip(" \t") for word in _WORD.findall(text))
+
+
+def _merge_typed_lines(base: str, ours: str, theirs: str) -> str | None:
+    return _diff3((base, ours, theirs), _WORD, _merge_typed_words, MAX_WORDS)
+
+
+def _merge_typed_words(base: str, ours: str, theirs: str) -> str:
+    """Merge by characters. If they conflict, apply the deletions and insertions of both sides."""
+    merged = _diff3((base, ours, theirs), _CHARACTER, max_tokens=MAX_CHARACTERS)
+    if merged is not None:
+        return merged
+    parts: list[str] = []
+    done = 0
+    for start, end, inserted in sorted({*_splices(base, ours), *_splices(base, theirs)}):
+        parts += base[done:start], inserted
+        done = max(done, end)
+    return "".join(parts) + base[done:]
+
+
+def _splices(base: str, side: str) -> Iterator[tuple[int, int, str]]:
+    """Yield the edits of a side, as start and end in base and the text that replaces this range."""
+    old, new = _WORD.findall(base), _WORD.findall(side)
+    starts = [0, *accumulate(map(len, old))]
+    i = j = 0
+    for x, y, length in (*matched_runs(old, new), (len(old), len(new), 0)):
+        if i < x or j < y:
+            yield _narrow(starts[i], "".join(old[i:x]), "".join(new[j:y]))
+        i, j = x + length, y + length
+
+
+def _narrow(start: int, old: str, new: str) -> tuple[int, int, str]:
+    """Return a splice for changed words: only the characters, if it is an insertion or a deletion.
+
+    Other words are replaced whole, because `brown` and `red` share a letter by chance.
+    """
+    head = common_prefix(old, new)
+    tail = common_prefix(old[head:][::-1], new[head:][::-1])
+    if head + tail < min(len(old), len(new)):
+        head, tail = 0, min(tail, len(old) - len(old.rstrip(" \t")))
+    return start + head, start + len(old) - tail, new[head : len(new) - tail]

@@ -1,0 +1,158 @@
+"""The rule `words`, for files and for strings."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from pyvcs.merge import merge_file, merge_json, merge_text
+from pyvcs.merge.rules.rules_file import read_rules
+from pyvcs.merge.text.conflict_markers import Labels
+from pyvcs.merge.text.merge_words import MAX_WORDS, merge_strings, merge_words
+
+RULES = Path(__file__).parents[3] / "docs/formats/rules.md"
+EXAMPLES = re.findall(
+    r"(?m)^\| `(.+)` \| `(.+)` \| `(.+)` \| (?:`(.+)`|conflict) \| `(.+)` \|$",
+    RULES.read_text(encoding="utf-8"),
+)
+
+pieces = st.sampled_from(["a", "b", "ab", "é", "è", " ", " ", ",", "\n", "\r\n"])
+texts = st.lists(pieces, max_size=12).map("".join)
+
+
+@st.composite
+def versions(draw: st.DrawFn, one: str = "", other: str = "") -> tuple[str, str, str]:
+    """A text, and two copies in which a range is replaced: by `one` and `other`, or at random."""
+    base = draw(texts)
+
+    def edit(inserted: str) -> str:
+        start = draw(st.integers(0, len(base)))
+        end = start + draw(st.integers(0, 4))
+        return base[:start] + (inserted or draw(texts)[:3]) + base[end:]
+
+    return base, edit(one), edit(other)
+
+
+def in_file(base: str, ours: str, theirs: str) -> str | None:
+    merged = merge_words(base=base.encode(), ours=ours.encode(), theirs=theirs.encode())
+    return merged.content.decode() if merged.is_clean else None
+
+
+def in_string(base: str, ours: str, theirs: str) -> str:
+    merged = merge_json(base=base, ours=ours, theirs=theirs, rules={"": "words"})
+    assert merged.is_clean
+    return str(merged.value)
+
+
+def test_the_documented_examples_hold() -> None:
+    assert len(EXAMPLES) == 5
+    for *sides, file, string in EXAMPLES:
+        assert (in_file(*sides), in_string(*sides)) == (file or None, string)
+
+
+@pytest.mark.parametrize(
+    ("base", "ours", "theirs", "expected"),
+    [
+        (
+            "rent,900\nfood,42\n",
+            "rent,950\nfood,42\n",
+            "rent,900\nfood,48\n",
+            "rent,950\nfood,48\n",
+        ),
+        ("1,2\r\n", "3,2\r\n", "1,4\r\n", "3,4\r\n"),
+        ("a b c\n", "x b c\r\n", "a b y\n", "x b y\r\n"),
+        ("a b c d e\n", "a b\nc d e\n", "a b c d x\n", "a b\nc d x\n"),
+        ("the cat", "the black cat", "the cats", "the black cats"),
+        ("晴れ。寒い。", "雨。寒い。", "晴れ。暑い。", "雨。暑い。"),
+    ],
+)
+def test_changes_of_different_words_merge(base: str, ours: str, theirs: str, expected: str) -> None:
+    assert in_file(base, ours, theirs) == in_string(base, ours, theirs) == expected
+
+
+@pytest.mark.parametrize(
+    "words",
+    [
+        *("42 48 92", "100 200 105", "100 200 205", "cat cot cap", "3.14 4.14 3.15"),
+        *("-51 51 -52", "2026-12-01 2027-12-01 2026-12-02", "été Été étè", "é è ĩ"),
+    ],
+)
+def test_two_changes_of_one_word_have_the_markers_of_a_merge_by_lines(words: str) -> None:
+    base, ours, theirs = (f"it is {word} now\n".encode() for word in words.split())
+    merged = merge_words(base=base, ours=ours, theirs=theirs)
+    assert not merged.is_clean
+    assert merged == merge_text(base=base, ours=ours, theirs=theirs)
+
+
+@pytest.mark.parametrize("ours", ["May,food,7\n", "May,gas,3\nMay,rent,6\nMay,food,5\n"])
+def test_an_edit_does_not_land_in_another_row(ours: str) -> None:
+    merged = in_file("May,rent,5\nMay,food,5\n", ours, "June,rent,5\nMay,food,5\n")
+    assert merged in (None, "May,gas,3\nJune,rent,6\nMay,food,5\n")
+
+
+def test_the_driver_merges_some_lines_and_marks_the_others() -> None:
+    rules = read_rules(b'version = 1\n[[file]]\npath = "*.md"\ndriver = "words"\n')
+    base, ours, theirs = b"caf\xe9 a b\n\n1\n", b"th\xe9 a b\n\n2\n", b"caf\xe9 a \xff\n\n3\n"
+    merged = merge_file("a.md", base=base, ours=ours, theirs=theirs, rules=rules)
+    assert not merged.is_clean
+    assert merged.content.startswith(b"th\xe9 a \xff\n\n<<<<<<< ours\n2\n")
+
+
+def test_an_open_conflict_merges_as_a_whole() -> None:
+    opened = merge_text(base=b"a b c\n", ours=b"x b c\n", theirs=b"y b c\n").content
+    base = opened + b"\n1 2 3\n"
+    ours, theirs = base.replace(b"1", b"one"), base.replace(b"3", b"three")
+    merged = merge_words(base=base, ours=ours, theirs=theirs, open_conflicts=[Labels()])
+    assert (merged.is_clean, merged.content) == (True, opened + b"\none 2 three\n")
+    ours, theirs = base.replace(b"x b", b"z b"), base.replace(b"y b", b"w b")
+    assert not merge_words(base=base, ours=ours, theirs=theirs, open_conflicts=[Labels()]).is_clean
+
+
+def test_a_line_with_too_many_words_stays_in_conflict() -> None:
+    base = "a " * (MAX_WORDS + 1)
+    assert in_file(base, "x " + base, base + "y") is None
+    assert merge_strings(base=base, ours="x " + base, theirs=base + "y") is None
+
+
+def test_a_word_that_replaces_a_deleted_one_stays_whole() -> None:
+    assert in_string("a big brown fox", "a fox", "a big red fox") == "a redfox"
+
+
+def test_two_rewritten_sentences_are_not_interleaved() -> None:
+    assert in_string("a b c", "x y z", "p q r") == "p q rx y z"
+
+
+def test_other_values_than_strings_merge_as_without_the_rule() -> None:
+    assert not merge_json(base="a", ours=1, theirs="b", rules={"": "words"}).is_clean
+
+
+@given(texts, texts)
+def test_a_change_of_one_side_or_of_both_alike_is_the_result(base: str, side: str) -> None:
+    for ours, theirs in (base, side), (side, base), (side, side):
+        assert in_file(base, ours, theirs) == side
+        assert merge_strings(base=base, ours=ours, theirs=theirs) == side
+
+
+@given(versions())
+def test_the_sides_can_be_swapped(sides: tuple[str, str, str]) -> None:
+    base, ours, theirs = sides
+    assert in_file(base, ours, theirs) == in_file(base, theirs, ours)
+    assert in_string(base, ours, theirs) == in_string(base, theirs, ours)
+
+
+@given(versions("XY", "UV"))
+def test_no_insertion_is_lost_or_repeated(sides: tuple[str, str, str]) -> None:
+    for merged in filter(None, (in_file(*sides), in_string(*sides))):
+        assert merged.count("XY") == merged.count("UV") == 1
+
+
+@given(versions())
+def test_a_file_has_no_word_that_neither_side_wrote(sides: tuple[str, str, str]) -> None:
+    merged, ours, theirs = (
+        {*re.findall(r"\w+", text)} for text in (in_file(*sides) or "", *sides[1:])
+    )
+    assert merged <= ours | theirs
