@@ -341,9 +341,10 @@ class Replica:
         refs = self.refs
         edited = restore_files(self.store, self.worktree, refs.operation)
         if edited:
-            self.ref_store.swap(
-                refs, refs, command="interrupted", now_ms=self.now_ms(), files=edited
-            )
+            with self.ref_store.one_command():  # not a part of the command that found them
+                self.ref_store.swap(
+                    refs, refs, command="interrupted", now_ms=self.now_ms(), files=edited
+                )
         self.backend.delete(REPLACED_KEY)
 
     def clock_after(self, parents: Iterable[Oid]) -> Clock:

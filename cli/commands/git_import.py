@@ -74,12 +74,13 @@ def import_(
     with (
         opened(place) as git,  # before creating a folder, in case the name is wrong
         _import_target(session, place, directory) as (repository, state),
+        repository.ref_store.one_command(),
     ):
         imported = import_git(repository, git, branches=branches, allow_unrelated=allow_unrelated)
         if state == "adopted":
             imported = replace(imported, notes=(*imported.notes, *adopt(repository)))
-    if state != "adopted":
-        _follow(repository, is_new=state == "new")
+        else:
+            _follow(repository, is_new=state == "new")
     _report(imported)
 
 
@@ -94,8 +95,9 @@ def pull(session: Session, url: str, branches: tuple[str, ...], allow_unrelated:
 
     repository = session.repository
     git = fetched(repository, session.git_source(url))
-    imported = import_git(repository, git, branches=branches, allow_unrelated=allow_unrelated)
-    _follow(repository, is_new=False)
+    with repository.ref_store.one_command():
+        imported = import_git(repository, git, branches=branches, allow_unrelated=allow_unrelated)
+        _follow(repository, is_new=False)
     _report(imported)
 
 

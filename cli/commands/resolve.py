@@ -65,7 +65,8 @@ def resolve(
         asked = session.paths(paths)
         done = resolve(session.repository, *asked, pointer=pointer, take=take, value=content)
     else:
-        done = _with_tool(session, paths, pointer, tool)
+        with session.repository.ref_store.one_command():
+            done = _with_tool(session, paths, pointer, tool)
     _print(session, done, take, as_json=as_json)
 
 

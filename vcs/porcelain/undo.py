@@ -25,9 +25,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import TypeAlias
 
-UNDO, REDO, FOLLOW, COMMIT = "undo", "redo", "follow", "commit"
-RECEIVING = ("sync", "bundle apply", "git import")
-"""Operations that are undone together with the update of the working tree after them."""
+UNDO, REDO, COMMIT = "undo", "redo", "commit"
 
 Log: TypeAlias = "Mapping[int, Operation]"
 """Operations by number, newest first."""
@@ -42,7 +40,7 @@ class Undone:
 
 
 def undo(replica: Replica) -> Undone:
-    """Undo the last operation that is not undone yet. Call it again to go further back.
+    """Undo the last command that is not undone yet. Call it again to go further back.
 
     Undoing a commit changes no files: its changes are uncommitted again. Undoing other operations
     restores the files, too. Raises Refused at the beginning of the log, and WouldOverwrite if a
@@ -156,10 +154,9 @@ def _effective_operation(log: Log, number: int) -> int:
 
 
 def _first_step(log: Log, last: int) -> int:
-    """Return the first of the operations that are undone together with the last one."""
-    before = log.get(last - 1)
-    if log[last].command.startswith(FOLLOW) and before and before.command in RECEIVING:
-        return last - 1  # a sync, and the update of the files after it
+    """Return the first operation of the command whose last operation is `last`."""
+    while log[last].continues and last - 1 in log:
+        last -= 1
     if " (finish): " in log[last].command:  # a rebase of git, with pyvcs commands in between
         for number in range(last - 1, 0, -1):
             command = log[number].command if number in log else ""

@@ -53,6 +53,8 @@ class Operation:
     command: str
     before: dict[str, Any]
     after: dict[str, Any]
+    continues: bool = False
+    """Whether the operation before this one belongs to the same command."""
 
     def files(self, *, before: bool) -> dict[bytes, File | None]:
         """Return the files that the command changed in the working tree, before or after."""
@@ -61,11 +63,20 @@ class Operation:
 
 
 def encode_operation(
-    number: int, old: Refs, new: Refs, *, command: str, now_ms: int, files: FileChanges
+    number: int,
+    old: Refs,
+    new: Refs,
+    *,
+    command: str,
+    now_ms: int,
+    files: FileChanges,
+    continues: bool,
 ) -> bytes:
     """Return the log line for a change of the refs."""
     before = _changed_parts(refs_document(old), refs_document(new))
     document: Document = {"operation": number, "time": now_ms, "command": command, "before": before}
+    if continues:
+        document["continues"] = True
     if files:
         before["files"] = {_text(path): _file_document(was) for path, (was, _) in files.items()}
         document["files"] = {_text(path): _file_document(now) for path, (_, now) in files.items()}
@@ -92,7 +103,7 @@ def decode_operation(line: bytes, number: int, state: Document) -> Operation:
             after["head"] = state["head"]
         if "files" in found:
             after |= _part({"files": found["files"]})
-        return Operation(number, when, command, before, after)
+        return Operation(number, when, command, before, after, found.get("continues") is True)
     except DECODE_ERRORS as error:
         raise damaged_log(f"has an unreadable operation {number}: {error}") from None
 

@@ -7,7 +7,8 @@ the swap, its line stays behind that length, and the next change overwrites it.
 
 from __future__ import annotations
 
-from contextlib import suppress
+from _thread import get_ident
+from contextlib import contextmanager, suppress
 from itertools import count
 
 from pyvcs.objects.errors import Corrupt, NotARepository, NotFound, StaleRefs
@@ -45,6 +46,7 @@ class RefStore:
     def __init__(self, backend: Backend) -> None:
         self._backend = backend
         self._last: tuple[bytes, Refs] | None = None  # immutable, so it is safe to share
+        self._commands: dict[int, list[int]] = {}  # for each thread, see `one_command`
 
     def create(self, refs: Refs) -> None:
         """Write the first refs. Replaces those of an interrupted `init`.
@@ -75,6 +77,22 @@ class RefStore:
             )
         return content
 
+    @contextmanager
+    def one_command(self) -> Iterator[None]:
+        """Log this thread's changes in the block as one command, which `undo` undoes as a whole.
+
+        A change by anyone else splits it in two. A block inside a block is a command of its own.
+        """
+        thread = get_ident()
+        outer, self._commands[thread] = self._commands.get(thread), []
+        try:
+            yield
+        finally:
+            if outer is None:
+                del self._commands[thread]
+            else:
+                self._commands[thread] = outer
+
     def swap(
         self,
         old: Refs,
@@ -95,9 +113,18 @@ class RefStore:
         fresh = self._decoded(content) == old
         log = self._with_its_log(content)
         number, line = log.operation, b""
+        own_numbers = self._commands.get(get_ident(), [])
         if not (in_run and self._is_in_last(log, command, now_ms)):
             number += 1
-            line = encode_operation(number, log, new, command=command, now_ms=now_ms, files=files)
+            line = encode_operation(
+                number,
+                log,
+                new,
+                command=command,
+                now_ms=now_ms,
+                files=files,
+                continues=log.operation in own_numbers,
+            )
         new = replace(new, operation=number, log_bytes=log.log_bytes + len(line))
         encoded = encode_refs(new)
         if fresh:
@@ -105,6 +132,7 @@ class RefStore:
         if not fresh or not self._backend.swap(REFS_KEY, expected=content, new=encoded):
             raise StaleRefs("another process changed the refs at the same time", hint="try again")
         self._last = encoded, new
+        own_numbers.append(number)
         return new
 
     def _is_in_last(self, refs: Refs, command: str, now_ms: int) -> bool:

@@ -108,8 +108,9 @@ def apply_bundle(
             f"{bundle.path} needs commits that are missing here: {names}",
             hint="apply the earlier bundle first, or ask for one made without --since",
         )
-    pulled = receive_bundle(replica, bundle, allow_unrelated=allow_unrelated)
-    following = update_worktree(replica, merge=merge)
+    with replica.ref_store.one_command():
+        pulled = receive_bundle(replica, bundle, allow_unrelated=allow_unrelated)
+        following = update_worktree(replica, merge=merge)
     return report_of(replica, bundle.path, pulled, FetchResult(), following)
 
 

@@ -63,7 +63,8 @@ def clone(
     try:
         replica = cls.begin(target, bare=bare)
         replica.progress, replica.may_fork = progress, may_fork
-        _fill(replica, found, token)
+        with replica.ref_store.one_command():
+            _fill(replica, found, token)
     except BaseException:
         import shutil
 

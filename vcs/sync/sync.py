@@ -39,10 +39,11 @@ def sync(
         raise Usage("only a plain folder or a bucket can be repacked; elsewhere, run `pyvcs gc`")
     options = SyncOptions(pull=pull, push=push, allow_unrelated=allow_unrelated, repack=repack)
     notes = _restore_missing(here, remote, token) if pull and _lacks_objects(here) else []
-    pulled, pushed, theirs = exchange(here, remote, options, notes, token=token)
-    if isinstance(remote, str):
-        note_met(here, remote, theirs)
-    following = update_worktree(here, merge=merge) if pull else UP_TO_DATE
+    with here.ref_store.one_command():
+        pulled, pushed, theirs = exchange(here, remote, options, notes, token=token)
+        if isinstance(remote, str):
+            note_met(here, remote, theirs)
+        following = update_worktree(here, merge=merge) if pull else UP_TO_DATE
     return report_of(here, remote_name(remote), pulled, pushed, following, notes)
 
 

@@ -223,3 +223,47 @@ def test_a_restore_is_taken_back_once_the_later_edit_is_moved_away(tmp_path: Pat
     (tmp_path / "a").rename(tmp_path / "b")
     repository.undo()
     assert files_in(tmp_path) == {"a": b"first edit", "b": b"second edit"}
+
+
+def test_files_that_follow_later_are_a_command_of_their_own(tmp_path: Path) -> None:
+    here = Terminal.init(tmp_path / "here")
+    here.commit("one", {"a": "1"})
+    here.run("clone", ".", "../there")
+    there = here.at(tmp_path / "there")
+    there.commit("two", {"a": "2"})
+    there.run("sync")
+    here.run("sync", "../there")
+    assert here.read("a") == "2"
+    here.run("undo")
+    assert here.read("a") == "1"
+    assert here.run("cat", "main:a").out == "2"
+
+
+@pytest.mark.parametrize("is_pushed", [False, True])
+def test_a_sync_and_the_files_that_follow_it_are_one_command(
+    tmp_path: Path, is_pushed: bool
+) -> None:
+    here = Terminal.init(tmp_path / "here")
+    here.commit("one", {"a": "1"})
+    here.run("config", "sync.follow", "true")
+    here.run("clone", ".", "../there")
+    there = here.at(tmp_path / "there")
+    there.commit("two", {"a": "2"})
+    there.run("sync") if is_pushed else here.run("sync", "../there")
+    for command, expected in (("undo", "1"), ("redo", "2")):
+        here.run(command)
+        assert here.read("a") == here.run("cat", "main:a").out == expected
+
+
+def test_a_merge_tool_on_two_files_is_one_command(tmp_path: Path) -> None:
+    here = Terminal.init(tmp_path)
+    here.commit("base", {"a": "0\n", "b": "0\n"})
+    here.run("branch", "other")
+    here.commit("ours", {"a": "1\n", "b": "1\n"})
+    here.run("switch", "other")
+    here.commit("theirs", {"a": "2\n", "b": "2\n"})
+    here.run("merge", "main", check=False)
+    before = files_in(tmp_path)
+    here.run("resolve", ".", "--tool", 'cp "$BASE" "$MERGED"')
+    here.run("undo")
+    assert files_in(tmp_path) == before

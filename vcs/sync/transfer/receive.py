@@ -106,8 +106,9 @@ class PublishQueue:
             if push.outcome is None:
                 group = self._waiting[:]
                 del self._waiting[: len(group)]  # others may have been added since
-                publish_together(replica, group)
-                follow_if_allowed(replica)
+                with replica.ref_store.one_command():
+                    publish_together(replica, group)
+                    follow_if_allowed(replica)
         replica.store.refresh()  # another thread may have published it through another store
         return push.result
 
