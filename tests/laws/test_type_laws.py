@@ -18,11 +18,6 @@ from pyvcs.merge.json.value_rules import NEVER_TRIVIAL, FileRules, PointerPatter
 
 numbers = st.one_of(st.integers(-99, 99), st.sampled_from([0.5, 1.25, -2.75]))
 items: st.SearchStrategy[Any] = st.lists(st.integers(0, 6), unique=True, max_size=5)
-versions = st.builds(
-    "{}{}.{}.{}{}".format,
-    *(st.sampled_from(["", "^", "~"]), st.integers(0, 3), st.integers(0, 3), st.integers(0, 3)),
-    st.sampled_from(["", "-beta.1", "-beta.10", "-rc"]),
-)
 DRAWN: dict[str, st.SearchStrategy[Any]] = {
     "counter": numbers,
     "either": items,
@@ -31,7 +26,6 @@ DRAWN: dict[str, st.SearchStrategy[Any]] = {
     "set": items,
     "grow-only-set": items,
     "two-phase-set": st.fixed_dictionaries({"added": items, "removed": items}),
-    "higher-version": versions,
     "run-count": st.none() | st.integers(0, 9),
     "register": st.fixed_dictionaries({"v": numbers, "at": st.integers(0, 5)}),
 }
@@ -40,7 +34,6 @@ ALL: dict[str, Merger] = {
     "register": register_by("at"),
     "run-count": merge_run_count,
 }
-ALWAYS = sorted(set(ALL) - {"higher-version"})
 GROWING = {"grow-only-set", "two-phase-set"}
 
 each_type = pytest.mark.parametrize("name", sorted(ALL))
@@ -56,7 +49,7 @@ def test_every_type_is_drawn() -> None:
     assert set(DRAWN) == set(ALL)
 
 
-@pytest.mark.parametrize("name", ALWAYS)
+@each_type
 @given(st.data())
 def test_it_never_conflicts(name: str, data: st.DataObject) -> None:
     base, ours, theirs = (data.draw(DRAWN[name]) for _ in range(3))

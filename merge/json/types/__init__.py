@@ -44,7 +44,6 @@ MERGERS: Mapping[str, Merger] = MappingProxyType(
         "grow-only-set": merger("sets.merge_grow_only_set"),
         "two-phase-set": merger("sets.merge_two_phase_set"),
         "words": merger("words.merge_by_words"),
-        "higher-version": merger("version.merge_higher_version"),
     }
 )
 """The mergers by their names in rules. A register also needs a field: see `types.one_side`."""

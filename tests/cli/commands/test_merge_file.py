@@ -202,10 +202,9 @@ def test_a_device_is_written_into_and_not_replaced(terminal: Terminal) -> None:
 
 
 def test_json_output_says_what_a_rule_settled(terminal: Terminal) -> None:
-    manifests = ('{"version": "1.0.0"}', '{"version": "1.0.1"}', '{"version": "1.1.0"}')
-    for name, content in zip(FILES, manifests, strict=True):
-        terminal.write(f"{name}/package.json", content)
-    names = [f"{name}/package.json" for name in FILES]
-    found = json.loads(terminal.run("merge-file", *names, "--json").out)
-    assert [each["pointer"] for each in found["settled"]] == ["/version"]
-    assert terminal.run("merge-file", *names).err.startswith("note: ")
+    for runs, name in enumerate(FILES):
+        terminal.write(
+            f"{name}.ipynb", json.dumps({"cells": [{"id": "a", "execution_count": runs}]})
+        )
+    found = json.loads(terminal.run("merge-file", *(f"{n}.ipynb" for n in FILES), "--json").out)
+    assert found["settled"] == [{"rule": "run-count", "pointer": "/cells/0/execution_count"}]

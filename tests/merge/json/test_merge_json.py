@@ -198,8 +198,6 @@ def test_two_new_records_under_one_counted_key_do_not_mix(key: str) -> None:
     assert [(one.ours, one.theirs) for one in merged.conflicts] == [(rent, call)]
 
 
-def test_new_objects_of_one_name_merge_and_so_do_new_versions() -> None:
+def test_new_objects_of_one_name_merge() -> None:
     merged = merge_json(base={}, ours={"scripts": {"a": 1}}, theirs={"scripts": {"b": 1}})
     assert merged.value == {"scripts": {"a": 1, "b": 1}}
-    rules = {"/v8": "higher-version"}
-    assert merge_json(base={}, ours={"v8": "1.2"}, theirs={"v8": "1.3"}, rules=rules).is_clean

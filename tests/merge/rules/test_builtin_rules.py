@@ -18,53 +18,11 @@ from pyvcs.merge.rules.rules_file import read_rules
 from pyvcs.merge.rules.rules_for_path import rules_for_path
 
 RULES = {
-    "save-times": b"issues.jsonl",
-    "package-versions": b"package.json",
     "lock-files": b"deep/composer.lock",
     "notebooks": b"a.ipynb",
+    "excalidraw": b"a.excalidraw",
     "geojson": b"a.geojson",
 }
-
-
-@pytest.mark.parametrize(
-    ("base", "ours", "theirs", "added"),
-    [
-        pytest.param(
-            {"php": "^8.1", "we/log": "^1.0"},
-            {"php": "^8.1", "we/log": "^2.0"},
-            {"php": "^8.1", "we/log": "^1.0", "we/mail": "^1.0"},
-            "^2.0",
-            id="one package of the scope",
-        ),
-        pytest.param(
-            {"@we/log": "1.0.0", "left": "1.0.0"},
-            {"@we/log": "1.1.0", "left": "1.0.0"},
-            {"@we/log": "1.0.0", "@we/mail": "1.0.0", "left": "1.0.0"},
-            "1.1.0",
-            id="others keep that version",
-        ),
-        pytest.param(
-            {"@we/log": "1.0.0", "@we/old": "1.0.0"},
-            {"@we/log": "1.1.0", "@we/old": "1.0.0"},
-            {"@we/log": "1.0.0", "@we/mail": "1.0.0", "@we/old": "1.0.0"},
-            "1.0.0",
-            id="not all of the scope",
-        ),
-        pytest.param(
-            {"@we/log": "1.0.0"},
-            {"@we/log": "1.1.0"},
-            {"@we/log": "1.0.0", "@they/mail": "1.0.0"},
-            "1.0.0",
-            id="of another scope",
-        ),
-    ],
-)
-def test_what_joins_a_scope_is_raised_with_it(
-    base: dict[str, str], ours: dict[str, str], theirs: dict[str, str], added: str
-) -> None:
-    sides = ({"require": each} for each in (base, ours, theirs))
-    new = ({*theirs} - {*base}).pop()
-    assert clean_value(merge_values("composer.json", *sides))["require"][new] == added
 
 
 def test_the_entry_of_the_package_itself_merges_by_members() -> None:
@@ -155,37 +113,6 @@ def test_the_document_names_every_rule() -> None:
     assert {*NAMES} == {*RULES}
 
 
-@pytest.mark.parametrize(
-    ("path", "text"),
-    [
-        (b"Cargo.toml", '[dependencies]\nserde = {{ version = "{}", features = ["derive"] }}\n'),
-        (b"pyproject.toml", '[project]\nname = "tides"\nversion = "{}"\n'),
-        (b"pyproject.toml", '[project]\ndependencies = ["tides>={}"]\n'),
-        (b"app/pubspec.yaml", "dependencies:\n  http: ^{}\n"),
-        (b".pre-commit-config.yaml", "repos:\n- repo: https://example.org/lint\n  rev: v{}\n"),
-        (b"compose.yaml", "services:\n  web:\n    image: example.org/web:{}-alpine\n"),
-        (b".ci/build.yml", "steps:\n- uses: example/build@v{}\n- run: make\n"),
-    ],
-)
-def test_a_manifest_in_toml_or_yaml_gets_the_higher_version(path: bytes, text: str) -> None:
-    base, ours, theirs = (text.format(version).encode() for version in ("1.2.0", "1.9.0", "1.10.1"))
-    assert merge_file(path, base=base, ours=ours, theirs=theirs).content == theirs
-    assert merge_file(path, base=base, ours=theirs, theirs=ours).content == theirs
-
-
-def test_a_version_in_yaml_may_be_a_whole_number() -> None:
-    merged = merge_texts("harbour.yaml", "version: 7\n", "version: 9\n", "version: 8\n")
-    assert (merged.is_clean, merged.content) == (True, b"version: 9\n")
-
-
-@pytest.mark.parametrize(
-    "text", ["host: 10.0.0.{}\n", 'cpus: "{}"\n', "host: db-{}.example.com\n", "at: 09.30.{}\n"]
-)
-def test_an_address_in_yaml_is_no_version(text: str) -> None:
-    base, ours, theirs = (text.format(number).encode() for number in (11, 12, 14))
-    assert not merge_file(b"deploy/harbour.yaml", base=base, ours=ours, theirs=theirs).is_clean
-
-
 def test_what_a_pnpm_lock_found_stays_with_what_was_asked_for() -> None:
     text = "importers:\n  .:\n    dependencies:\n      log:\n{}"
     base, ours, theirs = (
@@ -196,77 +123,31 @@ def test_what_a_pnpm_lock_found_stays_with_what_was_asked_for() -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "times", "latest"),
-    [
-        ("updated_at", ("2026-03-01T10:00:00Z", "2026-03-02T10:00:00Z", "2026-03-02T09:59:00Z"), 1),
-        ("mtime", (1_700_000_000, 1_700_000_500, 1_700_000_900.5), 2),
-        ("lastModified", ("2026-03-01", "2026-03-02", "soon"), None),  # not all are times
-        ("modified_at", ("2026-03-01T10:00Z", "2026-03-01T11:00Z", "2026-03-01T11:00+02:00"), 1),
-        ("generatedOn", ("2026-03-01", "2026-03-02", "2026-03-03"), 2),
-        ("LastSeen", ("2026-03-01", "2026-03-02", "2026-03-03"), 2),
-        ("date_edited", ("2026-03-01", "2026-03-02", "2026-03-03"), 2),
-        ("lastWriteTime", ("2026-03-01T10:00Z", "2026-03-01T11:00Z", "2026-03-01T12:00Z"), 2),
-        ("last_used", ("2026-03-01", "2026-03-03", "2026-03-02"), 1),
-        ("modificationDate", ("2026-03-01", "2026-03-02", "2026-03-03"), 2),
-        ("credited", ("2026-03-01", "2026-03-02", "2026-03-03"), None),
-        ("last_sync", ("2026-03-01T10:00:01.5", "2026-03-01T10:00:01.7", "2026-03-01T10:00:01"), 1),
-        ("dateModified", ("2026-03-01T10:00Z", "2026-03-01T11:00Z", "2026-03-01T11:00"), None),
-        ("lastName", ("Lund", "Berg", "Dahl"), None),
-        ("lastDay", ("2026-03-01", "2026-03-02", "2026-03-03"), None),  # people set these
-        ("nextUpdate", ("2026-03-01", "2026-03-02", "2026-03-03"), None),
-        ("startTimestamp", (1_700_000_000, 1_700_000_500, 1_700_000_900), None),
-        ("due", ("2026-03-01T10:00:00Z", "2026-03-02T10:00:00Z", "2026-03-03T10:00:00Z"), None),
-    ],
-)
-def test_of_two_times_of_the_last_save_the_later_one_is_kept(
-    name: str, times: tuple[object, ...], latest: int | None
-) -> None:
-    documents = [{"boats": [{"id": 1, name: time}]} for time in times]
-    merged = merge_values("harbour.json", *documents)
-    assert merged.is_clean is (latest is not None)
-    if latest is not None:
-        assert json.loads(merged.content) == documents[latest]
-
-
-@pytest.mark.parametrize(
     ("path", "text"),
     [
-        ("log.ini", "saved = {}\n"),
-        ("log.properties", "saved={}\n"),
-        ("log.jsonld", '{{"saved": "{}"}}'),
+        ("package.json", '{{"dependencies": {{"tide": "^1.{}.0"}}}}'),
+        ("package-lock.json", '{{"version": "1.{}.0"}}'),
+        ("Cargo.toml", '[package]\nversion = "1.{}.0"\n'),
+        ("compose.yaml", "image: web:{}-alpine\n"),
+        ("harbour.json", '{{"revision": {}}}'),
+        ("harbour.json", '{{"updated_at": "2026-03-0{}"}}'),
+        ("harbour.json", '{{"versionNonce": {}}}'),
     ],
 )
-def test_times_of_saves_are_known_in_every_document(path: str, text: str) -> None:
-    base, ours, theirs = (text.format(f"2026-03-0{day}") for day in (1, 3, 2))
-    merged = merge_texts(path, base, ours, theirs)
-    assert (merged.is_clean, merged.content.decode()) == (True, ours)
+def test_two_changes_of_a_version_a_count_or_a_time_are_a_conflict(path: str, text: str) -> None:
+    assert not merge_texts(path, *map(text.format, (1, 2, 3))).is_clean
 
 
-@pytest.mark.parametrize(
-    ("name", "before", "after", "is_lost"),
-    [
-        ("lastSeen", "2026-03-01", "2026-03-02", False),
-        ("lastmod", "2026-03-01", "2026-03-02", False),
-        ("lastName", "Lund", "Berg", True),
-        ("lastDay", "2026-03-01", "2026-03-02", True),
-        ("timestamp", "2026-03-01", "2026-03-02", True),
-    ],
-)
-def test_a_deleted_record_only_comes_back_for_an_edit_of_a_person(
-    name: str, before: str, after: str, is_lost: bool
-) -> None:
-    base, ours = ({"crew": [{"id": 1, name: text}]} for text in (before, after))
-    assert merge_values("crew.json", base, ours, {"crew": []}).is_clean is not is_lost
+def test_a_new_dependency_keeps_its_version() -> None:
+    sides = {"@we/log": "1.0"}, {"@we/log": "2.0"}, {"@we/log": "1.0", "@we/mail": "1.0"}
+    merged = merge_values("package.json", *({"dependencies": each} for each in sides))
+    assert clean_value(merged) == {"dependencies": {"@we/log": "2.0", "@we/mail": "1.0"}}
 
 
-def test_a_nonce_stays_with_its_secret() -> None:
-    documents = [{"cipher": text, "boxNonce": text} for text in ("a", "b", "c")]
-    found = merge_values("vault.json", *documents)
-    assert [each.pointer for each in found.conflicts] == ["/cipher", "/boxNonce"]
+def test_two_edits_of_an_element_of_excalidraw_merge() -> None:
+    def drawing(saves: int, **shape: int) -> Any:
+        saved = {"version": saves, "versionNonce": 70 + saves, "updated": 1000 + saves}
+        return {"elements": [{"id": "a", "x": 0, "y": 0, **shape, **saved}]}
 
-
-def test_counts_of_saves_go_up() -> None:
-    base, ours, theirs = (
-        {"revision": count, "boats": {"red": red}} for count, red in ((7, 1), (9, 2), (8, 1))
-    )
-    assert clean_value(merge_values("harbour.json", base, ours, theirs)) == ours
+    merged = merge_values("plan.excalidraw", drawing(1), drawing(2, x=5), drawing(3, y=7))
+    assert clean_value(merged) == drawing(3, x=5, y=7)

@@ -10,7 +10,6 @@ from format_pages import format_example, format_page
 
 from pyvcs.merge.driver import merge_file
 from pyvcs.merge.json.merge_json import merge_json
-from pyvcs.merge.json.style import JsonStyle, dump_json
 from pyvcs.merge.json.types import MERGERS
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.value_rules import FileRules, InvalidRules, PointerPattern, ValueRule
@@ -66,7 +65,7 @@ def test_a_pattern_of_many_stars_takes_no_time() -> None:
 
 def test_the_documented_example_is_read() -> None:
     rules = read_rules(example(), lambda path: b"{}" if path == b"schemas/stats.json" else None)
-    assert rules.off == {"package-versions"}
+    assert rules.off == {"notebooks"}
     locale = rules_for_path(rules, b"locale/de.json")
     assert locale.driver == "json"
     assert locale.rule_for(("keywords",)).sorted_by == ""
@@ -77,8 +76,8 @@ def test_the_documented_example_is_read() -> None:
     assert stats.rule_for(("visits",)).merger is MERGERS["counter"]
     assert stats.rule_for(("people", "ada")).name == "register"
     assert rules_for_path(rules, b"CHANGES").driver == "union"
-    assert rules_for_path(rules, b"package.json").rule_for(("engine",)).merger is None
-    assert rules_for_path(Rules(), b"web/package.json").places
+    assert rules_for_path(rules, b"a.ipynb").places == ()
+    assert rules_for_path(Rules(), b"web/a.ipynb").places
 
 
 def test_every_word_of_the_document_is_known_and_the_other_way_round() -> None:
@@ -185,25 +184,6 @@ def test_what_a_rule_of_a_place_does(
         base=versions["base"], ours=versions["theirs"], theirs=versions["ours"], rules=rules
     )
     assert swapped.value == merged.value
-
-
-def manifest(**members: Json) -> bytes:
-    return dump_json(members, JsonStyle(indent="  ", item_separator=",", ending="\n"))
-
-
-def test_of_two_raised_versions_a_manifest_gets_the_higher_one() -> None:
-    merged = merge_file(
-        b"web/package.json",
-        base=manifest(version="1.2.0", license="MIT"),
-        ours=manifest(version="1.10.0", license="MIT"),
-        theirs=manifest(version="1.9.3", license="MIT"),
-        labels=LABELS,
-    )
-    assert merged.is_clean
-    assert merged.content == manifest(version="1.10.0", license="MIT")
-    [settled] = merged.settled
-    assert (settled.rule, settled.pointer) == ("higher-version", "/version")
-    assert (settled.base, settled.ours, settled.theirs) == ("1.2.0", "1.10.0", "1.9.3")
 
 
 def merged_by(rules: Rules, path: bytes, base: bytes, ours: bytes, theirs: bytes) -> MergedFile:

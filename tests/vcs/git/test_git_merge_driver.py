@@ -344,13 +344,15 @@ def test_the_documented_way_to_prefer_a_side(tmp_path: Path, side: str) -> None:
 
 
 def test_one_line_says_what_rules_resolved(tmp_path: Path) -> None:
-    manifests = [spelled({"dependencies": dict.fromkeys("abcde", f"1.{n}.0")}) for n in range(3)]
-    git = three_versions(tmp_path / "git", *manifests, name="package.json")
+    counts = [spelled(dict.fromkeys("abcde", n)) for n in range(3)]
+    git = three_versions(tmp_path / "git", *counts, name="visits.json")
     install(git)
+    rules = "version = 1\n[[file]]\npath = '*'\n[[file.place]]\npointer = '/*'\nmerge = 'max'\n"
+    (git.folder / ".pyvcs.toml").write_text(rules)
     code, said = attempt(git, "merge", "topic", "-m", "merged")
     assert code == 0
     (line,) = [line for line in said.splitlines() if line.startswith("pyvcs:")]
-    assert line.startswith("pyvcs: resolved package.json by higher-version at /dependencies/a, ")
+    assert line.startswith("pyvcs: resolved visits.json by max at /a, ")
     assert line.endswith(" and 2 more")
 
 
