@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
+from functools import partial
 
 from pyvcs.merge.tree.side import Objects, Side
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.objects.quick_stdlib.typing import Protocol
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.tree import Tree
@@ -96,7 +98,9 @@ def merge_commits(
         if needed:
             waiting += needed
             continue
-        merged = _fold(objects, fold, bases, virtual_bases, rules, merged, is_virtual=is_virtual)
+        merged = _fold(
+            objects, history, fold, bases, virtual_bases, rules, merged, is_virtual=is_virtual
+        )
         if not is_virtual:
             return merged
         waiting.pop()
@@ -104,6 +108,7 @@ def merge_commits(
 
 def _fold(
     objects: Objects,
+    history: History,
     commits: tuple[Oid, ...],
     bases: Sequence[tuple[Oid, ...]],
     virtual_bases: VirtualBases,
@@ -127,10 +132,14 @@ def _fold(
         merged = MergedTree(first.tree, tuple(first.conflicts))
     for at, step in enumerate(bases, begun):
         label = "+".join(map(str, commits[:at]))
+        base = _base(objects, step, virtual_bases)
+        ours = Side.of(objects, merged.tree, merged.conflicts, label)
+        if at > 1:
+            ours = replace(ours, heads=partial(_heads, objects, history, commits[:at], step, base))
         merged = merge_trees(
             objects,
-            base=_base(objects, step, virtual_bases),
-            ours=Side.of(objects, merged.tree, merged.conflicts, label),
+            base=base,
+            ours=ours,
             theirs=side_of(objects, commits[at]),
             rules=rules,
             # As in git, new files follow a renamed folder only in the merge itself, not in bases.
@@ -139,6 +148,21 @@ def _fold(
         if is_virtual:
             virtual_bases.note(commits[: at + 1], merged)
     return merged
+
+
+def _heads(
+    objects: Objects, history: History, heads: Sequence[Oid], bases: tuple[Oid, ...], base: Side
+) -> Iterator[tuple[Tree, Tree]]:
+    """Yield the tree of each head's merge base with the next commit, and the head's tree.
+
+    `bases` are the merge bases of all heads with that commit, and `base` is their merge. A head
+    that forked earlier has an older merge base. If it has several, `base` stands in for them.
+    """
+    for head in heads:
+        own = history.merge_bases([head], bases)
+        if own:
+            before = objects.tree(objects.commit(own[0]).tree) if len(own) == 1 else base.tree
+            yield before, objects.tree(objects.commit(head).tree)
 
 
 def _base(objects: Objects, bases: tuple[Oid, ...], virtual_bases: VirtualBases) -> Side:

@@ -100,7 +100,7 @@ def plan_renames(
     """
     base, ours, theirs = (entries_of(side.tree) for side in sides)
     roots = base, ours, theirs
-    deleted, gone = _relevant_deletions(folders, roots, follow_folders=follow_folders)
+    deleted, gone = _relevant_deletions(folders, sides, roots, follow_folders=follow_folders)
     _add_conflicted(folders, sides, roots, deleted)
     if not any(deleted):
         return NO_RENAMES
@@ -108,8 +108,8 @@ def plan_renames(
 
     planner = _RenamePlanner(folders, sides, roots)
     renames = [
-        renames_of_side(objects, folders, base, root, matters) if matters else {}
-        for root, matters in zip((ours, theirs), deleted, strict=True)
+        renames_of_side(objects, folders, base, side, matters) if matters else {}
+        for side, matters in zip(sides[1:], deleted, strict=True)
     ]
     if any(gone):
         from pyvcs.merge.tree.renamed_folders import following_files
@@ -123,7 +123,7 @@ def plan_renames(
 
 
 def _relevant_deletions(
-    folders: DirectoryCache, roots: Roots, *, follow_folders: bool
+    folders: DirectoryCache, sides: tuple[Side, Side, Side], roots: Roots, *, follow_folders: bool
 ) -> tuple[PathSets, PathSets]:
     """Return the files that ours and theirs deleted although the other side changed them.
 
@@ -139,9 +139,16 @@ def _relevant_deletions(
         if is_too_deep(prefix):
             continue
         for side, here, there in ((0, ours, theirs), (1, theirs, ours)):
-            if follow_folders and prefix and not here and _has_new_file(base, there):
+            if (
+                follow_folders
+                and prefix
+                and not any(file_of(base[name]) and name in here for name in base)
+                and _has_new_file(base, there)
+                and _has_deleted(folders, sides[1 + side], prefix[:-1], here)
+            ):
                 gone[side].add(prefix[:-1])
-                found[side].update(path for path, *_ in folders.changes(base, here, prefix))
+                changes = folders.changes(base, here, prefix)
+                found[side].update(path for path, old, _ in changes if old is not None)
         for name, old in base.items():
             one, other = ours.get(name), theirs.get(name)
             if old in (one, other):
@@ -158,6 +165,17 @@ def _relevant_deletions(
 
 def _has_new_file(base: Entries, side: Entries) -> bool:
     return any(file_of(side[name]) and not file_of(base.get(name)) for name in side)
+
+
+def _has_deleted(folders: DirectoryCache, side: Side, folder: bytes, entries: Entries) -> bool:
+    """Return whether a side, or one of its heads alone, deleted a folder with these entries now."""
+    if side.heads is None:
+        return not entries
+    return any(
+        is_folder(folders.entry_at(entries_of(base), folder))
+        and not is_folder(folders.entry_at(entries_of(head), folder))
+        for base, head in side.heads()
+    )
 
 
 def _add_conflicted(

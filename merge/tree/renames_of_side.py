@@ -23,10 +23,12 @@ from pyvcs.merge.tree.directory_cache import (
     DirectoryCache,
     Entries,
     base_name,
+    entries_of,
     folder_of,
     is_folder,
 )
 from pyvcs.merge.tree.nearest_paths import moved_folder, names_in_common
+from pyvcs.merge.tree.side import Side
 from pyvcs.merge.tree.similarity import MAX_BYTES, similarity, spans_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
@@ -41,10 +43,43 @@ def renames_of_side(
     objects: ObjectReader,
     folders: DirectoryCache,
     base: Entries,
+    side: Side,
+    matters: AbstractSet[bytes],
+) -> dict[bytes, bytes]:
+    """Return the new paths of those files in `matters` that a side renamed, by old path.
+
+    An unfinished merge has the renames of its heads. Its own tree would mislead: the edits of one
+    head can hide the rename of another, and a deletion and an addition by two heads can look like
+    one. It is only searched for files that a head renamed and the merge then moved again.
+    """
+    root = entries_of(side.tree)
+    if side.heads is None:
+        return _renames(objects, folders, base, root, matters)
+    old_by_new: dict[bytes, bytes] = {}
+    left, moved_again = set(matters), set()
+    for before, after in side.heads():
+        found = _renames(objects, folders, entries_of(before), entries_of(after), left)
+        for old, new in found.items():
+            if not folders.file_at(root, new) or folders.file_at(base, new):
+                moved_again.add(old)
+            elif old_by_new.setdefault(new, old) == old:
+                left.remove(old)
+        if not left:
+            break
+    if moved_again & left:
+        for old, new in _renames(objects, folders, base, root, moved_again & left).items():
+            old_by_new.setdefault(new, old)
+    return {old: new for new, old in old_by_new.items()}
+
+
+def _renames(
+    objects: ObjectReader,
+    folders: DirectoryCache,
+    base: Entries,
     side: Entries,
     matters: AbstractSet[bytes],
 ) -> dict[bytes, bytes]:
-    """Return the new paths of those files in `matters` that a side renamed, by old path."""
+    """Return the new paths of the files in `matters` that were renamed between two trees."""
     changes = list(islice(folders.changes(base, side), MAX_CHANGED + 1))
     if len(changes) > MAX_CHANGED:
         return {}

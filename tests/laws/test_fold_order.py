@@ -1,0 +1,182 @@
+"""The files of a merge of three or more heads don't depend on the order of their oids."""
+
+from __future__ import annotations
+
+import json
+import random
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from itertools import permutations
+
+import pytest
+from drawn_renames import CLASHING, NAMES, Author, Lines, texts
+from pasts import Past
+
+from pyvcs.merge.tree.merge_trees import MergedTree
+from pyvcs.merge.virtual_bases import merge_commits
+from pyvcs.objects.oid import Oid
+
+Files = dict[str, str]
+
+
+def folds(past: Past, heads: Sequence[Oid]) -> Iterator[MergedTree]:
+    """Yield the merge of the heads in each order."""
+    for order in permutations(heads):
+        if order[0] < order[1]:  # another law says that the first two may swap
+            yield merge_commits(past.objects, past.history, order)
+
+
+def outcomes(past: Past, heads: Sequence[Oid]) -> set[Oid | None]:
+    """Return the trees of all orders, with None for a merge that has conflicts."""
+    return {merged.tree if merged.is_clean else None for merged in folds(past, heads)}
+
+
+def tree_of(past: Past, files: Files) -> Oid:
+    return past.objects.commit(past.commit(files)).tree
+
+
+def document(**changes: int) -> str:
+    """Return a document of one line: after any edit, it is no longer similar to what it was."""
+    return json.dumps({"a": 0, "b": 0, "c": 0, "d": 0, **changes}) + "\n"
+
+
+def drawn_texts(rng: random.Random, heads: int, names: str = NAMES) -> list[Files]:
+    """Return a base and its heads, which edit, rename, delete and add files and folders."""
+    base = Author(rng, "base", names).tree()
+    edited: list[Lines] = [Author(rng, f"h{n}", names).edited(base, 2) for n in range(heads)]
+    return [texts(files) for files in (base, *edited)]
+
+
+def drawn_clashes(rng: random.Random, heads: int) -> list[Files]:
+    """Like `drawn_texts`, with files that have the names of folders."""
+    return drawn_texts(rng, heads, CLASHING)
+
+
+def drawn_documents(rng: random.Random, heads: int) -> list[Files]:
+    """Return a base and its heads, with documents so short that one edit can hide a rename."""
+    indent = rng.choice([None, 1])
+    base = {
+        f"{rng.choice(['', 'd/', 'd/', 'e/'])}{n}.json": {key: f"{key}{n}" for key in "abcd"}
+        for n in range(4)
+    }
+
+    def edited(head: int) -> Mapping[str, Mapping[str, str]]:
+        files = dict(base)
+        for step in range(rng.choice([1, 2])):
+            path = rng.choice(sorted(files))
+            new = f"{rng.choice(['', 'd/', 'f/'])}{rng.choice([head, head, 9])}-{step}.json"
+            way = rng.choice(
+                ["edit"] * 4 + ["rename", "rename", "both", "copy", "delete", "folder"]
+            )
+            if way in ("edit", "both", "copy"):
+                changed = {**files[path], "abcd"[head]: f"edit {head} {step}"}
+                files[new if way == "copy" else path] = changed
+            if way in ("rename", "both"):
+                files[new] = files.pop(path)
+            elif way == "delete":
+                del files[path]
+            elif way == "folder":
+                files = {each.replace("d/", "g/"): value for each, value in files.items()}
+        return files
+
+    return [
+        {path: json.dumps(value, indent=indent) + "\n" for path, value in files.items()}
+        for files in (base, *map(edited, range(heads)))
+    ]
+
+
+@pytest.mark.parametrize(("heads", "count"), [(3, 150), (4, 40)])
+@pytest.mark.parametrize("draw", [drawn_texts, drawn_clashes, drawn_documents])
+def test_heads_of_one_base_merge_to_the_same_files_or_conflict_in_every_order(
+    draw: Callable[[random.Random, int], list[Files]], heads: int, count: int
+) -> None:
+    clean = 0
+    for seed in range(count):
+        past = Past()
+        base, *sides = draw(random.Random(seed), heads)
+        root = past.commit(base)
+        found = outcomes(past, [past.commit(files, root) for files in sides])
+        assert len(found) == 1, seed
+        clean += None not in found
+    assert clean > count // 10
+
+
+def test_the_edit_of_one_head_does_not_hide_the_rename_of_another() -> None:
+    past = Past()
+    root = past.commit({"old.json": document()})
+    sides = {"new.json": document()}, {"old.json": document(a=1)}, {"old.json": document(b=1)}
+    heads = [past.commit(files, root) for files in sides]
+    assert outcomes(past, heads) == {tree_of(past, {"new.json": document(a=1, b=1)})}
+
+
+def test_a_deletion_and_an_addition_by_two_heads_are_not_a_rename() -> None:
+    past = Past()
+    old = {"old.json": document()}
+    root = past.commit(old)
+    sides: tuple[Files, ...] = {}, {**old, "new.json": document()}, {"old.json": document(a=1)}
+    assert outcomes(past, [past.commit(files, root) for files in sides]) == {None}
+
+
+def test_a_folder_that_two_heads_emptied_together_is_not_renamed() -> None:
+    past = Past()
+    base = {"d/a": "a\n", "d/b": "b\n"}
+    root = past.commit(base)
+    sides = {"e/a": "a\n", "d/b": "b\n"}, {"d/a": "a\n"}, {**base, "d/c": "c\n"}
+    heads = [past.commit(files, root) for files in sides]
+    assert outcomes(past, heads) == {tree_of(past, {"e/a": "a\n", "d/c": "c\n"})}
+
+
+def test_a_renamed_folder_is_found_although_another_head_keeps_it_alive() -> None:
+    past = Past()
+    base = {"d/a": "a\n"}
+    root = past.commit(base)
+    sides = {"e/a": "a\n"}, {**base, "d/sub/b": "b\n"}, {**base, "d/c": "c\n"}
+    for merged in folds(past, [past.commit(files, root) for files in sides]):
+        assert b"e/c" in [past.objects.conflict(oid).path for oid in merged.conflicts]
+
+
+def test_an_edit_follows_a_file_that_one_head_renamed_into_a_folder_that_another_renamed() -> None:
+    past = Past()
+    root = past.commit({"a.json": document(), "d/b": "b\n"})
+    sides = (
+        {"d/a.json": document(), "d/b": "b\n"},
+        {"a.json": document(), "e/b": "b\n"},
+        {"a.json": document(a=1), "d/b": "b\n"},
+    )
+    found = {merged.tree for merged in folds(past, [past.commit(files, root) for files in sides])}
+    assert found == {tree_of(past, {"e/a.json": document(a=1), "e/b": "b\n"})}
+
+
+def test_a_head_that_forked_earlier_is_compared_with_its_own_merge_base() -> None:
+    past = Past()
+    root = past.commit({"old.json": document()})
+    later = past.commit({"old.json": document(a=1)}, root)
+    heads = [
+        past.commit({"new.json": document()}, root),
+        past.commit({"old.json": document(a=1, b=1)}, later),
+        past.commit({"old.json": document(a=1, c=1)}, later),
+    ]
+    assert outcomes(past, heads) == {tree_of(past, {"new.json": document(a=1, b=1, c=1)})}
+
+
+def test_renames_are_found_against_a_virtual_base() -> None:
+    past = Past()
+    root = past.commit({"old.json": document()})
+    bases = [past.commit({"old.json": document(**{key: 1})}, root) for key in "ab"]
+    sides = (
+        {"new.json": document(a=1, b=1)},
+        {"old.json": document(a=1, b=1, c=1)},
+        {"old.json": document(a=1, b=1, d=1)},
+    )
+    heads = [past.commit(files, *bases) for files in sides]
+    assert outcomes(past, heads) == {tree_of(past, {"new.json": document(a=1, b=1, c=1, d=1)})}
+
+
+def test_a_merge_that_continues_an_earlier_one_finds_the_same_renames() -> None:
+    """A server merges its heads this way."""
+    past = Past()
+    root = past.commit({"old.json": document()})
+    sides = {"new.json": document()}, {"old.json": document(a=1)}, {"old.json": document(b=1)}
+    heads = [past.commit(files, root) for files in sides]
+    before = merge_commits(past.objects, past.history, heads[:2])
+    merged = merge_commits(past.objects, past.history, heads, before=before)
+    assert merged == MergedTree(tree_of(past, {"new.json": document(a=1, b=1)}), ())
