@@ -1,63 +1,197 @@
-"""Merge lock files package by package.
+"""Merge lock files that consist of paragraphs, such as Cargo.lock, uv.lock and yarn.lock.
 
-The version, source and hash of a package belong together: if a merge mixed two versions, no
-installer would accept the entry. An entry without a hash is a package of the project itself, so its
-dependencies merge line by line, as do tables such as `[metadata.files]`, which list all packages.
-Package managers sort packages and dependencies. So if both sides insert some at the same place, we
-know their order.
+Idea.        Group the entries by the name of their package, and merge each group on its own, so
+             that neighbours never conflict. A package may have several entries. Those that share a
+             version or one of Yarn's specifiers (`fern@^2.1.0`) are a family: one entry through its
+             versions. If both sides changed an entry but kept its source and hash, as for the
+             project itself, it merges by lines. So does the text before and after the entries.
+Invariant.   An entry never combines the source or hash of one side with a change of the other one.
+Cost.        Linear, plus diff3 of the names and of the lines that both sides changed.
+Result.      Chunks of lines. If both sides are sorted as their tool sorts, the result is, too.
+Source.      Our own.
+Not handled. Whether the result has exactly the packages that the project needs.
 """
 
 from __future__ import annotations
 
 import re
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import chain
+from typing import TypeAlias
 
+from pyvcs.merge.result import Chunk, ChunkKind, Merged
+from pyvcs.merge.sequence.diff3 import diff3, diff3_as_git
+from pyvcs.merge.text.line_endings import LF, line_ending
 from pyvcs.merge.text.lines import split_lines
+from pyvcs.merge.text.merge_text import resolve_conflicts
 
-_PARAGRAPH = re.compile(rb"(?s).+?(?:\n(?=\r?\n)|\Z)")
-_NAME = re.compile(rb"\s*(?:\[\[[^\n]*\n)?[^\[\n][^\n]*\n")
-_HEADER = b"\n\n[[package]]\n"
-_PACKAGES = re.compile(rb"(?s)(\n?(?:\[\[package\]\]\n)?)(name = .+?)(\n+(?:\[\[package\]\]\n)?)")
-_NAMED = re.compile(rb'(?s)[^"]*"([^" ]*).*')
-_HASH = re.compile(rb"(?i)\b(?:hash|checksum|integrity)\b")
+# An entry includes the blank line above it.
+_ENTRY = re.compile(rb"(?m)^(?=\r?\n(?:\[\[package\]\]|\? |(?!__metadata)[^\s#\[].*:\r?$))")
+_TAIL = re.compile(rb"(?m)(?<=\n)\r?\n(?:\[(?!\[?package\b)|\Z)|\Z")
+_TOML_NAME = re.compile(rb'(?m)^name = "(.*)"')
+_YARN_KEY = re.compile(rb'\s*(?:\? )?(?:"([^"]*)"|([^,\n]*?)(?:,|:\r?\n))|')
+_YARN_NAME = re.compile(rb"@?[^@]*@?")
+_RELEASE = re.compile(rb"(?m)^(?:version =|  resolved |  resolution:).*")
+_PIN = re.compile(rb"(?m)^ {0,2}(?:checksum|integrity|resolved|resolution|source).*|\bhash = .*")
+# As uv, Cargo and Yarn write it. A string with quotes inside is a condition of uv.
+_DEPENDENCY = re.compile(rb"""(?: +\{ name = "| +"(?=[^']*,\s*$)| {4}"?(?=[^ ]+: ))([^": ]+)""")
+
+_Parts: TypeAlias = Sequence[bytes]
+"""The entries, names or lines of one version."""
 
 
-def split_lock_entries(content: bytes) -> list[bytes]:
-    """Return the lines of a lock file, with the lines below the name of a package joined into one.
+def merge_lock_entries(*, base: _Parts, ours: _Parts, theirs: _Parts) -> Merged[bytes]:
+    r"""Merge the lines of a lock file by its entries; `merge_text` takes this instead of diff3.
 
-    >>> split_lock_entries(b'[[package]]\\nname = "a"\\nversion = "1"\\nchecksum = "f0"\\n')
-    [b'[[package]]\\n', b'name = "a"\\n', b'version = "1"\\nchecksum = "f0"\\n']
+    A file merges by lines if it has no base, an open conflict, or irregular line endings.
+
+    >>> fern, oak, ash = ([b"\n", b"%s@1:\n" % name] for name in (b"fern", b"oak", b"ash"))
+    >>> b"".join(merge_lock_entries(base=fern, ours=fern + oak, theirs=ash).result)
+    b'\nash@1:\n\noak@1:\n'
     """
-    parts: list[bytes] = []
-    for paragraph in _PARAGRAPH.findall(content):
-        name = _NAME.match(paragraph)
-        if name and _HASH.search(paragraph, name.end()):
-            parts += [*split_lines(name[0]), paragraph[name.end() :]]
-        else:
-            parts += split_lines(paragraph)
-    return parts
+    texts = [b"".join(lines) for lines in (base, ours, theirs)]
+    is_regular = all(
+        text.endswith(LF) and text.count(LF) == len(lines)
+        for text, lines in zip(texts, (base, ours, theirs), strict=True)
+    )
+    if not is_regular or len({*map(line_ending, texts)}) > 1:
+        return diff3_as_git(base=base, ours=ours, theirs=theirs)
+    blank = line_ending(texts[0]) or LF  # so that an entry in the first line has one above it
+    heads, entries, tails = zip(*(_split(blank + text) for text in texts), strict=True)
+    packages = chain.from_iterable(map(_merge_package, _by_name(entries, _package_name)))
+    chunks = chain(_by_lines(*heads), packages, _by_lines(*tails))
+    return Merged(tuple(_without_first_line(chunks)))
 
 
-def join_packages(base: list[bytes], ours: list[bytes], theirs: list[bytes]) -> list[bytes] | None:
-    """Return the packages or dependencies that both sides inserted.
+def _split(text: bytes) -> tuple[bytes, list[bytes], bytes]:
+    """Return the text before the entries, the entries, and the text after them."""
+    head, *entries = _ENTRY.split(text)
+    if not entries:
+        return head, [], b""
+    last = entries.pop()
+    end = next(_TAIL.finditer(last, 1)).start()
+    return head, [*entries, last[:end]], last[end:]
 
-    Returns None if there is more, or if the sides disagree about a package.
 
-    >>> join_packages([], [b' "b",\\n'], [b' "a",\\n', b' "b",\\n'])
-    [b' "a",\\n', b' "b",\\n']
+def _without_first_line(chunks: Iterable[Chunk[bytes]]) -> Iterator[Chunk[bytes]]:
+    rest = (chunk for chunk in chunks if chunk.is_conflict or chunk.result)
+    for first in rest:
+        yield Chunk(first.kind, first.base[1:], first.ours[1:], first.theirs[1:])
+        break
+    yield from rest
+
+
+def _by_name(sides: Iterable[_Parts], name_of: Callable[[bytes], bytes]) -> Iterator[Chunk[bytes]]:
+    """Yield the parts of each name, in the order of the sides; where that is open, sorted."""
+    groups: list[dict[bytes, list[bytes]]] = [{}, {}, {}]
+    for group, parts in zip(groups, sides, strict=True):
+        for part in parts:
+            group.setdefault(name_of(part), []).append(part)
+    base, ours, theirs = groups
+    kept = [name for name in base if name in ours and name in theirs]
+    names: list[bytes] = []
+    for chunk in diff3(base=kept, ours=[*ours], theirs=[*theirs]).chunks:
+        names += sorted({*chunk.ours, *chunk.theirs}) if chunk.is_conflict else chunk.result
+    for name in dict.fromkeys(names):
+        yield Chunk.unstable(*(group.get(name, ()) for group in groups))
+
+
+def _merge_package(package: Chunk[bytes]) -> Sequence[Chunk[bytes]]:
+    """Return the chunks of lines for the entries of one package."""
+    if not package.is_conflict:
+        return [_resolved(package.result)]
+    if _keeps_pins(package):
+        return _by_lines(*package.base, *package.ours, *package.theirs)
+    families = _families(package)
+    entries = [*map(_merge_family, families)]
+    if None not in entries and not _are_rivals(package, families):
+        return [_resolved(sorted(chain(*filter(None, entries)), key=_rank))]
+    sides = package.base, package.ours, package.theirs
+    return [Chunk.unstable(*(split_lines(b"".join(side)) for side in sides))]
+
+
+def _resolved(entries: _Parts) -> Chunk[bytes]:
+    lines = tuple(split_lines(b"".join(entries)))
+    return Chunk(ChunkKind.BOTH, (), lines, lines)
+
+
+def _keeps_pins(entries: Chunk[bytes]) -> bool:
+    """Whether each version has one entry, with the same source and hashes."""
+    sides = entries.base, entries.ours, entries.theirs
+    return {*map(len, sides)} == {1} and len({(*_PIN.findall(side[0]),) for side in sides}) == 1
+
+
+def _families(package: Chunk[bytes]) -> list[Chunk[bytes]]:
+    """Split the entries of a package into those that share no specifier and no version."""
+    parents: dict[bytes, bytes] = {}
+
+    def root(key: bytes) -> bytes:
+        while (parent := parents.setdefault(key, key)) != key:
+            parents[key] = parents[parent]
+            key = parent
+        return key
+
+    sides = package.base, package.ours, package.theirs
+    for entry in chain(*sides):
+        for claim in (*_RELEASE.findall(entry), *_specifiers(entry)):
+            parents[root(claim)] = root(entry)
+    families: dict[bytes, tuple[list[bytes], ...]] = {}
+    for n, side in enumerate(sides):
+        for entry in side:
+            families.setdefault(root(entry), ([], [], []))[n].append(entry)
+    return [Chunk.unstable(*family) for family in families.values()]
+
+
+def _merge_family(family: Chunk[bytes]) -> _Parts | None:
+    if not family.is_conflict:
+        return family.result
+    if not _keeps_pins(family):
+        return None
+    lines = Merged(_by_lines(*family.base, *family.ours, *family.theirs))
+    return [b"".join(lines.result)] if lines.is_clean else None
+
+
+def _are_rivals(package: Chunk[bytes], families: Sequence[Chunk[bytes]]) -> bool:
+    """Whether different new entries of the sides may be two choices for the same dependency.
+
+    They are if both sides removed an entry. Without specifiers, they also are if both added one.
     """
-    if base:
-        return None
-    if all(line.startswith(b" ") and line.endswith(b",\n") for line in ours + theirs):
-        dependencies = sorted({*ours, *theirs})
-        return dependencies if _are_different(dependencies) else None
-    one, other = (_PACKAGES.fullmatch(b"".join(side)) for side in (ours, theirs))
-    if one is None or other is None or (one[1], one[3]) != (other[1], other[3]):
-        return None
-    packages = sorted({*one[2].split(_HEADER), *other[2].split(_HEADER)})
-    return [one[1] + _HEADER.join(packages) + one[3]] if _are_different(packages) else None
+    if all(family.base or family.ours == family.theirs for family in families):
+        return False
+    if any(not family.ours and not family.theirs for family in families):
+        return True
+    both_grew = min(len(package.ours), len(package.theirs)) > len(package.base)
+    return both_grew and not _specifiers(package.ours[0])
 
 
-def _are_different(parts: list[bytes]) -> bool:
-    """Whether each names another package: the first word in quotes."""
-    names = {_NAMED.sub(rb"\1", part) for part in parts}
-    return len(names) == len(parts)
+def _by_lines(base: bytes, ours: bytes, theirs: bytes) -> tuple[Chunk[bytes], ...]:
+    lines = diff3_as_git(base=split_lines(base), ours=split_lines(ours), theirs=split_lines(theirs))
+    return tuple(resolve_conflicts(lines.chunks, _merge_dependencies, LF))
+
+
+def _merge_dependencies(*sides: list[bytes]) -> list[bytes] | None:
+    """Merge lines that each name a dependency; return None for others, or for a conflict."""
+    names = {line: found[1] for line in chain(*sides) if (found := _DEPENDENCY.match(line))}
+    if any(line not in names for line in chain(*sides)):
+        return None
+    merged = Merged(tuple(_by_name(sides, names.__getitem__)))
+    return [*merged.result] if merged.is_clean else None
+
+
+def _package_name(entry: bytes) -> bytes:
+    """Return the name that an entry is sorted by. For Yarn, it includes the `@` after it."""
+    found = _TOML_NAME.search(entry)
+    return found[1] if found else next(_YARN_NAME.finditer(_rank(entry)))[0]
+
+
+def _rank(entry: bytes) -> bytes:
+    """Return what sorts the entries of a package: Yarn's first key, or the version by numbers."""
+    if _specifiers(entry):
+        return b"".join(next(_YARN_KEY.finditer(entry)).groups(b""))
+    return re.sub(rb"[0-9]+", lambda number: number[0].zfill(20), b"".join(_RELEASE.findall(entry)))
+
+
+def _specifiers(entry: bytes) -> list[bytes]:
+    """Return the specifiers in the first line of an entry of Yarn; other tools have none."""
+    header = entry.lstrip().partition(LF)[0]
+    return [] if header[:1] == b"[" else [each.strip(b'?": \r') for each in header.split(b", ")]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain
 
-from pyvcs.merge.result import Chunk, ChunkKind, ConflictKind
+from pyvcs.merge.result import Chunk, ChunkKind, ConflictKind, Merged
 from pyvcs.merge.sequence.diff3 import diff3_as_git
 from pyvcs.merge.text.conflict_markers import MARKER_LENGTH, STYLES, Labels, Style, render
 from pyvcs.merge.text.line_endings import (
@@ -62,12 +62,10 @@ class MergedText:
         return not self.conflicts
 
 
-def _elements(
-    content: bytes, open_conflicts: Sequence[Labels], split: Callable[[bytes], list[bytes]]
-) -> list[bytes]:
+def _elements(content: bytes, open_conflicts: Sequence[Labels]) -> list[bytes]:
     """Return the lines of a text, with each open conflict as one element."""
     if not open_conflicts:
-        return split(content)
+        return split_lines(content)
     elements: list[bytes] = []
     done = 0
     labels = {label for each in open_conflicts for label in each.as_bytes()[1:]}
@@ -86,7 +84,7 @@ def merge_text(
     style: Style = "diff3",
     marker_length: int = MARKER_LENGTH,
     open_conflicts: Sequence[Labels] = (),
-    split: Callable[[bytes], list[bytes]] = split_lines,
+    diff3: Callable[..., Merged[bytes]] = diff3_as_git,
     resolve: Resolve | None = None,
 ) -> MergedText:
     """Merge the lines of two texts that both come from `base`.
@@ -98,8 +96,8 @@ def merge_text(
     Conflict markers have `marker_length` characters, or more if the content contains markers.
     `open_conflicts` are the labels of conflicts that a side already contains. Each of these merges
     like a single line; if it is in conflict again, the markers show all sides.
-    `split` cuts a text into the parts that merge as a whole, by default lines. `resolve` returns
-    the lines that resolve a conflict, or None.
+    `diff3` merges the three lists of lines. `resolve` returns the lines that resolve a conflict, or
+    None.
 
     >>> merge_text(base=b"a\\nb\\nc\\n", ours=b"A\\nb\\nc\\n", theirs=b"a\\nb\\nC\\n").content
     b'A\\nb\\nC\\n'
@@ -107,14 +105,14 @@ def merge_text(
     check_bytes(base=base, ours=ours, theirs=theirs)
     check_choice("style", style, STYLES)
     check_type("labels", labels, Labels, type(None))
-    b, o, t = (_elements(side, open_conflicts, split) for side in (base, ours, theirs))
-    merged = diff3_as_git(base=b, ours=o, theirs=t)
+    b, o, t = (_elements(side, open_conflicts) for side in (base, ours, theirs))
+    merged = diff3(base=b, ours=o, theirs=t)
     if not merged.is_clean and not open_conflicts:
         newline = merge_line_endings(base=base, ours=ours, theirs=theirs)
         converted = [with_line_ending(text, newline) for text in (base, ours, theirs)]
         if newline != MIXED and converted != [base, ours, theirs]:
-            b, o, t = map(split, converted)
-            merged = diff3_as_git(base=b, ours=o, theirs=t)
+            b, o, t = map(split_lines, converted)
+            merged = diff3(base=b, ours=o, theirs=t)
     if merged.is_clean:
         return MergedText(b"".join(merged.result), ())
     chunks = merged.chunks
@@ -127,8 +125,6 @@ def merge_text(
         for chunk in chunks
     )
     chunks = tuple(chain.from_iterable(parts))
-    if split is not split_lines and not open_conflicts:
-        chunks = tuple(map(_in_lines, chunks))
     content = render(chunks, labels=labels or Labels(), style=style, min_length=marker_length)
     return MergedText(content, _conflicts(chunks))
 
@@ -146,12 +142,6 @@ def resolve_conflicts(
         else:
             result = tuple(end_lines(lines, newline))
             yield Chunk(ChunkKind.BOTH, chunk.base, result, result)
-
-
-def _in_lines(chunk: Chunk[bytes]) -> Chunk[bytes]:
-    """Return a chunk of longer parts as a chunk of lines."""
-    sides = (chunk.base, chunk.ours, chunk.theirs)
-    return Chunk(chunk.kind, *(tuple(split_lines(b"".join(side))) for side in sides))
 
 
 def _conflicts(chunks: Sequence[Chunk[bytes]]) -> tuple[LineConflict, ...]:
