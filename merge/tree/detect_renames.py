@@ -5,8 +5,7 @@ Idea.        Pair files in three passes: first files with the same content; then
              are at least 50 % similar, the most similar pairs first. Among equal candidates, the
              nearest path wins, see nearest_paths.py.
 Invariant.   No file is paired twice. The result depends only on paths and contents.
-Cost.        Reads the contents of the deleted files that matter, and of all added files; nothing if
-             no deleted file matters.
+Cost.        Reads the contents of the deleted and added files that the first pass leaves.
 Source.      git diffcore-rename.c; the passes and their thresholds.
 Not handled. Copies, see renames_of_side.py; a file deleted and added at the same path; empty files.
 """
@@ -14,7 +13,7 @@ Not handled. Copies, see renames_of_side.py; a file deleted and added at the sam
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Hashable, Iterable, Mapping, Sequence
+from collections.abc import Hashable, Iterable, Mapping, Sequence
 
 from pyvcs.merge.tree.directory_cache import base_name
 from pyvcs.merge.tree.nearest_paths import moved_folder, moved_path, nearest_pairs
@@ -45,22 +44,16 @@ class Contents(Protocol):
         """Return the content of a file, or None if it is larger."""
 
 
-def detect_renames(
-    contents: Contents,
-    deleted: Files,
-    added: Files,
-    *,
-    matters: Collection[bytes] | None = None,
-) -> Renames:
+def detect_renames(contents: Contents, deleted: Files, added: Files) -> Renames:
     """Return the old path of each renamed file, by its new path.
 
-    Only deleted files in `matters` are compared by similarity. If several files are equally
-    similar and equally near, the order of `deleted` and `added` decides.
+    If several files are equally similar and equally near, the order of `deleted` and `added`
+    decides.
     """
     search = _Search(contents, deleted, added)
     search.by_content()
-    search.by_name(matters)
-    search.by_similarity(matters)
+    search.by_name()
+    search.by_similarity()
     return search.found
 
 
@@ -123,9 +116,8 @@ class _Search:
                 news.setdefault(key(new, file), []).append(new)
         return [(olds[each], paths) for each, paths in news.items()]
 
-    def by_name(self, matters: Collection[bytes] | None) -> None:
+    def by_name(self) -> None:
         """Pair files whose name is unique among the deleted and added files, if clearly similar."""
-        self._leave(matters)
         if not self.deleted or not self.added:
             return
         old_names, new_names = _names(self.deleted), _names(self.added)
@@ -137,17 +129,11 @@ class _Search:
             if new in self.added and self._alike(old, new) >= MIN_BASENAME_SCORE:
                 self.pair(old, new)
 
-    def by_similarity(self, matters: Collection[bytes] | None) -> None:
+    def by_similarity(self) -> None:
         """Pair the most similar files."""
-        self._leave(matters)
         for *_, old, new in most_similar(self._measured(self.deleted), self._measured(self.added)):
             if old in self.deleted and new in self.added:
                 self.pair(old, new)
-
-    def _leave(self, matters: Collection[bytes] | None) -> None:
-        """Drop the deleted files that don't matter."""
-        if matters is not None:
-            self.deleted = {old: file for old, file in self.deleted.items() if old in matters}
 
     def _alike(self, old: bytes, new: bytes) -> int:
         one, other = self._spans(self.deleted[old]), self._spans(self.added[new])

@@ -86,9 +86,10 @@ def _renames(
     changes.sort(key=itemgetter(0))
     deleted = {path: old for path, old, new in changes if old is not None}
     added = {path: new for path, old, new in changes if new is not None}
-    renames = {
-        old: new for new, old in detect_renames(objects, deleted, added, matters=matters).items()
-    }
+    if not added or matters.isdisjoint(deleted):
+        return {}
+    # All deleted files compete, so that the pairs don't depend on what the other side changed.
+    renames = {old: new for new, old in detect_renames(objects, deleted, added).items()}
     if matters.isdisjoint(renames):
         return {}
     originals = _Originals(objects, deleted, added, renames)

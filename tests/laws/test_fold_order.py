@@ -51,6 +51,18 @@ def drawn_clashes(rng: random.Random, heads: int) -> list[Files]:
     return drawn_texts(rng, heads, CLASHING)
 
 
+def drawn_templates(rng: random.Random, heads: int) -> list[Files]:
+    """Return a base and its heads, with files so similar that renames are ambiguous."""
+    base = {
+        f"{rng.choice(['', 'd/', 'e/'])}{n}": [
+            f"t{line} {rng.choice([0, 0, 0, 0, n])}" for line in range(10)
+        ]
+        for n in range(5)
+    }
+    edited = [Author(rng, f"h{n}").edited(base, 3) for n in range(heads)]
+    return [texts(files) for files in (base, *edited)]
+
+
 def drawn_documents(rng: random.Random, heads: int) -> list[Files]:
     """Return a base and its heads, with documents so short that one edit can hide a rename."""
     indent = rng.choice([None, 1])
@@ -85,7 +97,7 @@ def drawn_documents(rng: random.Random, heads: int) -> list[Files]:
 
 
 @pytest.mark.parametrize(("heads", "count"), [(3, 150), (4, 40)])
-@pytest.mark.parametrize("draw", [drawn_texts, drawn_clashes, drawn_documents])
+@pytest.mark.parametrize("draw", [drawn_texts, drawn_clashes, drawn_templates, drawn_documents])
 def test_heads_of_one_base_merge_to_the_same_files_or_conflict_in_every_order(
     draw: Callable[[random.Random, int], list[Files]], heads: int, count: int
 ) -> None:
@@ -98,6 +110,40 @@ def test_heads_of_one_base_merge_to_the_same_files_or_conflict_in_every_order(
         assert len(found) == 1, seed
         clean += None not in found
     assert clean > count // 10
+
+
+def test_heads_that_forked_at_different_commits_have_one_clean_result_at_most() -> None:
+    """Some orders may conflict: a head that undoes a change helps only if it comes first."""
+    clean = 0
+    for seed in range(150):
+        past, rng = Past(), random.Random(seed)
+        first = Author(rng, "first").tree()
+        second = Author(rng, "second").edited(first, 2)
+        root = past.commit(texts(first))
+        later = past.commit(texts(second), root)
+        forks = (first, root), (second, later), (second, later)
+        heads = [
+            past.commit(texts(Author(rng, f"h{n}").edited(files, 2)), parent)
+            for n, (files, parent) in enumerate(forks)
+        ]
+        found = outcomes(past, heads) - {None}
+        assert len(found) <= 1, seed
+        clean += len(found)
+    assert clean > 15
+
+
+def test_the_renames_of_a_head_do_not_depend_on_which_files_the_others_edited() -> None:
+    past = Past()
+    one, other = "1\n2\n3\n4\n5\n6\n7\n8\n", "1\n2\n3\n4\n5\n6\na\nb\n"
+    root = past.commit({"one": one, "other": other})
+    sides = (
+        {"near one": one + "c\n", "near other": other.replace("4\n5\n6\n", "") + "d\n"},
+        {"one": one, "other": "0\n" + other},
+        {"one": "0\n" + one, "other": other},
+    )
+    expected = {path: "0\n" + content for path, content in sides[0].items()}
+    heads = [past.commit(files, root) for files in sides]
+    assert outcomes(past, heads) == {tree_of(past, expected)}
 
 
 def test_the_edit_of_one_head_does_not_hide_the_rename_of_another() -> None:
