@@ -13,7 +13,7 @@ PIP_INSTALL = -m pip install --quiet --quiet --disable-pip-version-check
 # Tests start thousands of Pythons: without bytecode, each of them compiles pyvcs.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: demo demo-live test test-s3 test-azure browser test-browser oldest check docs site picture bench corpus fuzz soak clean FORCE
+.PHONY: demo demo-live test test-s3 test-azure browser test-browser oldest check docs pin site picture bench corpus fuzz soak clean FORCE
 .DEFAULT_GOAL := test
 
 demo: .venv/.installed
@@ -51,6 +51,9 @@ oldest: .venv-oldest/.installed
 
 docs: .venv/.installed
 	@.venv/bin/python docs/reference.py
+
+pin: .venv/.installed
+	@PYTHONPATH=tests/support/generators .venv/bin/python tests/support/pins/pins.py $(if $(FAMILY),'$(FAMILY)')
 
 site: .venv-site/.installed
 	@.venv-site/bin/properdocs build --strict --config-file mkdocs.yml

@@ -10,8 +10,10 @@ from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 
-ENGINE = 3
-"""Version of the merge engine. It goes up whenever any merge would have a different result."""
+ENGINE = 4
+"""Version of the merge engine. It goes up whenever any merge would have a different result.
+
+`tests/laws/test_pinned_results.py` enforces this."""
 
 MAX_HEADS = 100
 """The most heads that a canonical merge combines."""

@@ -23,7 +23,7 @@ def repository(request: pytest.FixtureRequest, tmp_path: Path) -> Repository:
     return Repository.open(str(tmp_path / "copy"))
 
 
-def test_is_whole_and_its_merges_come_out_as_they_did(repository: Repository) -> None:
+def test_is_whole_and_keeps_the_tip_that_an_older_engine_merged(repository: Repository) -> None:
     assert check(repository).problems == ()
     assert str(repository.tip()) == TIP
 

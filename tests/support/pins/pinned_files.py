@@ -1,0 +1,198 @@
+"""Families of pinned merges of one file: every format, built-in rule and declared rule."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from functools import partial
+from typing import Any
+
+import pinned_samples as samples
+import pinned_writers as writers
+from dice import Dice
+from pinned_values import (
+    drawn_list,
+    drawn_object,
+    edited_lines,
+    edited_sequence,
+    edited_value,
+    line,
+    records,
+    sentence,
+    text_of,
+)
+
+from pyvcs.merge.driver import merge_file
+from pyvcs.merge.rules.rules_file import read_rules
+
+Family = Callable[[Dice], str]
+"""Draws one merge, and returns all that a commit would store of its result."""
+
+DRIVERS = (
+    *("auto", "json", "jsonl", "yaml", "toml", "ini", "lock", "union"),
+    *("text", "words", "binary", "ours-never"),
+)
+
+
+def merged(dice: Dice, path: str, texts: Sequence[str], rules: str = "") -> str:
+    """Merge base, ours and theirs, sometimes with unusual bytes or without the base."""
+    base, ours, theirs = _encoded(dice, texts)
+    result = merge_file(
+        path,
+        base=None if dice.one_in(25) else base,
+        ours=ours,
+        theirs=theirs,
+        rules=read_rules(f"version = 1\n{rules}".encode()),
+    )
+    conflicts = [(str(c.kind), c.pointer, c.base, c.ours, c.theirs) for c in result.conflicts]
+    return ascii((path, result.content, conflicts))
+
+
+def _encoded(dice: Dice, texts: Sequence[str]) -> list[bytes]:
+    ways: tuple[Callable[[str], bytes], ...] = (
+        lambda text: text.replace("\n", "\r\n").encode(),
+        lambda text: text.rstrip("\n").encode(),
+        lambda text: text.encode("utf-8-sig"),
+        lambda text: ("\ufeff" + text).encode("utf-16-le"),
+        lambda text: text.encode("latin-1", "replace"),
+        lambda text: text[: len(text) * 7 // 8].encode(),
+        lambda text: text.replace(": 1,", ": 1e0,").replace(": 2,", ": 2.00,").encode(),
+        lambda text: text.replace('"title"', '"size"').replace("title", "size").encode(),
+    )
+    way = dice.pick(ways)
+    unusual = dice.pick(((0, 1, 2), (0, 1, 2), (1,), (1, 2))) if dice.one_in(6) else ()
+    return [way(text) if n in unusual else text.encode() for n, text in enumerate(texts)]
+
+
+def _versions(dice: Dice, base: Any, write: Callable[[Any, int], str]) -> list[str]:
+    """Return a value and two edits of it as texts. One side sometimes changes the layout."""
+    focus, style = dice.below(60), dice.below(30)
+    ours, theirs = edited_value(dice, base, focus), edited_value(dice, base, focus)
+    return [write(base, style), write(ours, style + dice.one_in(12)), write(theirs, style)]
+
+
+def _documents(
+    paths: str, draw: Callable[[Dice], Any], write: Callable[[Any, int], str], dice: Dice
+) -> str:
+    return merged(dice, dice.pick(paths.split(" ")), _versions(dice, draw(dice), write))
+
+
+def _named(table: Sequence[samples.Sample], dice: Dice) -> str:
+    paths, draw, write = dice.pick(table)
+    return _documents(paths, draw, write, dice)
+
+
+def _edited_texts(dice: Dice, lines: list[str]) -> list[str]:
+    sides = [lines, lines]
+    for n in (0, 1):
+        for _ in dice.times(1, 3):
+            sides[n] = edited_lines(dice, sides[n])
+    return [text_of(each) for each in (lines, *sides)]
+
+
+def _text(dice: Dice) -> str:
+    path = dice.pick(("a.py", "notes.md", "CHANGELOG.md"))
+    return merged(dice, path, _edited_texts(dice, [line(dice) for _ in dice.times(0, 30)]))
+
+
+def _long_text(dice: Dice) -> str:
+    """Merge files with so many edits that the diff reaches its limits."""
+    length, kinds, rarity = dice.pick(((1_500, 12, 2), (25_000, 500_000, 30)))
+    base = [str(dice.below(kinds)) for _ in range(length)]
+    sides = [
+        [str(dice.below(kinds)) if dice.one_in(n) else each for each in base] for n in (rarity, 200)
+    ]
+    return merged(dice, "a.txt", [text_of(lines) for lines in (base, *sides)])
+
+
+def _words(dice: Dice) -> str:
+    texts = _edited_texts(dice, [f"{sentence(dice)}, {line(dice)}." for _ in dice.times(1, 3)])
+    return merged(dice, "notes.md", texts, '[[file]]\npath = "*.md"\ndriver = "words"\n')
+
+
+def _binary(dice: Dice) -> str:
+    first = "x" * dice.pick((0, 10, 7_999, 8_000)) + "\0"
+    texts = _edited_texts(dice, [line(dice) for _ in range(8)])
+    return merged(dice, "a.bin", [f"{first}\n{text}" for text in texts])
+
+
+def _ignore_file(dice: Dice) -> str:
+    patterns = ("*.log", "!keep.log", "/build/", "dist", "*.tmp", "!a.tmp", "# tools", "", ".env")
+    base = [dice.pick(patterns) for _ in dice.times(0, 4)]
+    sides = [edited_sequence(dice, base, dice.pick(patterns)) for _ in range(2)]
+    sides = [[*side, dice.pick(patterns)] if dice.one_in(2) else side for side in sides]
+    path = dice.pick((".gitignore", ".pyvcsignore", "web/.dockerignore", ".npmignore"))
+    return merged(dice, path, [text_of(lines) for lines in (base, *sides)])
+
+
+def _lock_file(dice: Dice) -> str:
+    """Merge a lock file in which each side adds, removes or updates packages."""
+    path, write = dice.pick(samples.LOCK_WRITERS)
+    base = {dice.pick(samples.PACKAGES): 1 for _ in dice.times(2, 6)}
+    sides = [dict(base), dict(base)]
+    for side in sides:
+        side.update({dice.pick(samples.PACKAGES): dice.below(4) for _ in dice.times(1, 2)})
+    versions = [sorted((name, n) for name, n in each.items() if n) for each in (base, *sides)]
+    return merged(dice, path, [write(packages) for packages in versions])
+
+
+def _declared(table: Sequence[tuple[str, Callable[[Dice], Any]]], dice: Dice) -> str:
+    rule, draw = dice.pick(table)
+    writer = {"json": writers.write_json, "yml": writers.write_yaml, "toml": writers.write_toml}
+    ending = dice.pick(("json", "json", "yml", "toml"))
+    rules = f'[[file]]\npath = "a.*"\n[[file.place]]\npointer = "/*"\n{rule}\n'
+    base = {key: draw(dice) for key in ("one", "two")[: 1 + dice.below(2)]}
+    return merged(dice, f"a.{ending}", _versions(dice, base, writer[ending]), rules)
+
+
+def _driver(dice: Dice) -> str:
+    write = dice.pick((writers.write_json, writers.write_yaml, writers.write_toml))
+    rules = f'[[file]]\npath = "data/**"\ndriver = "{dice.pick(DRIVERS)}"\n'
+    return merged(dice, "data/a", _versions(dice, drawn_object(dice), write), rules)
+
+
+def _sections(dice: Dice) -> dict[str, Any]:
+    return {name: drawn_object(dice, 0) for name in ("core", "tool", "*.py")}
+
+
+def _objects(dice: Dice) -> list[Any]:
+    return [{"name": f"r{n}", **drawn_object(dice, 1)} for n in dice.times(2, 3)]
+
+
+def _with_anchor(dice: Dice) -> dict[str, Any]:
+    job = {"<<": "*shared", **drawn_object(dice, 1)}
+    return {"shared": drawn_object(dice, 0), "job": job, "again": "*shared"}
+
+
+def _scripts(dice: Dice) -> dict[str, Any]:
+    return {key: text_of([sentence(dice) for _ in range(6)]) for key in ("run", "test")}
+
+
+FAMILIES: dict[str, tuple[Family, int]] = {
+    "text": (_text, 400),
+    "long texts": (_long_text, 5),
+    "words": (_words, 200),
+    "binary": (_binary, 30),
+    "ignore files": (_ignore_file, 100),
+    "lock files by entry": (_lock_file, 200),
+    "json": (partial(_documents, "a.json a.JSON data", drawn_object, writers.write_json), 400),
+    "json lists": (partial(_documents, "a.json", drawn_list, writers.write_json), 500),
+    "jsonc": (partial(_documents, "a.jsonc a.json", drawn_object, writers.write_jsonc), 150),
+    "json lines": (
+        partial(_documents, "a.jsonl a.json", partial(records, identity="id"), writers.write_jsonl),
+        100,
+    ),
+    "yaml": (partial(_documents, "a.yaml a.yml", drawn_object, writers.write_yaml), 250),
+    "yaml anchors": (partial(_documents, "a.yml", _with_anchor, writers.write_yaml), 60),
+    "yaml block scalars": (partial(_documents, "a.yml", _scripts, writers.write_yaml), 100),
+    "yaml streams": (partial(_documents, "a.yml", _objects, writers.write_yaml_stream), 60),
+    "toml": (partial(_documents, "a.toml", drawn_object, writers.write_toml), 250),
+    "ini": (partial(_documents, "a.ini a.cfg .editorconfig", _sections, writers.write_ini), 150),
+    "manifests": (partial(_named, samples.MANIFESTS), 400),
+    "lock files by value": (partial(_named, samples.LOCK_FILES), 200),
+    "notebooks": (partial(_named, samples.NOTEBOOKS), 200),
+    "drawings and maps": (partial(_named, samples.DRAWINGS), 100),
+    "declared drivers": (_driver, 120),
+    "declared structure": (partial(_declared, samples.STRUCTURE_RULES), 500),
+    "declared types": (partial(_declared, samples.TYPE_RULES), 400),
+}
+"""Each family, with its number of merges."""

@@ -1,0 +1,187 @@
+"""Families of pinned canonical merges: trees, many heads, criss-cross, and open conflicts."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import partial
+from typing import Any
+
+from dice import Dice
+from pasts import Past
+from pinned_files import Family
+from pinned_values import drawn_object, edited_lines, edited_value, records, sentence, text_of
+from pinned_writers import write_json
+
+from pyvcs.merge.server_merge import server_merge
+from pyvcs.objects.kind import Mode
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import files_of
+
+Files = dict[str, tuple[Mode, str]]
+
+FOLDERS = ("", "", "d/", "d/", "d/e/", "f/")
+NAMES = ("a", "b", "c", "e", "f", "g.txt")
+RULES = 'version = 1\n[[file]]\npath = "%s"\n[[file.place]]\npointer = "/**"\nmerge = "%s"\n'
+PATTERNS = ("*.json", "*.json", "/[a-c].j?on", "**/[!b]*", "[[:alpha:]].*")
+
+
+def _has_room(files: Mapping[str, object], path: str) -> bool:
+    """Return whether no file is at the path, above it or below it."""
+    one = f"{path}/".lower()
+    others = [f"{other}/".lower() for other in files]
+    return not any(one.startswith(other) or other.startswith(one) for other in others)
+
+
+def _put(dice: Dice, files: Files, file: tuple[Mode, str]) -> None:
+    name = dice.pick(NAMES)
+    path = dice.pick(FOLDERS) + (name.upper() if dice.one_in(6) else name)
+    if _has_room(files, path):
+        files[path] = file
+
+
+def _new_file(dice: Dice) -> tuple[Mode, str]:
+    mode = dice.pick((Mode.FILE,) * 6 + (Mode.EXECUTABLE, Mode.SYMLINK))
+    if mode is Mode.SYMLINK:
+        return mode, dice.pick(NAMES)
+    return mode, text_of([sentence(dice) for _ in dice.times(1, 12)])
+
+
+def _edited_file(dice: Dice, file: tuple[Mode, str]) -> tuple[Mode, str]:
+    mode, content = file
+    if mode is Mode.SYMLINK:
+        return mode, dice.pick(NAMES)
+    lines = content.split("\n")[:-1]
+    for _ in dice.times(1, dice.pick((1, 1, 4))):
+        lines = edited_lines(dice, lines)
+    return mode, text_of(lines)
+
+
+def _edit_tree(dice: Dice, files: Files) -> None:
+    way = dice.pick(
+        ("edit",) * 4 + ("rename", "both", "add", "add", "copy", "delete", "folder", "mode", "type")
+    )
+    if way == "add" or not files:
+        _put(dice, files, _new_file(dice))
+        return
+    path = dice.pick(sorted(files))
+    mode, content = files[path]
+    if way in ("edit", "both"):
+        files[path] = _edited_file(dice, files[path])
+    if way in ("rename", "both", "copy"):
+        _put(dice, files, files[path] if way == "copy" else files.pop(path))
+    elif way == "delete":
+        del files[path]
+    elif way == "type":
+        files[path] = _new_file(dice)
+    elif way == "mode" and mode is not Mode.SYMLINK:
+        files[path] = (Mode.EXECUTABLE if mode is Mode.FILE else Mode.FILE), content
+    elif way == "folder":
+        new = dice.pick(("x/", "y/", "x/d/"))
+        for old in sorted(each for each in files if each.startswith("d/")):
+            if _has_room(files, new + old[2:]):
+                files[new + old[2:]] = files.pop(old)
+
+
+def _files(past: Past, commit: Oid) -> Files:
+    found = files_of(past.objects, past.objects.commit(commit).tree)
+    return {path.decode(): (mode, past.objects.blob(oid).decode()) for path, (mode, oid) in found}
+
+
+def _root(dice: Dice, past: Past) -> Oid:
+    files: Files = {}
+    for _ in dice.times(2, 7):
+        _put(dice, files, _new_file(dice))
+    return past.commit(files)
+
+
+def _child(
+    dice: Dice, past: Past, parent: Oid, edits: int = 3, *, merging: tuple[Oid, ...] = ()
+) -> Oid:
+    """Commit a few edits, and keep most conflicts open. `merging` are parents to use instead."""
+    files = _files(past, parent)
+    for _ in dice.times(1, edits):
+        _edit_tree(dice, files)
+    still_open = tuple(oid for oid in past.objects.commit(parent).conflicts if not dice.one_in(4))
+    return past.commit(files, *(merging or [parent]), conflicts=still_open)
+
+
+def _described(past: Past, merge: Oid | None) -> str:
+    """Return the oid of a merge, which covers all of it, and its paths and conflicts to read."""
+    if merge is None:
+        return "no merge"
+    conflicts = [(str(each.kind), each.path, each.pointer) for each in past.conflicts(merge)]
+    return ascii((str(merge), sorted(_files(past, merge)), conflicts))
+
+
+def _heads(count: int, edits: int, dice: Dice) -> str:
+    """Merge heads of which some forked later than others, and a few have no common ancestor."""
+    past = Past()
+    root = _root(dice, past)
+    forks = [root, root, _child(dice, past, root, 1)]
+    heads = [_child(dice, past, dice.pick(forks), edits) for _ in range(count)]
+    return _described(past, past.merge(*heads, *([_root(dice, past)] if dice.one_in(20) else [])))
+
+
+def _server(dice: Dice) -> str:
+    past = Past()
+    root = _root(dice, past)
+    heads = [_child(dice, past, root, 2) for _ in range(4)]
+    return _described(past, server_merge(past.objects, past.history, heads))
+
+
+def _criss_cross(dice: Dice) -> str:
+    """In each round, every replica commits its own merge of the heads that it has heard of."""
+    past = Past()
+    root = _root(dice, past)
+    heads = [_child(dice, past, root, 2) for _ in dice.times(2, 4)]
+    for _ in dice.times(1, 2):
+        known = [tuple(oid for oid in heads if oid == own or dice.below(5)) for own in heads]
+        heads = [_child(dice, past, past.merge(*each), 2, merging=each) for each in known]
+    return _described(past, past.merge(past.merge(*heads[:2]), *heads[2:]))
+
+
+def _open_conflicts(dice: Dice) -> str:
+    """Merge a tree with open conflicts again, with its own children and with a late head."""
+    past = Past()
+    root = _root(dice, past)
+    one, other, late = (_child(dice, past, root, 5) for _ in range(3))
+    fork = _child(dice, past, past.merge(one, other), 1)
+    heads = _child(dice, past, fork), dice.pick((late, _child(dice, past, fork)))
+    return _described(past, past.merge(*heads))
+
+
+def _documents(dice: Dice) -> str:
+    """Merge a document in rounds, with open conflicts inside it, renames, and rules in the tree.
+
+    Each round edits one side's value, because reading the result would need a parser.
+    """
+    past = Past()
+    value: Any = {"size": 1, "items": records(dice, "id"), **drawn_object(dice, 1)}
+    style, focus, has_rules = dice.below(6), dice.below(60), dice.one_in(2)
+
+    def commit(value: Any, parents: tuple[Oid, ...], *, may_differ: bool = True) -> Oid:
+        files = {"b.json" if may_differ and dice.one_in(8) else "a.json": write_json(value, style)}
+        if has_rules:
+            files[".pyvcs.toml"] = RULES % (dice.pick(PATTERNS), dice.pick(("counter", "max", "?")))
+        known = [oid for parent in parents for oid in past.objects.commit(parent).conflicts]
+        still_open = tuple(oid for oid in known if not dice.one_in(4))
+        return past.commit(files, *parents, conflicts=still_open)
+
+    tip = commit(value, (), may_differ=False)
+    for _ in dice.times(1, 3):
+        values = [edited_value(dice, value, focus) for _ in dice.times(2, 3)]
+        fork = commit(value, (tip,)) if dice.one_in(2) else tip
+        tip, value = past.merge(*(commit(each, (fork,)) for each in values)), values[0]
+    return _described(past, tip)
+
+
+FAMILIES: dict[str, tuple[Family, int]] = {
+    "trees": (partial(_heads, 2, 5), 500),
+    "three heads": (partial(_heads, 3, 3), 250),
+    "five heads": (partial(_heads, 5, 2), 60),
+    "server merges": (_server, 50),
+    "criss-cross": (_criss_cross, 100),
+    "open conflicts in trees": (_open_conflicts, 120),
+    "open conflicts in documents": (_documents, 120),
+}
+"""Each family, with its number of merges."""
