@@ -113,7 +113,7 @@ def replace_value(document: Document, value: Json, like: Iterable[bytes] = ()) -
     """
     check_depth(value)
     style, is_lines = document.style, document.format.name == "jsonl"
-    formatting = format_value, comma = document.format.formatting(style)
+    format_value, comma = document.format.formatting(style)
     is_plain = _is_plain_json(document)
     for content in () if is_plain else like:
         with suppress(CannotWrite, NotJson, UnicodeEncodeError):
@@ -122,11 +122,13 @@ def replace_value(document: Document, value: Json, like: Iterable[bytes] = ()) -
                 value, base=there, ours=here, theirs=there, format_value=format_value, comma=comma
             )
             return _with_text(document, text, value)
-    with suppress(CannotWrite, NotJson, UnicodeEncodeError):
-        parts = [*edited_parts(value, document.node(style), *formatting)]
-        text = replace_parts(document.text, parts) if value or not is_lines else ""
-        is_modular = document.format.name == "json"  # each part is a document, so check only these
-        return _with_text(document, text, value, parts if is_modular else ())
+    is_modular = document.format.name == "json"  # each part is a document, so check only these
+    # The old style may not fit: a block of YAML would take in the blank lines below it.
+    for write in format_value, lambda new, _like, indent: format_value(new, "", indent):
+        with suppress(CannotWrite, NotJson, UnicodeEncodeError):
+            parts = [*edited_parts(value, document.node(style), write, comma)]
+            text = replace_parts(document.text, parts) if value or not is_lines else ""
+            return _with_text(document, text, value, parts if is_modular else ())
     if not is_plain:
         raise CannotWrite("the file doesn't show how to write this value")
     return document.format.read(dump_json(value, style))

@@ -12,6 +12,7 @@ import re
 from collections import Counter
 from collections.abc import Callable
 
+from pyvcs.merge.documents.block_scalar import format_block
 from pyvcs.merge.documents.document import node_format
 from pyvcs.merge.documents.node import (
     CannotWrite,
@@ -172,7 +173,8 @@ class _Reader:
             return end
         if "+" in self._text[start:end].partition("\n")[0]:  # keeps blank lines at the end
             return end - self._text[start:end].endswith("\n")
-        return start + len(self._text[start:end].rstrip(" \n"))
+        last = start + len(self._text[start:end].rstrip(" \n"))
+        return last + len(self._text[last:end].partition("\n")[0])
 
 
 def _scalar(event: Event) -> Json:
@@ -187,17 +189,20 @@ def yaml_marks(text: str) -> Counter[str]:
     return Counter(mark.rstrip(" \t") for mark in _MARK.findall(text))
 
 
-def format_yaml_value(value: Json, like: str, _indent: str = "") -> str:
-    """Format a value with the same quotes as its neighbour, if possible.
+def format_yaml_value(value: Json, like: str, indent: str = "") -> str:
+    """Format a value with the same quotes or block style as its neighbour, if possible.
 
     A new list or mapping is written like JSON, on one line. The caller parses the result again.
     """
     if isinstance(value, str) and value.startswith(_ALIAS):
         return value.strip("\0")
+    block = format_block(value, like, indent) if isinstance(value, str) else None
+    if block and _reads_as(f"{indent}- {block}\n", [value]):
+        return block
     if isinstance(value, str) and "\n" not in value:
         if like.startswith("'"):
             return "'" + value.replace("'", "''") + "'"
-        if not like.startswith('"') and _is_plain(value):
+        if not like.startswith('"') and _reads_as(f"- {value}", [value]):
             return value
     text = dump_json(value, JsonStyle()).decode()
     if isinstance(value, (dict, list)) and _MAYBE_TYPED.search(text):
@@ -205,10 +210,10 @@ def format_yaml_value(value: Json, like: str, _indent: str = "") -> str:
     return _ALIAS_IN_JSON.sub(r"\1", text)
 
 
-def _is_plain(text: str) -> bool:
-    """Return whether YAML reads a text as itself if it has no quotes."""
+def _reads_as(text: str, value: Json) -> bool:
+    """Return whether a text is YAML with this value."""
     try:
-        return read_yaml(f"- {text}").value == [text]
+        return read_yaml(text).value == value
     except InvalidDocument:
         return False
 

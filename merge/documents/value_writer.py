@@ -31,7 +31,8 @@ if TYPE_CHECKING:
 
 FormatValue: TypeAlias = Callable[[Json, str, str], str]
 """Formats a value that no version has. The arguments are the value, the text of a neighbour, which
-may be empty, and the indentation of the line. Raises CannotWrite if this is impossible."""
+may be empty, and the indentation of the line or of the key. Raises CannotWrite if this is
+impossible."""
 
 _Places: TypeAlias = "Sequence[Place | None]"
 """The same value in base, ours and theirs."""
@@ -66,9 +67,11 @@ class ValueWriter:
         if chosen is None:
             equal = [each for each in places if each and identical_values(each.node.value, value)]
             chosen = max(equal, key=lambda place: place.body.text, default=None)
-        return chosen.body.moved_to(column) if chosen else self._new_text(value, places, indent)
+        if chosen is None:
+            return self._new_text(value, places, column, indent.ljust(column))
+        return chosen.body.moved_to(column)
 
-    def _new_text(self, value: Json, places: _Places, indent: str) -> str:
+    def _new_text(self, value: Json, places: _Places, column: int, indent: str) -> str:
         """Return a value that no version has."""
         near = max(filter(None, places[1:]), key=lambda place: place.body.text, default=None)
         if near is None:
@@ -80,7 +83,8 @@ class ValueWriter:
             if (isinstance(value, (dict, list)) and value) or label not in ("", ":"):
                 raise CannotWrite("no version shows how to write this value")
             lead = label + " "  # the block has become a scalar, [] or {}
-        return lead + self.format_value(value, text[start : near.node.end], indent)
+        like = Piece(text[start : near.node.end], near.column).moved_to(column)
+        return lead + self.format_value(value, like, indent)
 
 
 def _is_like(value: Json, merged: Json) -> bool:

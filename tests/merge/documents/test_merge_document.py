@@ -201,7 +201,7 @@ def test_rules_apply_by_pointer(path: str, text: str, pointer: str) -> None:
         ("a.yaml", "x: a\n", "*.js", 'x: "*.js"\n'),
         ("a.yaml", "x: a\n", "3.10", 'x: "3.10"\n'),
         ("a.yaml", "x: 'a'\n", "it's", "x: 'it''s'\n"),
-        ("a.yaml", "x: |\n  a\n  b\ny: 1\n", "c\nd\n", 'x: "c\\nd\\n"\ny: 1\n'),
+        ("a.yaml", "x: |\n  a\n  b\ny: 1\n", "c\nd\n", "x: |\n  c\n  d\ny: 1\n"),
         ("a.yaml", "b: &b 1\nx: 'a'\n", "\0*b", "b: &b 1\nx: *b\n"),
         ("a.toml", 'x = "a"  # why\n', 'say "a"', "x = 'say \"a\"'  # why\n"),
         ("a.toml", "x = 1.5\n", Number("2.50"), "x = 2.50\n"),
