@@ -105,7 +105,7 @@ def _merge_package(package: Chunk[bytes]) -> Sequence[Chunk[bytes]]:
     families = _families(package)
     entries = [*map(_merge_family, families)]
     if None not in entries and not _are_rivals(package, families):
-        return [_resolved(sorted(chain(*filter(None, entries)), key=_rank))]
+        return [_resolved(sorted(sorted(chain(*filter(None, entries))), key=_rank))]
     sides = package.base, package.ours, package.theirs
     return [Chunk.unstable(*(split_lines(b"".join(side)) for side in sides))]
 
@@ -161,7 +161,7 @@ def _are_rivals(package: Chunk[bytes], families: Sequence[Chunk[bytes]]) -> bool
     if any(not family.ours and not family.theirs for family in families):
         return True
     both_grew = min(len(package.ours), len(package.theirs)) > len(package.base)
-    return both_grew and not _specifiers(package.ours[0])
+    return both_grew and not any(map(_specifiers, package.ours + package.theirs))
 
 
 def _by_lines(base: bytes, ours: bytes, theirs: bytes) -> tuple[Chunk[bytes], ...]:

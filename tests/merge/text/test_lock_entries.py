@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 import pytest
-from hypothesis import given
+from hypothesis import example, given
 from hypothesis import strategies as st
 
 from pyvcs.merge import merge_file
@@ -153,6 +153,7 @@ scraps = st.lists(st.sampled_from([*LINES, b"  resolved 1\n", b' "a",\n', b"\xff
 
 
 @given(scraps, scraps, scraps)
+@example(b"\n", b"[[package]]\n", b"? \n")
 def test_any_text_merges_the_same_with_the_sides_swapped(
     base: bytes, ours: bytes, theirs: bytes
 ) -> None:
