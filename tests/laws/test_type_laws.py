@@ -41,7 +41,7 @@ each_type = pytest.mark.parametrize("name", sorted(ALL))
 
 def merged(name: str, base: Json, ours: Json, theirs: Json) -> Any:
     rule = ValueRule(merger=ALL[name], name=name)
-    rules = FileRules(places=((PointerPattern.parse(""), rule),), is_builtin=False)
+    rules = FileRules(places=((PointerPattern.parse(""), rule),))
     return merge_json(base=base, ours=ours, theirs=theirs, rules=rules)
 
 

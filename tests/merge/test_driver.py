@@ -74,8 +74,9 @@ def test_a_text_added_on_both_sides_is_a_conflict_of_its_own_kind() -> None:
     assert merged(b"a", None, b"same\n", b"same\n").is_clean
 
 
-def test_a_document_added_on_both_sides_merges_as_if_base_were_empty() -> None:
-    assert merged(b"a.json", None, b'{"a": 1}', b'{"b": 1}').content == b'{"a": 1, "b": 1}'
+def test_two_different_new_documents_are_in_conflict() -> None:
+    result = merged(b"a.json", None, b'{"a": 1}', b'{"b": 1}')
+    assert result.conflicts == (FileConflict(ConflictKind.VALUE, "", None, b'{"a":1}', b'{"b":1}'),)
     result = merged(b"a.json", None, b"[1]", b"[2]")
     assert result.conflicts == (FileConflict(ConflictKind.ORDER, "", b"[]", b"[1]", b"[2]"),)
 

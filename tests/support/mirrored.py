@@ -6,15 +6,18 @@ import json
 from typing import Any
 
 from pyvcs.merge.driver import merge_file
-from pyvcs.merge.json.merge_json import MergedJson, merge_json
+from pyvcs.merge.json import merge_json
+from pyvcs.merge.json.merge_json import MergedJson
+from pyvcs.merge.json.read_value_rule import rules_of_mapping
 from pyvcs.merge.json.value_merge import JsonConflict
 from pyvcs.merge.merged_file import MergedFile
 
 
-def merged_both_ways(base: Any, ours: Any, theirs: Any) -> MergedJson:
-    """Merge JSON values, and check that swapping the sides mirrors the merge."""
-    merged = merge_json(base=base, ours=ours, theirs=theirs)
-    mirrored = merge_json(base=base, ours=theirs, theirs=ours)
+def merged_both_ways(base: Any, ours: Any, theirs: Any, rules: Any = None) -> MergedJson:
+    """Merge JSON values without asking their lines, and check that the sides can be swapped."""
+    found = rules_of_mapping(rules or {})
+    merged = merge_json.merge_values(base=base, ours=ours, theirs=theirs, rules=found)
+    mirrored = merge_json.merge_values(base=base, ours=theirs, theirs=ours, rules=found)
     assert repr(mirrored.value) == repr(merged.value)
     assert mirrored.conflicts == tuple(
         JsonConflict(c.kind, c.pointer, c.base, c.theirs, c.ours) for c in merged.conflicts

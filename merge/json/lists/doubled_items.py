@@ -51,6 +51,7 @@ def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -
     found = [name for name in moved if all(count[name] < 2 for count in counts)]
     found += new
     by_ours, by_theirs = (_outermost(side, found, counts[0]) for side in (by_ours, by_theirs))
+    known = {conflict.pointer for conflict in merge.conflicts}
     for name in found:
         places: list[tuple[Path, SideValue, SideValue]] = []
         if name in by_ours:
@@ -60,7 +61,9 @@ def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -
             places.append((path, ABSENT, value))
         old: SideValue = left[name][1] if name in left else ABSENT
         for path, one, other in sorted(places, key=lambda place: join_pointer(place[0])):
-            merge.add_conflict(ConflictKind.VALUE_DELETE, path, old, one, other)
+            merge.is_firm = True
+            if join_pointer(path) not in known:
+                merge.add_conflict(ConflictKind.VALUE_DELETE, path, old, one, other)
             old = ABSENT  # base had it only once
 
 

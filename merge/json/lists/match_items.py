@@ -3,8 +3,8 @@
 Idea.        Items with an identity, such as an `id`, match by it, wherever they moved. Others match
              if they are equal: first in order, like lines in a diff, then those that have moved.
              The remaining items were edited, so match similar ones: first those that follow the
-             same match and surely belong together, then all others. An item at the place of another
-             one has replaced it.
+             same match, and have no rival or kept their position; then all others. An item at the
+             place of another one has replaced it.
 Invariant.   No item matches two others. Items with different identities are never the `same`.
 Cost.        A diff, and SimilarItems between two matches.
 Result.      Matches: the `same` items merge inside, `replaced` ones only as a whole.
@@ -82,7 +82,10 @@ def match_items(
     old, new = _unmatched(same, *map(range, sizes))
     edited: dict[int, int] = {}
     for was, now in _gaps(same, old, new):
-        edited |= similar.match(before.without_id(was), after.without_id(now), surely=True)
+        was, now = before.without_id(was), after.without_id(now)
+        edited |= similar.match(was, now, surely=True)
+        if len(was) == len(now):  # similarity and position agree
+            edited |= similar.match(was, now).items() & zip(now, was, strict=True)
     same |= edited
     old, new = _unmatched(edited, old, new)
     replaced = similar.match(before.without_id(old), after.without_id(new))

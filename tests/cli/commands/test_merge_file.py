@@ -85,7 +85,8 @@ def test_type_json_says_why_a_file_is_not_json(
 
 def test_an_empty_base_means_that_both_added_the_file(terminal: Terminal) -> None:
     names = write(terminal, ("", '{"a": 1}\n', '{"b": 2}\n'), ".json")
-    assert json.loads(terminal.run("merge-file", *names).out) == {"a": 1, "b": 2}
+    [conflict] = json.loads(terminal.run("merge-file", "--json", *names, code=1).out)["conflicts"]
+    assert (conflict["pointer"], conflict["base"]) == ("", None)
 
 
 def test_keys_tell_items_apart(terminal: Terminal) -> None:

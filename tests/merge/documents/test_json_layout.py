@@ -15,7 +15,7 @@ from pyvcs.merge.documents.json_text import json_node
 from pyvcs.merge.documents.merge_document import merge_json_text
 from pyvcs.merge.documents.write_document import write_document
 from pyvcs.merge.json.equality import identical_values
-from pyvcs.merge.json.merge_json import merge_json
+from pyvcs.merge.json.merge_json import merge_values
 from pyvcs.merge.json.value import Json, parse_json
 
 IRREGULAR = """\
@@ -161,7 +161,7 @@ def test_whatever_the_layout_the_text_is_that_of_the_merged_value(seed: int) -> 
     merged = merge_json_text(base=base, ours=ours, theirs=theirs)
     assert merged.content == merge_json_text(base=base, ours=theirs, theirs=ours).content
     old, one, other = (parse_json(text).value for text in texts)
-    expected = merge_json(base=old, ours=one, theirs=other)
+    expected = merge_values(base=old, ours=one, theirs=other)
     found = parse_json(merged.content).value
     assert merged.is_clean or identical_values(found, expected.value)
 

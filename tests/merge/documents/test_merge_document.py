@@ -361,11 +361,3 @@ def test_a_conflict_in_the_last_of_two_documents_has_markers() -> None:
     merged = merge_texts("web.yaml", SERVICE + second, ours, theirs)
     assert [each.pointer for each in merged.conflicts] == [None]
     assert b"<<<<<<<" in merged.content
-
-
-def test_an_item_with_another_name_is_another_item() -> None:
-    base = "".join(f"- name: {n}\n  disk: 10\n  image: small\n  cpu: 1\n" for n in "ab")
-    ours, theirs = base.replace("name: a", "name: c"), base.replace("cpu: 1", "cpu: 2")
-    assert not merge_texts(
-        "machines.yaml", base, ours.replace("disk: 10", "disk: 20"), theirs
-    ).is_clean

@@ -23,7 +23,6 @@ from pyvcs.merge.result import ConflictKind
         ({"a": 1, "b": 2}, {"a": 1}, {"a": 3, "b": 2}, {"a": 3}),
         ({"a": 1}, {"a": 2, "n": [1]}, {"a": 2, "n": [1]}, {"a": 2, "n": [1]}),
         ({"o": {"a": 1}}, {"o": {"a": 2}}, {"o": {"a": 1, "b": 1}}, {"o": {"a": 2, "b": 1}}),
-        ({}, {"n": {"a": 1}}, {"n": {"b": 1}}, {"n": {"a": 1, "b": 1}}),
         (1, 1.0, 2, 2),
         ([1], {"a": 1}, [1], {"a": 1}),
         ({"t": "a\nb\nc\n"}, {"t": "A\nb\nc\n"}, {"t": "a\nb\nC\n"}, {"t": "A\nb\nC\n"}),
@@ -144,10 +143,10 @@ def test_an_unknown_base_equals_nothing(base: Any, ours: Json, theirs: Json, cle
     assert merged_both_ways(base, ours, theirs).is_clean is clean
 
 
-def test_a_document_added_on_both_sides_merges_key_by_key() -> None:
-    assert merged_both_ways(ABSENT, {"a": 1}, {"b": 2}).value == {"a": 1, "b": 2}
-    assert not merged_both_ways(ABSENT, {"a": 1}, {"a": 2}).is_clean
-    assert not merged_both_ways(ABSENT, [1], [2]).is_clean
+def test_a_document_added_on_both_sides_is_clean_only_if_it_is_the_same() -> None:
+    assert not merged_both_ways(ABSENT, {"a": 1}, {"b": 2}).is_clean
+    assert not merged_both_ways(ABSENT, [1], [1, 2]).is_clean
+    assert merged_both_ways(ABSENT, {"a": 1, "b": 2}, {"b": 2, "a": 1}).is_clean
     assert merged_both_ways(ABSENT, [1], [1]).is_clean
 
 
@@ -196,8 +195,3 @@ def test_two_new_records_under_one_counted_key_do_not_mix(key: str) -> None:
     merged = merge_json(base=tea, ours={**tea, key: rent}, theirs={**tea, key: call})
     assert merged.value[key] in (rent, call)
     assert [(one.ours, one.theirs) for one in merged.conflicts] == [(rent, call)]
-
-
-def test_new_objects_of_one_name_merge() -> None:
-    merged = merge_json(base={}, ours={"scripts": {"a": 1}}, theirs={"scripts": {"b": 1}})
-    assert merged.value == {"scripts": {"a": 1, "b": 1}}

@@ -1,4 +1,4 @@
-"""Objects merge member by member, also if a side renamed a key."""
+"""Objects merge member by member."""
 
 from __future__ import annotations
 
@@ -8,7 +8,8 @@ import pytest
 from mirrored import merged_both_ways
 
 from pyvcs.merge.documents.merge_document import merge_json_text
-from pyvcs.merge.json.value import Json
+from pyvcs.merge.json.value import ABSENT, Json
+from pyvcs.merge.json.value_merge import JsonConflict
 from pyvcs.merge.result import ConflictKind
 
 HARBOUR: Json = {"depth": 4, "berths": 20, "fuel": False}
@@ -19,21 +20,16 @@ def text(value: Json) -> bytes:
     return json.dumps(value, indent=2).encode()
 
 
-def test_an_edit_follows_a_renamed_key_for_a_person_to_review() -> None:
+def test_values_alone_do_not_show_that_a_key_was_renamed() -> None:
     merged = merged_both_ways({"old quay": HARBOUR}, {"quay": HARBOUR}, {"old quay": FUELLED})
-    assert merged.value == {"quay": FUELLED}
-    assert [(c.kind, c.pointer, c.base, c.ours, c.theirs) for c in merged.conflicts] == [
-        (ConflictKind.REVIEW, "/quay", HARBOUR, HARBOUR, FUELLED)
-    ]
+    assert [(c.kind, c.pointer) for c in merged.conflicts] == [("value/delete", "/old quay")]
 
 
-def test_an_edit_never_lands_in_a_new_member_that_is_similar() -> None:
-    def crew(name: str, role: str, desk: int) -> bytes:
-        return text({name: {"team": "tides", "role": role, "city": "Oslo", "desk": desk}})
-
-    base, ours, theirs = crew("ann", "dev", 4), crew("bob", "dev", 5), crew("ann", "lead", 4)
-    merged = merge_json_text(base=base, ours=ours, theirs=theirs)
-    assert [each.kind for each in merged.conflicts] == [ConflictKind.VALUE_DELETE]
+def test_a_new_object_in_the_place_of_a_deleted_one_may_be_that_one() -> None:
+    merged = merged_both_ways({"a": 1, "old quay": HARBOUR}, {"a": 1, "quay": FUELLED}, {"a": 1})
+    assert merged.conflicts == (
+        JsonConflict(ConflictKind.VALUE_DELETE, "/quay", HARBOUR, FUELLED, ABSENT),
+    )
 
 
 def test_a_merge_by_lines_settles_whether_a_key_was_renamed() -> None:
@@ -59,3 +55,23 @@ def test_a_copy_of_what_still_stands_is_no_renamed_key() -> None:
 def test_two_new_keys_for_one_object_are_a_conflict(name: str) -> None:
     merged = merged_both_ways({"old quay": HARBOUR}, {"quay": HARBOUR}, {name: HARBOUR})
     assert merged.is_clean is (name == "quay")
+
+
+def test_two_new_objects_are_only_united_if_a_rule_says_that_they_are_maps() -> None:
+    sides: tuple[Json, Json, Json] = (
+        {},
+        {"pod": {"a": 1, "privileged": True}},
+        {"pod": {"a": 1, "b": 2}},
+    )
+    assert [c.pointer for c in merged_both_ways(*sides).conflicts] == ["/pod"]
+    united = merged_both_ways(*sides, {"/pod": {"whole": False}})
+    assert (united.is_clean, united.value) == (True, {"pod": {"a": 1, "b": 2, "privileged": True}})
+
+
+def test_two_new_keys_at_one_place_conflict_in_an_ordered_map() -> None:
+    rules = {"": {"ordered": True}}
+    base, last = {"a": 1}, {"a": 1, "z": 1}
+    assert merged_both_ways(base, last, {"a": 1, "b": 1}).is_clean
+    assert merged_both_ways(base, last, {"b": 1, "a": 1}, rules).is_clean
+    [conflict] = merged_both_ways(base, last, {"a": 1, "b": 1}, rules).conflicts
+    assert (conflict.kind, conflict.pointer) == ("review", "")

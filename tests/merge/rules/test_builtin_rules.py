@@ -18,6 +18,7 @@ from pyvcs.merge.rules.rules_file import read_rules
 from pyvcs.merge.rules.rules_for_path import rules_for_path
 
 RULES = {
+    "manifests": b"package.json",
     "lock-files": b"deep/composer.lock",
     "notebooks": b"a.ipynb",
     "excalidraw": b"a.excalidraw",
@@ -52,15 +53,6 @@ def test_two_shapes_of_a_feature_are_a_conflict_and_its_properties_merge() -> No
     found = json.loads(merged.content)["features"][1]
     assert found["properties"] == {"id": "a", "name": "A", "year": 2020}
     assert found["geometry"]["coordinates"] in ([[0, 5], [1, 1], [2, 2]], [[0, 0], [1, 1], [2, 7]])
-
-
-def test_a_feature_is_reviewed_whose_shape_and_properties_two_sides_changed_on_one_line() -> None:
-    base = {"properties": {"name": "Bay"}, "geometry": {"coordinates": [1, 2]}}
-    moved = {**base, "geometry": {"coordinates": [1, 3]}}
-    named = {**base, "properties": {"name": "The Bay"}}
-    merged = merge_texts("bay.geojson", *map(json.dumps, (base, moved, named)))
-    assert [(str(each.kind), each.pointer) for each in merged.conflicts] == [("review", "")]
-    assert json.loads(merged.content) == {**named, "geometry": moved["geometry"]}
 
 
 def test_features_that_lines_keep_apart_are_merged_as_git_merges_them() -> None:
@@ -151,3 +143,63 @@ def test_two_edits_of_an_element_of_excalidraw_merge() -> None:
 
     merged = merge_values("plan.excalidraw", drawing(1), drawing(2, x=5), drawing(3, y=7))
     assert clean_value(merged) == drawing(3, x=5, y=7)
+
+
+def requirements(*items: str, table: str = "project", key: str = "dependencies") -> str:
+    return f"[{table}]\n{key} = [\n" + "".join(f"    {json.dumps(x)},\n" for x in items) + "]\n"
+
+
+@pytest.mark.parametrize(
+    "place",
+    [
+        {},
+        {"table": "project.optional-dependencies", "key": "docs"},
+        {"table": "dependency-groups", "key": "dev"},
+        {"table": "build-system", "key": "requires"},
+    ],
+)
+@pytest.mark.parametrize(
+    ("base", "ours", "theirs", "expected"),
+    [
+        ("a z", "a b>=1 D z", "a b-c z", "a b>=1 b-c D z"),
+        ("z a", "z a c", "z a b", "z a b c"),
+        ("a==1 m", "a==2 m", "a==1 b m", "a==2 b m"),
+        ("a m", "a b m", "a m b", "a b m"),
+        ("a", 'a b;os=="nt"', 'a b>2;os=="posix"', 'a b;os=="nt" b>2;os=="posix"'),
+        ("a m", "a B_c>1 m", "a m b-c<1", None),
+        ("a[x] a[y] m", "a[x] a[y] b>1 m", "a[x] a[y] m b<1", None),
+        ("a==1 m", "a==2 m", "m a==3", None),
+        ("a;x m", "a;y m", "a;z m", None),
+        ("a==1 m", "a==2 m", "m", None),
+    ],
+)
+def test_python_requirements_are_a_set_of_packages(
+    place: dict[str, str], base: str, ours: str, theirs: str, expected: str | None
+) -> None:
+    texts = (requirements(*each.split(), **place) for each in (base, ours, theirs))
+    merged = merge_texts("pyproject.toml", *texts)
+    assert merged.is_clean is (expected is not None)
+    assert expected is None or merged.content.decode() == requirements(*expected.split(), **place)
+
+
+@pytest.mark.parametrize(
+    ("path", "template", "ours", "theirs", "is_clean"),
+    [
+        ("Cargo.toml", '[workspace]\nmembers = ["a"%s]\n', ', "b"', ', "c"', True),
+        ("Cargo.toml", "[package]\n%s", "[dependencies]\na = 1\n", "[dependencies]\nb = 1\n", True),
+        ("Cargo.toml", '[dependencies.a]\ngit = "u"\n%s', 'tag = "1"\n', 'rev = "2"\n', False),
+        ("Cargo.toml", '[dev-dependencies]\na = {git = "u"%s}\n', ", tag = 1", ", rev = 2", False),
+        ("Cargo.toml", '[dependencies.a]\ngit = "u"\n%s', "tag = 1\n", "optional = true\n", True),
+        ("package.json", '{"a": 1%s}', ', "scripts": {"a": 1}', ', "scripts": {"b": 1}', True),
+        ("package.json", '{"bundleDependencies": ["a"%s]}', ', "b"', ', "c"', True),
+        ("package.json", '{"exports": {".": {"a": 1%s}}}', ', "b": 1', ', "c": 1', False),
+        (".editorconfig", "[*]\na = 1\n%s", "[*.b]\na = 2\n", "[*.c]\na = 3\n", False),
+        (".github/workflows/a.yml", "on: {push: {a: 1%s}}", ", tags: 1", ", tags-ignore: 1", False),
+        (".github/workflows/a.yml", "on:\n  push: {a: 1%s}\n", ", tags: 1", ", paths: 1", True),
+    ],
+)
+def test_manifests_know_their_sets_orders_and_decisions(
+    path: str, template: str, ours: str, theirs: str, is_clean: bool
+) -> None:
+    merged = merge_texts(path, template % "", template % ours, template % theirs)
+    assert merged.is_clean is is_clean

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
 from mirrored import clean_value, merge_values
 
 from pyvcs.merge.json.value import ABSENT
@@ -61,7 +62,7 @@ def test_a_cell_that_was_run_and_edited_is_one_cell() -> None:
     theirs["cells"][1]["source"] = [*LONG.splitlines(keepends=True)[:-1], "print('sum', total)"]
     cell = clean_value(merge_values("a.ipynb", base, ours, theirs))["cells"][1]
     assert cell["source"] == theirs["cells"][1]["source"]
-    assert (cell["execution_count"], cell["outputs"]) == (7, [{"text": "12"}])
+    assert (cell["execution_count"], cell["outputs"]) == (3, [{"text": "12"}])
 
 
 def test_a_cell_that_was_run_is_not_one_that_was_cleared() -> None:
@@ -100,7 +101,7 @@ def test_cells_that_became_equal_merge_alike_from_both_sides() -> None:
         return notebook
 
     merged = merge_values("a.ipynb", run("a", "b"), run("x", "x"), run("a", "x"))
-    assert [conflict.pointer for conflict in merged.conflicts] == ["/cells"]
+    assert clean_value(merged) == run("x", "x")
 
 
 def test_sources_merge_by_line_and_conflict_by_line() -> None:
@@ -136,3 +137,21 @@ def test_when_a_cell_ran_never_conflicts() -> None:
         for day in (1, 2, 3)
     )
     assert clean_value(merge_values("tides.ipynb", base, ours, theirs)) == theirs
+
+
+def ran(source: str, output: str | None, count: int | None) -> Any:
+    return cells(source, id="a", outputs=[{"text": output}] * bool(output), execution_count=count)
+
+
+@pytest.mark.parametrize("old", [("6", 1), (None, None)])
+@pytest.mark.parametrize("own", [("7", 2), ("6", 1), (None, None)])
+def test_a_cell_has_the_outputs_of_the_side_that_changed_its_source(old: Any, own: Any) -> None:
+    edited = ran(LONG + "\nprint(1)", *own)
+    merged = merge_values("a.ipynb", ran(LONG, *old), edited, ran(LONG, "a long old result", 9))
+    assert clean_value(merged) == edited
+
+
+def test_outputs_of_two_other_sources_are_cleared() -> None:
+    ours, theirs = ran("# a sum\n" + LONG, "7", 2), ran(LONG + " # once", "8", 3)
+    merged = merge_values("a.ipynb", ran(LONG, "6", 1), ours, theirs)
+    assert clean_value(merged) == ran("# a sum\n" + LONG + " # once", None, None)

@@ -28,7 +28,7 @@ def example() -> bytes:
 
 
 def with_place(pointer: str, rule: ValueRule) -> FileRules:
-    return FileRules(places=((PointerPattern.parse(pointer), rule),), is_builtin=False)
+    return FileRules(places=((PointerPattern.parse(pointer), rule),))
 
 
 @pytest.mark.parametrize(

@@ -257,7 +257,7 @@ def test_what_all_items_say_doesnt_tell_them_apart() -> None:
 )
 def test_two_items_are_never_edited_into_the_same_one(base: Json, ours: Json, theirs: Json) -> None:
     merged = merged_both_ways(base, ours, theirs)
-    assert [conflict.kind for conflict in merged.conflicts] == [ConflictKind.VALUE]
+    assert [conflict.pointer for conflict in merged.conflicts] == [""]
 
 
 @pytest.mark.parametrize(("old", "new"), [(0, 255), (False, True)])

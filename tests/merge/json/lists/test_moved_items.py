@@ -1,0 +1,54 @@
+"""With the rule `moves`, an item keeps its edits when it moves to another list."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from mirrored import merged_both_ways
+
+from pyvcs.merge.json.merge_json import merge_json
+from pyvcs.merge.json.value_rules import InvalidRules
+
+RULES = {"/**": {"identity": "id", "moves": True}}
+
+
+def card(name: str, *inner: Any, **more: Any) -> Any:
+    return {"id": name, "parts": [*inner], **more}
+
+
+def test_a_moved_item_has_the_edits_of_both_sides() -> None:
+    base = {"open": [card("a"), card("b")], "done": []}
+    ours = {"open": [card("b")], "done": [card("a", day=3)]}
+    theirs = {"open": [card("a", who="Ida"), card("b", who="Tom")], "done": []}
+    merged = merged_both_ways(base, ours, theirs, RULES)
+    assert merged.is_clean
+    assert merged.value == {"open": [card("b", who="Tom")], "done": [card("a", day=3, who="Ida")]}
+    assert not merged_both_ways(base, ours, theirs, {"/*": {"identity": "id"}}).is_clean
+
+
+def test_a_conflict_inside_a_moved_item_is_at_its_new_place() -> None:
+    base = {"open": [card("a", n=1)], "done": [card("b")]}
+    ours = {"open": [], "done": [card("b"), card("a", n=2)]}
+    merged = merged_both_ways(base, ours, {**base, "open": [card("a", n=3)]}, RULES)
+    assert merged.value["open"] == []
+    assert [(c.pointer, c.ours, c.theirs) for c in merged.conflicts] == [("/done/1/n", 2, 3)]
+
+
+def test_an_item_that_moves_to_two_lists_is_in_conflict() -> None:
+    empty: Any = {"x": [], "y": [], "z": []}
+    base, ours = {**empty, "x": [card("a")]}, {**empty, "y": [card("a", n=1)]}
+    merged = merged_both_ways(base, ours, {**empty, "z": [card("a")]}, RULES)
+    assert {each.pointer for each in merged.conflicts} == {"/y/0", "/z/0"}
+
+
+def test_items_that_move_into_each_other_are_not_lost() -> None:
+    base, ours, theirs = [card("a"), card("b")], [card("b", card("a"))], [card("a", card("b"))]
+    merged = merged_both_ways(base, ours, theirs, RULES)
+    assert not merged.is_clean
+    assert {item["id"] for item in merged.value} == {"a", "b"}
+
+
+def test_moves_needs_an_identity() -> None:
+    with pytest.raises(InvalidRules, match="moves needs an identity"):
+        merge_json(base=[], ours=[], theirs=[], rules={"": {"moves": True}})

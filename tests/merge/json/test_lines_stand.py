@@ -1,0 +1,72 @@
+"""Where values conflict, a clean merge by lines stands, unless it loses or doubles something."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from typing import Any
+
+import pytest
+import yaml
+
+from pyvcs.merge.driver import merge_file
+from pyvcs.merge.json.merge_json import merge_json
+
+Merge = Callable[..., Any]
+
+
+def in_files(path: str, dump: Callable[[Any], str]) -> Merge:
+    def merge(*versions: Any, rules: Any = None) -> Any:
+        base, ours, theirs = (dump(each).encode() for each in versions)
+        merged = merge_file(path, base=base, ours=ours, theirs=theirs, rules=rules)
+        return yaml.safe_load(merged.content) if merged.is_clean else None
+
+    return merge
+
+
+def as_values(base: Any, ours: Any, theirs: Any, rules: Any = None) -> Any:
+    merged = merge_json(base=base, ours=ours, theirs=theirs, rules=rules or {})
+    return merged.value if merged.is_clean else None
+
+
+pytestmark = pytest.mark.parametrize(
+    "merge",
+    [
+        pytest.param(in_files("a.json", lambda value: json.dumps(value, indent=2)), id="json"),
+        pytest.param(in_files("a.yml", lambda value: yaml.dump(value, sort_keys=False)), id="yaml"),
+        pytest.param(as_values, id="values"),
+    ],
+)
+
+
+def boat(name: str, sails: int = 1, key: str = "name") -> Any:
+    return {key: name, "hull": "oak", "keel": "long", "sails": sails}
+
+
+def test_a_renamed_item_keeps_an_edit_unless_its_identity_is_declared(merge: Merge) -> None:
+    sides = [boat("Ida")], [boat("Una")], [boat("Ida", 2)]
+    assert merge(*sides) == [boat("Una", 2)]
+    assert merge(*sides, rules={"": {"identity": "name"}}) is None
+
+
+def test_an_object_that_both_renamed_has_both_edits(merge: Merge) -> None:
+    old = {"mast": 1, **boat("Ida")}
+    ours = {"b": {"mast": 1, "name": "Ida", "keel": "long", "sails": 1}}
+    expected = {"b": {**ours["b"], "sails": 2}}
+    assert merge({"a": old}, ours, {"b": {**old, "sails": 2}}) == expected
+
+
+def test_lines_do_not_overrule_a_whole_value(merge: Merge) -> None:
+    sides = boat("Ida"), boat("Una"), boat("Ida", 2)
+    assert merge(*sides, rules={"": {"whole": True}}) is None
+
+
+def test_lines_never_double_an_identity_at_any_depth(merge: Merge) -> None:
+    old = [boat(name, key="id") for name in "abc"]
+    sides = old, [boat("x", 5, "id"), *old], [*old, boat("x", 6, "id")]
+    assert merge(*([{"fleet": each}, {"fleet": []}] for each in sides)) is None
+
+
+def test_lines_never_move_an_edit_to_another_position(merge: Merge) -> None:
+    base, ours = [1, 0, 2, 3, 4, 5, 6, 0], [0, 2, 3, 4, 5, 6, 0, 0]
+    assert merge(base, ours, [1, 0, 2, 3, 9, 5, 6, 0]) is None
