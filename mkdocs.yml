@@ -35,6 +35,7 @@ nav:
       - Glossary: docs/glossary.md
   - Use:
       - Merge driver for git: docs/git-driver.md
+      - Suggestions: docs/suggestions.md
       - In a git project: docs/git-project.md
       - Teams that use git: docs/teams.md
       - Replay your git merges: docs/replay.md

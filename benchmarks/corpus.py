@@ -7,7 +7,8 @@ compressed with lzma. Only counts cases in which all four versions are valid, an
 values of results with the committed version. A clean result is `doubled` if an object has a
 duplicate key, and more often than any merged version, because the last value hides the others. With
 `--text`, all cases merge as text, and are compared byte by byte. `--list` lists the cases of one
-cell, such as `conflict/different`, with git's outcome first.
+cell, such as `conflict/different`, with git's outcome first. The last table has the results after
+accepting every suggestion.
 """
 
 from __future__ import annotations
@@ -22,13 +23,14 @@ import tempfile
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from time import perf_counter
 from typing import Any
 
 from pyvcs.merge.driver import merge_file
 from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.suggestions.suggest_file import accept_suggestions, with_suggestions
 from pyvcs.merge.text.conflict_markers import Labels
 
 DEFAULT = Path(__file__).resolve().parents[2] / "shared" / "corpus" / "dev-json.jsonl.xz"
@@ -39,11 +41,12 @@ SIDES = ("base", "ours", "theirs")
 
 @dataclass(frozen=True, slots=True)
 class Judged:
-    """The outcome of one case with git and with pyvcs, and the seconds that each took."""
+    """The outcome of one case with git, with pyvcs, and with its suggestions; and the seconds."""
 
     case: dict[str, Any]
     git: str
     ours: str
+    suggested: str
     git_seconds: float
     seconds: float
 
@@ -104,12 +107,13 @@ def plain_value(content: bytes) -> tuple[str, int]:
     return json.dumps(value, sort_keys=True), repeated
 
 
-def our_outcome(case: dict[str, Any], text: bool) -> tuple[str, float]:
-    """Return the outcome of a case with pyvcs, and the seconds that it took."""
+def our_outcome(case: dict[str, Any], text: bool) -> tuple[str, str, float]:
+    """Return the outcome with pyvcs, that with all suggestions, and the seconds of the merge."""
+    path = case["path"].encode()
     base, ours, theirs = (case[side].encode() for side in SIDES)
     started = perf_counter()
     merged = merge_file(
-        case["path"].encode(),
+        path,
         base=base,
         ours=ours,
         theirs=theirs,
@@ -117,7 +121,10 @@ def our_outcome(case: dict[str, Any], text: bool) -> tuple[str, float]:
         rules=FileRules(driver="text") if text else None,
     )
     seconds = perf_counter() - started
-    return outcome(merged.content, merged.is_clean, case, text=text), seconds
+    merged = with_suggestions(path, merged, base=base, ours=ours, theirs=theirs)
+    accepted, _ = accept_suggestions(path, merged, like=(ours, theirs))
+    plain, suggested = (outcome(m.content, m.is_clean, case, text=text) for m in (merged, accepted))
+    return plain, suggested, seconds
 
 
 def git_outcome(case: dict[str, Any], text: bool) -> tuple[str, float]:
@@ -136,8 +143,10 @@ def judged(cases: list[dict[str, Any]], *, text: bool) -> Iterator[Judged]:
         here = list(pool.map(our_outcome, cases, flags, chunksize=32))
     with ThreadPoolExecutor(cores) as threads:
         git = list(threads.map(git_outcome, cases, flags))
-    for case, (ours, seconds), (theirs, git_seconds) in zip(cases, here, git, strict=True):
-        yield Judged(case, theirs, ours, git_seconds, seconds)
+    for case, (ours, suggested, seconds), (theirs, git_seconds) in zip(
+        cases, here, git, strict=True
+    ):
+        yield Judged(case, theirs, ours, suggested, git_seconds, seconds)
 
 
 def print_table(title: str, found: list[Judged]) -> None:
@@ -186,6 +195,9 @@ def main() -> None:
     for name in sorted({each.case[options.by] for each in found}):
         print_table(name, [each for each in found if each.case[options.by] == name])
     print_table("all", found)
+    print_table(
+        "all, with every suggestion accepted", [replace(e, ours=e.suggested) for e in found]
+    )
     print_times(found)
 
 

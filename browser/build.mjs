@@ -15,7 +15,7 @@ process.on('uncaughtException', error => { console.error(error.message ?? error)
 
 const [site, out] = process.argv.slice(2), here = import.meta.dirname ?? path.dirname(new URL(import.meta.url).pathname);
 const npm = path.join(here, 'node_modules'), bytes = name => new Uint8Array(fs.readFileSync(name));
-const LIBRARIES = ['pyvcs', 'tomlkit', 'yaml', 'pyfastcdc', 'jsonpatch.py', 'jsonpointer.py'];
+const LIBRARIES = ['pyvcs', 'tomlkit', 'packaging', 'yaml', 'pyfastcdc', 'jsonpatch.py', 'jsonpointer.py'];
 const UNUSED = /^(__pycache__|cli|git)$/;
 
 const sources = {};

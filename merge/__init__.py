@@ -7,25 +7,25 @@ from __future__ import annotations
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from pyvcs.merge.documents.merge_document import MergedJsonText, merge_json_text
-    from pyvcs.merge.driver import merge_file
+    from pyvcs.merge.documents.merge_document import MergedJsonText
     from pyvcs.merge.json.json_diff import diff_json
     from pyvcs.merge.json.json_patch import Operation, PatchError, patch_json
-    from pyvcs.merge.json.merge_json import MergedJson, merge_json
+    from pyvcs.merge.json.merge_json import MergedJson
     from pyvcs.merge.json.number import Number
     from pyvcs.merge.json.style import dump_json
     from pyvcs.merge.json.value import ABSENT, UNKNOWN, NotJson, parse_json
     from pyvcs.merge.json.value_merge import JsonConflict, SettledByRule
     from pyvcs.merge.json.value_rules import FileRules, InvalidRules
     from pyvcs.merge.merged_file import FileConflict, MergedFile
-    from pyvcs.merge.result import Chunk, ChunkKind, ConflictKind, Merged
+    from pyvcs.merge.result import Chunk, ChunkKind, ConflictKind, Merged, Suggestion
     from pyvcs.merge.rules.rules import Rules
     from pyvcs.merge.rules.rules_file import read_rules
     from pyvcs.merge.sequence.diff import Hunk, diff, patch
     from pyvcs.merge.sequence.diff3 import diff3
+    from pyvcs.merge.suggestions.library import merge_file, merge_json, merge_json_text, merge_text
     from pyvcs.merge.text.conflict_markers import Labels
     from pyvcs.merge.text.indent_heuristic import diff_text
-    from pyvcs.merge.text.merge_text import LineConflict, MergedText, merge_text
+    from pyvcs.merge.text.merge_text import LineConflict, MergedText
     from pyvcs.merge.text.parse_conflicts import ConflictText, PlainText, parse_conflicts
 
 __all__ = [
@@ -54,6 +54,7 @@ __all__ = [
     "PlainText",
     "Rules",
     "SettledByRule",
+    "Suggestion",
     "diff",
     "diff3",
     "diff_json",
@@ -95,16 +96,17 @@ _HOMES = {
     "PlainText": "text.parse_conflicts",
     "Rules": "rules.rules",
     "SettledByRule": "json.value_merge",
+    "Suggestion": "result",
     "UNKNOWN": "json.value",
     "diff": "sequence.diff",
     "diff3": "sequence.diff3",
     "diff_json": "json.json_diff",
     "diff_text": "text.indent_heuristic",
     "dump_json": "json.style",
-    "merge_file": "driver",
-    "merge_json": "json.merge_json",
-    "merge_json_text": "documents.merge_document",
-    "merge_text": "text.merge_text",
+    "merge_file": "suggestions.library",
+    "merge_json": "suggestions.library",
+    "merge_json_text": "suggestions.library",
+    "merge_text": "suggestions.library",
     "parse_conflicts": "text.parse_conflicts",
     "parse_json": "json.value",
     "patch": "sequence.diff",

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.result import ConflictKind, Suggestion
 from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 
 TYPE_CHECKING = False
@@ -32,6 +32,7 @@ class FileConflict:
     base: bytes | None = None
     ours: bytes | None = None
     theirs: bytes | None = None
+    suggestion: Suggestion | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from enum import Enum, StrEnum
 
 from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-from pyvcs.objects.quick_stdlib.typing import Generic, TypeVar
+from pyvcs.objects.quick_stdlib.typing import Any, Generic, TypeVar
 
 T = TypeVar("T")
 
@@ -37,6 +37,20 @@ TEXT_KINDS = (ConflictKind.CONTENTS, ConflictKind.ADD_ADD)
 
 PATH_KINDS = (ConflictKind.RENAME_RENAME, ConflictKind.LOCATION)
 """Conflicts about the path of a file, not its content."""
+
+
+@dataclass(frozen=True, slots=True)
+class Suggestion:
+    """A guess at how to resolve a conflict. The engine makes none: see `merge/suggestions/`.
+
+    `value` is what to put in the place of the conflict: a value of a document (ABSENT removes it),
+    or bytes of a text. `dropped` has the values of sides that it discards.
+    """
+
+    name: str
+    why: str
+    value: Any
+    dropped: tuple[Any, ...] = ()
 
 
 class ChunkKind(Enum):

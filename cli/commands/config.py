@@ -8,6 +8,7 @@ from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.parser.command import argument, command, option
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
+from pyvcs.merge.suggestions.names import SETTING, accepted_names
 from pyvcs.objects.errors import Usage
 from pyvcs.storage.config import KNOWN_KEYS, SECRET, Config, Value
 
@@ -54,6 +55,8 @@ def config(
     if unset:
         config.unset(key, "user" if is_global else "repository")
     elif value is not None:
+        if key == SETTING:
+            accepted_names(value)
         config.set(key, _parsed(value), "user" if is_global else "repository")
         if not _is_known(key):
             info(f"note: pyvcs doesn't use {key}; `pyvcs help config` lists its settings")

@@ -12,6 +12,13 @@ from pyvcs.cli.terminal.output import info, write
 from pyvcs.objects.errors import Usage
 from pyvcs.worktree.path_text import some_of
 
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from pyvcs.git.merge_driver import MergedForGit
+
+MAX_SUGGESTIONS = 10
+"""Suggestions that the driver prints for one file."""
+
 _where = option(
     "--global",
     "is_global",
@@ -43,7 +50,8 @@ def install_driver(
 
     Changes git's configuration and .gitattributes (with --global, your own attributes file), so
     that merge, rebase, cherry-pick and stash pop use pyvcs. Your own lines are kept, and take
-    precedence. Merge rules are read from .pyvcs.toml in the repository.
+    precedence. Merge rules are read from .pyvcs.toml in the repository. Unless you have set git's
+    merge.accept, it becomes `changelog`: changelogs keep the entries of both sides.
 
     \b
     Example:
@@ -56,6 +64,9 @@ def install_driver(
     done = install(session.folder, is_global=is_global, is_private=is_private, patterns=patterns)
     merged = some_paths([os.fsencode(pattern) for pattern in done.patterns], limit=3)
     write(f"git merges {merged} with pyvcs; see {done.path}")
+    if "higher-version" not in done.accepted:
+        add = f"git config {'--global ' * is_global}--add merge.accept higher-version"
+        info(f"hint: to take the higher of two raised versions without asking, run `{add}`")
     if done.overridden:
         paths = some_paths([os.fsencode(path) for path in done.overridden])
         info(f"hint: your own attributes choose another merge driver for {paths}")
@@ -109,12 +120,12 @@ def driver(
     from pyvcs.git.merge_driver import IN_CONFLICT, merge_for_git
     from pyvcs.storage.atomic_write import replace_file
 
-    places = [session.beside(each) for each in (base, ours, theirs)]
-    done = merge_for_git(*places, path=path, marker_size=marker_size, labels=labels)
+    versions = [_read(session.beside(each)) for each in (base, ours, theirs)]
+    done = merge_for_git(versions, path=path, marker_size=marker_size, labels=labels)
     if done.content is not None:
-        replace_file(places[1], done.content)
-    if done.rules_error:
-        info(f"pyvcs: .pyvcs.toml is ignored: {done.rules_error}")
+        replace_file(session.beside(ours), done.content)
+    for error in done.errors:
+        info(f"pyvcs: {error}")
     if done.merged.settled:
         rules = " and ".join(sorted({each.rule for each in done.merged.settled}))
         places = [each.pointer or "the top" for each in done.merged.settled]
@@ -126,6 +137,33 @@ def driver(
         places = [each.pointer or "the top" for each in conflicts if each.pointer is not None]
         where = f" at {some_of(places, limit=3)}" if places else ""
         info(f"pyvcs: conflict in {path}{where}")
+    if conflicts or done.accepted:
+        _tell_suggestions(path, done)
     for hint in refresh_hints([name], [name] if conflicts else []):
         info(hint)
     return IN_CONFLICT if conflicts else DONE
+
+
+def _tell_suggestions(path: str, done: MergedForGit) -> None:
+    """Print each suggestion that was accepted, and the first few of the others."""
+    from pyvcs.cli.format.suggestion import accepted_line, place_text, suggestion_line
+
+    name = os.fsencode(path)
+    for each in done.accepted:
+        assert each.suggestion is not None
+        info(f"pyvcs: {accepted_line(name, each.pointer, each.suggestion)}")
+    lines = [
+        f"pyvcs: {place_text(name, each.pointer)}: suggested {suggestion_line(each.suggestion)}"
+        for each in done.merged.conflicts
+        if each.suggestion
+    ]
+    for line in lines[:MAX_SUGGESTIONS]:
+        info(line)
+    if lines:
+        which = "it" if len(lines) == 1 else f"all {len(lines)}"
+        info(f"hint: `pyvcs resolve --suggested` accepts {which}")
+
+
+def _read(path: str) -> bytes:
+    with open(path, "rb") as file:
+        return file.read()

@@ -8,9 +8,13 @@ from pyvcs.cli.hooks import telling_of_moves
 from pyvcs.cli.parser.command import argument, command, option, quiet_option
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json, write_warning
+from pyvcs.conflicts.unresolved import sorted_conflicts
 from pyvcs.merge.file_format import REFRESH
+from pyvcs.merge.suggestions.names import SETTING, accepted_names
+from pyvcs.objects.errors import IdentityUnknown
+from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.objects.store.tree_files import merged_files
-from pyvcs.porcelain.merge import MergeOutcome
+from pyvcs.porcelain.merge import MergeKind, MergeOutcome
 
 _WORDS = {
     "up-to-date": "Already up to date",
@@ -30,7 +34,8 @@ def merge(session: Session, others: tuple[str, ...], message: str | None, as_jso
 
     Without -m, you get the canonical merge: every replica that merges the same commits computes
     the same one. With -m, you create a merge commit of your own. Conflicts are recorded, the
-    exit code is 1, and you resolve them in a later commit.
+    exit code is 1, and you resolve them in a later commit. If the setting merge.accept names
+    suggestions, they are accepted in a commit of yours, on top of the merge.
 
     Without OTHER, update your files to the tip of the current branch, in case other replicas
     synced commits to it. `pyvcs status` tells you if there are any.
@@ -40,20 +45,44 @@ def merge(session: Session, others: tuple[str, ...], message: str | None, as_jso
       pyvcs merge topic
       pyvcs merge -m "Bring in both" topic other
     """
-    with telling_of_moves(session, "post-merge"):
-        outcome = session.repository.merge(*others, message=message)
+    repository = session.repository
+    names = accepted_names(repository.config.get(SETTING))
+    with telling_of_moves(session, "post-merge"), repository.ref_store.one_command():
+        outcome = merged = repository.merge(*others, message=message)
+        if names and merged.conflicts and merged.kind is not MergeKind.UP_TO_DATE:
+            outcome = _accept(session, merged, names)
     if as_json:
         from pyvcs.cli.format.json import merge_shape
 
         write_json(merge_shape(outcome))
     else:
-        write(f"{_WORDS[outcome.kind.value]} {outcome.tip.short()}")
+        write(f"{_WORDS[outcome.kind.value]} {merged.tip.short()}")
+        if outcome.tip != merged.tip:
+            write(f"Accepted suggestions in {outcome.tip.short()}")
         for line in conflict_lines(outcome.conflicts):
             write_warning(f"Conflict: {line}")
-        _tell_lock_files(session, outcome)
+        _tell_lock_files(session, replace(outcome, tip=merged.tip))
     if outcome.conflicts and not as_json:
         info("hint: edit the files or use `pyvcs resolve`, then `pyvcs commit`")
     return CONFLICTS if outcome.conflicts else DONE
+
+
+def _accept(session: Session, merged: MergeOutcome, names: frozenset[str]) -> MergeOutcome:
+    """Commit the suggestions of these names on top of a merge, and print each of them."""
+    from pyvcs.cli.format.suggestion import accepted_line
+    from pyvcs.porcelain.accept import commit_accepted
+
+    store = session.repository.store
+    try:
+        accepted, tip = commit_accepted(session.repository, names)
+    except IdentityUnknown as error:
+        info(f"warning: no suggestion is accepted: {error.message}")
+        return merged
+    for item, suggestion in accepted:
+        info(accepted_line(item.conflict.path, item.conflict.pointer, suggestion))
+    if tip is None:
+        return merged
+    return replace(merged, tip=tip, conflicts=sorted_conflicts(store, store.commit(tip).conflicts))
 
 
 def _tell_lock_files(session: Session, outcome: MergeOutcome) -> None:

@@ -6,6 +6,7 @@ import os
 
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import Shape
+from pyvcs.cli.format.suggestion import suggestion_line, suggestion_shape
 from pyvcs.cli.format.text import refresh_hints
 from pyvcs.cli.parser.command import argument, command, option
 from pyvcs.cli.session import Session
@@ -73,8 +74,8 @@ def merge_file(
 
     The result goes to stdout, or to OUT, which may be one of the three. Text in conflict gets
     conflict markers; a document stays valid and shows one side. Conflicts are listed on
-    stderr, and the exit code is 1. If both sides added the file, pass an empty BASE, such as
-    /dev/null.
+    stderr with their suggestions, and the exit code is 1. If both sides added the file, pass an
+    empty BASE, such as /dev/null.
 
     \b
     Example:
@@ -86,12 +87,13 @@ def merge_file(
     shown = _labels(labels, (base, ours, theirs))
     contents = [_read(session, path) for path in (base, ours, theirs)]
     merged = _merged(name, contents, kind, wanted, shown, style)
+    merged, suggested = _suggested(name, merged, contents)
     if output is not None:
         from pyvcs.storage.atomic_write import replace_file
 
         replace_file(session.beside(output), merged.content)
     if as_json:
-        write_json(_shape(merged))
+        write_json(_shape(merged, suggested))
     elif output is None:
         write_bytes(merged.content)
     if merged.note:
@@ -101,6 +103,8 @@ def merge_file(
     for conflict in () if as_json else merged.conflicts:
         place = f" at {conflict.pointer}" if conflict.pointer else ""
         info(f"Conflict: {conflict.kind}: {output or ours}{place}")
+        if conflict.suggestion:
+            info(f"  suggested: {suggestion_line(conflict.suggestion)}")
     if not as_json and merged.format != "same":
         for hint in refresh_hints([name], [name] if merged.conflicts else []):
             info(hint)
@@ -180,17 +184,32 @@ def _merged(
     )
 
 
+def _suggested(
+    name: bytes, merged: MergedFile, contents: list[bytes]
+) -> tuple[MergedFile, bytes | None]:
+    """Return a merge with its suggestions, and its content with all of them, if there are any."""
+    if merged.is_clean:
+        return merged, None
+    from pyvcs.merge.suggestions.suggest_file import accept_suggestions, with_suggestions
+
+    base, ours, theirs = contents
+    merged = with_suggestions(name, merged, base=base or None, ours=ours, theirs=theirs)
+    rest, accepted = accept_suggestions(name, merged, like=(ours, theirs))
+    return merged, rest.content if accepted else None
+
+
 def _read(session: Session, path: str) -> bytes:
     with open(session.beside(path), "rb") as file:
         return file.read()
 
 
-def _shape(merged: MergedFile) -> Shape:
+def _shape(merged: MergedFile, suggested: bytes | None) -> Shape:
     return {
         "type": merged.format,
         "note": merged.note,
         "clean": not merged.conflicts,
         "content": merged.content.decode("utf-8", "surrogateescape"),
+        "suggested": _side(suggested),
         "conflicts": [
             {
                 "kind": conflict.kind,
@@ -198,6 +217,7 @@ def _shape(merged: MergedFile) -> Shape:
                 "base": _side(conflict.base),
                 "ours": _side(conflict.ours),
                 "theirs": _side(conflict.theirs),
+                "suggestion": suggestion_shape(conflict.suggestion),
             }
             for conflict in merged.conflicts
         ],

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 
+from pyvcs.cli.exit_codes import DONE
 from pyvcs.cli.format.json import conflict_shape
 from pyvcs.cli.format.text import conflict_line
 from pyvcs.cli.parser.command import argument, command, option
@@ -24,6 +25,7 @@ from pyvcs.worktree.path_text import path_text
 @option("--theirs", is_flag=True, help="Take their side.")
 @option("--base", is_flag=True, help="Take the base: the state before both changes.")
 @option("--both", is_flag=True, help="Take the lines or list items of both sides, ours first.")
+@option("--suggested", is_flag=True, help="Accept the suggestions; also in a merge of git.")
 @option("--pointer", metavar="P", help="Only this place in a document, like /version.")
 @option("--value", metavar="JSON", help="Set this value at the pointer.")
 @option("--tool", metavar="CMD", help="Run a merge tool on $BASE $OURS $THEIRS $MERGED.")
@@ -35,15 +37,20 @@ def resolve(
     theirs: bool,
     base: bool,
     both: bool,
+    suggested: bool,
     pointer: str | None,
     value: str | None,
     tool: str | None,
     as_json: bool,
-) -> None:
+) -> int:
     """Mark conflicts as resolved, or take one side.
 
     `pyvcs conflicts` shows both sides. Taking a side changes only the part in conflict, not the
     rest of the file. Your next commit records the resolution.
+
+    With --suggested, PATH is optional, and the exit code is 1 if a conflict stays open. This also
+    works while git is in the middle of a merge, rebase or cherry-pick: files without conflicts
+    are staged, and files that you have edited stay as they are.
 
     \b
     Example:
@@ -53,10 +60,16 @@ def resolve(
 
     flags = {"ours": ours, "theirs": theirs, "base": base, "both": both}
     sides = [name for name, taken in flags.items() if taken]
-    if len(sides) + (value is not None) + (tool is not None) > 1:
-        raise Usage("use only one of --ours, --theirs, --base, --both, --value and --tool")
+    if len(sides) + (value is not None) + (tool is not None) + suggested > 1:
+        raise Usage(
+            "use only one of --ours, --theirs, --base, --both, --suggested, --value and --tool"
+        )
     if value is not None and pointer is None:
         raise Usage("--value needs a --pointer", hint="`pyvcs conflicts` shows it, after `at`")
+    if suggested:
+        from pyvcs.cli.accept_suggestions import accept_suggested
+
+        return accept_suggested(session, paths, pointer, as_json=as_json)
     if not paths:
         raise Usage("name a PATH, or `.` for all", hint="`pyvcs conflicts` lists the conflicts")
     take: Answer | None = sides[0] if sides else None  # type: ignore[assignment]
@@ -68,6 +81,7 @@ def resolve(
         with session.repository.ref_store.one_command():
             done = _with_tool(session, paths, pointer, tool)
     _print(session, done, take, as_json=as_json)
+    return DONE
 
 
 def _with_tool(

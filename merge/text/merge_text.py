@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain
 
-from pyvcs.merge.result import Chunk, ChunkKind, ConflictKind, Merged
+from pyvcs.merge.result import Chunk, ChunkKind, ConflictKind, Merged, Suggestion
 from pyvcs.merge.sequence.diff3 import diff3_as_git
 from pyvcs.merge.text.conflict_markers import MARKER_LENGTH, STYLES, Labels, Style, render
 from pyvcs.merge.text.line_endings import (
@@ -42,6 +42,7 @@ class LineConflict:
     base: tuple[bytes, ...]
     ours: tuple[bytes, ...]
     theirs: tuple[bytes, ...]
+    suggestion: Suggestion | None = None
 
     @property
     def kind(self) -> ConflictKind:

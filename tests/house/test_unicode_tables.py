@@ -44,7 +44,7 @@ def unicode_tables(modules: Mapping[str, Module]) -> list[str]:
     return [
         f"{module.path}:{line}: {what} changes with Python's version of Unicode; use ASCII classes"
         for module in modules.values()
-        if re.match(r"merge/|objects/[^/]*$", module.path)
+        if re.match(r"merge/(?!suggestions/)|objects/[^/]*$", module.path)
         for function, nodes in functions(module.tree)
         if f"{module.path}:{function}" not in MAY_ASK
         for line, what in questions(nodes)

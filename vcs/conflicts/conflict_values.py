@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 import json
+from functools import partial
 from typing import Any
 
 from pyvcs.conflicts.open_conflict import conflicts_of
+from pyvcs.conflicts.suggested import suggestions_for
 from pyvcs.merge.json.value import ABSENT
+from pyvcs.merge.result import Suggestion
 from pyvcs.objects.arguments import path_text
 from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.quick_stdlib.dataclasses import dataclass
+from pyvcs.objects.store.tree_files import content_at
 from pyvcs.replica import Replica
 
 
@@ -21,7 +25,8 @@ class ConflictValues:
 
     In a document, `pointer` (RFC 6901) leads to the value, and `base`, `ours` and `theirs` are
     its versions. Otherwise `pointer` is None, and they are the contents of the file as bytes. A
-    side is ABSENT if it has no value or file. `kind` is a `pyvcs.merge.ConflictKind`.
+    side is ABSENT if it has no value or file. `kind` is a `pyvcs.merge.ConflictKind`. `suggestion`
+    has a value or content that would resolve the conflict, if pyvcs has a guess.
     """
 
     kind: str
@@ -30,21 +35,24 @@ class ConflictValues:
     base: Any
     ours: Any
     theirs: Any
+    suggestion: Suggestion | None = None
 
 
 def conflict_values(replica: Replica, commit: Oid) -> list[ConflictValues]:
     """Return the conflicts of a commit, sorted by path and pointer."""
+    items, store = conflicts_of(replica, commit), replica.store
+    found = suggestions_for(store, items, partial(content_at, store, store.commit(commit).tree))
     return [
         ConflictValues(
             str(item.conflict.kind),
             path_text(item.conflict.path),
             item.conflict.pointer,
-            *(
-                _value(replica, item.conflict, side)
-                for side in (item.conflict.base, item.ours, item.theirs)
-            ),
+            _value(replica, item.conflict, item.conflict.base),
+            _value(replica, item.conflict, item.ours),
+            _value(replica, item.conflict, item.theirs),
+            found.get(item.oid),
         )
-        for item in conflicts_of(replica, commit)
+        for item in items
     ]
 
 

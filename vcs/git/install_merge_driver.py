@@ -17,6 +17,7 @@ from pyvcs.git.merge_driver import IN_CONFLICT
 from pyvcs.git.run_git import GitRepository, worktree_of
 from pyvcs.merge.file_format import NAMES
 from pyvcs.merge.suggestions.changelog import CHANGELOGS
+from pyvcs.merge.suggestions.names import SETTING
 from pyvcs.objects.errors import NotARepository
 from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.storage.atomic_write import replace_file
@@ -29,6 +30,7 @@ ATTRIBUTES = ".gitattributes"
 _BEGIN = b"# written by `pyvcs git install-driver`, which `uninstall-driver` undoes"
 _END = b"# end of what pyvcs wrote"
 _OURS = f" merge={NAME}".encode()
+_HAS_SET_ACCEPT = f"merge.{NAME}.hasSetAccept"
 _BOM = b"\xef\xbb\xbf"
 
 _RUN = "-P -c 'from pyvcs.cli.main import main; main()'"
@@ -47,10 +49,12 @@ class Installed:
     """The attributes file, the patterns in it, and files for which other lines take precedence.
 
     `to_commit`: whether the patterns are in the working tree, but not in the last commit.
+    `accepted` has the values of the setting `merge.accept`.
     """
 
     path: str
     patterns: tuple[str, ...]
+    accepted: str
     overridden: tuple[str, ...] = ()
     to_commit: bool = False
 
@@ -69,16 +73,18 @@ def install(
     path = places[-1] if is_private else places[0]
     lines, kept = _parted(_read(path))
     lines = [_line(pattern) for pattern in patterns] or lines or [_line(each) for each in PATTERNS]
-    _configure(git, "--global" if is_global else "--local")
+    scope = "--global" if is_global else "--local"
+    _configure(git, scope)
+    accepted = _accept_changelogs(git, scope)
     for other in places:
         if other != path:
             _take_out(other)
     _write(path, _joined(lines, kept))
     found = tuple(_pattern(line) for line in lines)
     if is_global:
-        return Installed(path, found)
+        return Installed(path, found, accepted)
     to_commit = os.path.basename(path) == ATTRIBUTES and _committed(path) != lines
-    return Installed(path, found, tuple(_overridden(folder, found)), to_commit)
+    return Installed(path, found, accepted, tuple(_overridden(folder, found)), to_commit)
 
 
 def uninstall(folder: str, *, is_global: bool = False) -> bool:
@@ -87,6 +93,8 @@ def uninstall(folder: str, *, is_global: bool = False) -> bool:
     places = _places(git, folder, is_global=is_global)
     stays = [_take_out(path) for path in places]
     scope = "--global" if is_global else "--local"
+    if git.attempt("config", scope, _HAS_SET_ACCEPT)[0] == 0:
+        git.attempt("config", scope, "--unset-all", SETTING, "^changelog$")
     git.attempt("config", scope, "--remove-section", f"merge.{NAME}")  # maybe it wasn't installed
     return any(stays)
 
@@ -105,6 +113,16 @@ def _configure(git: GitRepository, scope: str) -> None:
     git.run("config", scope, f"merge.{NAME}.name", "pyvcs: JSON by its values")
     git.run("config", scope, f"merge.{NAME}.driver", command)
     git.run("config", scope, f"merge.{NAME}.recursive", "text")
+
+
+def _accept_changelogs(git: GitRepository, scope: str) -> str:
+    """Set `merge.accept`, unless it is set already. Returns its values."""
+    code, found, _ = git.attempt("config", *[scope] * (scope == "--global"), "--get-all", SETTING)
+    if code == 0:
+        return os.fsdecode(found)
+    git.run("config", scope, SETTING, "changelog")
+    git.run("config", scope, _HAS_SET_ACCEPT, "true")
+    return "changelog"
 
 
 def _places(git: GitRepository, folder: str, *, is_global: bool) -> list[str]:

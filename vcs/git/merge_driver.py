@@ -7,6 +7,7 @@ little, and runs git only if there is a conflict.
 from __future__ import annotations
 
 import os
+from functools import partial
 
 from pyvcs.merge.driver import merge_file
 from pyvcs.merge.file_format import format_of
@@ -15,19 +16,21 @@ from pyvcs.merge.result import TEXT_KINDS
 from pyvcs.merge.rules.rules import BUILTIN
 from pyvcs.merge.rules.rules_for_path import rules_for_path
 from pyvcs.merge.suggestions.changelog import is_changelog
+from pyvcs.objects.errors import InvalidConfig
 from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Collection, Sequence
 
-    from pyvcs.merge.merged_file import MergedFile
+    from pyvcs.merge.merged_file import FileConflict, MergedFile
     from pyvcs.merge.text.conflict_markers import Labels, Style
 
 IN_CONFLICT = 10
 """Exit code for a conflict. Not 1, because Python exits with 1 if it can't import pyvcs."""
 
 RULES_FILE = ".pyvcs.toml"
+_AS_TEXT = FileRules(driver="text")
 _STYLES: tuple[Style, ...] = ("merge", "diff3", "zdiff3")
 
 
@@ -35,78 +38,125 @@ _STYLES: tuple[Style, ...] = ("merge", "diff3", "zdiff3")
 class MergedForGit:
     """The new content for OURS (None: unchanged), and the result of the merge.
 
-    `rules_error` says why the merge rules of the repository were ignored, if they were.
+    `merged` has the conflicts that are left, with their suggestions, and `accepted` those that a
+    suggestion resolved. `errors` say which rules or settings were ignored, and why.
     """
 
     content: bytes | None
     merged: MergedFile
-    rules_error: str = ""
+    errors: tuple[str, ...] = ()
+    accepted: tuple[FileConflict, ...] = ()
+
+    @property
+    def is_clean(self) -> bool:
+        """Whether git may go on without a person."""
+        return self.merged.is_clean
 
 
 def merge_for_git(
-    base: str,
-    ours: str,
-    theirs: str,
+    versions: Sequence[bytes],
     *,
     path: str,
+    top: str = os.curdir,
     marker_size: int = 7,
     labels: tuple[str, str, str] = ("base", "ours", "theirs"),
+    accept: Collection[str] | None = None,
 ) -> MergedForGit:
-    """Merge three files by the rules of the working tree, which is where git runs drivers.
+    """Merge base, ours and theirs by the rules of the working tree `top`.
 
+    Accepts the suggestions that `accept` names, by default those of the setting `merge.accept`.
     Conflicts look as in git: they have markers, in the style of `merge.conflictStyle`.
     """
     name = os.fsencode(path)
-    versions = [_bytes(each) for each in (base, ours, theirs)]
-    rules, error = _rules_for(name)
+    rules, errors = _rules_for(name, top)
     # Git passes an empty base if both sides added the file.
-    merged = merge_file(
-        name, base=versions[0] or None, ours=versions[1], theirs=versions[2], rules=rules
-    )
+    base, ours, theirs = versions[0] or None, versions[1], versions[2]
+    merged = merge_file(name, base=base, ours=ours, theirs=theirs, rules=rules)
     if merged.is_clean:
-        return MergedForGit(merged.content, merged, error)
-    from functools import partial
-
+        return MergedForGit(merged.content, merged, errors)
     from pyvcs.merge.documents.read_document import versions_in_conflict
+    from pyvcs.merge.suggestions.suggest_file import accept_suggestions, with_suggestions
 
-    versions = versions_in_conflict(name, merged) or versions
-    as_text = FileRules(driver="text")
-    with_markers = partial(
+    if accept is None:
+        accept, unknown = _accepted_names(top)
+        errors += unknown
+    merged = with_suggestions(name, merged, base=base, ours=ours, theirs=theirs)
+    rest, accepted = accept_suggestions(name, merged, accept, like=(ours, theirs))
+    if rest.is_clean:
+        return MergedForGit(rest.content, rest, errors, accepted)
+    narrowed = versions_in_conflict(name, rest)
+    if narrowed is None:  # only the original lines can show the conflicts, so all stay open
+        rest, accepted = merged, ()
+    rules = rules if merged.format == "text" else _AS_TEXT
+    markers = _labels(labels), conflict_style(top), marker_size
+    content = _with_markers(name, narrowed or versions, rules, *markers)
+    return MergedForGit(content, rest, errors, accepted)
+
+
+def _with_markers(
+    name: bytes,
+    versions: Sequence[bytes],
+    rules: FileRules,
+    labels: Labels,
+    style: Style,
+    marker_size: int,
+) -> bytes | None:
+    """Return versions that are in conflict as one text with markers; None if they are binary."""
+    base, ours, theirs = versions
+    merge = partial(
         merge_file,
         name,
-        ours=versions[1],
-        theirs=versions[2],
-        labels=_labels(labels),
-        style=_conflict_style(),
+        ours=ours,
+        theirs=theirs,
+        labels=labels,
+        style=style,
         marker_length=marker_size,
     )
-    shown = with_markers(
-        base=versions[0] or None, rules=rules if merged.format == "text" else as_text
-    )
+    shown = merge(base=base or None, rules=rules)
     if shown.format == "binary":
-        return MergedForGit(None, merged, error)
+        return None
     if not any(each.kind in TEXT_KINDS for each in shown.conflicts):
-        shown = with_markers(base=None, rules=as_text)  # the lines don't conflict: show all changes
-    return MergedForGit(shown.content, merged, error)
+        shown = merge(base=None, rules=_AS_TEXT)  # the lines don't conflict: show all changes
+    return shown.content
 
 
-def _rules_for(name: bytes) -> tuple[FileRules, str]:
+def _accepted_names(top: str) -> tuple[frozenset[str], tuple[str, ...]]:
+    """Return the names of `merge.accept` in the settings of git and of pyvcs, and any errors.
+
+    As in git's other lists, an empty value discards those before it.
+    """
+    from pyvcs.git.run_git import GitRepository
+    from pyvcs.merge.suggestions.names import SETTING, accepted_names
+    from pyvcs.storage.config import Config
+    from pyvcs.storage.location import RepositoryLocation
+
+    _, values, _ = GitRepository(top).attempt("config", "--get-all", SETTING)
+    of_git = os.fsdecode(b"\n" + values).rpartition("\n\n")[2]
+    try:
+        config = Config.load(os.fsdecode(RepositoryLocation.of_worktree(top).folder), os.environ)
+        return accepted_names(of_git) | accepted_names(config.get(SETTING)), ()
+    except InvalidConfig as error:
+        return frozenset(), (f"no suggestion is accepted: {error.message}; {error.hint}",)
+
+
+def _rules_for(name: bytes, top: str) -> tuple[FileRules, tuple[str, ...]]:
     """Return the merge rules for a file, and what is wrong with those of the working tree.
 
     If there are none, or they are invalid, the built-in rules apply.
     """
-    found, error = BUILTIN, ""
-    if os.path.isfile(RULES_FILE):
+    found, place = BUILTIN, os.path.join(top, RULES_FILE)
+    errors: tuple[str, ...] = ()
+    if os.path.isfile(place):
         from pyvcs.plumbing.load_merge_rules import rules_at
 
         try:
-            found = rules_at(RULES_FILE)
+            found = rules_at(place)
         except InvalidRules as invalid:
-            error = str(invalid)
+            errors = (f"{RULES_FILE} is ignored: {invalid}",)
     rules = rules_for_path(found, name)
     if rules.driver == "auto" and format_of(name) is None and not is_changelog(name):
         rules = replace(rules, driver="json")  # gitattributes say so; invalid JSON merges as text
-    return rules, error
+    return rules, errors
 
 
 def _labels(given: Sequence[str]) -> Labels:
@@ -117,13 +167,9 @@ def _labels(given: Sequence[str]) -> Labels:
     return Labels(*(plain if label in ("", "%S", "%X", "%Y") else label for label, plain in names))
 
 
-def _conflict_style() -> Style:
+def conflict_style(top: str) -> Style:
+    """Return the style of conflict markers that git uses in a working tree."""
     from pyvcs.git.run_git import GitRepository
 
-    _, wanted, _ = GitRepository(os.curdir).attempt("config", "merge.conflictStyle")
+    _, wanted, _ = GitRepository(top).attempt("config", "merge.conflictStyle")
     return next((style for style in _STYLES if style.encode() == wanted.strip()), "merge")
-
-
-def _bytes(path: str) -> bytes:
-    with open(path, "rb") as file:
-        return file.read()

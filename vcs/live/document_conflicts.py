@@ -15,11 +15,11 @@ from pyvcs.merge.documents.read_document import read_document
 from pyvcs.merge.json.json_patch import Operation
 from pyvcs.merge.json.pointer import resolve_pointer
 from pyvcs.merge.json.value import ABSENT, BaseValue, Json, NotJson, SideValue
-from pyvcs.merge.result import TEXT_KINDS, ConflictKind
+from pyvcs.merge.result import TEXT_KINDS, ConflictKind, Suggestion
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
+from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 from pyvcs.replica import Replica
 from pyvcs.worktree.files import is_below
 
@@ -33,7 +33,8 @@ class DocumentConflict:
 
     `base`, `ours` and `theirs` are the values that take that side. ABSENT removes the value, or the
     file. With `is_about_file`, they describe the file on each side: its path, mode or type.
-    `ours_by` and `theirs_by` are the authors, if known.
+    `ours_by` and `theirs_by` are the authors, if known. The value of `suggestion` resolves the
+    conflict as pyvcs would guess.
     """
 
     oid: Oid
@@ -45,18 +46,39 @@ class DocumentConflict:
     theirs: SideValue
     ours_by: Identity | None
     theirs_by: Identity | None
+    suggestion: Suggestion | None = None
 
 
 def document_conflicts(replica: Replica, version: DocumentVersion) -> list[DocumentConflict]:
     """Return the conflicts of a document, sorted by position: about its path first."""
     found = []
     document = cache(partial(read_document, version.path, version.content))
-    for item in conflicts_of(replica, version.commit):
-        if any(is_below(version.path, path) for path in shown_paths(item.conflict)):
-            # A file that was edited since may no longer fit the sides.
-            with suppress(KeyError, NotJson, UnicodeDecodeError):
-                found.append(_with_values(replica, version, document, item))
+    items = [
+        item
+        for item in conflicts_of(replica, version.commit)
+        if any(is_below(version.path, path) for path in shown_paths(item.conflict))
+    ]
+    suggestions = _suggestions(replica, version, items)
+    for item in items:
+        # A file that was edited since may no longer fit the sides.
+        with suppress(KeyError, NotJson, UnicodeDecodeError):
+            conflict = _with_values(replica, version, document, item)
+            suggestion = suggestions.get(item.oid)
+            if suggestion and isinstance(suggestion.value, bytes):
+                text = suggestion.value.decode()
+                suggestion = replace(suggestion, value=text) if version.is_text else None
+            found.append(replace(conflict, suggestion=suggestion))
     return sorted(found, key=lambda conflict: (not conflict.is_about_file, conflict.pointer))
+
+
+def _suggestions(
+    replica: Replica, version: DocumentVersion, items: list[OpenConflict]
+) -> dict[Oid, Suggestion]:
+    if not items:
+        return {}
+    from pyvcs.conflicts.suggested import suggestions_for  # most documents have no conflicts
+
+    return suggestions_for(replica.store, items, {version.path: version.content}.get)
 
 
 def _with_values(

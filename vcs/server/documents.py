@@ -15,6 +15,7 @@ from pyvcs.live.value_history import value_history
 from pyvcs.merge.canonical import flatten
 from pyvcs.merge.json.json_diff import JsonChange, compare_json
 from pyvcs.merge.json.value import ABSENT, Json
+from pyvcs.merge.result import Suggestion
 from pyvcs.objects.errors import (
     InvalidObject,
     PathUnknown,
@@ -211,7 +212,13 @@ def _conflict(conflict: DocumentConflict) -> Json:
         "about_file": conflict.is_about_file,
         **{name: value for name, value in sides.items() if value is not ABSENT},
         **{name: author.name for name, author in authors.items() if author is not None},
+        **({"suggestion": _suggestion(conflict.suggestion)} if conflict.suggestion else {}),
     }
+
+
+def _suggestion(suggestion: Suggestion) -> Json:
+    value = {} if suggestion.value is ABSENT else {"value": suggestion.value}
+    return {"name": suggestion.name, "why": suggestion.why, **value}
 
 
 def _file(file: FileDiff) -> Json:

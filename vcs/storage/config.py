@@ -28,6 +28,7 @@ KNOWN_KEYS = {
     "core.hooks": "the folder of the hooks (default: .pyvcs/hooks)",
     "core.pager": "the pager for long output (before PAGER)",
     "init.branch": "the first branch of a new repository (default: main)",
+    "merge.accept": "suggestions that merges accept by themselves: changelog, higher-version",
     "user.name": "your name, for commits",
     "user.email": "your e-mail address, for commits",
     "remote.NAME.url": "the path or URL of the remote NAME",
@@ -181,6 +182,8 @@ def _flat(tables: Mapping[str, Any]) -> Iterator[tuple[str, Value]]:
                 waiting.append(((*above, key), value))
             elif isinstance(value, Value) and above:
                 yield ".".join((*above, key)), value
+            elif isinstance(value, list) and above:
+                yield ".".join((*above, key)), ", ".join(map(str, value))
 
 
 def _text(path: str) -> str:

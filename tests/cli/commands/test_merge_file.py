@@ -68,7 +68,7 @@ def test_type_text_wins_over_the_name(terminal: Terminal) -> None:
     names = write(terminal, DOCUMENTS, ".json")
     done = terminal.run("merge-file", "--type", "text", *names, check=False)
     assert done.code == 1
-    assert done.err == "Conflict: contents: ours.json\n"
+    assert done.err.startswith("Conflict: contents: ours.json\n  suggested: words")
 
 
 @pytest.mark.parametrize(

@@ -52,7 +52,7 @@ FIELDS: dict[str, tuple[list[str], set[str]]] = {
     "tag": (["tag", "v1"], {"name", "heads", "targets", "message"}),
     "merge": (["merge", "main"], {"kind", "before", "tip", "conflicts"}),
     "merge-base": (["merge-base", "main", "HEAD"], {"merge_bases", "relation"}),
-    "conflicts": (["conflicts"], {"oid", "ours", "theirs", "made_by"} | CONFLICT),
+    "conflicts": (["conflicts"], {"oid", "ours", "theirs", "made_by", "suggestion"} | CONFLICT),
     "resolve": (["resolve", "data.json"], {"oid"} | CONFLICT),
     "heads": (["heads"], {"branch", "tip", "heads"}),
     "cherry-pick": (["cherry-pick", "side"], {"id", "source", "conflicts"}),
@@ -76,7 +76,7 @@ FIELDS: dict[str, tuple[list[str], set[str]]] = {
     "commit": (["commit", "-m", "x"], COMMIT),
     "merge-file": (
         ["merge-file", "data.json", "data.json", "data.json"],
-        {"type", "note", "clean", "content", "conflicts", "settled"},
+        {"type", "note", "clean", "content", "suggested", "conflicts", "settled"},
     ),
 }
 

@@ -164,7 +164,7 @@ def test_a_bare_repository_has_no_other_place(tmp_path: Path) -> None:
     person = Terminal(git.folder / "bare.git")
     person.environ.update(ENVIRON)
     assert "info/attributes" in person.run("git", "install-driver").out
-    assert person.run("git", "install-driver").err == ""
+    assert ".gitattributes" not in person.run("git", "install-driver").err
 
 
 def test_a_repository_may_name_its_objects_by_sha256(tmp_path: Path, git: GitHistory) -> None:

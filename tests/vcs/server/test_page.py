@@ -130,6 +130,27 @@ def test_an_edit_made_offline_merges_and_a_conflict_is_settled_for_all(
     assert repository.store.commit(repository.resolve("main")).conflicts == ()
 
 
+def test_a_suggestion_waits_until_a_person_accepts_it(
+    people: tuple[Person, Person], repository: Repository
+) -> None:
+    ada, bob = people
+    repository.config.set("merge.accept", "words")
+    ada.field("/title").fill("Old north Harbour")
+    bob.sees("/title", "Old north Harbour")
+    ada.sees_state("Saved")
+    ada.context.set_offline(True)
+    ada.field("/title").fill("New north Harbour")
+    bob.field("/title").fill("Old north Pier")
+    wait_until(lambda: board_of(repository)["title"] == "Old north Pier", "the title")
+    ada.context.set_offline(False)
+    suggestion = bob.page.locator(".suggestion")
+    sync_api.expect(suggestion).to_contain_text("New north Pier", timeout=60_000)
+    suggestion.get_by_text("Accept").click()
+    sync_api.expect(ada.page.locator(".conflict")).to_have_count(0, timeout=60_000)
+    ada.sees("/title", "New north Pier")
+    assert repository.conflicts() == []
+
+
 def test_edits_of_a_version_that_was_undone_can_still_be_copied(
     people: tuple[Person, Person], repository: Repository
 ) -> None:

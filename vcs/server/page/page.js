@@ -133,6 +133,10 @@ function conflicts(parent, doc, belongs) {
       repository.editable ? button('Keep this', () => keep(name)) : null);
     const sides = element('div', {className: 'sides'}, side('ours', conflict.ours_by ?? 'One version'),
       side('theirs', conflict.theirs_by ?? 'The other version'), side('base', 'Before'));
+    const {suggestion} = conflict;
+    if (suggestion) sides.append(element('div', {className: 'suggestion'},
+      element('span', {className: 'soft', textContent: `Suggestion: ${suggestion.why}`}), element('pre', {textContent: shown(suggestion.value)}),
+      repository.editable ? button('Accept', () => doc.resolve(conflict.pointer, suggestion.value)) : null));
     const text = ABOUT_FILE[conflict.kind] ?? (conflict.pointer ? `Two edits of ${conflict.pointer.slice(1)}`
       : conflict.kind === 'modify/delete' ? 'One side edited this file, the other deleted it'
       : WHOLE_FILE.includes(conflict.kind) ? 'Two versions of this file' : 'Two edits of the same lines');

@@ -1,0 +1,56 @@
+"""Show suggestions for conflicts, and say which ones were accepted."""
+
+from __future__ import annotations
+
+from pyvcs.cli.format.json import Shape
+from pyvcs.merge.result import Suggestion
+from pyvcs.objects.quick_stdlib.typing import Any
+from pyvcs.worktree.path_text import path_text
+
+MAX_SHOWN = 200
+"""Characters of a value in a line."""
+
+
+def suggestion_line(suggestion: Suggestion) -> str:
+    """Return a suggestion as in `higher-version: "^2.0" (both sides raised it; ...)`."""
+    is_shown = suggestion.name != "keep-both" and not isinstance(suggestion.value, bytes)
+    value = f": {_shown(suggestion.value)}" if is_shown else ""
+    return f"{suggestion.name}{value} ({suggestion.why})"
+
+
+def accepted_line(path: bytes, pointer: str | None, suggestion: Suggestion) -> str:
+    """Return the file and place of an accepted suggestion, and the value that it dropped."""
+    dropped = ", ".join(map(_shown, suggestion.dropped))
+    line = f"{place_text(path, pointer)}: accepted {suggestion_line(suggestion)}"
+    return f"{line}; dropped {dropped}" if dropped else line
+
+
+def place_text(path: bytes, pointer: str | None) -> str:
+    """Return a file, and the place in it, such as `package.json at /version`."""
+    return path_text(path) + (f" at {pointer}" if pointer else "")
+
+
+def suggestion_shape(suggestion: Suggestion | None) -> Shape | None:
+    """Return a suggestion as JSON. Its values are text: JSON, or the content of a file."""
+    if suggestion is None:
+        return None
+    return {
+        "name": suggestion.name,
+        "why": suggestion.why,
+        "value": _text(suggestion.value),
+        "dropped": [_text(each) for each in suggestion.dropped],
+    }
+
+
+def _text(value: Any) -> str | None:
+    from pyvcs.merge.json.value import ABSENT, dump_json  # a clean merge of text needs no JSON
+
+    if value is ABSENT:
+        return None
+    content = value if isinstance(value, bytes) else dump_json(value)
+    return content.decode("utf-8", "surrogateescape")
+
+
+def _shown(value: Any) -> str:
+    text = _text(value) or "remove it"
+    return text if len(text) <= MAX_SHOWN else text[:MAX_SHOWN] + "…"

@@ -1,0 +1,98 @@
+"""Add suggestions to the conflicts of a merged file, and accept them."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+
+from pyvcs.merge.documents.read_document import document_with, read_document
+from pyvcs.merge.json.pointer import join_pointer, resolve_pointer, set_pointer, split_pointer
+from pyvcs.merge.json.value import ABSENT, Json, NotJson, parse_json
+from pyvcs.merge.json.value_merge import JsonConflict
+from pyvcs.merge.merged_file import FileConflict, MergedFile
+from pyvcs.merge.result import TEXT_KINDS, ConflictKind, Suggestion
+from pyvcs.merge.suggestions.names import NAMES
+from pyvcs.merge.suggestions.suggest_text import suggest_text
+from pyvcs.merge.suggestions.suggest_value import suggest_value
+from pyvcs.objects.quick_stdlib.dataclasses import replace
+
+
+def with_suggestions(
+    path: bytes, merged: MergedFile, *, base: bytes | None, ours: bytes, theirs: bytes
+) -> MergedFile:
+    """Return the merge of three versions of a file, with suggestions in its conflicts."""
+    has_values = any(each.pointer is not None for each in merged.conflicts)
+    try:
+        document = read_document(path, merged.content) if has_values else None
+    except NotJson:  # only a rule says what format the file has
+        return merged
+
+    def suggest(conflict: FileConflict) -> Suggestion | None:
+        if conflict.kind in TEXT_KINDS and conflict.pointer is None:
+            return suggest_text(path, base=base, ours=ours, theirs=theirs)
+        return suggest_at_pointer(path, conflict, document)
+
+    conflicts = tuple(replace(each, suggestion=suggest(each)) for each in merged.conflicts)
+    return replace(merged, conflicts=conflicts)
+
+
+def suggest_at_pointer(path: bytes, conflict: FileConflict, document: Json) -> Suggestion | None:
+    """Return the suggestion for a conflict in a document, whose sides are JSON text, or None."""
+    if conflict.pointer is None:
+        return None
+    sides = conflict.base, conflict.ours, conflict.theirs
+    base, ours, theirs = (ABSENT if side is None else parse_json(side).value for side in sides)
+    values = JsonConflict(conflict.kind, conflict.pointer, base, ours, theirs)
+    return suggest_value(values, document, path)
+
+
+def accept_suggestions(
+    path: bytes, merged: MergedFile, names: Collection[str] = NAMES, *, like: Sequence[bytes] = ()
+) -> tuple[MergedFile, tuple[FileConflict, ...]]:
+    """Accept the suggestions of these names. Return the file, and the conflicts that are resolved.
+
+    `merged` comes from `with_suggestions`. `like` are other versions of the file, which show how to
+    write a value. If a value can't be written, nothing is accepted.
+    """
+    chosen = {
+        n: each.suggestion
+        for n, each in enumerate(merged.conflicts)
+        if each.suggestion and each.suggestion.name in names
+    }
+    accepted = tuple(merged.conflicts[n] for n in chosen)
+    left = [each for n, each in enumerate(merged.conflicts) if n not in chosen]
+    if not accepted:
+        return merged, ()
+    if accepted[0].pointer is None:
+        return replace(merged, content=chosen[min(chosen)].value, conflicts=tuple(left)), accepted
+    # The list of an order conflict already shows its suggestion.
+    values = {
+        merged.conflicts[n].pointer or "": suggestion.value
+        for n, suggestion in chosen.items()
+        if merged.conflicts[n].kind is not ConflictKind.ORDER
+    }
+    try:
+        document = read_document(path, merged.content)
+        for pointer in sorted(values, key=position, reverse=True):
+            if values[pointer] is ABSENT:
+                left = [_after_removal(each, pointer, document) for each in left]
+            document = set_pointer(document, pointer, values[pointer])
+        content = document_with(path, merged.content, document, like=like)
+    except (NotJson, KeyError):
+        return merged, ()
+    return replace(merged, content=content, conflicts=tuple(left)), accepted
+
+
+def position(pointer: str) -> list[tuple[int, str]]:
+    """Return a sort key for a pointer, by which the items of a list are in their order."""
+    return [(len(step), step) for step in split_pointer(pointer)]
+
+
+def _after_removal(conflict: FileConflict, removed: str, document: Json) -> FileConflict:
+    """Return a conflict with the pointer that it has after a value is removed."""
+    *parent, index = split_pointer(removed)
+    steps, depth = split_pointer(conflict.pointer or ""), len(parent)
+    is_item = isinstance(resolve_pointer(document, join_pointer(parent)), list)
+    if is_item and steps[:depth] == parent and steps[depth:] and int(steps[depth]) > int(index):
+        steps[depth] = str(int(steps[depth]) - 1)
+        return replace(conflict, pointer=join_pointer(steps))
+    return conflict

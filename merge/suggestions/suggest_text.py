@@ -1,0 +1,83 @@
+"""Suggest how to resolve conflicts between lines. docs/suggestions.md lists the suggestions."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from pyvcs.merge.documents.read_document import parse_document
+from pyvcs.merge.driver import BY_VALUE
+from pyvcs.merge.file_format import format_of, is_binary
+from pyvcs.merge.json.value import NotJson
+from pyvcs.merge.result import Suggestion
+from pyvcs.merge.suggestions.changelog import is_changelog, suggest_changelog
+from pyvcs.merge.text.join_insertions import Lines, contains, filled
+from pyvcs.merge.text.merge_text import LineConflict, Resolve, merge_text
+from pyvcs.merge.text.merge_words import resolve_by_words
+
+BY_WORDS = "the sides changed different words"
+
+
+def suggest_text(
+    path: bytes, *, base: bytes | None, ours: bytes, theirs: bytes
+) -> Suggestion | None:
+    r"""Return the content of a file with all its conflicts resolved, or None if one stays open.
+
+    `base` is None if both sides added the file.
+
+    >>> suggest_text(b"a.csv", base=b"a,1\nb,2\n", ours=b"a,5\nb,2\n", theirs=b"a,1\nb,7\n").value
+    b'a,5\nb,7\n'
+    """
+    if format_of(path) == "lock" or any(map(is_binary, (base or b"", ours, theirs))):
+        return None  # the lines of a lock entry belong together
+    if base is not None and is_changelog(path):
+        content = suggest_changelog(base=base, ours=ours, theirs=theirs)
+        if content is not None:
+            return Suggestion("changelog", "it keeps the entries of both sides", content)
+    for name, why, resolve in _WAYS:
+        merged = merge_text(base=base or b"", ours=ours, theirs=theirs, resolve=resolve)
+        if merged.is_clean and (
+            _is_valid(path, merged.content) or not _is_valid(path, ours, theirs)
+        ):
+            return Suggestion(name, why, merged.content)
+    return None
+
+
+def suggest_lines(conflict: LineConflict) -> Suggestion | None:
+    """Return the bytes to put in the place of one conflict between lines, or None."""
+    for name, why, resolve in _WAYS:
+        lines = resolve([*conflict.base], [*conflict.ours], [*conflict.theirs])
+        if lines is not None:
+            return Suggestion(name, why, b"".join(lines))
+    return None
+
+
+def _containing_side(base: Lines, ours: Lines, theirs: Lines) -> Lines | None:
+    """Return the side that made all changes of the other side, and more.
+
+    A side that has fewer lines than the base may have deleted what the other one edited.
+    """
+    smaller, larger = sorted((ours, theirs), key=len)
+    old, few, many = (Counter(filled(lines)) for lines in (base, smaller, larger))
+    has_removed = any(many[line] > few[line] for line in old - few)
+    is_contained = len(smaller) >= len(base) and contains(larger, smaller)
+    return larger if few - old and is_contained and not has_removed else None
+
+
+def _contained_or_by_words(base: Lines, ours: Lines, theirs: Lines) -> Lines | None:
+    return _containing_side(base, ours, theirs) or resolve_by_words(base, ours, theirs)
+
+
+_WAYS: tuple[tuple[str, str, Resolve], ...] = (
+    ("contains", "one side contains the changes of the other", _containing_side),
+    ("words", BY_WORDS, _contained_or_by_words),
+)
+
+
+def _is_valid(path: bytes, *contents: bytes) -> bool:
+    """Return whether versions of a file parse, if the file is a document."""
+    try:
+        for content in contents if format_of(path, *contents) in BY_VALUE else ():
+            parse_document(path, content)
+    except NotJson:
+        return False
+    return True

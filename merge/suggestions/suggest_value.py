@@ -1,0 +1,150 @@
+"""Suggest how to resolve a conflict in a document. docs/suggestions.md lists the suggestions."""
+
+from __future__ import annotations
+
+import re
+from datetime import datetime
+from typing import Any
+
+from pyvcs.merge.json.equality import ValueKeys, canonical_text, equal_values
+from pyvcs.merge.json.pointer import resolve_pointer
+from pyvcs.merge.json.value import ABSENT, Json, SideValue, holds_unknown
+from pyvcs.merge.json.value_merge import JsonConflict
+from pyvcs.merge.result import ConflictKind, Suggestion
+from pyvcs.merge.suggestions.manifests import Versions, is_dependency, versions_at
+from pyvcs.merge.suggestions.suggest_text import BY_WORDS
+from pyvcs.merge.suggestions.versions import is_raised, supersedes
+from pyvcs.merge.text.merge_words import merge_words
+
+_SAVE_TIME = re.compile(
+    r"(date|time)?(last)?"
+    r"(updated|modified|modification|saved|edited|generated|exported|synced|mtime|updatetime"
+    r"|(?<=last)(update|mod|edit|save|write|sync|seen|used|run|check|checked|login))"
+    r"(at|on|date|time|timestamp)?(utc|ms)?"
+)
+"""Names of times that a program writes, such as `updated_at`. People choose `due` or `lastDay`."""
+
+_MIN_TIMESTAMP = 10**9
+"""Seconds since 1970, in 2001. A smaller number is not a time."""
+
+
+def suggest_value(conflict: JsonConflict, document: Json, path: bytes = b"") -> Suggestion | None:
+    """Return a value to put at the pointer of a conflict in a merged document, or None.
+
+    The `path` of the file tells which values are versions.
+
+    >>> conflict = JsonConflict(ConflictKind.VALUE, "/version", "1.0.0", "1.10.0", "1.9.0")
+    >>> suggest_value(conflict, {"version": "1.9.0"}, b"package.json").value
+    '1.10.0'
+    """
+    if conflict.base is not ABSENT and holds_unknown(conflict.base):
+        return None
+    if conflict.kind is ConflictKind.ORDER:
+        return _keep_both(conflict, document)
+    versions = versions_at(path, conflict.pointer)
+    if conflict.kind is ConflictKind.VALUE_DELETE:
+        return _keep_removal(conflict, versions, path) if versions else None
+    if conflict.kind is not ConflictKind.VALUE:
+        return None
+    if versions:
+        return _higher_version(conflict, versions)
+    return _later_time(conflict) or _unite(conflict) or _by_words(conflict)
+
+
+def _higher_version(conflict: JsonConflict, versions: Versions) -> Suggestion | None:
+    base = None if conflict.base is ABSENT else _version(conflict.base)
+    for winner, loser in ((conflict.ours, conflict.theirs), (conflict.theirs, conflict.ours)):
+        is_higher = supersedes(
+            versions.parse, base=base, winner=_version(winner), loser=_version(loser)
+        )
+        if is_higher and _is_rest_equal(winner, loser, versions):
+            why = f"both sides {'added' if base is None else 'raised'} it; this version is higher"
+            return Suggestion("higher-version", why, winner, (loser,))
+    return None
+
+
+def _keep_removal(conflict: JsonConflict, versions: Versions, path: bytes) -> Suggestion | None:
+    kept = conflict.theirs if conflict.ours is ABSENT else conflict.ours
+    if (
+        is_dependency(versions, path, conflict.pointer)
+        and is_raised(versions.parse, old=_version(conflict.base), new=_version(kept))
+        and _is_rest_equal(conflict.base, kept, versions)
+    ):
+        why = "one side removed the dependency, and the other only raised its version"
+        return Suggestion("keep-removal", why, ABSENT, (kept,))
+    return None
+
+
+def _version(value: object) -> object:
+    return value.get("version", ABSENT) if isinstance(value, dict) else value
+
+
+def _is_rest_equal(one: Json, other: Json, versions: Versions) -> bool:
+    """Return whether two dependencies differ only in their version, and in what follows from it."""
+    rests: list[Json] = [
+        {key: value for key, value in each.items() if key != "version"}
+        if isinstance(each, dict)
+        else {}
+        for each in (one, other)
+    ]
+    return versions.is_locked or equal_values(*rests)
+
+
+def _later_time(conflict: JsonConflict) -> Suggestion | None:
+    name = re.sub("[_ -]", "", conflict.pointer.rpartition("/")[2].lower())
+    if not _SAVE_TIME.fullmatch(name):
+        return None
+    try:
+        earlier, later = sorted((conflict.ours, conflict.theirs), key=_time)
+    except (TypeError, ValueError):  # not times, or only one of them has a zone
+        return None
+    return Suggestion("later-time", "both sides saved it; this time is later", later, (earlier,))
+
+
+def _time(value: Any) -> tuple[Any, Any]:
+    """Return a sort key for a time in ISO 8601, or since 1970."""
+    if isinstance(value, (int, float)) and value > _MIN_TIMESTAMP:
+        return value, value
+    return datetime.fromisoformat(value), value
+
+
+def _keep_both(conflict: JsonConflict, document: Json) -> Suggestion | None:
+    keys, shown = ValueKeys(), resolve_pointer(document, conflict.pointer)
+    if not all(isinstance(each, list) for each in (shown, conflict.ours, conflict.theirs)):
+        return None
+    old = set(map(keys.of, conflict.base if isinstance(conflict.base, list) else ()))
+    if any(old.issuperset(map(keys.of, side)) for side in (conflict.ours, conflict.theirs)):
+        return None  # a side only moved items
+    return Suggestion("keep-both", "both sides added items here, and the list has them all", shown)
+
+
+def _unite(conflict: JsonConflict) -> Suggestion | None:
+    is_numbered = conflict.pointer[-1:].isdecimal()  # two new records may have got the same number
+    if conflict.base is not ABSENT or is_numbered:
+        return None
+    united = _united(*sorted((conflict.ours, conflict.theirs), key=canonical_text))
+    why = "both sides added an object, and their members don't contradict each other"
+    return None if united is ABSENT else Suggestion("unite", why, united)
+
+
+def _united(one: Json, other: Json) -> SideValue:
+    """Return an object with the members of both; ABSENT if they disagree about one."""
+    if not isinstance(one, dict) or not isinstance(other, dict):
+        return one if equal_values(one, other) else ABSENT
+    united = one | other
+    for key in one.keys() & other.keys():
+        if (value := _united(one[key], other[key])) is ABSENT:
+            return ABSENT
+        united[key] = value
+    return united
+
+
+def _by_words(conflict: JsonConflict) -> Suggestion | None:
+    sides = conflict.base, conflict.ours, conflict.theirs
+    if not all(isinstance(side, str) for side in sides):
+        return None
+    # Without a line break at the end, a merge of lines would add one.
+    base, ours, theirs = (f"{side}\n".encode(errors="surrogatepass") for side in sides)
+    merged = merge_words(base=base, ours=ours, theirs=theirs)
+    text = merged.content.decode(errors="surrogatepass").removesuffix("\n")
+    return Suggestion("words", BY_WORDS, text) if merged.is_clean else None

@@ -1,0 +1,171 @@
+"""Suggestions in the commands of a pyvcs repository: show them, and accept them."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from pathlib import Path
+
+from house import ROOT
+from terminal import Terminal
+from transcripts import check
+
+from pyvcs.merge import ABSENT
+from pyvcs.repository import Repository
+
+
+def manifest(licence: str = "MIT", **dependencies: str) -> str:
+    return json.dumps({"license": licence, "dependencies": dependencies}, indent=2) + "\n"
+
+
+FILES = {
+    "package.json": (
+        manifest(moon="1.0", tide="^1.0"),
+        manifest("ISC", tide="^1.4"),
+        manifest("BSD", moon="1.1", tide="^2.0"),
+    ),
+    "list.json": ('["a"]', '["a", "b"]', '["a", "c"]'),
+    "notes.txt": tuple(
+        f"title\n\nat {time}\n" for time in ("six today", "ten today", "six on Monday")
+    ),
+}
+RAISED = {"package.json": (manifest(tide="^1.0"), manifest(tide="^1.4"), manifest(tide="^2.0"))}
+
+
+def diverged(folder: Path, files: Mapping[str, tuple[str, ...]]) -> Terminal:
+    """Return a repository on main with the second versions; the branch topic has the third."""
+    terminal = Terminal.init(folder / "here")
+    terminal.commit("base", {name: each[0] for name, each in files.items()})
+    terminal.run("switch", "-c", "topic")
+    terminal.commit("theirs", {name: each[2] for name, each in files.items()})
+    terminal.run("switch", "main")
+    terminal.commit("ours", {name: each[1] for name, each in files.items()})
+    return terminal
+
+
+def suggestions(terminal: Terminal) -> dict[str, str | None]:
+    found = json.loads(terminal.run("conflicts", "--json").out)
+    return {
+        each["path"] + (each["pointer"] or ""): each["suggestion"] and each["suggestion"]["name"]
+        for each in found
+    }
+
+
+def test_suggestions_are_listed_accepted_and_undone(tmp_path: Path) -> None:
+    terminal = diverged(tmp_path, FILES)
+    terminal.run("merge", "topic", check=False)
+    before = suggestions(terminal)
+    assert before == {
+        "list.json": "keep-both",
+        "notes.txt": "words",
+        "package.json/dependencies/moon": "keep-removal",
+        "package.json/dependencies/tide": "higher-version",
+        "package.json/license": None,
+    }
+    done = terminal.run("resolve", "--suggested", check=False)
+    assert done.code == 1
+    assert "package.json at /license: still in conflict" in done.out
+    assert 'dropped "^1.4"' in done.out
+    assert json.loads(terminal.read("package.json"))["dependencies"] == {"tide": "^2.0"}
+    assert terminal.read("notes.txt") == "title\n\nat ten on Monday\n"
+    assert suggestions(terminal) == {"package.json/license": None}
+    terminal.run("undo")
+    assert suggestions(terminal) == before
+
+
+def test_edits_since_the_merge_are_kept(tmp_path: Path) -> None:
+    terminal = diverged(tmp_path, FILES)
+    terminal.run("merge", "topic", check=False)
+    marked = terminal.read("notes.txt")
+    terminal.write("notes.txt", marked.replace("ten", "nine"))
+    assert terminal.run("resolve", "--suggested", "notes.txt", check=False).code == 1
+    assert "nine" in terminal.read("notes.txt")
+    terminal.write("notes.txt", marked.replace("title", "Tides"))
+    terminal.run("resolve", "--suggested", "notes.txt")
+    assert terminal.read("notes.txt") == "Tides\n\nat ten on Monday\n"
+    assert "list.json" in suggestions(terminal)
+
+
+def test_programs_get_the_suggestions(tmp_path: Path) -> None:
+    repository = Repository.open(diverged(tmp_path, FILES).folder)
+    repository.merge("topic")
+    values = [each.suggestion and each.suggestion.value for each in repository.conflicts()]
+    assert values == [["a", "b", "c"], b"title\n\nat ten on Monday\n", ABSENT, "^2.0", None]
+    live = repository.document("package.json").conflicts
+    assert [each.suggestion and each.suggestion.value for each in live] == values[2:]
+
+
+def test_merge_file_has_the_content_with_all_suggestions(tmp_path: Path) -> None:
+    terminal = Terminal(tmp_path)
+
+    def report(*versions: str) -> object:
+        for side, content in zip("abc", versions, strict=True):
+            terminal.write(f"{side}/package.json", content)
+        paths = [f"{side}/package.json" for side in "abc"]
+        return json.loads(terminal.run("merge-file", "--json", *paths, check=False).out)[
+            "suggested"
+        ]
+
+    assert report(*RAISED["package.json"]) == manifest(tide="^2.0")
+    assert report(manifest(), manifest("ISC"), manifest("BSD")) is None
+
+
+def test_merge_accepts_what_the_setting_names_in_a_commit_of_its_own(tmp_path: Path) -> None:
+    terminal = diverged(tmp_path, RAISED)
+    repository = Repository.open(terminal.folder)
+    ours = repository.tip()
+    terminal.write("draft.txt", "not yet")
+    terminal.run("config", "merge.accept", "changelog,higher-version")
+    done = terminal.run("merge", "topic")
+    assert "package.json at /dependencies/tide: accepted higher-version" in done.err
+    assert 'dropped "^1.4"' in done.err
+    assert terminal.read("package.json") == manifest(tide="^2.0")
+    assert repository.files() == ["package.json"]
+    tip = repository.store.commit(repository.resolve("main"))
+    assert (tip.is_automatic, tip.conflicts) == (False, ())
+    assert repository.store.commit(*tip.parents).is_canonical
+    terminal.run("fsck")
+    terminal.run("undo")
+    assert (repository.tip(), terminal.read("package.json")) == (ours, manifest(tide="^1.4"))
+    terminal.run("redo")
+    assert terminal.read("package.json") == manifest(tide="^2.0")
+
+
+def test_merge_leaves_other_suggestions_open(tmp_path: Path) -> None:
+    terminal = diverged(tmp_path, FILES)
+    terminal.write(".pyvcs/config", '[merge]\naccept = ["words", "keep-removal"]\n')
+    ours = terminal.run("rev-parse", "main").out
+    assert terminal.run("merge", "topic", check=False).code == 1
+    assert [*suggestions(terminal).values()] == ["keep-both", "higher-version", None]
+    terminal.run("undo")
+    assert terminal.run("rev-parse", "main").out == ours
+    assert {name: terminal.read(name) for name in FILES} == {n: v[1] for n, v in FILES.items()}
+
+
+def test_an_unknown_name_is_refused_before_anything_changes(tmp_path: Path) -> None:
+    terminal = diverged(tmp_path, RAISED)
+    assert "higher-version" in terminal.run("config", "merge.accept", "higher", check=False).err
+    terminal.write(".pyvcs/config", '[merge]\naccept = "higher"\n')
+    assert "'higher'" in terminal.run("merge", "topic", check=False).err
+    assert terminal.read("package.json") == manifest(tide="^1.4")
+
+
+def test_a_sync_accepts_nothing(tmp_path: Path) -> None:
+    base, ours, theirs = RAISED["package.json"]
+    here = Terminal.init(tmp_path / "here")
+    here.run("config", "--global", "merge.accept", "higher-version")
+    here.commit("base", {"package.json": base})
+    here.run("clone", ".", "../there")
+    there = here.at(tmp_path / "there")
+    here.commit("ours", {"package.json": ours})
+    there.commit("theirs", {"package.json": theirs})
+    assert there.run("sync", check=False).code == 1
+    for terminal in (here, there):
+        [conflict] = Repository.open(terminal.folder).conflicts()
+        assert conflict.suggestion is not None
+
+
+def test_the_page_runs_as_it_is_shown(tmp_path: Path) -> None:
+    versions = tuple(manifest(tides=version) for version in ("^1.0.0", "^1.4.0", "^2.0.0"))
+    page = (ROOT / "docs" / "suggestions.md").read_text(encoding="utf-8")
+    check(page, diverged(tmp_path, {"package.json": versions}))

@@ -1,0 +1,145 @@
+"""Suggestions in a plain git repository: in the driver, and with `pyvcs resolve --suggested`."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from terminal import Done, Terminal
+
+
+def manifest(tide: str, licence: str = "MIT") -> str:
+    return json.dumps({"license": licence, "dependencies": {"tide": tide}}, indent=2) + "\n"
+
+
+PATH = "web/package.json"
+RAISED = manifest("^1.0"), manifest("^1.4"), manifest("^2.0")
+DISPUTED = manifest("^1.0"), manifest("^1.4", "ISC"), manifest("^2.0", "BSD")
+
+
+class Git(Terminal):
+    """A git repository on main with the second version of a file; topic has the third."""
+
+    def diverge(self, versions: tuple[str, ...], path: str = PATH, *, driver: bool = True) -> Git:
+        self.git("init -qb main; git config user.name Ada; git config user.email a@example.org")
+        for version, then in ((0, "switch -qc topic"), (2, "switch -q main"), (1, "status")):
+            self.write(path, versions[version])
+            self.git(f"add .; git commit -qm {version}; git {then}")
+        if driver:
+            self.run("git", "install-driver", "--private")
+        return self
+
+    def git(self, command: str) -> Done:
+        return self.type_line(f"git {command}")
+
+    @property
+    def is_unmerged(self) -> bool:
+        return bool(self.git("ls-files --unmerged").out)
+
+
+@pytest.mark.parametrize(
+    ("command", "driver"),
+    [
+        ("merge topic", True),
+        ("merge topic", False),
+        ("rebase topic", True),
+        ("cherry-pick topic", False),
+        ("merge topic; rm .git/AUTO_MERGE", True),
+        ("merge topic; rm .git/AUTO_MERGE", False),
+    ],
+)
+def test_a_suggestion_is_accepted_and_staged(tmp_path: Path, command: str, driver: bool) -> None:
+    git = Git(tmp_path / "git").diverge(RAISED, driver=driver)
+    assert ("suggested higher-version" in git.git(command).err) is driver
+    done = git.at(git.folder / "web").run("resolve", "--suggested", "package.json")
+    assert 'dropped "^1.4"' in done.out
+    assert git.read(PATH) == git.git(f"show :{PATH}").out == RAISED[2]
+
+
+def test_what_stays_open_keeps_its_markers_and_is_not_staged(tmp_path: Path) -> None:
+    git = Git(tmp_path / "git").diverge(DISPUTED)
+    git.git("merge topic")
+    for _ in range(2):
+        done = git.run("resolve", "--suggested", check=False)
+        assert (done.code, git.is_unmerged) == (1, True)
+        assert "at /license: still in conflict" in done.out
+        assert git.read(PATH).count("<<<<<<<") == 1
+        assert "^1.4" not in git.read(PATH)
+
+
+def test_a_file_that_was_edited_stays_as_it_is(tmp_path: Path) -> None:
+    git = Git(tmp_path / "git").diverge(RAISED)
+    git.git("merge topic")
+    git.write(PATH, edited := git.read(PATH).replace("MIT", "mine"))
+    done = git.run("resolve", "--suggested", check=False)
+    assert (done.code, git.read(PATH), git.is_unmerged) == (1, edited, True)
+    assert "you have edited it" in done.out
+
+
+def test_line_endings_are_those_of_a_checkout(tmp_path: Path) -> None:
+    git = Git(tmp_path / "git").diverge(("a\nb\n", "A\nb\n", "a\nB\n"), "notes.txt", driver=False)
+    git.git("config core.autocrlf true; git merge topic")
+    git.run("resolve", "--suggested")
+    assert (git.folder / "notes.txt").read_bytes() == b"A\r\nB\r\n"
+    assert git.git("diff --stat").out == ""
+
+
+def test_it_works_in_a_folder_that_git_and_pyvcs_share(tmp_path: Path) -> None:
+    git = Git(tmp_path / "git").diverge(RAISED)
+    git.run("git", "import", ".")
+    git.git("merge topic")
+    git.run("resolve", "--suggested")
+    assert (git.read(PATH), git.is_unmerged) == (RAISED[2], False)
+
+
+def test_without_a_conflict_it_says_so(tmp_path: Path) -> None:
+    git = Git(tmp_path / "git").diverge(RAISED)
+    assert "git has no conflict" in git.run("resolve", "--suggested", check=False).err
+
+
+def test_the_driver_accepts_changelogs_unless_that_is_turned_off(tmp_path: Path) -> None:
+    logs = tuple(f"# Changes\n\n- one\n{entry}" for entry in ("", "- three\n", "- two\n"))
+    git = Git(tmp_path / "git").diverge(logs, "CHANGELOG.md")
+    assert git.git("-c merge.accept= merge topic").code == 1
+    done = git.git("merge --abort; git merge topic")
+    assert (done.code, git.read("CHANGELOG.md")) == (0, logs[1] + "- two\n")
+    assert "CHANGELOG.md: accepted changelog" in done.err
+
+
+@pytest.mark.parametrize("versions", [RAISED, DISPUTED])
+def test_the_driver_says_what_it_dropped(tmp_path: Path, versions: tuple[str, ...]) -> None:
+    git = Git(tmp_path / "git").diverge(versions)
+    done = git.git("config --add merge.accept higher-version; git merge topic")
+    assert git.is_unmerged is (versions is DISPUTED)
+    assert f"{PATH} at /dependencies/tide: accepted higher-version" in done.err
+    assert 'dropped "^1.4"' in done.err
+    assert "^1.4" not in git.read(PATH)
+
+
+def test_the_driver_explains_an_unknown_name(tmp_path: Path) -> None:
+    git = Git(tmp_path / "git").diverge(RAISED)
+    done = git.git("config merge.accept higher; git merge topic")
+    assert git.is_unmerged
+    assert "'higher', which does not exist; set it to some of these" in done.err
+
+
+@pytest.mark.parametrize(
+    ("before", "between", "after"),
+    [
+        ("status", "status", ""),
+        ("status", "config --add merge.accept words", "words\n"),
+        ("config merge.accept changelog", "status", "changelog\n"),
+    ],
+)
+def test_uninstalling_removes_only_the_setting_that_installing_made(
+    tmp_path: Path, before: str, between: str, after: str
+) -> None:
+    git = Git(tmp_path / "git")
+    git.git(f"init; git {before}")
+    assert "--add merge.accept higher-version" in git.run("git", "install-driver").err
+    assert git.git("config merge.accept").out == "changelog\n"
+    git.git(between)
+    git.run("git", "install-driver")
+    git.run("git", "uninstall-driver")
+    assert git.git("config --get-all merge.accept").out == after
