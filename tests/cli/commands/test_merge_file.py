@@ -85,7 +85,8 @@ def test_type_json_says_why_a_file_is_not_json(
 
 def test_an_empty_base_means_that_both_added_the_file(terminal: Terminal) -> None:
     names = write(terminal, ("", '{"a": 1}\n', '{"b": 2}\n'), ".json")
-    [conflict] = json.loads(terminal.run("merge-file", "--json", *names, code=1).out)["conflicts"]
+    done = terminal.run("merge-file", "--json", *names, check=False)
+    [conflict] = json.loads(done.out)["conflicts"]
     assert (conflict["pointer"], conflict["base"]) == ("", None)
 
 

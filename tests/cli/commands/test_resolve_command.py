@@ -128,7 +128,7 @@ def test_a_tool_settles_files_and_values(terminal: Terminal) -> None:
     assert terminal.read("t.txt") == "B\n"
     terminal.run("commit", "-m", "settled")
     assert terminal.run("conflicts").out == ""
-    for _ in ("the commit", "x.json", "t.txt"):
+    for _ in ("the commit", "the tool"):
         terminal.run("undo")
     assert "<<<<<<<" in terminal.read("t.txt")
 
