@@ -109,6 +109,12 @@ def _words(dice: Dice) -> str:
     return merged(dice, "notes.md", texts, '[[file]]\npath = "*.md"\ndriver = "words"\n')
 
 
+def _words_in_strings(dice: Dice) -> str:
+    texts = _edited_texts(dice, [f"{sentence(dice)} {sentence(dice)}"])
+    rules = '[[file]]\npath = "*"\n[[file.place]]\npointer = "/text"\nmerge = "words"\n'
+    return merged(dice, "a.json", [writers.write_json({"text": text}, 0) for text in texts], rules)
+
+
 def _binary(dice: Dice) -> str:
     first = "x" * dice.pick((0, 10, 7_999, 8_000)) + "\0"
     texts = _edited_texts(dice, [line(dice) for _ in range(8)])
@@ -169,23 +175,24 @@ def _scripts(dice: Dice) -> dict[str, Any]:
 
 FAMILIES: dict[str, tuple[Family, int]] = {
     "text": (_text, 400),
-    "long texts": (_long_text, 5),
+    "long texts": (_long_text, 3),
     "words": (_words, 200),
+    "words in strings": (_words_in_strings, 250),
     "binary": (_binary, 30),
     "ignore files": (_ignore_file, 100),
     "lock files by entry": (_lock_file, 200),
-    "json": (partial(_documents, "a.json a.JSON data", drawn_object, writers.write_json), 400),
-    "json lists": (partial(_documents, "a.json", drawn_list, writers.write_json), 500),
+    "json": (partial(_documents, "a.json a.JSON data", drawn_object, writers.write_json), 300),
+    "json lists": (partial(_documents, "a.json", drawn_list, writers.write_json), 400),
     "jsonc": (partial(_documents, "a.jsonc a.json", drawn_object, writers.write_jsonc), 150),
     "json lines": (
         partial(_documents, "a.jsonl a.json", partial(records, identity="id"), writers.write_jsonl),
         100,
     ),
-    "yaml": (partial(_documents, "a.yaml a.yml", drawn_object, writers.write_yaml), 250),
+    "yaml": (partial(_documents, "a.yaml a.yml", drawn_object, writers.write_yaml), 200),
     "yaml anchors": (partial(_documents, "a.yml", _with_anchor, writers.write_yaml), 60),
     "yaml block scalars": (partial(_documents, "a.yml", _scripts, writers.write_yaml), 100),
     "yaml streams": (partial(_documents, "a.yml", _objects, writers.write_yaml_stream), 60),
-    "toml": (partial(_documents, "a.toml", drawn_object, writers.write_toml), 250),
+    "toml": (partial(_documents, "a.toml", drawn_object, writers.write_toml), 200),
     "ini": (partial(_documents, "a.ini a.cfg .editorconfig", _sections, writers.write_ini), 150),
     "manifests": (partial(_named, samples.MANIFESTS), 400),
     "lock files by value": (partial(_named, samples.LOCK_FILES), 200),
