@@ -5,6 +5,7 @@ PYTHON ?= python3
 JOBS ?= auto
 ROUNDS ?= 5
 W ?=
+SEEDS ?= 0:120
 
 PRODUCT = vcs merge objects cli
 LINTED = $(PRODUCT) tests benchmarks docs examples browser
@@ -13,7 +14,7 @@ PIP_INSTALL = -m pip install --quiet --quiet --disable-pip-version-check
 # Tests start thousands of Pythons: without bytecode, each of them compiles pyvcs.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: demo demo-live test test-s3 test-azure browser test-browser oldest check docs pin site picture bench corpus fuzz soak clean FORCE
+.PHONY: demo demo-live test test-s3 test-azure browser test-browser oldest check docs pin site picture bench corpus fuzz simulate soak clean FORCE
 .DEFAULT_GOAL := test
 
 demo: .venv/.installed
@@ -85,6 +86,9 @@ fuzz: .venv/.installed-test
 	@for round in $$(seq $(ROUNDS)); do \
 	  .venv/bin/pytest -q -n $(JOBS) -m hypothesis --hypothesis-profile=fuzz || exit 1; \
 	done
+
+simulate: .venv/.installed-test
+	@cd tests && ../.venv/bin/python -m simulation $(SEEDS) $(OPTIONS)
 
 soak: .venv/.installed-test
 	@PYVCS_SOAK=1 .venv/bin/pytest -q -s -n 0 tests/faults/test_fleet.py tests/faults/test_partitions.py

@@ -1,0 +1,13 @@
+"""A seeded simulation of people who work with replicas, checked against what must survive.
+
+Idea.        Three or four replicas take random steps through the real command line. Every edit
+             writes a token, such as `t1201q`, that is used only once. So the model needs no merge
+             of its own: it only knows which tokens somebody asked to remove. All others must stay
+             in the files, or in a side of an open conflict. A run ends at its first fault.
+Seeds.       The seed chooses a profile, the steps, the time and all random bytes. So it gives the
+             same commits each time.
+Source.      Deterministic simulation testing, as in FoundationDB and TigerBeetle.
+
+To add a command, write a function in `steps/` that passes it to `checked`, and give that function
+a weight in `profiles.py`.
+"""

@@ -1,0 +1,71 @@
+"""Run the simulation for seeds, and print the faults. Exits with 1 if there is one."""
+
+from __future__ import annotations
+
+import argparse
+import gc
+import multiprocessing
+import os
+import sys
+from collections import Counter
+from collections.abc import Collection, Iterator, Sequence
+from concurrent.futures import ProcessPoolExecutor
+from functools import partial
+
+from simulation.faults import KINDS
+from simulation.play import Run, plan, play, profile_of
+from simulation.shrink import shrink
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="python -m simulation", description=__doc__)
+    add = parser.add_argument
+    add("seeds", type=_seeds, help="N, FIRST:END or FIRST:END:STRIDE; several with commas")
+    add("--jobs", type=int, default=os.cpu_count(), help="processes (default: one for each core)")
+    add("--ignore", action="append", default=[], choices=KINDS, metavar="KIND", help="go on")
+    add("--script", action="store_true", help="print each run as a script for bash")
+    add("--shrink", action="store_true", help="the same, with only the steps that a fault needs")
+    add("--keep", type=os.path.abspath, metavar="FOLDER", help="leave the replicas there")
+    options = parser.parse_args()
+    gc.set_threshold(100_000)  # as the command line does
+    runs = []
+    for run in _runs(options.seeds, options):
+        runs.append(run)
+        if options.script or options.shrink:
+            print(*run.script, sep="\n")
+        if run.kind:
+            place = f"seed {run.seed} ({profile_of(run.seed).name}), step {run.steps}"
+            print(f"# {place}: {run.fault}", flush=True)
+    _print_summary(runs)
+    return int(any(run.kind for run in runs))
+
+
+def _seeds(text: str) -> list[int]:
+    parts = ([*map(int, part.split(":"))] for part in text.split(","))
+    return [seed for part in parts for seed in (range(*part) if len(part) > 1 else part)]
+
+
+def _runs(seeds: Sequence[int], options: argparse.Namespace) -> Iterator[Run]:
+    run = partial(_run, ignored=options.ignore, shrinks=options.shrink, keep=options.keep)
+    if min(options.jobs, len(seeds)) <= 1:
+        yield from map(run, seeds)
+        return
+    with ProcessPoolExecutor(options.jobs, multiprocessing.get_context("fork")) as pool:
+        yield from pool.map(run, seeds)
+
+
+def _run(seed: int, *, ignored: Collection[str], shrinks: bool, keep: str | None) -> Run:
+    steps = shrink(seed, ignored) if shrinks else plan(seed)
+    return play(seed, steps, ignored=ignored, keep=keep and os.path.join(keep, str(seed)))
+
+
+def _print_summary(runs: Sequence[Run]) -> None:
+    faults = Counter(run.kind for run in runs if run.kind)
+    steps = sum(run.steps for run in runs)
+    print(f"# runs: {len(runs):,}, steps: {steps:,}, faults: {faults.total():,}")
+    for kind, count in faults.most_common():
+        print(f"# {count:4}  {kind}: {KINDS[kind]}")
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,1 @@
+"""What must hold after each command, for each merge, and at the end of a run."""

@@ -1,0 +1,94 @@
+"""Run a command, and check what every command promises."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from pyvcs.cli.exit_codes import CONFLICTS
+from simulation.checks.files import check_worktree
+from simulation.checks.history import check_new_commits
+from simulation.shell import KILLED, Done
+from simulation.versions import State
+from simulation.world import World
+
+_UNDONE = 0.15
+"""The share of commands that are undone and redone at once."""
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """What a command said, and the state of its replica before and after."""
+
+    done: Done
+    before: State
+    after: State
+
+    @property
+    def has_run(self) -> bool:
+        """Whether the command was neither refused nor killed."""
+        return self.done.code <= CONFLICTS
+
+    @property
+    def is_logged(self) -> bool:
+        """Whether the operation log has a new entry."""
+        return self.after.refs.operation != self.before.refs.operation
+
+
+def checked(
+    world: World, name: str, *words: str, removes: bool = False, leaves: bool = False
+) -> Outcome:
+    """Run a command that `undo` can undo, and check the result.
+
+    With `removes`, the person asks to remove whatever disappears from the files. With `leaves`,
+    the command goes to another line of work, so only uncommitted tokens must stay.
+    """
+    outcome = run(world, name, *words)
+    before, after = outcome.before, outcome.after
+    if removes:
+        world.model.removed |= (before.held - after.held) | (before.shown - after.shown)
+        world.model.copied |= after.shown - before.shown
+    check_survivors(world, words[0], before, after, leaves=leaves)
+    check_new_commits(world)
+    check_worktree(world, name, after)
+    if before.is_clean and not after.is_clean and words[0] not in ("mv", "rm", "resolve"):
+        world.fault("dirty", f"after {words[0]}")
+    if outcome.is_logged and world.chance(_UNDONE):
+        _check_undo(world, name, words[0], outcome)
+    return outcome
+
+
+def run(world: World, name: str, *words: str) -> Outcome:
+    """Run a command, and check that it is done completely or not at all.
+
+    Only a sync may stop in between: with new branches, and the files as they were.
+    """
+    before, kill_at, world.kill_at = world.state(name), world.kill_at, None
+    done = world.shell.pyvcs(name, *words, kill_at=kill_at)
+    if done.code == KILLED:
+        world.shell.pyvcs(name, "status")  # the next command restores the files
+        world.shell.look(name, "fsck")
+    outcome = Outcome(done, before, world.state(name))
+    changed = set() if outcome.has_run else set(before.differences(outcome.after))
+    if words[0] == "sync":
+        changed -= {"the branches", "the tags"}
+    if changed and not (done.code == KILLED and outcome.is_logged):
+        world.fault("half-done", f"{words[0]} changed {sorted(changed)}: {done.err}")
+    return outcome
+
+
+def check_survivors(
+    world: World, what: str, before: State, after: State, *, leaves: bool = False
+) -> None:
+    """Check that a working tree holds all tokens that it held, unless somebody removed them."""
+    gone = before.held - after.held - world.model.removed
+    if lost := gone & before.uncommitted:
+        world.fault("lost-edit", f"{what}: {sorted(lost)}")
+    if gone and not leaves and before.refs.position.branch not in world.model.rewound:
+        world.fault("lost-in-merge", f"{what}: {sorted(gone)}")
+
+
+def _check_undo(world: World, name: str, what: str, outcome: Outcome) -> None:
+    for command, expected in (("undo", outcome.before), ("redo", outcome.after)):
+        done = world.shell.pyvcs(name, command)
+        if (differences := world.state(name).differences(expected)) or done.code:
+            world.fault(command, f"of {what}: {differences} {done.err}")

@@ -1,0 +1,42 @@
+"""Check at the end of a run that all replicas agree, and have all that was synced."""
+
+from __future__ import annotations
+
+from simulation.checks.history import ancestors, check_new_commits
+from simulation.server import HUB
+from simulation.versions import State
+from simulation.world import World
+
+
+def check_end(world: World) -> None:
+    """Sync everybody with the first replica twice. A third round must change nothing."""
+    first, *others = world.names
+    names = [*world.names, *[HUB] * (world.server is not None)]
+    rounds = []
+    for _ in range(3):
+        if world.server is not None:
+            world.shell.pyvcs(first, "sync", world.server.url)
+        for name in others:
+            world.shell.pyvcs(name, "sync", f"../{first}")
+        if world.server is not None:
+            world.shell.pyvcs(first, "sync", world.server.url)
+        rounds.append([world.state(name) for name in names])
+    check_new_commits(world)
+    agreed = rounds[-1][0]
+    for name, state in zip(names * 2, rounds[-2] + rounds[-1], strict=True):
+        if (state.refs.tips, state.tags) != (agreed.refs.tips, agreed.tags):
+            world.fault("diverged", f"{name} and {first}")
+    for name in names:
+        world.shell.look(name, "fsck")
+    _check_synced_commits(world, agreed)
+
+
+def _check_synced_commits(world: World, state: State) -> None:
+    versions = world.versions
+    reached = {branch: ancestors(versions, [tip]) for branch, tip in state.refs.tips.items()}
+    for (branch, tip), names in world.model.synced.items():
+        commit = versions.commits[tip]
+        heads = commit.parents if commit.is_canonical else [tip]
+        is_due = names and branch not in world.model.rewound
+        if is_due and not reached.get(branch, set()).issuperset(heads):
+            world.fault("lost-commit", f"{branch}: {tip.short()}")

@@ -1,0 +1,131 @@
+"""Check each commit once, when it first appears at any replica."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from pyvcs.merge.virtual_bases import merge_commits
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.draft import Draft
+from pyvcs.repository import Repository
+from simulation.checks.files import check_conflicts, check_files, paths_in_conflict
+from simulation.contents import COUNTER, Tokens, is_document, parse
+from simulation.shell import crash_is_fault
+from simulation.versions import Version, Versions
+from simulation.world import World
+
+
+def check_new_commits(world: World) -> None:
+    """Check the commits that `World.state` has found since the last call."""
+    while world.unchecked:
+        name, oid = world.unchecked.pop(0)
+        commit, version = world.versions.commits[oid], world.versions[oid]
+        check_conflicts(world, version)
+        if commit.is_automatic:
+            check_files(world, version, paths_in_conflict(version))
+            _check_nothing_lost(world, oid)
+            _check_counter(world, oid)
+            _check_binary_sides(world, oid)
+        if commit.is_automatic and len(commit.parents) == 2:
+            with Repository.open(name) as repository, crash_is_fault("the mirrored merge"):
+                _check_three_way(world, repository, oid)
+
+
+def ancestors(versions: Versions, commits: Iterable[Oid]) -> set[Oid]:
+    """Return commits and all their ancestors."""
+    found, waiting = set(), list(commits)
+    while waiting:
+        if (oid := waiting.pop()) not in found:
+            found.add(oid)
+            waiting += versions.commits[oid].parents
+    return found
+
+
+def _dropped(versions: Versions, oid: Oid) -> Tokens:
+    """Return the tokens that a parent of a commit holds, but not the commit."""
+    held = (versions[parent].held for parent in versions.commits[oid].parents)
+    return Tokens().union(*held) - versions[oid].held
+
+
+def _check_nothing_lost(world: World, merge: Oid) -> None:
+    """A merge only drops a token that a person's commit among its ancestors has dropped."""
+    versions = world.versions
+    lost = _dropped(versions, merge)
+    for oid in ancestors(versions, [merge]):
+        if lost and not versions.commits[oid].is_automatic:
+            lost -= _dropped(versions, oid)
+    if lost:
+        world.fault("lost-in-merge", f"{merge.short()}: {sorted(lost)}")
+
+
+def _check_counter(world: World, merge: Oid) -> None:
+    """The counter of a merge is the sum of what people's commits among its ancestors added."""
+    versions, added = world.versions, dict[Oid, int]()
+
+    def count(oid: Oid) -> int:
+        return int((parse(COUNTER, versions[oid].text(COUNTER)) or {"count": 0})["count"])
+
+    def expected(oid: Oid) -> int:
+        return sum(added.get(each, 0) for each in ancestors(versions, parents(oid)))
+
+    def parents(oid: Oid) -> tuple[Oid, ...]:
+        return versions.commits[oid].parents
+
+    if COUNTER not in versions[merge].files:
+        return
+    for oid in sorted(ancestors(versions, [merge]), key=lambda oid: versions.commits[oid].clock):
+        if not versions.commits[oid].is_automatic:
+            before = count(*parents(oid)) if len(parents(oid)) == 1 else expected(oid)
+            added[oid] = count(oid) - before
+    if count(merge) != expected(merge):
+        world.fault("miscounted", f"{merge.short()}: {count(merge)}, not {expected(merge)}")
+
+
+def _check_binary_sides(world: World, merge: Oid) -> None:
+    """Each side of a new conflict in a binary file is a file. Later, people may delete those."""
+    version, parents = world.versions[merge], world.versions.commits[merge].parents
+    if any(each.kind == "binary" for oid in parents for each in world.versions[oid].conflicts):
+        return
+    files = [Version({path: file}, {}).shown for path, file in version.files.items()]
+    for conflict, sides in version.conflicts.items():
+        is_binary = conflict.kind == "binary" and conflict.path.endswith(b".bin")
+        if is_binary and any(side and side not in files for side in sides):
+            world.fault("hidden-binary", conflict.path.decode())
+
+
+def _check_three_way(world: World, repository: Repository, merge: Oid) -> None:
+    """Check the modes and the symmetry of a merge of two commits, if they have one merge base."""
+    versions = world.versions
+    ours, theirs = versions.commits[merge].parents
+    if len(bases := repository.history.merge_bases([ours], [theirs])) != 1:
+        return
+    _check_modes(world, [versions[oid] for oid in (*bases, ours, theirs, merge)])
+    draft = Draft(repository.store)
+    merged = merge_commits(draft, repository.history, [theirs, ours])
+    mirrored = versions.version(draft, merged.tree, merged.conflicts)
+    if differences := _unordered(mirrored) ^ _unordered(versions[merge]):
+        world.fault("asymmetric", f"{merge.short()}: {sorted(map(str, differences))}")
+
+
+def _check_modes(world: World, versions: list[Version]) -> None:
+    """If only one side changed the mode of a file, the merge has that mode, or a conflict."""
+    for path in versions[-1].files.keys() - paths_in_conflict(versions[-1]):
+        if all(path in version.files for version in versions):
+            base, ours, theirs, merged = (version.files[path].mode for version in versions)
+            if merged != (theirs if ours == base else ours):
+                world.fault("lost-mode", path)
+
+
+def _unordered(version: Version) -> set[object]:
+    """Return the files and conflicts of a merge, without the order of sides and their markers."""
+    in_conflict = paths_in_conflict(version)
+    files = {
+        (path, file)
+        for path, file in version.files.items()
+        if is_document(path) or path not in in_conflict
+    }
+    conflicts = {
+        (each.path, each.pointer, str(each.kind), frozenset(sides))
+        for each, sides in version.conflicts.items()
+    }
+    return {*files, *conflicts}

@@ -1,0 +1,99 @@
+"""Read and write the files of a run, without any code of pyvcs: tokens, markers, documents."""
+
+from __future__ import annotations
+
+import json
+import re
+import tomllib
+from collections.abc import Iterator
+from functools import lru_cache
+from typing import Any, NamedTuple
+
+import yaml
+
+from pyvcs.objects.kind import Mode
+
+TOKEN = re.compile(r"t\d+q")
+MARKER = re.compile(r"^(<{7,}|>{7,}|\|{7,}|={7,})( |$)", re.MULTILINE)
+
+RULES, COUNTER = ".pyvcs.toml", "counter.json"
+"""The files of the merge rules and of a counter. No step moves or removes them."""
+
+Tokens = frozenset[str]
+
+
+class File(NamedTuple):
+    """A file, or a symlink with its target as `text`. Binary files have a NUL."""
+
+    text: str
+    mode: Mode = Mode.FILE
+
+
+Files = dict[str, File]
+
+
+def tokens(*values: object) -> Tokens:
+    """Return the tokens in texts, files or values of documents."""
+    texts = (each if isinstance(each, str) else repr(each) for each in values)
+    return frozenset(token for text in texts for token in TOKEN.findall(text))
+
+
+def is_document(path: str) -> bool:
+    return path.endswith((".json", ".yaml", ".toml")) and path != RULES
+
+
+@lru_cache(maxsize=1024)
+def parse(path: str, text: str) -> Any:
+    """Return the value of a document, or None if it is invalid. Copy it before you change it."""
+    try:
+        if path.endswith(".json"):
+            return json.loads(text, object_pairs_hook=_without_duplicates)
+        return tomllib.loads(text) if path.endswith(".toml") else yaml.load(text, _StrictLoader)
+    except (ValueError, yaml.YAMLError):
+        return None
+
+
+def dump(path: str, value: Any) -> str:
+    """Return the text of a document. TOML must have the shape of `edits.new_records`."""
+    if path.endswith(".json"):
+        return json.dumps(value, indent=1) + "\n"
+    if path.endswith(".yaml"):
+        return yaml.dump(value, Dumper=yaml.CSafeDumper, sort_keys=False)
+    lines = [f"tags = {json.dumps(value['tags'])}", "", "[map]", *_members(value["map"])]
+    for item in value["items"]:
+        lines += ["", "[[items]]", *_members(item)]
+    return "\n".join(lines) + "\n"
+
+
+def value_at(value: Any, pointer: str) -> Any:
+    """Return the value at a JSON pointer, or None if there is none."""
+    try:
+        for step in pointer.split("/")[1:]:
+            value = value[int(step) if isinstance(value, list) else step]
+    except (LookupError, TypeError, ValueError):
+        return None
+    return value
+
+
+def all_values(value: Any) -> Iterator[Any]:
+    """Yield a value and all values inside it."""
+    yield value
+    if isinstance(value, dict | list):
+        for inner in value.values() if isinstance(value, dict) else value:
+            yield from all_values(inner)
+
+
+def _members(table: dict[str, str]) -> list[str]:
+    return [f"{key} = {json.dumps(value)}" for key, value in table.items()]
+
+
+def _without_duplicates(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    if len(dict(pairs)) != len(pairs):
+        raise ValueError("a key twice")
+    return dict(pairs)
+
+
+class _StrictLoader(yaml.CSafeLoader):
+    def construct_mapping(self, node: yaml.MappingNode, deep: bool = False) -> Any:
+        _without_duplicates([(str(key.value), None) for key, _ in node.value])
+        return super().construct_mapping(node, deep)

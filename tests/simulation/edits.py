@@ -1,0 +1,133 @@
+"""Make new files, and change them at random. Whatever is written is a new token."""
+
+from __future__ import annotations
+
+import re
+from copy import deepcopy
+from random import Random
+from typing import Any
+
+from pyvcs.objects.kind import Mode
+from simulation.contents import MARKER, File, dump, is_document, parse
+
+_BASE_LINES = re.compile(r"^\|{7,}.*?^(?=={7,})", re.MULTILINE | re.DOTALL)
+
+
+class Editor:
+    """The edits of one step. Its tokens stay the same if shrinking drops other steps.
+
+    Documents have records, or nested values of any shape if `is_nested`. `focus` is the share of
+    edits that set the same field of a record, so that they often conflict.
+    """
+
+    def __init__(self, random: Random, step: int, *, is_nested: bool, focus: float) -> None:
+        self._random, self._is_nested, self._focus = random, is_nested, focus
+        self._last = step * 1000
+
+    def token(self) -> str:
+        self._last += 1
+        return f"t{self._last}q"
+
+    def new_file(self, path: str) -> File:
+        """Return a file of the kind that its name says."""
+        if path.endswith(".link"):
+            return File(self.token(), Mode.SYMLINK)
+        if is_document(path):
+            nested = self._is_nested and not path.endswith(".toml")
+            return File(dump(path, self._new_tree() if nested else self.new_records()))
+        start = "\0\n" if path.endswith(".bin") else ""
+        return File(start + "".join(self.line() for _ in range(8)))
+
+    def edited(self, path: str, file: File) -> File:
+        """Return a file after one edit. A document that doesn't parse stays as it is."""
+        if file.mode is Mode.SYMLINK:
+            return File(self.token(), Mode.SYMLINK)
+        if not is_document(path):
+            return File(self._edited_text(file.text), file.mode)
+        if (value := deepcopy(parse(path, file.text))) is None:
+            return file
+        self.edit_value(value)
+        return File(dump(path, value), file.mode)
+
+    def edit_value(self, value: Any) -> None:
+        """Change the value of a document in place."""
+        if "tags" in value:
+            self._edit_records(value)
+        else:
+            self._edit_tree(value)
+
+    def line(self) -> str:
+        return f"line {self.token()}\n"
+
+    def _edited_text(self, text: str) -> str:
+        how = self._random.random()
+        if MARKER.search(text):  # write below the markers, or keep both sides and delete them
+            lines = _BASE_LINES.sub("", text).splitlines(keepends=True)
+            both = dict.fromkeys(line for line in lines if not MARKER.match(line))
+            return text + self.line() if how < 0.3 else "".join(both)
+        lines = text.splitlines(keepends=True)
+        at = self._random.randint(text.startswith("\0"), len(lines))
+        lines[at : at + (how > 0.65)] = [self.line()] * (how < 0.9)
+        return "".join(lines)
+
+    def new_records(self) -> dict[str, Any]:
+        """Return a list of strings, an object, and a list of records with ids."""
+        return {
+            "tags": [self.token(), self.token()],
+            "map": {"k0": self.token(), "k1": self.token()},
+            "items": [{"id": self.token(), "v": self.token()} for _ in range(2)],
+        }
+
+    def _edit_records(self, value: Any) -> None:
+        random, how = self._random, self._random.randrange(10)
+        for key, empty in (("map", dict), ("items", list)):  # TOML leaves out what is empty
+            if key not in value:
+                value[key] = empty()
+        tags, table, items = value["tags"], value["map"], value["items"]
+        if items and random.random() < self._focus:
+            random.choice(items)["v"] = self.token()
+        elif how < 2:
+            tags.insert(random.randint(0, len(tags)), self.token())
+        elif how < 5:
+            table[f"k{random.randrange(8)}"] = self.token()
+        elif how < 7 or not items:
+            items.insert(random.randint(0, len(items)), {"id": self.token(), "v": self.token()})
+        elif how == 7:
+            random.choice(items)[random.choice("vw")] = self.token()
+        elif how == 8:
+            items.insert(random.randrange(len(items)), items.pop(random.randrange(len(items))))
+        elif container := random.choice([tags, table, items]):
+            del container[random.choice(_steps(container))]
+
+    def _new_tree(self) -> dict[str, Any]:
+        return {"a": [self._new(2) for _ in range(3)], "b": self._new(3), "c": self._new(0)}
+
+    def _new(self, depth: int) -> Any:
+        how, size = self._random.random(), self._random.randint(1, 3)
+        if depth <= 0 or how < 0.4:
+            return self.token()
+        if how < 0.7:
+            named = {"id": self.token()} if how < 0.6 else {}
+            return {key: self._new(depth - 1) for key in "abc"[:size]} | named
+        return [self._new(depth - 1) for _ in range(size)]
+
+    def _edit_tree(self, value: Any) -> None:
+        random, how = self._random, self._random.random()
+        step = random.choice(_steps(value) or [None])
+        if step is not None and isinstance(value[step], dict | list) and random.random() < 0.8:
+            self._edit_tree(value[step])
+        elif (step is None or how < 0.3) and isinstance(value, list):
+            value.insert(random.randint(0, len(value)), self._new(2))
+        elif step is None or how < 0.3:
+            value[random.choice("abcd")] = self._new(2)
+        elif how < 0.42:
+            del value[step]
+        elif how < 0.6 and isinstance(value, list):
+            value.insert(random.randrange(len(value)), value.pop(step))
+        else:
+            value[step] = self._new(1)
+
+
+def _steps(value: Any) -> list[Any]:
+    """Return the indices of a list, or the keys of an object except its id."""
+    return [*range(len(value))] if isinstance(value, list) else [k for k in value if k != "id"]

@@ -1,0 +1,40 @@
+"""The kinds of faults that end a run."""
+
+from __future__ import annotations
+
+KINDS = {
+    "crash": "a traceback, or a file whose merge failed",
+    "bad-exit": "a healthy repository is called damaged, invalid or busy",
+    "fsck": "fsck finds a problem",
+    "diverged": "after everybody synced, branches or tags differ, or keep moving",
+    "lost-edit": "an uncommitted token left the files, and nobody asked for that",
+    "lost-in-merge": "a token that nobody removed is neither in the files nor in an open conflict",
+    "lost-on-resolve": "taking a side removed a token that is in no side of the conflict",
+    "lost-commit": "a commit left a branch that nobody deleted or rewound",
+    "lost-mode": "a merge dropped the change of a mode",
+    "order-answer": "an answer to a conflict of order dropped or restored an item",
+    "wrong-side": "the side that was taken is not in the file",
+    "misplaced": "a conflict or a value is at another item than the one that it belongs to",
+    "unparseable": "a document no longer parses, or has a key twice",
+    "stray-markers": "a file has conflict markers, but no conflict is listed",
+    "doubled": "without a conflict, a token is twice in one file",
+    "hidden-binary": "a side of a binary file in conflict is not a file of the merge",
+    "miscounted": "a counter is not the sum of its changes",
+    "asymmetric": "a merge depends on which side is ours",
+    "unresolvable": "a listed conflict can't be resolved by taking a side",
+    "resolve-exit": "the exit code of resolve doesn't say whether a conflict stays open",
+    "undo": "undo doesn't restore the state before a command",
+    "redo": "redo doesn't restore the state before an undo",
+    "half-done": "a command failed or was killed, but changed files or refs",
+    "dirty": "the files differ from the commit, although nothing was edited",
+    "git-differs": "git and pyvcs disagree about the folder that they share",
+}
+
+
+class Fault(Exception):
+    """A broken promise. `kind` is one of KINDS."""
+
+    def __init__(self, kind: str, detail: str) -> None:
+        assert kind in KINDS
+        self.kind = kind
+        super().__init__(f"{kind}: {' '.join(detail.split())[:300]}")

@@ -1,0 +1,64 @@
+"""The model: what people asked for, and so what must survive."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Any
+
+from pyvcs.objects.conflict import Conflict
+from pyvcs.objects.oid import Oid
+from simulation.contents import MARKER, Files, all_values, is_document, parse, tokens, value_at
+from simulation.versions import Version
+
+
+@dataclass
+class Model:
+    """All that the checks know about the steps so far."""
+
+    removed: set[str] = field(default_factory=set)
+    """Tokens that somebody asked to remove. No other token may disappear."""
+    copied: set[str] = field(default_factory=set)
+    """Tokens that somebody asked to have again. No other token may be twice in a file."""
+    homes: dict[str, tuple[str, str]] = field(default_factory=dict)
+    """For each value in a record: the id of the record, and the key."""
+    synced: dict[tuple[str, Oid], set[str]] = field(default_factory=dict)
+    """For a branch and a commit on it: the replicas that synced it, and did not go back."""
+    rewound: set[str] = field(default_factory=set)
+    """Branches that were deleted, renamed or reset. They may lose commits."""
+
+    def note_edit(self, path: str, old: str, new: str) -> None:
+        """Note that somebody changed the text of a file."""
+        self.removed |= tokens(old) - tokens(new)
+        for token, home in homes_in(parse(path, new) if is_document(path) else None).items():
+            self.homes.setdefault(token, home)
+
+    def note_decisions(self, version: Version, files: Files) -> None:
+        """Note that edited files may decide conflicts of a version, and drop their other sides."""
+        decided = [each for each in version.conflicts if _is_decided(each, version, files)]
+        self.removed |= version.in_sides(decided) - Version(files, {}).shown
+
+    def note_going_back(self, name: str) -> None:
+        """Note that a replica may no longer have what it has synced."""
+        for names in self.synced.values():
+            names.discard(name)
+
+
+def homes_in(document: Any) -> dict[str, tuple[str, str]]:
+    """Return the id of the record and the key for each value in the records of a document."""
+    items = document.get("items", []) if isinstance(document, dict) else []
+    return {value: (item.get("id"), key) for item in items for key, value in item.items()}
+
+
+def _is_decided(conflict: Conflict, version: Version, files: Files) -> bool:
+    """Return whether somebody changed the value in conflict, or the file of any other conflict."""
+    for path in map(bytes.decode, conflict.paths):
+        old, new = version.files.get(path), files.get(path)
+        if old == new:
+            continue
+        if old is None or new is None or conflict.kind == "order":
+            return True
+        if conflict.pointer is None:
+            return not (conflict.kind == "contents" and MARKER.search(new.text))
+        shown = value_at(parse(path, old.text), conflict.pointer)
+        return not tokens(shown) or shown not in all_values(parse(path, new.text))
+    return False

@@ -1,0 +1,108 @@
+"""Turn a seed into steps, and take them."""
+
+from __future__ import annotations
+
+import gc
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from random import Random
+
+from simulation.checks.end import check_end
+from simulation.faults import Fault
+from simulation.machine import new_machine
+from simulation.profiles import ALWAYS, EVERYDAY, PROFILES
+from simulation.shell import Shell
+from simulation.world import Action, Profile, World
+
+STEPS = 120
+"""The length of a run."""
+
+
+@dataclass(frozen=True)
+class Step:
+    """An action at a replica. `noise` decides all its choices."""
+
+    number: int
+    action: Action
+    name: str
+    noise: int
+
+
+@dataclass(frozen=True)
+class Run:
+    """The result of a seed."""
+
+    seed: int
+    steps: int
+    """How many steps were taken, with the one that failed."""
+    kind: str | None
+    """The kind of the fault, if there was one."""
+    fault: str
+    script: tuple[str, ...]
+    """The commands, for bash. A comment at the end names the last commit."""
+
+
+def profile_of(seed: int) -> Profile:
+    return PROFILES[seed % len(PROFILES)]
+
+
+def plan(seed: int) -> list[Step]:
+    """Return the steps of a seed. It leaves out some everyday actions, so others meet more."""
+    random, names = Random(seed), _names(seed)
+    weights = {
+        action: weight
+        for action, weight in profile_of(seed).weights.items()
+        if action in ALWAYS or action not in EVERYDAY.weights or random.random() < 0.7
+    }
+    actions = random.choices(list(weights), list(weights.values()), k=STEPS)
+    return [
+        Step(number, action, random.choice(names), random.getrandbits(32))
+        for number, action in enumerate(actions, 1)
+    ]
+
+
+def play(
+    seed: int, steps: Sequence[Step], *, ignored: Collection[str] = (), keep: str | None = None
+) -> Run:
+    """Take steps until the first fault. With `keep`, copy the replicas to this new folder."""
+    taken, fault = 0, None
+    with new_machine(keep) as machine:
+        world = World(profile_of(seed), _names(seed), Shell(machine), ignored)
+        try:
+            _set_up(world, seed)
+            for step in steps:
+                taken += 1
+                world.begin_step(step.number, step.noise)
+                step.action(world, step.name)
+            world.begin_step(STEPS + 1, seed)
+            check_end(world)
+        except Fault as found:
+            fault = found
+        except Exception as error:
+            error.add_note(f"in step {taken} of seed {seed}")
+            raise
+        finally:
+            if world.server is not None:
+                world.server.kill()
+    last = f"# the last commit was {next(reversed(world.versions.commits), None)}"
+    gc.collect()  # closes the files of the replicas
+    script = (*world.shell.script, last)
+    return Run(seed, taken, None if fault is None else fault.kind, str(fault or ""), script)
+
+
+def _names(seed: int) -> tuple[str, ...]:
+    return ("a", "b", "c", "d")[: Random(f"replicas {seed}").randint(3, 4)]
+
+
+def _set_up(world: World, seed: int) -> None:
+    world.begin_step(0, seed)
+    profile, (first, *others) = world.profile, world.names
+    count = min(world.random.choice([1, 2, 2, 3, 5]), profile.max_files, len(profile.files))
+    world.shell.pyvcs(".", "init", first)
+    for path in world.random.sample(profile.files, count):
+        world.write(first, path, world.editor.new_file(path))
+    world.shell.pyvcs(first, "commit", "-m", "first")
+    for action in profile.setup:
+        action(world, first)
+    for name in others:
+        world.shell.pyvcs(".", "clone", first, name)

@@ -1,0 +1,98 @@
+"""The kinds of runs: their files, and how often each step is taken."""
+
+from __future__ import annotations
+
+from simulation.steps import files, git, history, live, sync
+from simulation.steps.resolve import resolve
+from simulation.world import Action, Profile, World
+
+_MIXED = ("n.txt", "d/m.txt", "d/c.json", "s.yaml", "p.toml")
+
+ALWAYS: dict[Action, float] = {
+    files.edit: 14,
+    files.edit_and_commit: 20,
+    files.commit: 6,
+    sync.sync: 14,
+    resolve: 6,
+}
+"""The steps that no run leaves out."""
+
+_WORK: dict[Action, float] = {
+    **ALWAYS,
+    files.commit_path: 2,
+    files.amend: 2,
+    files.mv: 2.5,
+    files.rm: 1,
+    files.restore: 1,
+    files.look: 1,
+    history.branch: 2,
+    history.delete_branch: 1,
+    history.rename_branch: 0.5,
+    history.tag: 1,
+    history.switch: 5,
+    history.merge: 5,
+    history.cherry_pick: 1.5,
+    history.revert: 1.5,
+    history.undo: 2,
+    history.undo_and_redo: 2,
+    history.gc: 1,
+    sync.sync_with_folder: 3,
+    sync.apply_bundle: 2,
+}
+
+_EVERYDAY = _WORK | {sync.clone_again: 0.5, sync.back_up: 1, sync.restore_backup: 0.5}
+
+_LONG_CONFLICTS: dict[Action, float] = {
+    files.edit_and_commit: 36,
+    files.edit: 2,
+    files.commit: 3,
+    files.mv: 2,
+    sync.sync: 24,
+    resolve: 7,
+    history.revert: 4,
+    history.merge: 3,
+    history.cherry_pick: 2,
+    history.switch: 1,
+    history.branch: 1,
+}
+
+
+def killed(world: World, name: str) -> None:
+    """Take an everyday step, and kill its command at one of its calls that write."""
+    world.kill_at = world.random.randint(1, world.random.choice([12, 30, 70]))
+    (action,) = world.random.choices(list(_WORK), list(_WORK.values()))
+    action(world, name)
+    world.kill_at = None
+
+
+_LIVE: dict[Action, float] = {live.live_edit: 30, live.live_resolve: 6, history.merge: 5}
+_SERVER: dict[Action, float] = {
+    sync.sync_with_server: 10,
+    sync.restart_server: 0.3,
+    live.page_edit: 8,
+}
+_GIT: dict[Action, float] = {
+    git.git_commit: 4,
+    git.git_amend: 0.5,
+    git.git_reset: 0.5,
+    git.git_switch: 1,
+    git.git_ref: 1,
+    git.git_fsck: 0.5,
+}
+_MODES: dict[Action, float] = {files.chmod: 6, files.change_type: 3}
+
+EVERYDAY = Profile("everyday", _MIXED, _EVERYDAY)
+HOT = Profile("hot", _MIXED[1:], _LONG_CONFLICTS, max_files=1, focus=0.45)
+DEEP = Profile("deep", ("c.json", "s.yaml"), _LONG_CONFLICTS, max_files=1, is_nested=True)
+
+PROFILES = (
+    *(EVERYDAY, HOT, DEEP),
+    Profile("modes", ("n.txt", "d/c.json", "d/l.link", "b.bin"), _EVERYDAY | _MODES),
+    Profile("rules", _MIXED, _WORK | {files.count: 6}, setup=(files.add_rules,), focus=0.2),
+    Profile("live", ("c.json",), ALWAYS | _LIVE | {files.mv: 1, files.rm: 0.3}, focus=0.3),
+    Profile("server", ("n.txt", "d/c.json"), _EVERYDAY | _SERVER, setup=(sync.start_server,)),
+    Profile("kills", _MIXED, _EVERYDAY | {killed: 20}),
+    *(EVERYDAY, HOT, DEEP),
+    Profile("git", _MIXED, _WORK | _GIT, setup=(git.share_with_git,)),
+)
+"""Seed n has the profile n modulo their number."""

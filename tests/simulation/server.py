@@ -1,0 +1,75 @@
+"""A real `pyvcs serve --http` on loopback, in a forked process with the clock of the machine."""
+
+from __future__ import annotations
+
+import json
+import os
+import shlex
+import signal
+import sys
+from http.client import HTTPConnection
+from importlib import import_module
+from urllib.parse import quote
+
+from pyvcs.cli.main import run
+from simulation.shell import Shell
+
+HUB = "hub"
+"""The folder of the server's repository."""
+
+_SERVE = ("serve", "--http", "127.0.0.1:0", "--max-rate", "1000000", HUB)
+
+
+class Server:
+    """A server with a clone of the first replica. Commands find its token in the environment."""
+
+    def __init__(self, shell: Shell, source: str) -> None:
+        self._shell = shell
+        shell.pyvcs(".", "clone", "--bare", source, HUB)
+        os.environ["PYVCS_TOKEN"] = shell.look(HUB, "token", "add", "ada").out.strip()
+        shell.script.append(f"export PYVCS_TOKEN=$(pyvcs -C {HUB} token add ada)")
+        import_module("pyvcs.cli.service.serve_http")  # once, not in each fork
+        self.start()
+
+    def start(self) -> None:
+        """Start the server on a free port, and wait until it listens."""
+        reading, writing = os.pipe()
+        self._process = self._shell.machine.fork()
+        if not self._process:
+            try:
+                with open(writing, "w") as sys.stdout, open("server.log", "a") as sys.stderr:
+                    run(_SERVE)
+            finally:
+                os._exit(0)
+        os.close(writing)
+        with open(reading) as pipe:
+            self.url = pipe.readline().strip()
+        self._shell.script.append(f"exec 3< <(exec pyvcs {shlex.join(_SERVE)}); read -u 3 URL")
+
+    def kill(self) -> None:
+        """End the server with SIGKILL."""
+        os.kill(self._process, signal.SIGKILL)
+        os.waitpid(self._process, 0)
+        script = self._shell.script
+        script[:] = [line.replace(self.url, '"$URL"') for line in script]
+        script.append("kill -9 $!")
+
+    def request(self, route: str, body: object = None) -> tuple[int, str]:
+        """GET a route below /api/, or POST a body to it. Return the status and the response."""
+        content = None if body is None else json.dumps(body)
+        headers = {
+            "Authorization": f"Bearer {os.environ['PYVCS_TOKEN']}",
+            "Content-Type": "application/json",
+        }
+        if content is not None:
+            self._shell.machine.seconds += 1
+            self._shell.script.append(f"# a page sends to /api/{route}: {content}")
+        connection = HTTPConnection(self.url.split("/")[2], timeout=60)
+        try:
+            connection.request(
+                "POST" if content else "GET", quote(f"/api/{route}"), content, headers
+            )
+            response = connection.getresponse()
+            return response.status, response.read().decode()
+        finally:
+            connection.close()

@@ -1,0 +1,177 @@
+"""Run commands and change files, and write down a shell script that does the same."""
+
+from __future__ import annotations
+
+import io
+import json
+import os
+import shlex
+import shutil
+import signal
+import subprocess
+import sys
+import traceback
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, redirect_stderr, redirect_stdout
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from pyvcs.cli import exit_codes
+from pyvcs.cli.main import run
+from pyvcs.objects.kind import Mode
+from simulation import kill
+from simulation.contents import File
+from simulation.faults import Fault
+from simulation.machine import AUTHOR, Machine
+
+KILLED = 128 + signal.SIGKILL
+"""The exit code that a shell shows for a killed command."""
+
+
+class Done(NamedTuple):
+    """The exit code and the output of a command."""
+
+    code: int
+    out: str = ""
+    err: str = ""
+
+
+class Shell:
+    """A shell in the folder that has all replicas. Each command takes one second."""
+
+    def __init__(self, machine: Machine) -> None:
+        self.machine = machine
+        self.script = [f"export {' '.join(map('='.join, AUTHOR.items()))}"]
+
+    def pyvcs(self, folder: str, *words: str, kill_at: int | None = None) -> Done:
+        """Run a command in this process; with `kill_at`, in a fork that dies at that write.
+
+        Raises Fault for a crash, and for exit codes that a healthy repository never gives.
+        """
+        self.machine.seconds += 1
+        line = ["-C", folder, *words]
+        if kill_at is None:
+            self.script.append(shlex.join(["pyvcs", *line]))
+            done = _in_process(line)
+        else:
+            self.script.append(shlex.join([sys.executable, kill.__file__, str(kill_at), *line]))
+            done = self._in_fork(line, kill_at)
+        self._note_exit(done)
+        return _healthy(words[0], done)
+
+    def look(self, folder: str, *words: str) -> Done:
+        """Run a command that changes nothing. It is in the script only if it fails."""
+        try:
+            return _healthy(words[0], _in_process(["-C", folder, *words]))
+        except Fault:
+            self.script.append(shlex.join(["pyvcs", "-C", folder, *words]))
+            raise
+
+    def json(self, folder: str, command: str) -> Any:
+        """Return what a command prints with --json."""
+        return json.loads(self.look(folder, command, "--json").out)
+
+    def git(self, folder: str, *words: str, is_logged: bool = True) -> Done:
+        """Run git, at the time of the machine."""
+        self.machine.seconds += 1
+        line, date = ["git", "-C", folder, *words], f"{self.machine.seconds} +0000"
+        environ = {**os.environ, "GIT_AUTHOR_DATE": date, "GIT_COMMITTER_DATE": date}
+        ran = subprocess.run(line, env=environ, capture_output=True, text=True, check=False)
+        done = Done(ran.returncode, ran.stdout, ran.stderr)
+        if is_logged:
+            self.script.append(shlex.join(line))
+            self._note_exit(done)
+        return done
+
+    def write(self, folder: str, path: str, file: File) -> None:
+        """Write a file or a symlink, in place of any that is there."""
+        target = Path(folder, path)
+        lines = [] if target.parent.is_dir() else [f"mkdir -p {target.parent}"]
+        target.parent.mkdir(parents=True, exist_ok=True)
+        quoted = shlex.quote(str(target))
+        if target.is_symlink() or os.access(target, os.X_OK) or file.mode is Mode.SYMLINK:
+            lines.append(f"rm -f {quoted}")
+            target.unlink(missing_ok=True)
+        if file.mode is Mode.SYMLINK:
+            lines.append(f"ln -s {file.text} {quoted}")
+            target.symlink_to(file.text)
+        else:
+            escaped = file.text.replace("\n", r"\n").replace("\0", r"\0000")
+            lines.append(f"printf %b {shlex.quote(escaped)} > {quoted}")
+            target.write_text(file.text)
+        if file.mode is Mode.EXECUTABLE:
+            lines.append(f"chmod +x {quoted}")
+            target.chmod(0o755)
+        self.script.append("; ".join(lines))
+
+    def remove(self, folder: str) -> None:
+        """Remove a folder, if it exists."""
+        self.script.append(f"rm -rf {folder}")
+        shutil.rmtree(folder, ignore_errors=True)
+
+    def copy(self, source: str, target: str) -> None:
+        """Replace a folder by the copy of another one."""
+        self.remove(target)
+        self.script.append(f"cp -a {source} {target}")
+        shutil.copytree(source, target, symlinks=True)
+
+    def _note_exit(self, done: Done) -> None:
+        if done.code:
+            said = " ".join((done.err or done.out).split())[:110]
+            self.script[-1] += f"  # exit {done.code}: {said}"
+
+    def _in_fork(self, line: Sequence[str], kill_at: int) -> Done:
+        reading, writing = os.pipe()
+        if not (child := self.machine.fork()):
+            try:
+                kill.kill_at(kill_at)
+                done = _in_process(line)
+                sys.setprofile(None)
+                with open(writing, "w") as pipe:
+                    json.dump(done, pipe)
+            finally:
+                os._exit(0)
+        os.close(writing)
+        with open(reading) as pipe:
+            said = pipe.read()
+        is_killed = os.WIFSIGNALED(os.waitpid(child, 0)[1])
+        return Done(KILLED) if is_killed else Done(*json.loads(said))
+
+
+@contextmanager
+def crash_is_fault(what: str) -> Iterator[None]:
+    """Turn an exception of a call of the library into a Fault."""
+    try:
+        yield
+    except Fault:
+        raise
+    except Exception as error:
+        raise Fault("crash", f"{what}: {_described(error)}") from error
+
+
+def _in_process(line: Sequence[str]) -> Done:
+    out, err = io.BytesIO(), io.BytesIO()
+    streams = [io.TextIOWrapper(each, write_through=True) for each in (out, err)]
+    try:
+        with redirect_stdout(streams[0]), redirect_stderr(streams[1]):
+            code = run(line)
+    except Exception as error:  # noqa: BLE001 - any of them is a crash
+        return Done(exit_codes.INTERNAL, err=_described(error))
+    return Done(code, *(each.getvalue().decode(errors="replace") for each in (out, err)))
+
+
+def _described(error: Exception) -> str:
+    frame = traceback.extract_tb(error.__traceback__)[-1]
+    return f"{type(error).__name__} in {Path(frame.filename).name}:{frame.lineno}: {error}"
+
+
+def _healthy(command: str, done: Done) -> Done:
+    if done.code == exit_codes.INTERNAL:
+        raise Fault("crash", f"{command}: {done.err}")
+    if command == "fsck" and done.code:
+        raise Fault("fsck", done.out + done.err)
+    if exit_codes.LOCKED <= done.code <= exit_codes.SYSTEM:
+        raise Fault("bad-exit", f"{command}: {done.err}")
+    if "are not in step" in done.err:
+        raise Fault("git-differs", f"{command}: {done.err}")
+    return done

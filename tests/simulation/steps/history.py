@@ -1,0 +1,93 @@
+"""Work with branches, tags, earlier commits and the operation log."""
+
+from __future__ import annotations
+
+from simulation.checks.command import checked, run
+from simulation.contents import COUNTER
+from simulation.world import World
+
+TOPICS = ("b1", "b2")
+BRANCHES = ("main", "main", *TOPICS)
+
+
+def branch(world: World, name: str) -> None:
+    words = world.random.choice([["branch"], ["switch", "-c"]])
+    checked(world, name, *words, world.random.choice(TOPICS))
+
+
+def delete_branch(world: World, name: str) -> None:
+    topic = world.random.choice(TOPICS)
+    if checked(world, name, "branch", "-d", topic).is_logged:
+        world.model.rewound.add(topic)
+
+
+def rename_branch(world: World, name: str) -> None:
+    old, new = world.random.sample(TOPICS, 2)
+    if checked(world, name, "branch", "-m", old, new).is_logged:
+        world.model.rewound.add(old)
+
+
+def tag(world: World, name: str) -> None:
+    options = world.random.choice([[], ["-f"], ["-d"], ["-m", "note"]])
+    checked(world, name, "tag", *options, world.random.choice(["v1", "v2"]))
+
+
+def switch(world: World, name: str) -> None:
+    options = ["-m"] * world.chance(0.4)
+    checked(world, name, "switch", *options, world.random.choice(BRANCHES), leaves=True)
+
+
+def merge(world: World, name: str) -> None:
+    other = world.random.choice(sorted(world.state(name).refs.tips) or ["main"])
+    words = world.random.choice([[], [other], [other], [other, "-m", "merged"]])
+    checked(world, name, "merge", *words)
+
+
+def cherry_pick(world: World, name: str) -> None:
+    _pick(world, name, "cherry-pick", world.random.choice(BRANCHES), world.random.randrange(2))
+
+
+def revert(world: World, name: str) -> None:
+    _pick(world, name, "revert", "HEAD", world.random.randrange(3))
+
+
+def _pick(world: World, name: str, command: str, start: str, back: int) -> None:
+    """Copy or revert a commit. This asks for its removals and its additions."""
+    refs, versions = world.state(name).refs, world.versions
+    oid = refs.position.commit if start == "HEAD" else refs.tips.get(start)
+    for _ in range(back):
+        oid = oid and next(iter(versions.commits[oid].parents), None)
+    if oid is None or len(parents := versions.commits[oid].parents) != 1:
+        return
+    old, new = versions[parents[0]], versions[oid]
+    if (COUNTER in old.files) != (COUNTER in new.files):
+        return
+    if command == "revert":
+        old, new = new, old
+    world.model.removed |= old.held - new.held
+    world.model.copied |= new.held
+    checked(world, name, command, f"{start}~{back}")
+
+
+def undo(world: World, name: str) -> None:
+    """Go back for good. What is gone now may be committed as removed, or come back with a sync."""
+    outcome, model = run(world, name, "undo"), world.model
+    model.removed |= outcome.before.shown - outcome.after.shown
+    model.copied |= outcome.after.shown
+    model.rewound |= outcome.before.refs.tips.keys() ^ outcome.after.refs.tips.keys()
+    model.note_going_back(name)
+
+
+def undo_and_redo(world: World, name: str) -> None:
+    before, times = world.state(name), world.random.choice([1, 1, 2, 3])
+    undone = sum(world.shell.pyvcs(name, "undo").code == 0 for _ in range(times))
+    said = [world.shell.pyvcs(name, "redo").err for _ in range(undone)]
+    if differences := world.state(name).differences(before):
+        world.fault("redo", f"{undone} times: {differences} {said}")
+
+
+def gc(world: World, name: str) -> None:
+    outcome = run(world, name, "gc", "--prune")
+    if differences := outcome.after.differences(outcome.before):
+        world.fault("half-done", f"gc changed {differences}")
+    world.shell.look(name, "fsck")

@@ -1,0 +1,124 @@
+"""Edit live documents: by a program at a replica, and by a page of the server.
+
+Both keep the version that they saw over many steps, so their edits meet those of others.
+"""
+
+from __future__ import annotations
+
+import json
+from copy import deepcopy
+from typing import Any
+
+from pyvcs.live.document import Document
+from pyvcs.merge.json.json_diff import compare_json
+from pyvcs.objects.errors import PathUnknown
+from pyvcs.objects.oid import Oid
+from pyvcs.repository import Repository
+from simulation.checks.history import ancestors, check_new_commits
+from simulation.contents import File, Tokens, parse, tokens
+from simulation.server import HUB
+from simulation.shell import crash_is_fault
+from simulation.world import World
+
+
+def live_edit(world: World, name: str) -> None:
+    """Edit the document of a program, and sometimes load the edits of others."""
+    with crash_is_fault("a live edit"):
+        if (opened := _document(world, name)) is None:
+            return
+        path, document = opened
+        seen = document.flush()
+        with document.change():
+            world.editor.edit_value(document)
+        world.shell.script.append(f"# a program in {name} sets {path} to {json.dumps(document)}")
+        _note_edit(world, path, seen, document)
+        _check_commit(world, name, seen, document.flush(), tokens(json.dumps(document)))
+        if world.chance(0.5):
+            _poll(world, name, document)
+
+
+def live_resolve(world: World, name: str) -> None:
+    """Take a side of a conflict in a value of a live document."""
+    with crash_is_fault("a live answer"):
+        if (opened := _document(world, name)) is None or not _poll(world, name, opened[1]):
+            return
+        path, document = opened
+        if not (conflicts := [each for each in document.conflicts if each.pointer]):
+            return
+        conflict, side = world.random.choice(conflicts), world.random.choice(["ours", "theirs"])
+        seen, before = document.flush(), tokens(json.dumps(document))
+        world.shell.script.append(f"# a program in {name} takes {side}: {path} {conflict.pointer}")
+        document.resolve(conflict, getattr(conflict, side))
+        after, version = tokens(json.dumps(document)), world.versions[seen]
+        if conflict.kind == "order" and before != after:
+            world.fault("order-answer", f"{path} at {conflict.pointer}: {sorted(before ^ after)}")
+        inside = [
+            each
+            for each in version.conflicts
+            if each.path.decode() == path and f"{each.pointer}/".startswith(f"{conflict.pointer}/")
+        ]
+        world.model.removed |= version.in_sides(inside) - after
+        world.model.copied |= after - before
+        _check_commit(world, name, seen, document.flush(), after)
+
+
+def _document(world: World, name: str) -> tuple[str, Document] | None:
+    """Return the open document of a replica. If there is none, open one if possible."""
+    refs = world.state(name).refs
+    if name not in world.documents:
+        files = world.versions[refs.tips.get(refs.position.branch or "")].files
+        if path := world.choose_path(path for path in files if path.endswith(".json")):
+            world.documents[name] = path, Repository.open(name).document(path)
+    return world.documents.get(name)
+
+
+def _poll(world: World, name: str, document: Document) -> bool:
+    """Load the edits of others. If the file is gone, close the document and return False."""
+    try:
+        document.poll()
+    except PathUnknown:
+        del world.documents[name]
+    return name in world.documents
+
+
+def page_edit(world: World, name: str) -> None:
+    """Send an edit as a page of the server does; sometimes twice, as after a lost response."""
+    assert world.server is not None
+    if name not in world.pages or world.chance(0.5):
+        tip = world.state(HUB).refs.tips["main"]
+        paths = (path for path in world.versions[tip].files if path.endswith(".json"))
+        if (chosen := world.choose_path(paths)) is None:
+            return
+        world.pages[name] = chosen, tip
+    path, seen = world.pages[name]
+    old = parse(path, world.versions[seen].text(path))
+    world.editor.edit_value(new := deepcopy(old))
+    _note_edit(world, path, seen, new)
+    operations = [each.operation.as_json() for each in compare_json(old, new)]
+    body = {"id": world.editor.token().upper(), "rev": str(seen), "ops": operations}
+    before = world.state(HUB).refs.tips["main"]
+    for _ in range(1 + world.chance(0.2)):
+        status, response = world.server.request(f"documents/{path}", body)
+        if status != 200:
+            world.fault("bad-exit", f"the server says {status}: {response}")
+    after = world.versions[world.state(HUB).refs.tips["main"]]
+    due = world.versions[before].held | (tokens(new) - tokens(old))
+    if lost := due - after.held - world.model.removed:
+        world.fault("lost-edit", f"a page: {sorted(lost)}")
+    check_new_commits(world)
+
+
+def _note_edit(world: World, path: str, seen: Oid, value: Any) -> None:
+    version, text = world.versions[seen], json.dumps(value)
+    world.model.note_edit(path, version.text(path), text)
+    world.model.note_decisions(version, {**version.files, path: File(text)})
+
+
+def _check_commit(world: World, name: str, seen: Oid, made: Oid, shown: Tokens) -> None:
+    """The commit of a program is on a branch, has its edit, and drops nothing else."""
+    versions, tips = world.versions, world.state(name).refs.tips.values()
+    if made != seen and made not in ancestors(versions, tips):
+        world.fault("lost-commit", f"the live edit {made.short()} is on no branch")
+    if lost := (versions[seen].held | shown) - versions[made].held - world.model.removed:
+        world.fault("lost-edit", f"a live edit: {sorted(lost)}")
+    check_new_commits(world)

@@ -1,0 +1,124 @@
+"""Answer conflicts with `pyvcs resolve`, and check the answer."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any
+
+from pyvcs.cli.exit_codes import CONFLICTS, DONE
+from pyvcs.objects.oid import Oid
+from pyvcs.repository import Repository
+from simulation.checks.command import Outcome, checked
+from simulation.contents import Tokens, tokens
+from simulation.shell import KILLED
+from simulation.steps.files import commit
+from simulation.world import World
+
+
+@dataclass(frozen=True)
+class Listed:
+    """A conflict of `pyvcs conflicts --json`, with the tokens of each side."""
+
+    path: str
+    pointer: str | None
+    kind: str
+    sides: tuple[Tokens, ...]
+    ours: int | None
+    theirs: int | None
+
+    def is_like(self, other: Listed) -> bool:
+        """Return whether this is the same conflict, maybe at another pointer."""
+        return (self.path, self.kind, self.sides) == (other.path, other.kind, other.sides)
+
+
+def resolve(world: World, name: str) -> None:
+    """Take a side for a file or for one value in it, and mostly commit."""
+    if not world.state(name).conflicts or not (listed := _listed(world, name)):
+        return
+    chosen = world.random.choice(listed)
+    asked = [each for each in listed if f"{each.path}/".startswith(f"{chosen.path}/")]
+    place = [chosen.path]
+    if chosen.pointer is not None and world.chance(0.5):
+        asked = [each for each in asked if each.pointer == chosen.pointer]
+        place += ["--pointer", chosen.pointer]
+    answer, side = _choose_answer(world, asked)
+    if answer == ["--both"]:
+        world.model.copied |= _in_sides(asked)
+    removed = Tokens(world.model.removed)
+    outcome = checked(world, name, "resolve", *place, *answer, removes=True)
+    what = " ".join([*place, *answer])
+    if outcome.has_run:
+        _check_tokens(world, what, asked, outcome, removed)
+        _check_exit_code(world, name, what, asked, outcome.done.code)
+        if side is not None and asked[0].pointer is not None and asked[0].kind != "order":
+            _check_side(world, what, asked[0].sides[side], outcome)
+    elif outcome.done.code != KILLED and answer != ["--both"] and outcome.before.is_clean:
+        world.fault("unresolvable", f"{what}: {outcome.done.err}")
+    if world.chance(0.7):
+        commit(world, name)
+
+
+def _listed(world: World, name: str) -> list[Listed]:
+    def in_side(side: Any) -> Tokens:
+        is_blob = side["mode"] not in (None, "tree")
+        return tokens(repository.store.blob(Oid.from_hex(side["oid"])) if is_blob else "")
+
+    with Repository.open(name) as repository:
+        return [
+            Listed(
+                *(each["path"], each["pointer"], each["kind"]),
+                *(tuple(map(in_side, each["sides"])), each["ours"], each["theirs"]),
+            )
+            for each in world.shell.json(name, "conflicts")
+        ]
+
+
+def _in_sides(conflicts: list[Listed]) -> Tokens:
+    return Tokens().union(*(side for each in conflicts for side in each.sides))
+
+
+def _choose_answer(world: World, asked: list[Listed]) -> tuple[list[str], int | None]:
+    """Return the options of an answer. For a single conflict, also the index of that side."""
+    first, is_single = asked[0], len(asked) == 1
+    if is_single and len(first.sides) > 2 and world.chance(0.6):
+        side = world.random.randrange(len(first.sides))
+        return ["--side", str(side + 1)], side
+    option = world.random.choice(["--ours", "--theirs", "--both"])
+    sides = {"--ours": first.ours, "--theirs": first.theirs if len(first.sides) == 2 else None}
+    return [option], sides.get(option) if is_single else None
+
+
+def _check_tokens(
+    world: World, what: str, asked: list[Listed], outcome: Outcome, removed: Tokens
+) -> None:
+    """Only the places in conflict change, and an answer to an order only reorders."""
+    before, after = outcome.before, outcome.after
+    at_stake = _in_sides([each for each in asked if each.kind != "order"]) | before.uncommitted
+    if all(each.pointer is not None for each in asked):
+        is_order = any(each.kind == "order" for each in asked)
+        if changed := (before.shown ^ after.shown) - at_stake:
+            world.fault("order-answer" if is_order else "misplaced", f"{what}: {sorted(changed)}")
+    is_inside = all(each.pointer is not None or each.kind == "contents" for each in asked)
+    if is_inside and (lost := before.shown - after.shown - at_stake - removed):
+        world.fault("lost-on-resolve", f"{what}: {sorted(lost)}")
+
+
+def _check_exit_code(world: World, name: str, what: str, asked: list[Listed], code: int) -> None:
+    """`resolve` exits with 1 exactly if a place stays open, which needs three or more sides."""
+    listed = _listed(world, name)
+    left = [each for each in listed if any(map(each.is_like, asked))]
+    many = [each for each in asked if len(each.sides) > 2]
+    if code == DONE and left:
+        world.fault("resolve-exit", f"{what} exits with 0, but {left[0].kind} stays open")
+    if code == CONFLICTS and not (many and listed):
+        world.fault("resolve-exit", f"{what} exits with 1")
+    is_value = len(asked) == 1 and many and many[0].pointer is not None
+    if is_value and what.endswith("--theirs") and not left:
+        world.fault("resolve-exit", f"{what} chose one of {len(many[0].sides)} sides")
+    if is_value and "--side" in what and left:
+        world.fault("unresolvable", what)
+
+
+def _check_side(world: World, what: str, side: Tokens, outcome: Outcome) -> None:
+    if outcome.before.is_clean and (missing := side - outcome.after.shown):
+        world.fault("wrong-side", f"{what}: {sorted(missing)} is missing")

@@ -1,0 +1,52 @@
+"""A fixed set of seeds. `make simulate SEEDS=A:B` runs others."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+SEEDS = {
+    "everyday": "0,24",
+    "hot": "9,13",
+    "deep": "14",
+    "modes": "27",
+    "rules": "4,16",
+    "live": "5",
+    "server": "6,18",
+    "kills": "31",
+    "git": "23",
+}
+"""Seeds by their profile, see `profiles.py`."""
+
+
+def simulate(*words: str, hash_seed: str = "random") -> str:
+    """Run the simulation in a process of its own, because it replaces the clock."""
+    done = subprocess.run(
+        [sys.executable, "-m", "simulation", "--jobs", "1", *words],
+        cwd=Path(__file__).parents[1],
+        env={**os.environ, "PYTHONHASHSEED": hash_seed},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert done.returncode == 0, done.stdout[-2000:] + done.stderr
+    return done.stdout
+
+
+@pytest.mark.parametrize("profile", SEEDS)
+def test_nothing_goes_wrong(profile: str) -> None:
+    if profile == "git" and shutil.which("git") is None:
+        pytest.skip("needs git")
+    assert "faults: 0" in simulate(SEEDS[profile])
+
+
+def test_a_seed_gives_the_same_commands_and_commits_each_time() -> None:
+    seed = SEEDS["server"].split(",")[0]
+    first, second = (simulate(seed, "--script", hash_seed=each) for each in "12")
+    assert "# the last commit was" in first
+    assert first == second

@@ -1,0 +1,104 @@
+"""The world of one run: replicas, the model, and the step that is being taken."""
+
+from __future__ import annotations
+
+import zlib
+from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import dataclass, field
+from random import Random
+
+from pyvcs.live.document import Document
+from pyvcs.objects.oid import Oid
+from pyvcs.repository import Repository
+from simulation.contents import COUNTER, RULES, File
+from simulation.edits import Editor
+from simulation.faults import Fault
+from simulation.machine import START
+from simulation.model import Model
+from simulation.server import HUB, Server
+from simulation.shell import Shell
+from simulation.versions import State, Versions
+
+Action = Callable[["World", str], object]
+"""What a person does at the replica with this name."""
+
+
+@dataclass(frozen=True)
+class Profile:
+    """A kind of run."""
+
+    name: str
+    files: tuple[str, ...]
+    """The paths to start with. A run takes some of them: with few files, edits meet more often."""
+    weights: Mapping[Action, float]
+    setup: tuple[Action, ...] = ()
+    """What happens at the first replica, after its first commit and before it is cloned."""
+    max_files: int = 5
+    is_nested: bool = False
+    focus: float = 0.0
+    """See `Editor`, as for `is_nested`."""
+
+
+@dataclass
+class World:
+    """All that steps and checks share."""
+
+    profile: Profile
+    names: tuple[str, ...]
+    """The folders of the replicas."""
+    shell: Shell
+    ignored: Collection[str] = ()
+    """Kinds of faults that don't end the run."""
+    model: Model = field(default_factory=Model)
+    versions: Versions = field(default_factory=Versions)
+    unchecked: list[tuple[str, Oid]] = field(default_factory=list)
+    """New commits, each with a replica that has it."""
+    server: Server | None = None
+    documents: dict[str, tuple[str, Document]] = field(default_factory=dict)
+    """For each replica, the path and the live document that a program has open there."""
+    pages: dict[str, tuple[str, Oid]] = field(default_factory=dict)
+    """For each person, the path and the commit that a page of the server shows."""
+    kill_at: int | None = None
+    """The write at which the next checked command is killed."""
+
+    def begin_step(self, number: int, noise: int) -> None:
+        """Set the time and all that is random, so that they don't depend on earlier steps."""
+        self.random = Random(noise)
+        self.shell.machine.noise.seed(noise + 1)
+        self.shell.machine.seconds = START + 100 * number
+        profile = self.profile
+        self.editor = Editor(self.random, number, is_nested=profile.is_nested, focus=profile.focus)
+
+    def fault(self, kind: str, detail: object) -> None:
+        """End the run, unless this kind of fault is ignored."""
+        if kind not in self.ignored:
+            raise Fault(kind, str(detail))
+
+    def state(self, name: str) -> State:
+        """Return the current state of a replica."""
+        with Repository.open(name, search=False) as repository:
+            refs = repository.refs
+            new = self.versions.read(repository, [refs.position.commit, *refs.tips.values()])
+        self.unchecked += [(name, oid) for oid in new]
+        return self.versions.state(name, refs, has_worktree=name != HUB)
+
+    def write(self, name: str, path: str, file: File, old: str = "") -> None:
+        """Write a file whose text was `old`, and tell the model."""
+        self.model.note_edit(path, old, file.text)
+        self.shell.write(name, path, file)
+
+    def chance(self, share: float) -> bool:
+        return self.random.random() < share
+
+    def other(self, name: str) -> str:
+        """Choose another replica."""
+        return self.random.choice([each for each in self.names if each != name])
+
+    def choose_path(self, paths: Iterable[str]) -> str | None:
+        """Choose a path. The choice stays the same if shrinking takes other paths away."""
+        noise = self.random.random()
+        return min(
+            (path for path in paths if path not in (RULES, COUNTER)),
+            key=lambda path: zlib.crc32(f"{path} {noise} {path}".encode()) * 2654435761 % 2**32,
+            default=None,
+        )
