@@ -1,4 +1,4 @@
-"""The names of the suggestions, and the setting that accepts them."""
+"""The names of the suggestions, of the setting that accepts them, and of changelogs."""
 
 from __future__ import annotations
 
@@ -12,6 +12,24 @@ NAMES = (
 )
 
 SETTING = "merge.accept"
+
+CHANGELOGS = tuple(
+    f"{name}{ending}"
+    for name in ("CHANGELOG", "CHANGES", "HISTORY", "NEWS", "RELEASES")
+    for ending in ("", ".md", ".markdown", ".rst", ".txt")
+)
+"""The file names of changelogs. Case is ignored."""
+
+_LOWER_CASE = frozenset(name.lower().encode() for name in CHANGELOGS)
+
+
+def is_changelog(path: bytes) -> bool:
+    """Return whether a file is a changelog, by its name.
+
+    >>> is_changelog(b"docs/Changes.rst"), is_changelog(b"changes.py")
+    (True, False)
+    """
+    return path.rpartition(b"/")[2].lower() in _LOWER_CASE
 
 
 def accepted_names(setting: object) -> frozenset[str]:

@@ -9,7 +9,8 @@ from pyvcs.merge.driver import BY_VALUE
 from pyvcs.merge.file_format import format_of, is_binary
 from pyvcs.merge.json.value import NotJson
 from pyvcs.merge.result import Suggestion
-from pyvcs.merge.suggestions.changelog import is_changelog, suggest_changelog
+from pyvcs.merge.suggestions.changelog import suggest_changelog
+from pyvcs.merge.suggestions.names import is_changelog
 from pyvcs.merge.text.join_insertions import Lines, contains, filled
 from pyvcs.merge.text.merge_text import LineConflict, Resolve, merge_text
 from pyvcs.merge.text.merge_words import resolve_by_words
@@ -29,10 +30,10 @@ def suggest_text(
     """
     if format_of(path) == "lock" or any(map(is_binary, (base or b"", ours, theirs))):
         return None  # the lines of a lock entry belong together
-    if base is not None and is_changelog(path):
-        content = suggest_changelog(base=base, ours=ours, theirs=theirs)
-        if content is not None:
-            return Suggestion("changelog", "it keeps the entries of both sides", content)
+    if is_changelog(path):  # the other suggestions could put an entry into a published release
+        content = suggest_changelog(base=base or b"", ours=ours, theirs=theirs)
+        why = "it keeps the entries of both sides"
+        return None if content is None else Suggestion("changelog", why, content)
     for name, why, resolve in _WAYS:
         merged = merge_text(base=base or b"", ours=ours, theirs=theirs, resolve=resolve)
         if merged.is_clean and (

@@ -1,0 +1,84 @@
+"""Find what a clean merge by lines has broken in a changelog."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from difflib import get_close_matches
+
+from pyvcs.merge.suggestions.parse_changelog import (
+    PLAIN,
+    Block,
+    Entry,
+    entries_of,
+    has_date,
+    parse_changelogs,
+    version_of,
+)
+
+MAX_COMPARED = 100
+"""Entries to look at, at most: each is compared with all that a side removed."""
+
+
+def changelog_faults(*, base: bytes, sides: Sequence[bytes], merged: bytes) -> list[str]:
+    """Return a sentence for each new entry in a published release, and each repeated heading.
+
+    >>> old = b"# Next\\n- a\\n"
+    >>> sides = b"# 1.0\\n- a\\n", old + b"- b\\n"
+    >>> changelog_faults(base=old, sides=sides, merged=b"# 1.0\\n- a\\n- b\\n")
+    ["the new entry '- b' is in the published release '# 1.0'"]
+    """
+    old, result, *trees = parse_changelogs(base, merged, *sides)
+    late = [
+        f"the new entry {_quoted(each.block)} is in the published release {_quoted(each.release)}"
+        for each in _late_entries(old, trees, result)
+    ]
+    known = {names for tree in trees for names in _repeated_headings(tree)}
+    repeated = [each for names, each in _repeated_headings(result).items() if names not in known]
+    return late + [f"the heading {_quoted(each)} is there twice" for each in repeated]
+
+
+def _late_entries(base: Block, sides: Sequence[Block], result: Block) -> list[Entry]:
+    """Return the new entries that are in a release into which no side wrote them."""
+    known = {_place(entry) for side in sides for entry in entries_of(side)}
+    moved = [
+        entry
+        for entry in entries_of(result)
+        if entry.release.is_published and entry.block.marker != b"[" and _place(entry) not in known
+    ]
+    if not moved:
+        return []
+    old, *counts = (Counter(e.block.name for e in entries_of(tree)) for tree in (base, *sides))
+    changes = [(count - old, [*(old - count)]) for count in counts]
+    # An entry that resembles one that its side removed is a correction of that one.
+    return [
+        entry
+        for entry in moved[:MAX_COMPARED]
+        if any(
+            entry.block.name in added and not get_close_matches(entry.block.name, removed)
+            for added, removed in changes
+        )
+    ]
+
+
+def _place(entry: Entry) -> tuple[bytes, object]:
+    """Return an entry with its release. A release with a corrected date is still the same."""
+    title = entry.release.name
+    return entry.block.name, version_of(title) if has_date(title) else title
+
+
+def _repeated_headings(tree: Block) -> dict[tuple[bytes, ...], Block]:
+    """Return the headings that have a sibling of the same name, by the names of their path."""
+    return {
+        (*(block.name for block in path), name): child
+        for path in [(), *tree.walk()]
+        for (name, later), child in (path[-1] if path else tree).by_key().items()
+        if later and (child.level < PLAIN or child.is_release)
+    }
+
+
+def _quoted(block: Block) -> str:
+    """Return the first line of a block that is not an overline, in quotes."""
+    lines = block.text.splitlines()
+    line = next((line for line in lines if line.strip(b"-=~^*#")), lines[0])
+    return repr(line.strip().decode(errors="replace"))

@@ -1,0 +1,284 @@
+"""Parse a changelog into a tree: releases, their sections, entries, and nested entries."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Sequence
+
+from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
+
+Key = tuple[bytes, int]
+"""The name of a block, and how many later siblings have the same name."""
+
+UNRELEASED = b"unreleased"
+"""The name of the heading of unreleased changes, however it is written."""
+
+PLAIN, ENTRY = 50, 100
+"""Levels: `#` is 2, `##` is 4, a heading without marks is PLAIN, an entry ENTRY plus its indent."""
+
+MAX_INDENT = 40
+"""Deeper entries count as siblings, which bounds the depth of the tree."""
+
+_UNDERLINES = b"=-~^*\"'+#"
+_MARKER = rb"(?:[-*+]|\xe2\x80\xa2|[0-9]{1,3}[.)])(?=\s)|\[(?=[^\]\n]+\]: )"
+_BLOCK = re.compile(
+    rb"""(?x) (?P<gap> (?:[ \t]*\n)*+ ) (?P<text>
+        (?P<over> (?P<o>[-=~^*\#]) (?P=o){2,} \n [ ]* )?
+            (?P<underlined> (?!%(marker)s|\#+[ ]|```) \S.* ) \n
+            (?P<u>[-=~^*"'+\#]) (?P=u){2,} [ \t]*\n
+      | (?P<marks> \#{1,6}+ | ={1,6}+ ) [ ]* (?P<marked> \S.* ) \n
+      | (?P<indent> [ \t]*+ ) (?P<marker> %(marker)s ) .*\n
+            (?: (?:[ \t]*\n)*+ (?: [ \t]* ```.*\n (?:.*\n)*? [ \t]* ```.*\n
+                                 | (?P=indent) [ \t]++ (?!%(marker)s) \S.*\n )
+              | (?![ \t]*(?:%(marker)s)) (?!.*[0-9]\.[0-9]) [a-z(].*\n (?![-=~^*"'+\#]{3}) )*+
+      | [ \t]* ```.*\n (?:.*\n)*? [ \t]* ```.*\n
+      | (?P<plain> \S.* ) (?<!\.) \n (?= \s* (?:[-*+]|\xe2\x80\xa2|[0-9]{1,3}[.)]) \s )
+      | .*\n )"""
+    % {b"marker": _MARKER}
+)
+_NUMBER = rb"([0-9]{1,9}(?:[.-][0-9]{1,9})+)([.-]?[a-z][a-z0-9.-]*)?"
+_RELEASE = re.compile(rb"(?:(?:version|release) )?[^\w]*v?" + _NUMBER)
+_ANY_RELEASE = re.compile(_NUMBER)
+_YEAR = rb"\b(?:19|20)[0-9]{2}\b"
+_UNRELEASED = re.compile(
+    rb"""(?x) un-?released | not[ ](?:yet[ ])?released | \?\? | -xx\b | yyyy
+    | ^\W* (?:v?next|main|master|head|trunk|current|develop(?:ment)?) (?:[ ](?:release|version))? $
+    | ^(?!.*%s) .* (?: upcoming | in[ ](?:development|progress) | -snapshot
+                     | \b(?:tb[ad]|wip|pending)\b | (?:\b|[0-9])dev[0-9]*\b )"""
+    % _YEAR
+)
+_ONLY_RELEASE = re.compile(
+    rb"""(?x) [*_\[]* (?: (?:version[ ]|release[ ])? v?[0-9]+\.[0-9] [][ *_:()/.0-9-]*+
+                        | unreleased ) (?:unreleased)? []*_:)]*"""
+)
+_TITLE = re.compile(rb".{,60}:|(?:\S+ ){,2}\W*(?:v?[0-9]+\.[0-9]|unreleased).{,60}(?<![a-z]\.)")
+_STATUS = re.compile(rb"(?i)[*_(:]*(?:(?:un|not (?:yet )?)?released|(?:release )?date)\b.{,40}\n")
+_PLACEHOLDER = re.compile(
+    rb"(?i)[*_(]*(?:none|n/a|tbd|nothing(?: changed)?|no (?:unreleased )?changes)(?: yet)?[*_).]*|"
+)
+_BOM = b"\xef\xbb\xbf"
+
+
+@dataclass(frozen=True, slots=True)
+class Block:
+    """A heading, an entry, or another line, with the blocks that belong to it.
+
+    `gap` are the blank lines above it. `name` is its text without differences in white space.
+    `marker` is the bullet of an entry. Only a release has a `title`, even if it is unreleased.
+    """
+
+    text: bytes
+    gap: bytes
+    name: bytes
+    level: int
+    marker: bytes = b""
+    title: bytes = b""
+    children: tuple[Block, ...] = ()
+
+    @property
+    def is_heading(self) -> bool:
+        """Whether this is a heading, with or without marks."""
+        return self.level < ENTRY
+
+    @property
+    def is_release(self) -> bool:
+        """Whether this is the heading of a release, or of unreleased changes."""
+        return bool(self.title)
+
+    @property
+    def is_published(self) -> bool:
+        """Whether this is the heading of a release with a number or a date."""
+        return self.is_release and not self.name.startswith(UNRELEASED)
+
+    @property
+    def is_placeholder(self) -> bool:
+        """Whether this only says that there are no entries, as `- None.` does."""
+        return not self.children and bool(_PLACEHOLDER.fullmatch(self.name))
+
+    def by_key(self) -> dict[Key, Block]:
+        """Return the children in their order, each with a key that no sibling has."""
+        later = Counter(child.name for child in self.children)
+        found = {}
+        for child in self.children:
+            later[child.name] -= 1
+            found[child.name, later[child.name]] = child
+        return found
+
+    def walk(self, above: tuple[Block, ...] = ()) -> Iterator[tuple[Block, ...]]:
+        """Yield the path to each block below this one, in the order of the text."""
+        for child in self.children:
+            yield (*above, child)
+            yield from child.walk((*above, child))
+
+
+ROOT = Block(b"", b"", b"", 0)
+
+
+@dataclass(frozen=True, slots=True)
+class Entry:
+    """An entry or another line. `name` includes the entries in which it is nested."""
+
+    name: bytes
+    block: Block
+    release: Block
+
+
+def entries_of(tree: Block) -> Iterator[Entry]:
+    """Yield everything but headings and placeholders. Outside of releases, `release` is ROOT."""
+    for path in tree.walk():
+        if not path[-1].is_heading and not path[-1].is_placeholder:
+            release = next((block for block in path if block.is_release), ROOT)
+            yield Entry(entry_name(path), path[-1], release)
+
+
+def entry_name(path: Sequence[Block]) -> bytes:
+    """Return the name of the entry at the end of a path."""
+    return b"\n".join(block.name for block in path if not block.is_heading)
+
+
+def has_date(title: bytes) -> bool:
+    """Return whether a heading names a year."""
+    return bool(re.search(_YEAR, title))
+
+
+def version_of(title: bytes) -> tuple[tuple[int, ...], bytes]:
+    """Return the version or date in a heading, in an order in which 1.0-rc1 is below 1.0.
+
+    >>> version_of(b"[1.10.0-rc.2] - 2020-02-03"), version_of(b"v1.10.0"), version_of(b"fixed")
+    (((1, 10, 0), b'-rc.000000002'), ((1, 10, 0), b'~'), ((), b''))
+    """
+    found = _ANY_RELEASE.search(title)
+    if not found:
+        return (), b""
+    rest = re.sub(rb"\d+", lambda number: number[0].zfill(9), found[2] or b"~")  # rc10 is above rc9
+    return tuple(map(int, re.split(rb"[.-]", found[1]))), rest
+
+
+def parse_changelogs(*texts: bytes) -> list[Block]:
+    """Return the tree of each text. The texts are versions of one changelog.
+
+    >>> [tree] = parse_changelogs(b"## 1.1\\n- a\\n### Fixed\\n- b\\n")
+    >>> [b"/".join(block.name for block in path) for path in tree.walk()]
+    [b'1.1', b'1.1/a', b'1.1/fixed', b'1.1/fixed/b']
+    """
+    is_outline = any(b"\n** " in text for text in texts)
+    versions = [
+        [_block(found, is_outline) for found in _BLOCK.finditer(split_ends(text)[1])]
+        for text in texts
+    ]
+    top = _level_of_releases([block for blocks in versions for block in blocks if block.is_heading])
+    versions = [[*_with_releases(_with_status(blocks), top)] for blocks in versions]
+    if any(sum(block.name == UNRELEASED for block in blocks) > 1 for blocks in versions):
+        versions = [[*map(_with_number, blocks)] for blocks in versions]
+    return [*map(_tree, versions)]
+
+
+def split_ends(text: bytes) -> tuple[bytes, bytes, bytes]:
+    """Return the byte order mark, the lines, and the white space after the last line's text.
+
+    The lines all end with LF.
+
+    >>> split_ends(b"a\\r\\nb\\r\\n\\r\\n")
+    (b'', b'a\\nb\\n', b'\\n\\n')
+    """
+    mark = _BOM if text.startswith(_BOM) else b""
+    text = text.removeprefix(mark).replace(b"\r\n", b"\n")
+    if not text.strip():
+        return mark, b"", b"\n"
+    end = (text + b"\n").index(b"\n", len(text.rstrip()))
+    return mark, text[:end] + b"\n", text[end:]
+
+
+def _block(found: re.Match[bytes], is_outline: bool) -> Block:
+    text, marker, indent = found["text"], found["marker"] or b"", found["indent"] or b""
+    words = b" ".join(text[len(indent + marker) :].split())
+    title, level = _heading(found, words, is_outline)
+    if not title:
+        level = ENTRY + min(len(indent.expandtabs()), MAX_INDENT)
+        return Block(text, found["gap"], words, level, marker)
+    name = b" ".join(re.sub(rb"\]\([^()]*\)", b"]", title).lower().split())
+    return Block(text, found["gap"], name.translate(None, b"[]*").strip(b":#= "), level)
+
+
+def _heading(found: re.Match[bytes], words: bytes, is_outline: bool) -> tuple[bytes, int]:
+    """Return the title of a block and its level. The title is empty if it is not a heading."""
+    if found["underlined"]:
+        return found["underlined"], 2 * (1 + _UNDERLINES.index(found["u"])) - bool(found["over"])
+    if found["marks"]:
+        return found["marked"], 2 * len(found["marks"])
+    if is_outline and (stars := re.match(rb"\*{1,6} ", found["text"])):  # as GNU's NEWS
+        return words, 2 * (stars.end() - 1)
+    if found["text"][:1].isspace():
+        is_heading = False
+    elif found["marker"]:
+        is_heading = bool(_ONLY_RELEASE.fullmatch(words.lower()))
+    else:
+        stands_alone = found["gap"] or not found.start() or words.endswith(b":")
+        is_heading = bool(found["plain"] or (stands_alone and _TITLE.fullmatch(words.lower())))
+    return words if is_heading else b"", PLAIN
+
+
+def _level_of_releases(headings: Sequence[Block]) -> int:
+    """Return the highest level of releases: some changelogs have larger headings for some."""
+    for candidates in ([each for each in headings if each.level < PLAIN], headings):
+        for says_release in (_RELEASE.match, _ANY_RELEASE.search, _UNRELEASED.search):
+            if levels := [each.level for each in candidates if says_release(each.name)]:
+                return min(levels)
+    return 0
+
+
+def _with_status(blocks: Sequence[Block]) -> list[Block]:
+    """Return the blocks. A line such as `Released 2026-01-01` is part of the heading above it."""
+    found: list[Block] = []
+    for block in blocks:
+        is_status = block.level >= PLAIN and _STATUS.fullmatch(block.text)
+        if is_status and found and found[-1].level < PLAIN and _ANY_RELEASE.search(found[-1].name):
+            heading = found.pop()
+            name = heading.name + b" " + block.name.lower()
+            block = replace(heading, text=heading.text + block.gap + block.text, name=name)
+        found.append(block)
+    return found
+
+
+def _with_number(block: Block) -> Block:
+    """Tell the unreleased changes of several branches apart, by their future versions."""
+    found = _ANY_RELEASE.search(block.title) if block.name == UNRELEASED else None
+    return replace(block, name=UNRELEASED + b" " + found[0]) if found else block
+
+
+def _with_releases(blocks: Sequence[Block], top: int) -> Iterator[Block]:
+    """Yield the blocks, with all releases at the level `top`, and their sections below it."""
+    is_inside = False
+    for block in blocks:
+        name, is_marked = block.name, block.level < PLAIN
+        is_release = bool(
+            (is_marked and _RELEASE.match(name))
+            or (block.level == top and _ANY_RELEASE.search(name))
+        )
+        may_be_release = is_release or block.level <= top or (block.is_heading and not is_inside)
+        if may_be_release and _UNRELEASED.search(name):
+            name, is_release = UNRELEASED, True
+        if is_release:
+            is_inside = True
+            yield replace(block, name=name, level=top, title=block.name)
+        else:
+            is_inside &= block.level >= top
+            yield replace(block, level=top + 1) if is_inside and block.level == top else block
+
+
+def _tree(blocks: Sequence[Block]) -> Block:
+    """Nest the blocks by their levels. Only headings and entries have children."""
+    stack: list[tuple[Block, list[Block]]] = [(ROOT, [])]
+    for block in [*blocks, replace(ROOT, level=1)]:
+        while len(stack) > 1 and not _contains(stack[-1][0], block):
+            done, children = stack.pop()
+            stack[-1][1].append(replace(done, children=tuple(children)))
+        stack.append((block, []))
+    return replace(ROOT, children=tuple(stack[0][1]))
+
+
+def _contains(parent: Block, block: Block) -> bool:
+    if parent.level >= PLAIN and not parent.is_release and not block.marker:
+        return False  # this line may be a heading that we don't recognize
+    return (parent.is_heading or bool(parent.marker)) and parent.level < block.level
