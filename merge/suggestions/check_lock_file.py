@@ -1,0 +1,281 @@
+"""Find references in a merged lock file that lead to no package, or to a version out of range.
+
+Idea.        One side may remove or update a package while the other one starts to use it. Each side
+             was consistent, but the installer rejects the merge. So list the faults of the merge,
+             and leave out those that a side has too: a setting such as an override explains them.
+Cost.        Parses the merge, and the sides only if it has a fault.
+Not handled. What only the manifest or the registry knows. Whatever we can't read counts as right.
+"""
+
+from __future__ import annotations
+
+import re
+import tomllib
+from collections import defaultdict
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from typing import Any
+
+from pyvcs.merge.documents.read_document import parse_document
+
+Table = Mapping[str, Any]
+Faults = Iterator[tuple[Hashable, str]]
+"""Each fault: what identifies it in all versions of the file, and a sentence about it."""
+
+MAX_RANGE_LENGTH = 256
+"""Longer ranges and versions are not read, since the libraries match them with patterns."""
+
+_NPM_KINDS = ("dependencies", "devDependencies", "optionalDependencies")
+
+
+def lock_file_faults(path: bytes, *, sides: Sequence[bytes], merged: bytes) -> list[str]:
+    """Return a sentence for each fault that no side has. Other files than lock files have none.
+
+    >>> a, b = b'[[package]]\\nname = "a"\\n', b'[[package]]\\nname = "b"\\n'
+    >>> needs = b'dependencies = ["b"]\\n'
+    >>> lock_file_faults(b"Cargo.lock", sides=(a, a + needs + b), merged=a + needs)
+    ['a needs b, which is missing']
+    """
+    find = LOCK_FILES.get(path.rpartition(b"/")[2])
+    if find is None:
+        return []
+    try:
+        faults = [*find(merged)]
+        known = {key for side in sides for key, _ in find(side)} if faults else set()
+    except (ValueError, RecursionError):  # a version doesn't parse
+        return []
+    return [*dict.fromkeys(sentence for key, sentence in faults if key not in known)]
+
+
+def _missing(owner: str, name: str) -> tuple[Hashable, str]:
+    return (owner, name), f"{owner} needs {name}, which is missing"
+
+
+def _out_of_range(owner: str, name: str, wanted: str, found: str) -> tuple[Hashable, str]:
+    """An override applies to all who need a package, so only the name identifies this fault."""
+    return name, f"{owner} needs {name} {wanted}, but the file has {found}"
+
+
+def _npm_faults(content: bytes) -> Faults:
+    """Yield the faults of a package-lock.json. Version 2 has both forms, and npm reads the new."""
+    lock = _table(parse_document(b".json", content).value)
+    packages = _tables(lock["packages"]) if "packages" in lock else dict(_npm_v1_packages(lock, ""))
+    for folder, package in packages.items():
+        owner = folder.removeprefix("node_modules/") or "the project"
+        if package.get("link") and _text(package.get("resolved")) not in packages:
+            yield _missing(owner, _text(package.get("resolved")))
+        if folder.startswith("../"):
+            continue  # npm doesn't install what a linked folder outside the project needs
+        needs = {name: each for kind in _NPM_KINDS for name, each in _texts(package.get(kind))}
+        for name, wanted in needs.items():
+            yield from _npm_edge(owner, name, wanted, _npm_lookup(packages, folder, name))
+        options = _tables(package.get("peerDependenciesMeta"))
+        for name, wanted in _texts(package.get("peerDependencies")):
+            found = _npm_lookup(packages, folder, name)
+            if name not in needs and (found or not options.get(name, {}).get("optional")):
+                # If a side has any such fault, the project ignores peers: `legacy-peer-deps`.
+                yield from ((None, text) for _, text in _npm_edge(owner, name, wanted, found))
+
+
+def _npm_v1_packages(entry: Table, prefix: str) -> Iterator[tuple[str, Table]]:
+    """Yield the nested packages of lockfileVersion 1 in the form of version 3."""
+    for name, package in _tables(entry.get("dependencies")).items():
+        folder = f"{prefix}node_modules/{name}"
+        yield folder, {"version": package.get("version"), "dependencies": package.get("requires")}
+        yield from _npm_v1_packages(package, f"{folder}/")
+
+
+def _npm_lookup(packages: Mapping[str, Table], folder: str, name: str) -> Table | None:
+    """Return the package that Node.js finds from a folder: in its node_modules, or further up."""
+    while (key := f"{folder}/node_modules/{name}".removeprefix("/")) not in packages:
+        if not folder:
+            return None
+        folder = folder.rpartition("/")[0]
+    found = packages[key]
+    return packages.get(_text(found.get("resolved")), found) if found.get("link") else found
+
+
+def _npm_edge(owner: str, name: str, wanted: str, found: Table | None) -> Faults:
+    if found is None:
+        yield _missing(owner, name)
+    elif not _npm_allows(wanted, version := _text(found.get("version"))):
+        yield _out_of_range(owner, name, wanted, version)
+
+
+def _npm_allows(wanted: str, version: str) -> bool:
+    """Return whether a version is in a range. True for tags, URLs and other things.
+
+    >>> _npm_allows("npm:@a/b@^1.2 || 3", "2.0.0"), _npm_allows("latest", "2.0.0")
+    (False, True)
+    """
+    import nodesemver
+
+    wanted, version = (
+        each.rpartition("@")[2] if each.startswith("npm:") else each for each in (wanted, version)
+    )
+    if not version or max(len(wanted), len(version)) > MAX_RANGE_LENGTH:
+        return True
+    if re.search(r"[<>] *[^ ]+-", wanted):
+        return True  # the library disagrees with npm about some bounds that are prereleases
+    try:
+        return bool(nodesemver.make_range(wanted, False).test(version, include_prerelease=True))
+    except ValueError:
+        return True
+
+
+def _pnpm_faults(content: bytes) -> Faults:
+    """Yield the faults of a pnpm-lock.yaml, of lockfileVersion 5 to 9."""
+    document = parse_document(b".yaml", content)
+    locks = _items(document.value) if document.is_stream else [document.value]
+    for lock in map(_table, locks):
+        packages = _tables(lock.get("packages"))
+        entries = _tables(lock["snapshots"]) if "snapshots" in lock else packages
+        importers = _tables(lock.get("importers")) or {".": lock}
+        for owner, entry in [*importers.items(), *entries.items()]:
+            yield from _pnpm_references("the project" if owner == "." else owner, entry, entries)
+        for key in entries:
+            if key not in packages and key.partition("(")[0] not in packages:
+                yield (key,), f"{key} has a snapshot, but is missing in `packages`"
+
+
+def _pnpm_references(owner: str, entry: Table, entries: Table) -> Faults:
+    specifiers = _table(entry.get("specifiers"))
+    for name, each in (pair for kind in _NPM_KINDS for pair in _table(entry.get(kind)).items()):
+        version = _text(_table(each).get("version", each))
+        wanted = _text(_table(each).get("specifier", specifiers.get(name)))
+        keys = f"{name}@{version}", f"/{name}@{version}", f"/{name}/{version}", version
+        if not version or version.startswith("link:"):
+            continue
+        if not any(key in entries for key in keys):
+            yield _missing(owner, keys[0])
+        elif wanted and not _npm_allows(wanted, version.partition("(")[0]):
+            yield _out_of_range(owner, name, wanted, version)
+
+
+def _uv_faults(content: bytes) -> Faults:
+    """Yield the faults of a uv.lock. It has ranges only for the packages of the project."""
+    lock = tomllib.loads(content.decode())
+    packages = _by_name(lock)
+    overridden = {
+        _text(each.get("name")) for each in _rows(_table(lock.get("manifest")), "overrides")
+    }
+    for owner, package in ((name, each) for name in packages for each in packages[name]):
+        versions: defaultdict[str, list[str]] = defaultdict(list)
+        for need in _rows(package, "dependencies", "optional-dependencies", "dev-dependencies"):
+            found = _matching(packages, need)
+            yield from _unless_one(owner, need, found)
+            versions[_text(need.get("name"))] += [_text(each.get("version")) for each in found]
+        for need in _rows(_table(package.get("metadata")), "requires-dist", "requires-dev"):
+            name, wanted = _text(need.get("name")), _text(need.get("specifier"))
+            locked = [] if name in overridden else versions[name]
+            if locked and not any(_python_allows(wanted, version) for version in locked):
+                yield _out_of_range(owner, name, wanted, locked[0])
+
+
+def _python_allows(wanted: str, version: str) -> bool:
+    from packaging.specifiers import SpecifierSet
+    from packaging.version import Version
+
+    try:
+        return SpecifierSet(wanted).contains(Version(version), prereleases=True)
+    except ValueError:
+        return True
+
+
+def _cargo_faults(content: bytes) -> Faults:
+    """Yield the faults of a Cargo.lock, whose references are `name version (source)`, or less."""
+    lock = tomllib.loads(content.decode())
+    packages, needed = _by_name(lock), set()
+    for package in _rows(lock, "package"):
+        for reference in filter(None, map(_text, _items(package.get("dependencies")))):
+            words = reference.removesuffix(")").replace(" (", " ").split(" ")
+            need = dict(zip(("name", "version", "source"), words, strict=False))
+            found = _matching(packages, need)
+            if "version" in need:  # without a source, it means a package of the project, if any
+                found = [each for each in found if "source" not in each] or found
+            needed |= {*map(_label, found)}
+            yield from _unless_one(_text(package.get("name")), need, found)
+            if "source" in package and len(found) == 1:
+                yield _cargo_series(package, found[0])
+    for package in _rows(lock, "package"):
+        if "source" in package and _label(package) not in needed:  # `cargo --locked` rejects it
+            yield (_label(package),), f"no package needs {_label(package)}"
+
+
+def _cargo_series(package: Table, found: Table) -> tuple[Hashable, str]:
+    """Return a fault for any reference. It counts if no side leads it to a compatible version.
+
+    The file has no ranges, but those of a published package never change.
+    """
+    series = re.match(r"(?:0\.)*[0-9]*", _text(found.get("version")))
+    key = _label(package), _text(found.get("name")), series and series[0]
+    return key, f"{_label(package)} was locked with another version than {_label(found)}"
+
+
+def _label(package: Table) -> str:
+    return f"{_text(package.get('name'))} {_text(package.get('version'))}".strip()
+
+
+def _by_name(lock: Table) -> dict[str, list[Table]]:
+    packages: dict[str, list[Table]] = {}
+    for package in _rows(lock, "package"):
+        packages.setdefault(_text(package.get("name")), []).append(package)
+    return packages
+
+
+def _matching(packages: Mapping[str, list[Table]], need: Table) -> list[Table]:
+    """Return the packages that have the name of a reference, and its version and source if any."""
+    fields = [field for field in ("version", "source") if field in need]
+    return [
+        package
+        for package in packages.get(_text(need.get("name")), [])
+        if all(_without_commit(package.get(key)) == _without_commit(need[key]) for key in fields)
+    ]
+
+
+def _without_commit(value: object) -> object:
+    """Cargo's references to a git source leave out its commit."""
+    return value.partition("#")[0] if isinstance(value, str) else value
+
+
+def _unless_one(owner: str, need: Table, found: Sequence[Table]) -> Faults:
+    name = _label(need)
+    if not found:
+        yield _missing(owner, name)
+    elif len(found) > 1:
+        yield (owner, name), f"{owner} needs {name}, but doesn't say which of {len(found)} entries"
+
+
+def _table(value: object) -> Table:
+    return value if isinstance(value, dict) else {}
+
+
+def _items(value: object) -> list[Any]:
+    return value if isinstance(value, list) else []
+
+
+def _text(value: object) -> str:
+    return value if isinstance(value, str) else ""
+
+
+def _tables(value: object) -> dict[str, Table]:
+    return {key: _table(each) for key, each in _table(value).items()}
+
+
+def _texts(value: object) -> list[tuple[str, str]]:
+    return [(key, each) for key, each in _table(value).items() if isinstance(each, str)]
+
+
+def _rows(table: Table, *keys: str) -> list[Table]:
+    """Return the tables in the lists at these keys. A key may have a list for each group."""
+    lists = [each for key in keys for each in (table.get(key), *_table(table.get(key)).values())]
+    return [row for each in lists for row in _items(each) if isinstance(row, dict)]
+
+
+LOCK_FILES: Mapping[bytes, Callable[[bytes], Faults]] = {
+    b"package-lock.json": _npm_faults,
+    b"npm-shrinkwrap.json": _npm_faults,
+    b"pnpm-lock.yaml": _pnpm_faults,
+    b"uv.lock": _uv_faults,
+    b"Cargo.lock": _cargo_faults,
+}
+"""How to find the faults of a lock file, by its name."""
