@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import Shape
-from pyvcs.cli.format.suggestion import accepted_line, place_text, suggestion_shape
+from pyvcs.cli.format.suggestion import accepted_line, place_text, reason_text, suggestion_shape
 from pyvcs.cli.format.text import refresh_hints
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
@@ -110,7 +110,7 @@ def _outcomes(done: ResolvedInGit) -> Iterator[Outcome]:
     for each in done.merge.accepted:
         yield Outcome(done.path, each.pointer, each.suggestion)
     for each in done.merge.merged.conflicts:
-        yield Outcome(done.path, each.pointer, why_open=_NONE)
+        yield Outcome(done.path, each.pointer, why_open=reason_text(each) or _NONE)
     if done.merge.is_clean and not done.merge.accepted:
         yield Outcome(done.path, None)
 

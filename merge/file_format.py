@@ -89,6 +89,11 @@ def _begins_as_json(content: bytes) -> bool:
     return content.removeprefix(b"\xef\xbb\xbf").lstrip()[:1] in (b"{", b"[")
 
 
+def is_lock_file(path: bytes) -> bool:
+    """Return whether a package manager writes a file, by its name."""
+    return path.rpartition(b"/")[2] in REFRESH
+
+
 def is_binary(content: bytes) -> bool:
     """Return whether to treat a file as binary instead of text."""
     return b"\0" in content[:BINARY_PROBE]

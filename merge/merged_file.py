@@ -24,7 +24,8 @@ class FileConflict:
 
     In a document, `pointer` (RFC 6901) is the position in the result, and the sides are the values
     there as JSON text. A side is None if it has no value, the base also if it is unknown. In text
-    and binary files, the conflict is about the whole file, and pointer and sides are None.
+    and binary files, the conflict is about the whole file, and pointer and sides are None. A
+    failed check has no sides, and `reason` says what is wrong.
     """
 
     kind: ConflictKind
@@ -33,6 +34,7 @@ class FileConflict:
     ours: bytes | None = None
     theirs: bytes | None = None
     suggestion: Suggestion | None = None
+    reason: str = ""
 
 
 @dataclass(frozen=True, slots=True)

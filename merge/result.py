@@ -30,6 +30,7 @@ class ConflictKind(StrEnum):
     ORDER = "order"  # both sides inserted or moved items of a JSON list at the same place
     KEY = "key"  # an object has a duplicate key, and both sides contributed to it
     REVIEW = "review"  # both sides changed a file that must be merged by a person, says a rule
+    CHECK = "check"  # a clean merge of one file failed a check; this kind is never stored
 
 
 TEXT_KINDS = (ConflictKind.CONTENTS, ConflictKind.ADD_ADD)

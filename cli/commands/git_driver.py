@@ -138,10 +138,21 @@ def driver(
         where = f" at {some_of(places, limit=3)}" if places else ""
         info(f"pyvcs: conflict in {path}{where}")
     if conflicts or done.accepted:
+        _tell_checks(name, done)
         _tell_suggestions(path, done)
     for hint in refresh_hints([name], [name] if conflicts else []):
         info(hint)
     return IN_CONFLICT if conflicts else DONE
+
+
+def _tell_checks(path: bytes, done: MergedForGit) -> None:
+    """Print the checks that failed, even if a suggestion corrected the file."""
+    from pyvcs.cli.format.suggestion import check_hints, check_lines
+
+    for line in check_lines(path, [*done.accepted, *done.merged.conflicts]):
+        info(f"pyvcs: failed check: {line}")
+    for hint in check_hints(path, done.merged.conflicts):
+        info(f"{hint}, then `git add` it")
 
 
 def _tell_suggestions(path: str, done: MergedForGit) -> None:

@@ -8,8 +8,9 @@ from pyvcs.cli.hooks import telling_of_moves
 from pyvcs.cli.parser.command import argument, command, option, quiet_option
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json, write_warning
+from pyvcs.cli.warn_of_checks import warn_of_checks
 from pyvcs.conflicts.unresolved import sorted_conflicts
-from pyvcs.merge.file_format import REFRESH
+from pyvcs.merge.file_format import is_lock_file
 from pyvcs.merge.suggestions.names import SETTING, accepted_names
 from pyvcs.objects.errors import IdentityUnknown
 from pyvcs.objects.quick_stdlib.dataclasses import replace
@@ -61,7 +62,11 @@ def merge(session: Session, others: tuple[str, ...], message: str | None, as_jso
             write(f"Accepted suggestions in {outcome.tip.short()}")
         for line in conflict_lines(outcome.conflicts):
             write_warning(f"Conflict: {line}")
-        _tell_lock_files(session, replace(outcome, tip=merged.tip))
+    failed = []
+    if merged.before != merged.tip:
+        failed = warn_of_checks(session, merged.tip, result=outcome.tip, schemas=True)
+    if not as_json:
+        _tell_lock_files(session, replace(outcome, tip=merged.tip), failed)
     if outcome.conflicts and not as_json:
         info("hint: edit the files or use `pyvcs resolve`, then `pyvcs commit`")
     return CONFLICTS if outcome.conflicts else DONE
@@ -85,12 +90,12 @@ def _accept(session: Session, merged: MergeOutcome, names: frozenset[str]) -> Me
     return replace(merged, tip=tip, conflicts=sorted_conflicts(store, store.commit(tip).conflicts))
 
 
-def _tell_lock_files(session: Session, outcome: MergeOutcome) -> None:
+def _tell_lock_files(session: Session, outcome: MergeOutcome, told: list[bytes]) -> None:
     """Say how to update the lock files that differ from all sides of the merge."""
     store = session.repository.store
     tip = store.commit(outcome.tip)
     if len(tip.parents) > 1 and outcome.before not in (None, outcome.tip):
         sides = [store.commit(parent).tree for parent in tip.parents]
-        lock_files = sorted(merged_files(store, tip.tree, sides, REFRESH))
+        lock_files = sorted({*merged_files(store, tip.tree, sides, is_lock_file)} - {*told})
         for line in refresh_hints(lock_files, {each.path for each in outcome.conflicts}):
             info(line)

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import os
+from functools import partial
 
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import Shape
-from pyvcs.cli.format.suggestion import suggestion_line, suggestion_shape
+from pyvcs.cli.format.suggestion import check_hints, reason_text, suggestion_line, suggestion_shape
 from pyvcs.cli.format.text import refresh_hints
 from pyvcs.cli.parser.command import argument, command, option
 from pyvcs.cli.session import Session
@@ -87,7 +88,7 @@ def merge_file(
     shown = _labels(labels, (base, ours, theirs))
     contents = [_read(session, path) for path in (base, ours, theirs)]
     merged = _merged(name, contents, kind, wanted, shown, style)
-    merged, suggested = _suggested(name, merged, contents)
+    merged, suggested = _reviewed(name, merged, contents, wanted)
     if output is not None:
         from pyvcs.storage.atomic_write import replace_file
 
@@ -103,10 +104,15 @@ def merge_file(
     for conflict in () if as_json else merged.conflicts:
         place = f" at {conflict.pointer}" if conflict.pointer else ""
         info(f"Conflict: {conflict.kind}: {output or ours}{place}")
+        if conflict.reason:
+            info(f"  {reason_text(conflict)}")
         if conflict.suggestion:
             info(f"  suggested: {suggestion_line(conflict.suggestion)}")
     if not as_json and merged.format != "same":
-        for hint in refresh_hints([name], [name] if merged.conflicts else []):
+        for hint in [
+            *check_hints(name, merged.conflicts),
+            *refresh_hints([name], [name] if merged.conflicts else []),
+        ]:
             info(hint)
     return CONFLICTS if merged.conflicts else DONE
 
@@ -114,9 +120,10 @@ def merge_file(
 def _name(paths: tuple[str | None, ...]) -> bytes:
     """Return the name that sets the format: the first one with a known ending."""
     from pyvcs.merge.file_format import format_of
+    from pyvcs.merge.suggestions.names import is_changelog
 
     names = [os.fsencode(path) for path in paths if path is not None]
-    return next(filter(format_of, names), names[0])
+    return next((name for name in names if format_of(name) or is_changelog(name)), names[0])
 
 
 def _rules(session: Session, path: str | None, keys: tuple[str, ...], name: bytes) -> FileRules:
@@ -184,18 +191,25 @@ def _merged(
     )
 
 
-def _suggested(
-    name: bytes, merged: MergedFile, contents: list[bytes]
+def _reviewed(
+    name: bytes, merged: MergedFile, contents: list[bytes], rules: FileRules
 ) -> tuple[MergedFile, bytes | None]:
-    """Return a merge with its suggestions, and its content with all of them, if there are any."""
+    """Return a merge with its failed checks and suggestions, and its content with all of those.
+
+    The content is None if there are no suggestions, or if it would fail a check.
+    """
+    from pyvcs.merge.suggestions.checks import with_checks
+
+    base, ours, theirs = contents
+    checked = partial(with_checks, name, base=base or None, ours=ours, theirs=theirs, rules=rules)
+    merged = checked(merged)
     if merged.is_clean:
         return merged, None
     from pyvcs.merge.suggestions.suggest_file import accept_suggestions, with_suggestions
 
-    base, ours, theirs = contents
     merged = with_suggestions(name, merged, base=base or None, ours=ours, theirs=theirs)
     rest, accepted = accept_suggestions(name, merged, like=(ours, theirs))
-    return merged, rest.content if accepted else None
+    return merged, rest.content if accepted and checked(rest) == rest else None
 
 
 def _read(session: Session, path: str) -> bytes:
@@ -217,6 +231,7 @@ def _shape(merged: MergedFile, suggested: bytes | None) -> Shape:
                 "base": _side(conflict.base),
                 "ours": _side(conflict.ours),
                 "theirs": _side(conflict.theirs),
+                "reason": conflict.reason or None,
                 "suggestion": suggestion_shape(conflict.suggestion),
             }
             for conflict in merged.conflicts

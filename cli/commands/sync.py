@@ -9,6 +9,7 @@ from pyvcs.cli.hooks import around_sync
 from pyvcs.cli.parser.command import argument, command, option, quiet_option, seconds
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json, write_notes, write_warning
+from pyvcs.cli.warn_of_checks import warn_of_checks
 from pyvcs.objects.errors import NotARepository, Usage
 from pyvcs.plumbing.remotes import DEFAULT_REMOTE, remote_called, remotes
 
@@ -126,6 +127,9 @@ def _place(session: Session, remote: str | None) -> str:
 def finish(session: Session, report: SyncReport) -> int:
     """Say what is left to do after a sync; return the exit code."""
     write_notes(report.notes)
+    for move in report.pulled.moved:
+        if move.after is not None and move.after != move.before:
+            warn_of_checks(session, move.after, branch=move.branch)
     if not report.followed:
         info(f"hint: {_why_it_stayed(session, report)}")
     return CONFLICTS if report.conflicts or not report.followed else DONE

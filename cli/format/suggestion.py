@@ -1,14 +1,21 @@
-"""Show suggestions for conflicts, and say which ones were accepted."""
+"""Show suggestions for conflicts, which ones were accepted, and failed checks."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from pyvcs.cli.format.json import Shape
+from pyvcs.merge.file_format import is_lock_file
+from pyvcs.merge.merged_file import FileConflict
 from pyvcs.merge.result import Suggestion
 from pyvcs.objects.quick_stdlib.typing import Any
 from pyvcs.worktree.path_text import path_text
 
 MAX_SHOWN = 200
 """Characters of a value in a line."""
+
+MAX_CHECKS = 10
+"""Failed checks to print for one file."""
 
 
 def suggestion_line(suggestion: Suggestion) -> str:
@@ -28,6 +35,31 @@ def accepted_line(path: bytes, pointer: str | None, suggestion: Suggestion) -> s
 def place_text(path: bytes, pointer: str | None) -> str:
     """Return a file, and the place in it, such as `package.json at /version`."""
     return path_text(path) + (f" at {pointer}" if pointer else "")
+
+
+def reason_text(failed: FileConflict) -> str:
+    """Return why a check failed. It quotes the file, so control characters are escaped."""
+    return _printable(failed.reason)
+
+
+def check_lines(path: bytes, conflicts: Sequence[FileConflict]) -> list[str]:
+    """Return a line for each of the first few failed checks among the conflicts of a file."""
+    failed = [each for each in conflicts if each.reason]
+    lines = [_printable(f"{place_text(path, it.pointer)}: {it.reason}") for it in failed]
+    if len(lines) > MAX_CHECKS:
+        lines[MAX_CHECKS:] = [f"{path_text(path)}: and {len(lines) - MAX_CHECKS} more"]
+    return lines
+
+
+def check_hints(path: bytes, conflicts: Sequence[FileConflict]) -> list[str]:
+    """Return what to do about failed checks. For lock files, `refresh_hints` says that."""
+    if is_lock_file(path) or not any(each.reason for each in conflicts):
+        return []
+    return [f"hint: {path_text(path)} has the changes of both sides, without markers: correct it"]
+
+
+def _printable(text: str) -> str:
+    return "".join(each if each.isprintable() else repr(each)[1:-1] for each in text)
 
 
 def suggestion_shape(suggestion: Suggestion | None) -> Shape | None:

@@ -134,15 +134,20 @@ def merge_file(
 
     `rules` are what `read_rules` returns, or those of `merge_json`; without them, the built-in
     rules apply. A driver in them sets the format; without one, the file name does. Each conflict
-    has a `suggestion`, or None. The other arguments are those of `merge_text`.
+    has a `suggestion`, or None. A failed check of a lock file, a changelog or a schema is a
+    conflict of the kind `check`, with a `reason`. The other arguments are those of `merge_text`.
 
     >>> base, ours, theirs = (b'{"version": "1.%d.0"}' % minor for minor in (0, 10, 9))
     >>> [conflict] = merge_file("package.json", base=base, ours=ours, theirs=theirs).conflicts
     >>> conflict.suggestion.name, conflict.suggestion.value
     ('higher-version', '1.10.0')
     """
+    from pyvcs.merge.driver import file_rules
     from pyvcs.merge.driver import merge_file as engine
+    from pyvcs.merge.suggestions.checks import with_checks
 
+    path = path_bytes("path", path)
+    rules = file_rules(path, rules)
     merged = engine(
         path,
         base=base,
@@ -153,8 +158,9 @@ def merge_file(
         style=style,
         marker_length=marker_length,
     )
+    merged = with_checks(path, merged, base=base, ours=ours, theirs=theirs, rules=rules)
     if merged.is_clean:
         return merged
     from pyvcs.merge.suggestions.suggest_file import with_suggestions
 
-    return with_suggestions(path_bytes("path", path), merged, base=base, ours=ours, theirs=theirs)
+    return with_suggestions(path, merged, base=base, ours=ours, theirs=theirs)

@@ -10,7 +10,7 @@ from pyvcs.merge.json.value import ABSENT, Json, NotJson, parse_json
 from pyvcs.merge.json.value_merge import JsonConflict
 from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind, Suggestion
-from pyvcs.merge.suggestions.names import NAMES
+from pyvcs.merge.suggestions.names import NAMES, is_changelog
 from pyvcs.merge.suggestions.suggest_text import suggest_text
 from pyvcs.merge.suggestions.suggest_value import suggest_value
 from pyvcs.objects.quick_stdlib.dataclasses import replace
@@ -27,6 +27,9 @@ def with_suggestions(
         return merged
 
     def suggest(conflict: FileConflict) -> Suggestion | None:
+        if conflict.kind is ConflictKind.CHECK:
+            is_text = is_changelog(path) and conflict.pointer is None
+            return suggest_text(path, base=base, ours=ours, theirs=theirs) if is_text else None
         if conflict.kind in TEXT_KINDS and conflict.pointer is None:
             return suggest_text(path, base=base, ours=ours, theirs=theirs)
         return suggest_at_pointer(path, conflict, document)

@@ -21,7 +21,7 @@ from pyvcs.objects.tree import Tree, TreeEntry, check_depth, check_path, display
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Container, Iterator, Mapping
+    from collections.abc import Callable, Collection, Iterator, Mapping
     from typing import TypeAlias
 
     from pyvcs.objects.partial_decode import Row
@@ -132,14 +132,14 @@ def merged_files(
     objects: ObjectReader,
     tree: Oid,
     sides: Collection[Oid],
-    names: Container[bytes],
+    is_wanted: Callable[[bytes], bool],
     folder: bytes = b"",
 ) -> Iterator[bytes]:
-    """Yield the files of a merge that have one of these names and differ from all its sides."""
+    """Yield the files of a merge whose path is wanted, and that differ from all its sides."""
     if is_too_deep(folder):
         return
     entries = tree_entries(objects.canonical(tree))
-    rows = [row for row in entries if row[0] == FOLDER or row[1] in names]
+    rows = [row for row in entries if row[0] == FOLDER or is_wanted(folder + row[1])]
     if not rows:
         return  # the usual case, without a look at the sides
     others = [{row[1]: row for row in tree_entries(objects.canonical(side))} for side in sides]
@@ -150,7 +150,7 @@ def merged_files(
             continue
         if letter == FOLDER:
             below = [Oid(each[2]) for each in found if each[0] == FOLDER]
-            yield from merged_files(objects, Oid(oid), below, names, folder + name + b"/")
+            yield from merged_files(objects, Oid(oid), below, is_wanted, folder + name + b"/")
         else:
             yield folder + name
 

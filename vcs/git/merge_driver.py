@@ -12,10 +12,11 @@ from functools import partial
 from pyvcs.merge.driver import merge_file
 from pyvcs.merge.file_format import format_of
 from pyvcs.merge.json.value_rules import FileRules, InvalidRules
-from pyvcs.merge.result import TEXT_KINDS
+from pyvcs.merge.result import TEXT_KINDS, ConflictKind
 from pyvcs.merge.rules.rules import BUILTIN
 from pyvcs.merge.rules.rules_for_path import rules_for_path
-from pyvcs.merge.suggestions.changelog import is_changelog
+from pyvcs.merge.suggestions.checks import with_checks
+from pyvcs.merge.suggestions.names import is_changelog
 from pyvcs.objects.errors import InvalidConfig
 from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 
@@ -65,13 +66,15 @@ def merge_for_git(
     """Merge base, ours and theirs by the rules of the working tree `top`.
 
     Accepts the suggestions that `accept` names, by default those of the setting `merge.accept`.
-    Conflicts look as in git: they have markers, in the style of `merge.conflictStyle`.
+    Conflicts look as in git: they have markers, in the style of `merge.conflictStyle`. A file
+    that failed a check has none.
     """
     name = os.fsencode(path)
     rules, errors = _rules_for(name, top)
     # Git passes an empty base if both sides added the file.
     base, ours, theirs = versions[0] or None, versions[1], versions[2]
-    merged = merge_file(name, base=base, ours=ours, theirs=theirs, rules=rules)
+    checked = partial(with_checks, name, base=base, ours=ours, theirs=theirs, rules=rules)
+    merged = checked(merge_file(name, base=base, ours=ours, theirs=theirs, rules=rules))
     if merged.is_clean:
         return MergedForGit(merged.content, merged, errors)
     from pyvcs.merge.documents.read_document import versions_in_conflict
@@ -82,8 +85,8 @@ def merge_for_git(
         errors += unknown
     merged = with_suggestions(name, merged, base=base, ours=ours, theirs=theirs)
     rest, accepted = accept_suggestions(name, merged, accept, like=(ours, theirs))
-    if rest.is_clean:
-        return MergedForGit(rest.content, rest, errors, accepted)
+    if all(each.kind is ConflictKind.CHECK for each in rest.conflicts):
+        return MergedForGit(rest.content, checked(rest), errors, accepted)
     narrowed = versions_in_conflict(name, rest)
     if narrowed is None:  # only the original lines can show the conflicts, so all stay open
         rest, accepted = merged, ()

@@ -150,7 +150,8 @@ def test_merged_files_differ_from_those_of_both_sides(
         for path, file in merged.items()
         if path.rpartition(b"/")[2] in asked and file not in (ours.get(path), theirs.get(path))
     }
-    assert set(merged_files(objects, tree, sides, asked)) == expected
+    found = merged_files(objects, tree, sides, lambda path: path.rpartition(b"/")[2] in asked)
+    assert set(found) == expected
 
 
 def test_no_tree_is_the_empty_tree() -> None:
