@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import re
 
+from pyvcs.merge.json.value import check_size
 from pyvcs.merge.sequence.matching import matched_runs
 
 _BLOCK = re.compile(
     r"(?P<style>(?:[&!][^ \t\n]*+[ \t\n]++)*+[|>])(?P<flags>[-+1-9]*)(?P<comment>.*)"
-    r"(?P<body>(?: *\n)*(?P<margin> *)(?s:.*))"
+    r"(?P<body>(?: *+\n)*+(?P<margin> *)(?s:.*))"
 )
 _WORD = re.compile(r"[^ \t\n]+")
 
@@ -31,6 +32,7 @@ def format_block(value: str, like: str, indent: str) -> str | None:
     text = value.removesuffix("\n")
     if old["style"].endswith(">"):
         text = _fold(text, old["body"])
+    check_size(len(margin) * text.count("\n"))
     lines = "".join(f"\n{margin}{line}" if line else "\n" for line in text.split("\n"))
     return old["style"] + _flags(value, old["flags"], width) + old["comment"] + lines
 

@@ -12,8 +12,8 @@ from pyvcs.merge.documents.value_writer import FormatValue
 from pyvcs.merge.documents.write_document import edited_parts, replace_parts, write_document
 from pyvcs.merge.json.equality import identical_values
 from pyvcs.merge.json.number import Json
-from pyvcs.merge.json.style import USUAL, JsonStyle, dump_json
-from pyvcs.merge.json.value import ABSENT, NotJson, SideValue, check_depth
+from pyvcs.merge.json.style import USUAL, JsonStyle
+from pyvcs.merge.json.value import ABSENT, NotJson, OverLimit, SideValue, check_depth, dump_document
 from pyvcs.merge.text.encoding import decode_text, encode_merged, merge_setting
 from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 
@@ -97,6 +97,7 @@ def node_format(
             node = parse(decode_text(content))
         except UnicodeDecodeError as error:
             raise InvalidDocument(f"not UTF-8 at byte {error.start:,}, but elsewhere") from None
+        check_depth(node.value)
         return Document(
             content, node.text, node.value, USUAL, found, lambda _: node, node.is_stream
         )
@@ -131,7 +132,7 @@ def replace_value(document: Document, value: Json, like: Iterable[bytes] = ()) -
             return _with_text(document, text, value, parts if is_modular else ())
     if not is_plain:
         raise CannotWrite("the file doesn't show how to write this value")
-    return document.format.read(dump_json(value, style))
+    return document.format.read(dump_document(value, style))
 
 
 def _with_text(
@@ -178,11 +179,13 @@ def write_merged(
             marks = base.marks if base else Counter[str]()
             if _keeps_marks(marks, ours.marks, theirs.marks, found.marks, is_clean=is_clean):
                 return content
+    except OverLimit:
+        raise
     except (CannotWrite, NotJson, UnicodeEncodeError):
         pass
     if not (_is_plain_json(ours) and _is_plain_json(theirs)):
         raise CannotWrite("both sides changed the text around a comment")
-    return ours.format.unescape(dump_json(value, style))
+    return ours.format.unescape(dump_document(value, style))
 
 
 def _keeps_marks(

@@ -18,8 +18,16 @@ from pyvcs.merge.documents.document import Document, DocumentFormat
 from pyvcs.merge.documents.node import Content, Member, Node
 from pyvcs.merge.documents.value_writer import FormatValue
 from pyvcs.merge.json.number import Json
-from pyvcs.merge.json.style import COMPACT, JsonStyle, dump_json, style_of
-from pyvcs.merge.json.value import ABSENT, NotJson, SideValue, decode_json, parse_value
+from pyvcs.merge.json.style import COMPACT, JsonStyle, style_of
+from pyvcs.merge.json.value import (
+    ABSENT,
+    NotJson,
+    SideValue,
+    check_size,
+    decode_json,
+    dump_document,
+    parse_value,
+)
 from pyvcs.objects.quick_stdlib.dataclasses import replace
 
 TYPE_CHECKING = False
@@ -27,6 +35,7 @@ if TYPE_CHECKING:
     from typing import Any, Final
 
 _SPACE = " \t\r\n"
+_MARGIN = re.compile(r"\n[ \t]+")
 _BEFORE_ITEM = re.compile(r"[ \t\r\n,]*+()")
 _BEFORE_VALUE = re.compile(r'[ \t\r\n,]*+("(?:[^"\\]|\\.)*+"[ \t\r\n]*+:[ \t\r\n]*+)')
 # Compiled when the first document with comments merges, because most have none.
@@ -68,10 +77,13 @@ def _indented(
     """Return a value with its position in the text, with the indentation of another style."""
     if own.indent and style.indent and own.indent != style.indent:
         old, new = own.indent, style.indent
-        text = re.sub(r"\n[ \t]+", lambda line: line[0].replace(old, new), text)
+        levels = sum(margin.count(old) for margin in _MARGIN.findall(text))
+        check_size(len(text) + levels * (len(new) - len(old)))
+        text = _MARGIN.sub(lambda margin: margin[0].replace(old, new), text)
     elif own.indent != style.indent and form.name == "json" and not form.marks(text):
         # one of them is on a single line
-        text = dump_json(value, replace(style, newline="\n", ending=own.ending, bom=False)).decode()
+        plain = replace(style, newline="\n", ending=own.ending, bom=False)
+        text = dump_document(value, plain).decode()
     return json_node(text, value, text if form is JSON else _without_comments(text))
 
 
@@ -146,10 +158,10 @@ def _members(plain: str, container: Node) -> Iterator[Member]:
 
 def _formatting(style: JsonStyle) -> tuple[FormatValue, str]:
     """Return how to write a new value in a style, and the comma between new items on one line."""
-    plain = replace(style, newline="\n", ending="", bom=False)
+    plain = replace(style, ending="", bom=False)
 
     def format_value(new: Json, _like: str, indent: str) -> str:
-        return dump_json(new, plain).decode().replace("\n", "\n" + indent)
+        return dump_document(new, replace(plain, newline="\n" + indent)).decode()
 
     space = ", " if style.key_separator.endswith(" ") else ","
     return (

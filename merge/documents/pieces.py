@@ -13,12 +13,14 @@ from collections.abc import Sequence
 from pyvcs.merge.documents.node import CannotWrite, Member, Node, column_of
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.number import Json
+from pyvcs.merge.json.value import check_size
 from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 
 # Compiled when the first document with comments merges, because most have none.
 _COMMENT = r"(?:(?:#|//)[^\n]*|/\*(?:[^*]|\*(?!/))*+\*/[ \t]*)"
-_COMMENT_LINES = rf"(?<=\n)[ \t]*((?:{_COMMENT}\n[ \t]*)+)\Z"
-_ANY_COMMENT = rf"(?<=\n)[ \t]*{_COMMENT}\n|{_COMMENT}"
+# A search passes over each comment as a whole, also over those of INI, so it never starts in one.
+_COMMENT_LINES = rf"(?<=\n)[ \t]*+((?:{_COMMENT}\n[ \t]*+)++)|{_COMMENT}|[;!].*"
+_ANY_COMMENT = rf"(?<=\n)[ \t]*+{_COMMENT}\n|{_COMMENT}|([;!].*)"
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -38,6 +40,7 @@ class Piece:
         shift = column - self.column
         if not shift or "\n" not in self.source:
             return self.source
+        check_size(shift * self.source.count("\n"))
         return re.sub(
             r"\n( *)(?=[^ \n]|\Z)",
             lambda found: "\n" + " " * max(0, len(found[1]) + shift),
@@ -125,7 +128,7 @@ class ContainerText:
             _, line, indentation = self.opening(0).source.rpartition("\n")
             texts = ["," + line + indentation if line else self._comma]
         if any(self._has_comment(text) for text in texts):
-            texts = [re.sub(_ANY_COMMENT, "", text) for text in texts]
+            texts = [re.sub(_ANY_COMMENT, r"\1", text) for text in texts]
         usual = min(texts, key=lambda text: (text.count("\n"), text), default="\n")
         return Piece(usual, self.column if texts else 0)
 
@@ -174,7 +177,8 @@ class ContainerText:
         before = self._members[at - 1].end if at else self._place.label_end
         if not self._has_comment(self._text[before:start]):
             return start
-        found = re.compile(_COMMENT_LINES).search(self._text, before, start)
+        runs = re.compile(_COMMENT_LINES).finditer(self._text, before, start)
+        found = next((run for run in runs if run.end(1) == start), None)
         if found is None:
             return start
         is_level = self._is_flow or column_of(self._text, found.start(1)) == self.column

@@ -2,8 +2,8 @@
 
 The result is the same for YAML 1.1 and 1.2: a plain scalar is null, a boolean or a number
 only if all versions of YAML agree. Otherwise it stays text (`no`, `010`, `1e3`). An alias is the
-text `*name` after a NUL, which no YAML text can contain. If the name has several anchors, more NULs
-at the end say which one it is. A file with several documents is a list.
+text `*name` after a NUL, which no YAML text can contain. If the name has several anchors, a number
+between NULs at the end says which one it is. A file with several documents is a list.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from pyvcs.merge.documents.node import (
 from pyvcs.merge.json.formats.duplicate_keys import numbered
 from pyvcs.merge.json.number import Json, number_or_text
 from pyvcs.merge.json.style import JsonStyle, dump_json
-from pyvcs.merge.json.value import MAX_DEPTH
+from pyvcs.merge.json.value import NotJson, OverLimit, check_level
 from pyvcs.objects.errors import LibraryMissing
 
 TYPE_CHECKING = False
@@ -34,6 +34,10 @@ if TYPE_CHECKING:
 
     Event: TypeAlias = Any  # PyYAML has classes for events, but no common one
 
+MAX_DIRECTIVES_LENGTH = 10_000
+"""Characters of all `%TAG` lines. libyaml searches them, and copies one, for every tag."""
+
+_DIRECTIVE = re.compile(r"%TAG[ \t][^\n]*")
 _PLAIN: dict[str, Json] = {
     **dict.fromkeys(("", "~", "null", "Null", "NULL")),
     **dict.fromkeys(("true", "True", "TRUE"), True),
@@ -47,7 +51,7 @@ _ALIAS = "\0*"
 _MAYBE_TYPED = re.compile(
     r'(?i)"(?:[-+]?[0-9.][\w:+ -]*(?:\.[\w:+ -]*)?|y|n|yes|no|on|off)"', re.ASCII
 )
-_ALIAS_IN_JSON = re.compile(r'"\\u0000(\*[^"\\]*)(?:\\u0000)*"')
+_ALIAS_IN_JSON = re.compile(r'"\\u0000(\*[^"\\]*)(?:\\u0000[0-9]+\\u0000)?"')
 # Each alternative starts with its sign, so that the search skips all other characters.
 _MARK = re.compile(
     r"#(?<!\S#)[^\n]*|&(?<=[\s\[{,]&)[^\s,\[\]{}&=]+|!(?<=[\s\[{,]!)[^\s,\[\]{}&=]+", re.ASCII
@@ -55,7 +59,9 @@ _MARK = re.compile(
 
 
 def read_yaml(text: str) -> Node:
-    """Parse a text. Raises InvalidDocument if it is not YAML."""
+    """Parse a text. Raises NotJson if it is not YAML, or exceeds a limit."""
+    if sum(map(len, _DIRECTIVE.findall(text))) > MAX_DIRECTIVES_LENGTH:
+        raise OverLimit(f"the %TAG lines have more than {MAX_DIRECTIVES_LENGTH:,} characters")
     return _Reader(text).document()
 
 
@@ -73,7 +79,7 @@ class _Reader:
                 hint="sync with a replica that has it: it merges",
             )
         self._next: Callable[[], Event] = yaml.CSafeLoader(text).get_event
-        self._anchors: dict[str, str] = {}
+        self._anchors: Counter[str] = Counter()
 
     def document(self) -> Node:
         """Read the text. Raises InvalidDocument if it is not YAML."""
@@ -100,13 +106,13 @@ class _Reader:
             if isinstance(event, self._yaml.AliasEvent):
                 if event.anchor not in self._anchors:
                     raise InvalidDocument(f"the alias *{event.anchor} has no anchor")
-                return Node(self._text, _ALIAS + self._anchors[event.anchor], start, end)
-            known = self._anchors.get(event.anchor)
-            self._anchors[event.anchor] = event.anchor if known is None else known + "\0"
+                count = self._anchors[event.anchor]
+                which = f"\0{count}\0" if count > 1 else ""
+                return Node(self._text, _ALIAS + event.anchor + which, start, end)
+            self._anchors[event.anchor] += 1
         if isinstance(event, self._yaml.ScalarEvent):
             return Node(self._text, _scalar(event), start, self._scalar_end(event, start, end))
-        if depth == MAX_DEPTH:
-            raise InvalidDocument(f"nested more than {MAX_DEPTH} levels deep")
+        check_level(depth + 1)
         if isinstance(event, self._yaml.MappingStartEvent):
             return self._mapping(event, depth + 1)
         return self._sequence(event, depth + 1)
@@ -195,7 +201,7 @@ def format_yaml_value(value: Json, like: str, indent: str = "") -> str:
     A new list or mapping is written like JSON, on one line. The caller parses the result again.
     """
     if isinstance(value, str) and value.startswith(_ALIAS):
-        return value.strip("\0")
+        return value.split("\0")[1]
     block = format_block(value, like, indent) if isinstance(value, str) else None
     if block and _reads_as(f"{indent}- {block}\n", [value]):
         return block
@@ -214,7 +220,7 @@ def _reads_as(text: str, value: Json) -> bool:
     """Return whether a text is YAML with this value."""
     try:
         return read_yaml(text).value == value
-    except InvalidDocument:
+    except NotJson:
         return False
 
 

@@ -17,11 +17,13 @@ Not handled. Sides that write the same container in two styles, such as `[a, b]`
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
+from functools import cached_property
 
 from pyvcs.merge.documents.node import CannotWrite
 from pyvcs.merge.documents.pieces import ContainerText, Piece, Place, changed_piece, merge_pieces
 from pyvcs.merge.json.equality import ValueKeys, identical_values
 from pyvcs.merge.json.number import Json
+from pyvcs.merge.json.value import check_size
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -39,12 +41,13 @@ _Places: TypeAlias = "Sequence[Place | None]"
 
 
 class ValueWriter:
-    """Writes values. `keys` are those of list items."""
+    """Writes values. `keys` are those of list items, and `size` counts the members written."""
 
     def __init__(self, format_value: FormatValue, comma: str) -> None:
         self.format_value = format_value
         self.comma = comma
         self.keys = ValueKeys()
+        self.size = 0
 
     def write(self, value: Json, places: _Places, column: int, width: int, indent: str) -> str:
         """Return a value with the text before it.
@@ -137,6 +140,7 @@ class _Container:
         comment, indent = "", indentation(opening, self._indent)
         parts = [opening]
         for n, (key, item) in enumerate(_items(self._value)):
+            size = self._writer.size  # without the members inside this one, which `text` has, too
             text = self._unchanged(n, item) if n and is_level else None
             if text is None:
                 before = self._separator(n).moved_to(inner) if n else ""
@@ -146,6 +150,7 @@ class _Container:
                 indent = indentation(before, indent)
                 text = before + label + self._writer.write(item, places, inner, len(label), indent)
             parts.append(_with_comment(comment, text))
+            self._writer.size = check_size(size + len(parts[-1]))
             comment = self._comment_on_line(n) if has_comments else ""
         closing = self._merged(ContainerText.closing).moved_to(self._column)
         return "".join([*parts, _with_comment(comment, closing)])
@@ -172,6 +177,14 @@ class _Container:
         """Merge one kind of piece. Returns an empty one if no version has it."""
         return merge_pieces(self._each(piece, n)) or Piece("")
 
+    @cached_property
+    def _usual_separator(self) -> Piece:
+        return self._merged(ContainerText.usual_separator)
+
+    @cached_property
+    def _usual_label(self) -> str:
+        return self._merged(ContainerText.usual_label).source
+
     def _inner_column(self, opening: str) -> int:
         line = opening.rpartition("\n")[2]
         return len(line) if "\n" in opening else self._column + self._width + len(line)
@@ -185,7 +198,7 @@ class _Container:
         found = merge_pieces(pieces)
         if found and None not in pieces[1:]:
             return found
-        usual = self._merged(ContainerText.usual_separator)
+        usual = self._usual_separator
         return found if found and ("\n" in found.source) == ("\n" in usual.source) else usual
 
     def _label(self, n: int, key: str | int) -> str:
@@ -193,7 +206,7 @@ class _Container:
         found = merge_pieces(self._each(ContainerText.label, n))
         if found:
             return found.source
-        like = self._merged(ContainerText.usual_label).source
+        like = self._usual_label
         if isinstance(key, int):
             return like
         colon = like[len(like.rstrip(" \t\n:=")) :]

@@ -112,12 +112,18 @@ def dump_json(value: Json, style: JsonStyle = COMPACT) -> bytes:
 
     Raises ValueError if a value is not JSON.
     """
+    out: list[str] = []
+    write_json(out.append, value, style)
+    return "".join(out).encode()
+
+
+def write_json(put: Callable[[str], object], value: Json, style: JsonStyle) -> None:
+    """Pass the text of `dump_json` to `put`, piece by piece."""
     plain = encode_basestring_ascii if style.ascii_only else encode_basestring
     quote = (lambda text: plain(text).replace("/", "\\/")) if style.escaped_slashes else plain
-    out: list[str] = ["\ufeff"] if style.bom else []
-    _write(out.append, value, style, quote, style.newline)
-    out.append(style.ending)
-    return "".join(out).encode()
+    put("\ufeff" if style.bom else "")
+    _write(put, value, style, quote, style.newline)
+    put(style.ending)
 
 
 def _write(

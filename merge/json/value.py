@@ -3,7 +3,7 @@
 Documents are JSON as in RFC 8259, in UTF-8. Duplicate keys, NaN, trailing commas and lone
 surrogates are errors, because such values can't be merged reliably.
 
-Limits: MAX_DEPTH levels of nesting, MAX_BYTES of content, MAX_NUMBER_LENGTH characters in a number.
+docs/formats/documents.md lists the limits.
 """
 
 from __future__ import annotations
@@ -12,7 +12,9 @@ import json
 import re
 from collections.abc import Iterator
 from enum import Enum
-from itertools import chain
+from io import StringIO
+from itertools import accumulate, repeat
+from operator import itemgetter
 
 from pyvcs.merge.json.number import (
     MAX_NUMBER_LENGTH,
@@ -22,13 +24,13 @@ from pyvcs.merge.json.number import (
     read_float,
     read_int,
 )
-from pyvcs.merge.json.style import COMPACT, JsonStyle, dump_json, style_of
+from pyvcs.merge.json.style import COMPACT, JsonStyle, dump_json, style_of, write_json
 from pyvcs.objects.arguments import check_bytes
 from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Final, Literal, NoReturn, TypeAlias
+    from typing import Any, Final, Literal, NoReturn, TypeAlias
 
 __all__ = [
     "ABSENT",
@@ -57,6 +59,9 @@ MAX_DEPTH = 100
 MAX_BYTES = 64 * 1024 * 1024
 """Size of the largest document to parse as JSON. Its values need about ten times as much memory."""
 
+MAX_KEYS_LENGTH = 10_000
+"""Characters of the keys above a container, at most. The pointer of each member repeats them."""
+
 MAX_BITS = 3_000
 """Bits of the largest integer that is accepted as a JSON number: about 900 digits."""
 
@@ -82,6 +87,11 @@ BaseValue: TypeAlias = "Json | Literal[Missing.ABSENT, Missing.UNKNOWN]"
 SideValue: TypeAlias = "Json | Literal[Missing.ABSENT]"
 
 _HALF_PAIR = re.compile(rb"\\u[dD][89a-fA-F]")
+
+_CONTAINERS = frozenset({dict, list})
+_DEPTH_STEPS = dict(zip(b"[{]}", (1, 1, -1, -1), strict=True))
+_NO_BRACKETS = bytes(range(256)).translate(None, b"[{]}")
+_NO_SIGNS = _NO_BRACKETS.translate(None, b'"/')
 
 
 class NotJson(ValueError):
@@ -129,17 +139,17 @@ def decode_json(content: bytes) -> str:
 def parse_value(content: bytes) -> Json:
     """Return only the value of a document. Raises NotJson if it is invalid."""
     text = decode_json(content)
+    if content.count(b"[") + content.count(b"{") > MAX_DEPTH:
+        check_brackets(_outside_strings(content))
     try:
         value: Json = _DECODER.decode(text.removeprefix("\ufeff"))
     except NotJson:
         raise
-    except RecursionError:
-        raise OverLimit(f"nested deeper than {MAX_DEPTH}") from None
     except NumberTooLong as error:
         raise OverLimit(str(error)) from None
     except ValueError as error:
         raise NotJson(f"not JSON: {error}") from None
-    if content.count(b"[") + content.count(b"{") > MAX_DEPTH:
+    if len(content) > MAX_KEYS_LENGTH:
         check_depth(value)
     if b"\\u" in content and _HALF_PAIR.search(content):
         _check_strings(value)
@@ -166,16 +176,64 @@ _DECODER = json.JSONDecoder(
 )
 
 
+def _outside_strings(content: bytes) -> bytes:
+    """Return the brackets that the decoder reaches: those outside strings, up to a comment."""
+    signs = content.replace(b"\\\\", b"").replace(b'\\"', b"").translate(None, _NO_SIGNS)
+    return b"".join(signs.replace(b'""', b"").split(b'"')[::2]).partition(b"/")[0]
+
+
+def check_brackets(text: bytes) -> None:
+    """Raise OverLimit if more than MAX_DEPTH brackets are open at once.
+
+    Call this before a recursive parser. Its RecursionError depends on the version of Python and on
+    the stack of the caller, so it must never make a document invalid.
+    """
+    steps = map(_DEPTH_STEPS.__getitem__, text.translate(None, _NO_BRACKETS))
+    check_level(max(accumulate(steps), default=0))
+
+
+def check_size(size: int) -> int:
+    """Return the size of a text that is being written. Raises OverLimit above MAX_BYTES.
+
+    A merge can multiply the sizes of its versions: one side indents, and the other one adds lines.
+    """
+    if size > MAX_BYTES:
+        raise OverLimit(f"the result would have more than {MAX_BYTES:,} bytes")
+    return size
+
+
+def dump_document(value: Json, style: JsonStyle) -> bytes:
+    """Write a value like `dump_json`. Raises OverLimit as soon as the text is too long."""
+    out = StringIO()
+
+    def put(text: str) -> None:
+        check_size(out.tell() + len(text))
+        out.write(text)
+
+    write_json(put, value, style)
+    return out.getvalue().encode()
+
+
+def check_level(depth: int) -> None:
+    """Raise OverLimit if a depth is above MAX_DEPTH."""
+    if depth > MAX_DEPTH:
+        raise OverLimit(f"nested deeper than {MAX_DEPTH}")
+
+
 def check_depth(value: Json) -> None:
-    """Raise OverLimit if a value is nested deeper than MAX_DEPTH, without a deep stack itself."""
-    level: list[Json] = [value]
-    for _ in range(MAX_DEPTH + 1):
-        objects: list[dict[str, Json]] = [item for item in level if type(item) is dict]
-        lists: list[list[Json]] = [item for item in level if type(item) is list]
-        if not (objects or lists):
-            return
-        level = [*chain.from_iterable(map(dict.values, objects)), *chain.from_iterable(lists)]
-    raise OverLimit(f"nested deeper than {MAX_DEPTH}")
+    """Raise OverLimit if a container is below MAX_DEPTH levels, or MAX_KEYS_LENGTH of keys."""
+    level: list[tuple[int, Any]] = [(0, value)] if type(value) in _CONTAINERS else []
+    depth = 0
+    while level:
+        check_level(depth := depth + 1)
+        if max(map(itemgetter(0), level)) > MAX_KEYS_LENGTH:
+            raise OverLimit(f"the keys above a value have more than {MAX_KEYS_LENGTH:,} characters")
+        level = [
+            (length + len(key), item)
+            for length, parent in level
+            for key, item in (parent.items() if type(parent) is dict else zip(repeat(""), parent))
+            if type(item) in _CONTAINERS
+        ]
 
 
 def _check_strings(value: Json) -> None:

@@ -113,7 +113,7 @@ def test_tables_of_toml_are_named_by_their_header() -> None:
         ("yaml", "a: *x\n", "no anchor"),
         ("yaml", "? [a]\n: 1\n", "not a scalar"),
         ("yaml", "", "no YAML document"),
-        ("yaml", "[" * 200 + "]" * 200, "levels deep"),
+        ("yaml", "[" * 200 + "]" * 200, "nested deeper"),
         ("toml", "a = \n", "not TOML"),
         ("toml", "a = 1\na = 2\n", "not TOML"),
     ],
