@@ -151,6 +151,26 @@ def _pnpm_references(owner: str, entry: Table, entries: Table) -> Faults:
             yield _out_of_range(owner, name, wanted, version)
 
 
+def _yarn_faults(content: bytes) -> Faults:
+    """Yield the faults of a yarn.lock, whose headings list the ranges that lead to each entry."""
+    known: set[str] = set()
+    needs: list[tuple[str, str, str]] = []
+    owner = section = ""
+    for line in content.decode().replace('"', "").splitlines():
+        if found := re.fullmatch(r" {4}([^ :]+):? (.*)", line):
+            if section in _NPM_KINDS:
+                needs.append((owner, found[1], found[2]))
+        elif line.startswith(" "):
+            section = line.strip(" :")
+        elif line[:1] not in ("", "#", ":"):
+            specifiers = line.strip("? :").split(", ")
+            known.update(specifiers)
+            owner = specifiers[0]
+    for owner, name, wanted in needs:
+        if known.isdisjoint((f"{name}@{wanted}", f"{name}@npm:{wanted}")):
+            yield (name, wanted), f"{owner} needs {name}@{wanted}, which is missing"
+
+
 def _uv_faults(content: bytes) -> Faults:
     """Yield the faults of a uv.lock. It has ranges only for the packages of the project."""
     lock = tomllib.loads(content.decode())
@@ -275,6 +295,7 @@ LOCK_FILES: Mapping[bytes, Callable[[bytes], Faults]] = {
     b"package-lock.json": _npm_faults,
     b"npm-shrinkwrap.json": _npm_faults,
     b"pnpm-lock.yaml": _pnpm_faults,
+    b"yarn.lock": _yarn_faults,
     b"uv.lock": _uv_faults,
     b"Cargo.lock": _cargo_faults,
 }

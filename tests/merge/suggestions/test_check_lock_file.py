@@ -165,3 +165,19 @@ VALUES = st.recursive(
 def test_any_content_gives_an_answer(value: object, name: bytes) -> None:
     content = json.dumps(value).encode()
     assert lock_file_faults(name, sides=[content], merged=content) == []
+
+
+@pytest.mark.parametrize(
+    ("need", "entry", "missing"),
+    [
+        ('"@s/b" "^1"', '"@s/b@1.0", "@s/b@^1":', "@s/b@^1"),
+        ("b: ^1", '"b@npm:^1":', "b@^1"),
+        ('b: "npm:^1"', '"b@npm:1.0, b@npm:^1":', "b@npm:^1"),
+    ],
+)
+def test_yarn_needs_a_heading_with_each_range(need: str, entry: str, missing: str) -> None:
+    hole = f"a@1:\n  dependencies:\n    {need}\n  peerDependencies:\n    c: ^1\n".encode()
+    whole = hole + f"\n{entry}\n  version: 1.0.0\n".encode()
+    faults = lock_file_faults(b"yarn.lock", sides=[whole], merged=hole)
+    assert faults == [f"a@1 needs {missing}, which is missing"]
+    assert lock_file_faults(b"yarn.lock", sides=[b""], merged=whole) == []
