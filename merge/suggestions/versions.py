@@ -124,7 +124,7 @@ def _is_final(constraint: Constraint) -> bool:
 def _parsed(parse: Parse, text: object) -> Constraint | None:
     try:
         return parse(text) if isinstance(text, str) and len(text) <= MAX_LENGTH else None
-    except ValueError:
+    except (ValueError, RecursionError):  # a marker may nest its brackets
         return None
 
 

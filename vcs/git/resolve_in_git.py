@@ -69,7 +69,10 @@ def _resolve(git: GitRepository, path: bytes, stages: Stages) -> ResolvedInGit:
     # Convert line endings, and run filters, as a checkout does.
     sha = git.run("hash-object", "-w", "--stdin", stdin=done.content).strip().decode()
     content = git.run("cat-file", "--filters", f"--path={name}", sha)
-    replace_file(os.path.join(git.folder, name), content)
+    place = os.path.join(git.folder, name)
+    if not done.accepted and _read(place) == content:  # git stopped because of a rename, say
+        return ResolvedInGit(path, obstacle="its content is merged; check it, then `git add` it")
+    replace_file(place, content)
     if done.is_clean:
         git.run("update-index", "--add", "--", name)
     return ResolvedInGit(path, done)
@@ -108,3 +111,8 @@ def _is_unedited(git: GitRepository, name: str, versions: Sequence[bytes], new: 
 
 def _without_labels(content: bytes) -> bytes:
     return _LABEL.sub(rb"\1", content)
+
+
+def _read(path: str) -> bytes:
+    with open(path, "rb") as file:
+        return file.read()

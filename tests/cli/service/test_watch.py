@@ -97,7 +97,8 @@ def test_conflicts_and_files_left_behind_are_logged_and_listed_with_the_peers(
 ) -> None:
     there = here.at(here.folder.parent / "there")
     there.commit("deeper", {"depth.txt": "4 m\n"})
-    here.write("depth.txt", "2 m\n")
+    here.write("depth.txt", "3 ft\n")
+    here.run("config", "merge.accept", "words")  # which the watcher ignores
     behind, conflict = "Edits in depth.txt are in the way", "conflict on main: contents: depth.txt"
     with watching(here) as log:
         wait_until(lambda: behind in log.read_text(), "files that stay behind")
@@ -105,6 +106,7 @@ def test_conflicts_and_files_left_behind_are_logged_and_listed_with_the_peers(
         here.run("commit", "-m", "flatter")
         wait_until(lambda: f"WARNING {conflict}" in log.read_text(), "a conflict")
         assert conflict in here.run("peers").out
+        assert "suggested: words" in here.run("conflicts").out
         here.run("resolve", "depth.txt", "--ours")
         here.run("commit", "-m", "settled")
         wait_until(lambda: f"INFO settled: {conflict}" in log.read_text(), "no conflict")

@@ -98,6 +98,7 @@ def test_the_higher_version_is_suggested(
         pytest.param(COMPOSER, "^8.0", "^8.0|^9.0", "^8.0|^10.0", id="9 would be lost"),
         pytest.param(REQUIRED, "tide>=1.0", "tide>=1.1,!=1.5", "tide>=1.2", id="an exclusion"),
         pytest.param(REQUIRED, "tide>=1.0", "tide[a]>=1.1", "tide>=1.2", id="an extra"),
+        pytest.param(REQUIRED, "tide>=1", "tide>=2", "tide>=3;" + "(" * 480, id="deep marker"),
         pytest.param(FLUTTER, "1.2.0+41", "1.2.1+45", "1.3.0+42", id="a lower build"),
         pytest.param(
             ("package.json", '{"config": {"api": "@"}}'), "1.1", "1.2", "1.3", id="config"
@@ -188,3 +189,8 @@ def test_a_string_merges_by_words_but_no_word_is_invented() -> None:
     found = suggestion("high tide at six", "low tide at six", "high tide at ten")
     assert (found and found.value) == "low tide at ten"
     assert suggestion("cat", "bat", "cap") is None
+
+
+def test_two_new_lock_entries_are_never_united() -> None:
+    ours, theirs = (json.dumps({"nodes": {"tide": {key: "a"}}}) for key in ("rev", "path"))
+    assert suggested("flake.lock", '{"nodes": {}}', ours, theirs) is None

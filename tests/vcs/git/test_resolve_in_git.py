@@ -143,3 +143,13 @@ def test_uninstalling_removes_only_the_setting_that_installing_made(
     git.run("git", "install-driver")
     git.run("git", "uninstall-driver")
     assert git.git("config --get-all merge.accept").out == after
+
+
+def test_a_conflict_about_a_folder_is_not_staged(tmp_path: Path) -> None:
+    git = Git(tmp_path / "git").diverge(RAISED, driver=False)
+    git.write("a.txt", "1\n2\n3\n4\n5\n6\n")
+    git.git("add .; git commit -m a; git switch -c moved; git mv web app; git commit -m folder")
+    git.type_line("echo 7 >> a.txt; git commit -am edit; git switch main")
+    git.git("mv a.txt web; git commit -m file; git merge moved")
+    assert git.run("resolve", "--suggested", check=False).code == 1
+    assert git.is_unmerged

@@ -144,6 +144,16 @@ def test_a_conflict_is_settled_for_all(ada: httpx.Client) -> None:
     assert read(ada)["value"]["title"] == "Pier"
 
 
+def test_the_server_shows_a_suggestion_and_never_accepts_it(repository: Repository) -> None:
+    repository.config.set("merge.accept", "words")
+    with Server(root_of(repository)) as server, client_of(server, new_token(repository)) as ada:
+        seen = edit(ada, "1", read(ada)["rev"], replace("/title", "Old north Dock"))["rev"]
+        edit(ada, "2", seen, replace("/title", "New north Dock"))
+        edit(ada, "3", seen, replace("/title", "Old north Pier"))
+        (conflict,) = read(ada)["conflicts"]
+    assert conflict["suggestion"]["value"] == "New north Pier"
+
+
 def test_a_page_settles_a_deletion_against_an_edit(
     ada: httpx.Client, repository: Repository
 ) -> None:

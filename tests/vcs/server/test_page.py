@@ -134,7 +134,6 @@ def test_a_suggestion_waits_until_a_person_accepts_it(
     people: tuple[Person, Person], repository: Repository
 ) -> None:
     ada, bob = people
-    repository.config.set("merge.accept", "words")
     ada.field("/title").fill("Old north Harbour")
     bob.sees("/title", "Old north Harbour")
     ada.sees_state("Saved")
