@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Callable, Iterable
 from contextlib import suppress
@@ -20,6 +21,8 @@ from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Literal
+
+_TAGGED = re.compile(r"(:? *)(?:[!&][^ \n]* +)+")
 
 
 @dataclass(frozen=True, slots=True)
@@ -128,11 +131,21 @@ def replace_value(document: Document, value: Json, like: Iterable[bytes] = ()) -
     for write in format_value, lambda new, _like, indent: format_value(new, "", indent):
         with suppress(CannotWrite, NotJson, UnicodeEncodeError):
             parts = [*edited_parts(value, document.node(style), write, comma)]
+            if document.format.name == "yaml":
+                parts = [_with_tag(document.text, *part) for part in parts]
             text = replace_parts(document.text, parts) if value or not is_lines else ""
             return _with_text(document, text, value, parts if is_modular else ())
     if not is_plain:
         raise CannotWrite("the file doesn't show how to write this value")
     return document.format.read(dump_document(value, style))
+
+
+def _with_tag(text: str, start: int, end: int, new: str, value: Json) -> tuple[int, int, str, Json]:
+    """Return a new part of YAML with the tag and anchor of the old one, if it is a string."""
+    old = _TAGGED.match(text, start, end)
+    if old and isinstance(value, str) and new.startswith(old[1]) and not _TAGGED.match(new):
+        new = old[0] + new.removeprefix(old[1])
+    return start, end, new, value
 
 
 def _with_text(

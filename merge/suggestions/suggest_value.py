@@ -49,7 +49,9 @@ def suggest_value(conflict: JsonConflict, document: Json, path: bytes = b"") -> 
         return None
     if versions:
         return _higher_version(conflict, versions)
-    if path.rpartition(b"/")[2] in REFRESH or path.endswith((b".lock", b".lock.json", b".resolved")):
+    if path.rpartition(b"/")[2] in REFRESH or path.endswith(
+        (b".lock", b".lock.json", b".resolved")
+    ):
         return None  # the members of a lock entry belong together
     return _later_time(conflict) or _unite(conflict) or _by_words(conflict)
 

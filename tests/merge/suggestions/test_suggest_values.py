@@ -194,3 +194,23 @@ def test_a_string_merges_by_words_but_no_word_is_invented() -> None:
 def test_two_new_lock_entries_are_never_united() -> None:
     ours, theirs = (json.dumps({"nodes": {"tide": {key: "a"}}}) for key in ("rev", "path"))
     assert suggested("flake.lock", '{"nodes": {}}', ours, theirs) is None
+
+
+@pytest.mark.parametrize("text", ["a: !Sub @\n", "- &name @\n- *name\n", "a: !Sub |\n  @\n"])
+def test_a_string_of_yaml_keeps_its_tag_and_anchor(text: str) -> None:
+    *sides, merged = (text.replace("@", each) for each in ("a b c", "A b c", "a b C", "A b C"))
+    assert suggested("stack.yaml", *sides) == merged
+
+
+@pytest.mark.parametrize(
+    ("path", "start", "ours", "theirs"),
+    [
+        ("a.yaml", "a: 1\nb:\n", "  x: 1\n", "  y:\n  - 2\n"),
+        ("a.toml", "a = 1\n\n[b]\n", "x = 1\n", "y = [2]\n"),
+    ],
+)
+def test_united_tables_keep_the_text_of_both_sides(
+    path: str, start: str, ours: str, theirs: str
+) -> None:
+    base = start.partition("\n")[0] + "\n"
+    assert suggested(path, base, start + ours, start + theirs) == start + ours + theirs
