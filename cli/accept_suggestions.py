@@ -13,6 +13,7 @@ from pyvcs.cli.format.text import refresh_hints
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.conflicts.open_conflict import open_conflicts
+from pyvcs.conflicts.suggested import suggestions_for
 from pyvcs.git.resolve_in_git import ResolvedInGit, resolve_in_git, unmerged_files
 from pyvcs.git.run_git import worktree_of
 from pyvcs.merge.result import Suggestion
@@ -22,6 +23,7 @@ from pyvcs.porcelain.resolve import conflicts_at
 from pyvcs.worktree.path_text import show_paths_from
 
 _NONE = "there is no suggestion for it"
+_UNFIT = "its suggestion doesn't fit the file as it is now"
 
 
 class Outcome(NamedTuple):
@@ -82,9 +84,10 @@ def _in_pyvcs(session: Session, paths: Sequence[str], pointer: str | None) -> It
     for item, suggestion in accepted:
         yield Outcome(item.conflict.path, item.conflict.pointer, suggestion)
     asked = {item.oid for item in items}
-    left = [item.conflict for item in open_conflicts(repository) if item.oid in asked]
-    for path, at in dict.fromkeys((each.path, each.pointer) for each in left):
-        yield Outcome(path, at, why_open=_NONE)
+    left = [item for item in open_conflicts(repository) if item.oid in asked]
+    unfit = suggestions_for(repository.store, left, repository.worktree.read)
+    for (path, at), item in {(it.conflict.path, it.conflict.pointer): it for it in left}.items():
+        yield Outcome(path, at, why_open=_UNFIT if item.oid in unfit else _NONE)
 
 
 def _in_git(
@@ -110,7 +113,8 @@ def _outcomes(done: ResolvedInGit) -> Iterator[Outcome]:
     for each in done.merge.accepted:
         yield Outcome(done.path, each.pointer, each.suggestion)
     for each in done.merge.merged.conflicts:
-        yield Outcome(done.path, each.pointer, why_open=reason_text(each) or _NONE)
+        why = reason_text(each) or (_UNFIT if each.suggestion else _NONE)
+        yield Outcome(done.path, each.pointer, why_open=why)
     if done.merge.is_clean and not done.merge.accepted:
         yield Outcome(done.path, None)
 

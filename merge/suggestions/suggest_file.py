@@ -73,14 +73,16 @@ def accept_suggestions(
         for n, suggestion in chosen.items()
         if merged.conflicts[n].kind is not ConflictKind.ORDER
     }
-    is_new = any(each.name == "words" for each in chosen.values())  # no side has this text
+    # No side has the text of a merge by words. The side that isn't shown has what else is missing.
+    is_new = any(each.name == "words" for each in chosen.values())
+    like = () if is_new else sorted(like, key=lambda side: (side == merged.content, side))
     try:
         document = read_document(path, merged.content)
         for pointer in sorted(values, key=position, reverse=True):
             if values[pointer] is ABSENT:
                 left = [_after_removal(each, pointer, document) for each in left]
             document = set_pointer(document, pointer, values[pointer])
-        content = document_with(path, merged.content, document, like=() if is_new else like)
+        content = document_with(path, merged.content, document, like=like)
     except (NotJson, KeyError):
         return merged, ()
     return replace(merged, content=content, conflicts=tuple(left)), accepted

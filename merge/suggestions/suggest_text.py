@@ -6,7 +6,7 @@ from collections import Counter
 
 from pyvcs.merge.documents.read_document import parse_document
 from pyvcs.merge.driver import BY_VALUE
-from pyvcs.merge.file_format import format_of, is_binary
+from pyvcs.merge.file_format import format_of, is_binary, is_lock_file
 from pyvcs.merge.json.value import NotJson
 from pyvcs.merge.result import Suggestion
 from pyvcs.merge.suggestions.changelog import suggest_changelog
@@ -28,7 +28,7 @@ def suggest_text(
     >>> suggest_text(b"a.csv", base=b"a,1\nb,2\n", ours=b"a,5\nb,2\n", theirs=b"a,1\nb,7\n").value
     b'a,5\nb,7\n'
     """
-    if format_of(path) == "lock" or any(map(is_binary, (base or b"", ours, theirs))):
+    if is_lock_file(path) or any(map(is_binary, (base or b"", ours, theirs))):
         return None  # the lines of a lock entry belong together
     if is_changelog(path):  # the other suggestions could put an entry into a published release
         content = suggest_changelog(base=base or b"", ours=ours, theirs=theirs)

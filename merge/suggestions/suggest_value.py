@@ -6,7 +6,7 @@ import re
 from datetime import datetime
 from typing import Any
 
-from pyvcs.merge.file_format import REFRESH
+from pyvcs.merge.file_format import is_lock_file
 from pyvcs.merge.json.equality import ValueKeys, canonical_text, equal_values
 from pyvcs.merge.json.pointer import resolve_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, holds_unknown
@@ -49,9 +49,7 @@ def suggest_value(conflict: JsonConflict, document: Json, path: bytes = b"") -> 
         return None
     if versions:
         return _higher_version(conflict, versions)
-    if path.rpartition(b"/")[2] in REFRESH or path.endswith(
-        (b".lock", b".lock.json", b".resolved")
-    ):
+    if is_lock_file(path) or path.endswith((b".lock", b".lock.json", b".resolved")):
         return None  # the members of a lock entry belong together
     return _later_time(conflict) or _unite(conflict) or _by_words(conflict)
 

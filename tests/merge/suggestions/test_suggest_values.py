@@ -26,7 +26,9 @@ def suggested(path: str, base: str, ours: str, theirs: str) -> str | None:
     for one, other in ((ours, theirs), (theirs, ours)):
         merged = merge_file(path, base=base.encode(), ours=one.encode(), theirs=other.encode())
         assert not merged.is_clean
-        rest, accepted = accept_suggestions(path.encode(), merged)
+        rest, accepted = accept_suggestions(
+            path.encode(), merged, like=(one.encode(), other.encode())
+        )
         found.add(rest.content.decode() if accepted else None)
     [content] = found
     return content
