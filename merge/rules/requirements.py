@@ -12,7 +12,9 @@ from string import ascii_lowercase, ascii_uppercase
 
 from pyvcs.merge.json.number import Json
 
-_REQUIREMENT = re.compile(r"""(?s)["' \t]*([A-Za-z0-9][A-Za-z0-9._-]*)[^;]*(.*)""")
+_REQUIREMENT = re.compile(
+    r"""(?s)["' \t]*([A-Za-z0-9][A-Za-z0-9._-]*)(?:[^;@]*@[ \t]*[^ \t]*)?[^;]*(.*)"""
+)
 _LOWER = str.maketrans(ascii_uppercase, ascii_lowercase)
 _SEPARATORS = re.compile(r"[-_.]+")
 _SPELLING = re.compile(r"""["' \t\\]""")

@@ -155,6 +155,8 @@ def requirements(*items: str, table: str = "project", key: str = "dependencies")
         {},
         {"table": "project.optional-dependencies", "key": "docs"},
         {"table": "dependency-groups", "key": "dev"},
+        {"table": "tool.pdm.dev-dependencies", "key": "lint"},
+        {"table": "tool.hatch.envs.docs", "key": "extra-dependencies"},
         {"table": "build-system", "key": "requires"},
     ],
 )
@@ -171,6 +173,7 @@ def requirements(*items: str, table: str = "project", key: str = "dependencies")
         ("a==1 m", "a==2 m", "m a==3", None),
         ("a;x m", "a;y m", "a;z m", None),
         ("a==1 m", "a==2 m", "m", None),
+        ("a m", "a b@https://example.org/b;1 m", "a m b<1", None),
     ],
 )
 def test_python_requirements_are_a_set_of_packages(
