@@ -5,7 +5,8 @@ Idea.        Lines see what values don't: that a key was only renamed, or which 
              twice. So walk the result with the three versions. What keeps its key or identity in
              all of them must have the edits of both sides itself. The rest may have been renamed or
              has no identity: it must have them together, by the count of its scalars and words.
-Invariant.   The result has no key that a side removed, and no item twice that each side has once.
+Invariant.   The result has no key that a side removed, and no identity twice that each side has
+             once.
 Cost.        Linear in the values that both sides changed, times their depth.
 Source.      Our own.
 Not handled. An edit that lines put into a similar record without an identity, as git does.
@@ -15,14 +16,24 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Hashable, Iterator, Mapping, Sequence
-from typing import Any
+from itertools import chain
+from typing import Any, NamedTuple
 
 from pyvcs.merge.json.equality import ValueKeys, equal_values
 from pyvcs.merge.json.lists.item_ids import ID_FIELDS, item_ids
-from pyvcs.merge.json.lists.positions import edits_overlap, is_positional
+from pyvcs.merge.json.lists.positions import edits_overlap, is_positional, repeats_a_scalar
 from pyvcs.merge.json.lists.similar_items import parts_of
 from pyvcs.merge.json.number import Json
+from pyvcs.merge.sequence.diff3 import diff3
 from pyvcs.merge.text.kept_edits import keeps_edits
+
+
+class _Name(NamedTuple):
+    """An item, by the keys above its list, and its value in a field or (None) as a whole."""
+
+    path: tuple[str, ...]
+    field: str | None
+    value: Hashable
 
 
 def has_both_edits(*, base: Json, ours: Json, theirs: Json, result: Json) -> bool:
@@ -32,25 +43,45 @@ def has_both_edits(*, base: Json, ours: Json, theirs: Json, result: Json) -> boo
     >>> has_both_edits(**sides, result={"b": [2]}), has_both_edits(**sides, result={"b": [1]})
     (True, False)
     """
-    keys = ValueKeys()
-    doubled = set(_doubled(result, (), keys))
-    if doubled and doubled.difference(_doubled(ours, (), keys), _doubled(theirs, (), keys)):
+    values, keys = (base, ours, theirs, result), ValueKeys()
+    return _has_edits(values, keys) and not _doubles_an_item(values, keys)
+
+
+def _doubles_an_item(values: Sequence[Json], keys: ValueKeys) -> bool:
+    """Whether only the result has an identity twice in a list, or a value that both sides added.
+
+    Values don't count in a list in which a side repeats one, like the options of a command.
+    """
+    doubled = set(_doubled(values[3], keys))
+    if not doubled:
         return False
-    return _has_edits((base, ours, theirs, result), keys)
+    known = {*_doubled(values[1], keys), *_doubled(values[2], keys)}
+    with_repeats = {path for path, field, _ in known if field is None}
+    base, ours, theirs = ({*chain.from_iterable(_names(each, (), keys))} for each in values[:3])
+    added = (ours & theirs) - base
+    return any(
+        name.field is not None or (name in added and name.path not in with_repeats)
+        for name in doubled - known
+    )
 
 
-def _doubled(value: Json, path: tuple[str, ...], keys: ValueKeys) -> Iterator[Hashable]:
-    """Yield the items and identities that a list has twice, with the keys above that list."""
+def _doubled(value: Json, keys: ValueKeys) -> Iterator[_Name]:
+    """Yield the names that one list has twice."""
+    for names in _names(value, (), keys):
+        yield from (name for name, times in Counter(names).items() if times > 1)
+
+
+def _names(value: Json, path: tuple[str, ...], keys: ValueKeys) -> Iterator[list[_Name]]:
+    """Yield the values and identities of the items of each list."""
     if isinstance(value, dict):
         for key, member in value.items():
-            yield from _doubled(member, (*path, key), keys)
+            yield from _names(member, (*path, key), keys)
     elif isinstance(value, list):
         records = [item for item in value if isinstance(item, dict)]
-        names: Counter[Hashable] = Counter(map(keys.of, value))
-        names.update((key, keys.of(x[key])) for x in records for key in ID_FIELDS if key in x)
-        yield from ((path, name) for name, times in names.items() if times > 1)
+        ids = [_Name(path, key, keys.of(x[key])) for x in records for key in ID_FIELDS if key in x]
+        yield ids + [_Name(path, None, keys.of(item)) for item in value]
         for item in value:
-            yield from _doubled(item, path, keys)
+            yield from _names(item, path, keys)
 
 
 def _has_edits(values: Sequence[Any], keys: ValueKeys) -> bool:
@@ -85,6 +116,12 @@ def _items_have_edits(lists: Sequence[list[Json]], keys: ValueKeys) -> bool:
             and not edits_overlap(base=base, ours=ours, theirs=theirs)
             and all(_has_edits(items, keys) for items in zip(*lists, strict=True))
         )
+    if any(repeats_a_scalar(each, keys) for each in lists):
+        # Counts fail if both sides removed one `-v`, and one of them added another.
+        old, one, other, merged = ([*map(keys.of, each)] for each in lists)
+        chunks = diff3(base=old, ours=one, theirs=other)
+        if chunks.is_clean and [*chunks.result] == merged:
+            return True
     ids = item_ids(lists, keys)
     named: list[dict[Hashable, Json]] = [
         dict(zip(*pair, strict=True)) for pair in zip(ids, lists, strict=True)

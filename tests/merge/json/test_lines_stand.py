@@ -70,3 +70,14 @@ def test_lines_never_double_an_identity_at_any_depth(merge: Merge) -> None:
 def test_lines_never_move_an_edit_to_another_position(merge: Merge) -> None:
     base, ours = [1, 0, 2, 3, 4, 5, 6, 0], [0, 2, 3, 4, 5, 6, 0, 0]
     assert merge(base, ours, [1, 0, 2, 3, 9, 5, 6, 0]) is None
+
+
+def test_lines_stand_in_a_list_that_repeats_values(merge: Merge) -> None:
+    sides = "-e a -e b -v c end", "-v x -e a -e b end", "-e a -e b end"
+    assert merge(*(each.split() for each in sides)) == sides[1].split()
+
+
+def test_lines_stand_if_edits_of_one_row_make_it_equal_to_another(merge: Merge) -> None:
+    sides = [[1, 0, 0], [0, 0, 1]], [[1, 0, 0], [1, 0, 1]], [[1, 0, 0], [0, 0, 0]]
+    rows = ([[5, 5, 5], *each] for each in sides)
+    assert merge(*rows) == [[5, 5, 5], [1, 0, 0], [1, 0, 0]]

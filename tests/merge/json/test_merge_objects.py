@@ -32,6 +32,11 @@ def test_a_new_object_in_the_place_of_a_deleted_one_may_be_that_one() -> None:
     )
 
 
+@pytest.mark.parametrize("theirs", [{}, {"abort": "Cancel"}])
+def test_an_equal_value_in_the_place_of_a_deleted_one_may_be_that_one(theirs: Json) -> None:
+    assert not merged_both_ways({"stop": "Cancel"}, {"cancel": "Cancel"}, theirs).is_clean
+
+
 def test_a_merge_by_lines_settles_whether_a_key_was_renamed() -> None:
     light: dict[str, Json] = {"light": {"height": 30}}
     base, theirs = text(light | {"old quay": HARBOUR}), text(light | {"old quay": FUELLED})

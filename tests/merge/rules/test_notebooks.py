@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import json
 from typing import Any
 
 import pytest
 from mirrored import clean_value, merge_values
 
+from pyvcs.merge.driver import merge_file
 from pyvcs.merge.json.value import ABSENT
 from pyvcs.merge.result import ConflictKind
 
@@ -155,3 +157,11 @@ def test_outputs_of_two_other_sources_are_cleared() -> None:
     ours, theirs = ran("# a sum\n" + LONG, "7", 2), ran(LONG + " # once", "8", 3)
     merged = merge_values("a.ipynb", ran(LONG, "6", 1), ours, theirs)
     assert clean_value(merged) == ran("# a sum\n" + LONG + " # once", None, None)
+
+
+def test_lines_do_not_put_an_old_output_below_a_rewritten_cell() -> None:
+    rerun = cells("mean", outputs=[{"text": "9"}], execution_count=2)
+    base, ours, theirs = (
+        json.dumps(each, indent=1).encode() for each in (cells("mean"), cells("median"), rerun)
+    )
+    assert not merge_file("a.ipynb", base=base, ours=ours, theirs=theirs).is_clean

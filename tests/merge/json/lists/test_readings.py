@@ -45,6 +45,10 @@ def test_values_that_may_repeat_merge_by_position(
         pytest.param([*"ab"], [*"aab"], [*"cb"], id="which of two equal items is the old one"),
         pytest.param([*"abc"], [*"axyc"], [*"ac"], id="a new item may be the deleted one"),
         pytest.param([1, 0, 0], [0, 1, 0], [0, 0, 1, 0], id="diff3 has a conflict"),
+        pytest.param([1, 2, 3, 4], [2, 3, 4, 5], [1, 2, 4, 5], id="a removed number comes back"),
+        pytest.param(
+            ["src/old", "m", "z"], ["m", "z"], ["m", "z", "src/old/a/b/c"], id="edited and moved"
+        ),
     ],
 )
 def test_a_list_with_two_readings_is_in_conflict(base: Any, ours: Any, theirs: Any) -> None:
@@ -60,3 +64,9 @@ def test_two_new_lists_show_all_items_in_conflict() -> None:
     merged = merged_both_ways({}, {"a": [*"xy"]}, {"a": [*"x"]})
     assert merged.value == {"a": [*"xy"]}
     assert [(each.kind, each.pointer) for each in merged.conflicts] == [("review", "/a")]
+
+
+def test_equal_new_values_are_two_items_where_values_repeat() -> None:
+    sides = "-e a -e b", "-v x -e a -e b", "-e a -e b -v y"
+    merged = merged_both_ways(*(each.split() for each in sides))
+    assert (merged.is_clean, " ".join(merged.value)) == (True, "-v x -e a -e b -v y")
