@@ -4,6 +4,8 @@
 PYTHON ?= python3
 JOBS ?= auto
 ROUNDS ?= 5
+MERGES ?= 500
+SEED ?= 1
 W ?=
 SEEDS ?= 0:120
 
@@ -14,7 +16,7 @@ PIP_INSTALL = -m pip install --quiet --quiet --disable-pip-version-check
 # Tests start thousands of Pythons: without bytecode, each of them compiles pyvcs.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: demo demo-live test test-s3 test-azure browser test-browser oldest check docs pin site picture bench corpus fuzz simulate soak clean FORCE
+.PHONY: demo demo-live test test-s3 test-azure browser test-browser oldest check docs pin site picture bench corpus oracle fuzz simulate soak clean FORCE
 .DEFAULT_GOAL := test
 
 demo: .venv/.installed
@@ -96,6 +98,10 @@ soak: .venv/.installed-test
 corpus: .venv/.installed-test
 	@.venv/bin/python benchmarks/corpus.py
 	@PYVCS_SOAK=1 .venv/bin/pytest -q -n $(JOBS) tests/laws/test_real_merges.py
+
+oracle: .venv/.installed-test
+	@PYTHONPATH=tests/support/pins .venv/bin/python tests/support/generators/merge_oracle.py \
+	  $(MERGES) $(SEED) $(FAMILY)
 
 check: .venv-check/.installed
 	@.venv-check/bin/ruff check --quiet $(LINTED)

@@ -1,0 +1,165 @@
+"""Judge pyvcs and `git merge-file` on merges whose true result is known.
+
+`make oracle MERGES=500 SEED=7` prints a table. With `FAMILY=ports`, it judges only this family, and
+also prints each merge that pyvcs got wrong, or that only git got right.
+"""
+
+# ruff: noqa: T201
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+import tomllib
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass
+from itertools import count, islice
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any, Literal, TypeAlias
+
+import yaml
+from edited_documents import FAMILIES, Author, Family
+from git_histories import ENVIRON
+from pinned_writers import write_json, write_toml, write_yaml
+from true_merges import Contradiction, Node, fits, true_merge
+
+from pyvcs.merge import merge_file, merge_json
+from pyvcs.merge.json.read_value_rule import rules_of_mapping
+
+Verdict: TypeAlias = Literal["right", "conflict", "wrong"]
+
+FORMS = ("data.json", "data.yaml", "data.toml", "merge_json")
+"""The files that a family is merged as, in turn; the last one is the function for values."""
+
+COLUMNS = (
+    *("merges", "mergeable", "git right", "git wrong", "right", "wrong"),
+    *("only git right", "only pyvcs wrong", "asymmetric"),
+)
+
+
+def _unique(pairs: Sequence[tuple[Any, Any]]) -> dict[Any, Any]:
+    if len(dict(pairs)) < len(pairs):
+        raise ValueError("duplicate key")
+    return dict(pairs)
+
+
+class _Loader(yaml.CSafeLoader):
+    def construct_mapping(self, node: yaml.MappingNode, deep: bool = False) -> dict[Any, Any]:
+        construct: Any = self.construct_object
+        return _unique([(construct(key), construct(value, True)) for key, value in node.value])
+
+
+_Format: TypeAlias = tuple[Callable[[Any, int], str], Callable[[str], Any]]
+_JSON: _Format = write_json, lambda text: json.loads(text, object_pairs_hook=_unique)
+_FORMATS: dict[str, _Format] = {
+    ".yaml": (write_yaml, lambda text: yaml.load(text, _Loader)),
+    ".toml": (write_toml, tomllib.loads),
+}
+
+
+@dataclass(frozen=True)
+class Case:
+    """Base, ours and theirs as text, and their true merge, which may be `Contradiction`."""
+
+    path: str
+    texts: Sequence[str]
+    true: Any
+
+    def parse(self, text: str) -> Any:
+        return _FORMATS.get(Path(self.path).suffix, _JSON)[1](text)
+
+    def verdict(self, text: str, is_clean: bool) -> Verdict:
+        try:
+            is_right = is_clean and fits(self.true, self.parse(text))
+        except (ValueError, yaml.YAMLError):
+            is_right = False
+        return "right" if is_right else "wrong" if is_clean else "conflict"
+
+
+def _cases(name: str, seed: str) -> Iterator[Case]:
+    """Yield merges in which each side made one to three edits, and all versions differ."""
+    family = FAMILIES[name]
+    for n in count():
+        author = Author(f"{name} {seed} {n}")
+        document, edit = family.draw(author)
+        base = Node(document)
+        ours, theirs = base.copy(), base.copy()
+        for side in (ours, theirs):
+            for _ in range(author.choice((1, 1, 2, 2, 3))):
+                edit(side)
+        path = family.path or FORMS[n % len(FORMS)]
+        write = _FORMATS.get(Path(path).suffix, _JSON)[0]
+        style = 0 if path == "merge_json" else author.randrange(5)
+        texts = [write(version.plain(), style) for version in (base, ours, theirs)]
+        if len(set(texts)) == 3:
+            try:
+                yield Case(path, texts, true_merge(base=base, ours=ours, theirs=theirs))
+            except Contradiction:
+                yield Case(path, texts, Contradiction)
+
+
+def _by_git(case: Case, folder: Path) -> tuple[str, bool]:
+    for name, text in zip(("base", "ours", "theirs"), case.texts, strict=True):
+        (folder / name).write_bytes(text.encode())
+    command = ["git", "merge-file", "-p", "ours", "base", "theirs"]
+    done = subprocess.run(command, cwd=folder, env=ENVIRON, capture_output=True, check=False)
+    assert not done.stderr
+    return done.stdout.decode(), done.returncode == 0
+
+
+def _by_pyvcs(family: Family, path: str, texts: Sequence[str]) -> tuple[str, bool]:
+    if path == "merge_json":
+        base, ours, theirs = map(json.loads, texts)
+        value = merge_json(base=base, ours=ours, theirs=theirs, rules=family.rules or {})
+        return json.dumps(value.value), value.is_clean
+    base, ours, theirs = map(str.encode, texts)
+    rules = rules_of_mapping(family.rules) if family.rules else None
+    merged = merge_file(path, base=base, ours=ours, theirs=theirs, rules=rules)
+    # Markers show ours first, so their text depends on the sides.
+    return "" if b"<<<<<<<" in merged.content else merged.content.decode(), merged.is_clean
+
+
+def judge(name: str, *, merges: int, seed: str) -> tuple[Counter[str], list[str]]:
+    """Return the counts of a family by COLUMNS, and a description of each fault of pyvcs."""
+    counts: Counter[str] = Counter()
+    faults = []
+    with TemporaryDirectory() as folder:
+        for case in islice(_cases(name, seed), merges):
+            base, ours, theirs = case.texts
+            merged = _by_pyvcs(FAMILIES[name], case.path, case.texts)
+            git, pyvcs = case.verdict(*_by_git(case, Path(folder))), case.verdict(*merged)
+            marks = {
+                "only git right": git == "right" != pyvcs,
+                "only pyvcs wrong": pyvcs == "wrong" != git,
+                "asymmetric": merged != _by_pyvcs(FAMILIES[name], case.path, (base, theirs, ours)),
+            }
+            found = [column for column, applies in marks.items() if applies]
+            counts.update(["merges", f"git {git}", pyvcs, *found])
+            counts["mergeable"] += case.true is not Contradiction
+            if found:
+                values = [json.dumps(case.parse(text)) for text in (*case.texts, merged[0]) if text]
+                title = f"{name} as {case.path}: {', '.join(found)}; git {git}, pyvcs {pyvcs}"
+                faults.append("\n  ".join([title, *values]))
+    return counts, faults
+
+
+def _row(title: str, counts: Counter[str]) -> str:
+    return " | ".join([f"{title:17}", *(f"{counts[each]:{len(each)}}" for each in COLUMNS)])
+
+
+def main(merges: str, seed: str, *names: str) -> None:
+    """Print the table of all families, or of some with their faults."""
+    print(" | ".join([" " * 17, *COLUMNS]))
+    total: Counter[str] = Counter()
+    for name in names or FAMILIES:
+        counts, faults = judge(name, merges=int(merges), seed=seed)
+        total += counts
+        print(*faults if names else (), _row(name, counts), sep="\n", flush=True)
+    print(_row("all", total))
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
