@@ -9,7 +9,8 @@ Invariant.   The result has no key that a side removed, and no identity twice th
              once.
 Cost.        Linear in the values that both sides changed, times their depth.
 Source.      Our own.
-Not handled. An edit that lines put into a similar record without an identity, as git does.
+Not handled. An edit that lines put into a similar record without an identity, as git does, if a
+             side changed that record too.
 """
 
 from __future__ import annotations
@@ -24,6 +25,7 @@ from pyvcs.merge.json.lists.item_ids import ID_FIELDS, item_ids
 from pyvcs.merge.json.lists.positions import edits_overlap, is_positional, repeats_a_scalar
 from pyvcs.merge.json.lists.similar_items import parts_of
 from pyvcs.merge.json.number import Json
+from pyvcs.merge.json.value import all_values
 from pyvcs.merge.sequence.diff3 import diff3
 from pyvcs.merge.text.kept_edits import keeps_edits
 
@@ -44,7 +46,22 @@ def has_both_edits(*, base: Json, ours: Json, theirs: Json, result: Json) -> boo
     (True, False)
     """
     values, keys = (base, ours, theirs, result), ValueKeys()
-    return _has_edits(values, keys) and not _doubles_an_item(values, keys)
+    return _has_edits(values, keys) and not (
+        _doubles_an_item(values, keys) or _changes_a_lookalike(values, keys)
+    )
+
+
+def _changes_a_lookalike(values: Sequence[Json], keys: ValueKeys) -> bool:
+    """Whether the result lacks a record that each version has once, so that no side changed it."""
+    *versions, result = (Counter(_records(each, keys)) for each in values)
+    return any(all(each[x] == 1 for each in versions) for x in versions[0].keys() - result.keys())
+
+
+def _records(value: Json, keys: ValueKeys) -> Iterator[Hashable]:
+    """Yield the objects and lists that are items of a list, at any depth."""
+    for each in all_values(value):
+        if isinstance(each, list):
+            yield from (keys.of(item) for item in each if isinstance(item, (dict, list)))
 
 
 def _doubles_an_item(values: Sequence[Json], keys: ValueKeys) -> bool:

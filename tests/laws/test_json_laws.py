@@ -67,7 +67,7 @@ def test_pointers_of_conflicts_lead_to_what_is_shown(seed: int) -> None:
     merged = merge_json(base=base, ours=ours, theirs=theirs)
     for conflict in merged.conflicts:
         shown = resolve_pointer(merged.value, conflict.pointer)
-        if conflict.kind is ConflictKind.ORDER:
+        if conflict.kind in (ConflictKind.ORDER, ConflictKind.REVIEW):
             assert isinstance(shown, list)
         else:
             assert any(equal_values(shown, side) for side in (conflict.ours, conflict.theirs))

@@ -81,3 +81,10 @@ def test_lines_stand_if_edits_of_one_row_make_it_equal_to_another(merge: Merge) 
     sides = [[1, 0, 0], [0, 0, 1]], [[1, 0, 0], [1, 0, 1]], [[1, 0, 0], [0, 0, 0]]
     rows = ([[5, 5, 5], *each] for each in sides)
     assert merge(*rows) == [[5, 5, 5], [1, 0, 0], [1, 0, 0]]
+
+
+def test_lines_never_put_an_edit_into_a_record_that_no_side_changed(merge: Merge) -> None:
+    a, b, c, x, y = (boat(name, key="call") for name in "abcxy")
+    x, y = ({**each, "hull": "elm", "keel": "fin", "sails": 3} for each in (x, y))
+    ours, theirs = [x, a, y, b], [a, b, {**c, "sails": 2}]
+    assert merge([a, b, c], ours, theirs) is None
