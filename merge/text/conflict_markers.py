@@ -39,6 +39,9 @@ STYLES: tuple[Style, ...] = ("merge", "diff3", "zdiff3")
 """merge shows both sides; diff3 also the base; zdiff3 moves lines that both sides start or end with
 out of the conflict."""
 
+MAX_MARKER_BYTES = 64 * 1024 * 1024
+"""Size of all markers in a text. One long line of `=` makes each of them that long."""
+
 MARKER_LENGTH = 7
 """Default length of a marker. Markers are longer if the content contains markers."""
 
@@ -78,6 +81,7 @@ def render(
     """Return chunks of lines as one text, with conflicts between markers.
 
     Markers have `min_length` characters (at least 1), or more if the content contains markers.
+    Raises ValueError if they would have more than MAX_MARKER_BYTES together.
     """
     if min_length < 1:
         raise ValueError(f"the length of a marker must be at least 1, not {min_length}")
@@ -86,6 +90,8 @@ def render(
         return b"".join(chain.from_iterable(chunk.result for chunk in chunks))
     pieces = [_conflict(chunk, labels) if chunk.is_conflict else chunk.result for chunk in chunks]
     length = marker_length(chain.from_iterable(map(_quotable, pieces)), min_length)
+    if 4 * length * sum(chunk.is_conflict for chunk in chunks) > MAX_MARKER_BYTES:
+        raise ValueError(f"the conflict markers would have more than {MAX_MARKER_BYTES:,} bytes")
     out: list[bytes] = []
     for piece in pieces:
         if isinstance(piece, ShownConflict):

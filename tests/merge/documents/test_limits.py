@@ -148,3 +148,9 @@ def test_repeated_stars_in_a_pointer_cost_no_more_than_one() -> None:
     pattern = PointerPattern.parse("/**" * 1000 + "/" + "*" * 1000)
     with at_most_steps(200):
         assert pattern.matches(("a", "b"))
+
+
+def test_the_length_of_markers_times_the_conflicts_is_counted() -> None:
+    text = "=" * 100_000 + "".join(f"\n{n}\n{n}\n{n}\n@" for n in range(10, 310))
+    with pytest.raises(ValueError, match="markers would have more than"):
+        merged("a.txt", text)
