@@ -7,6 +7,7 @@ import pytest
 from pyvcs.merge.documents import value_writer
 from pyvcs.merge.documents.read_document import formats_of, parse_document
 from pyvcs.merge.documents.write_document import write_document
+from pyvcs.merge.driver import merge_file
 from pyvcs.merge.json.number import Number
 from pyvcs.merge.json.value import NotJson
 
@@ -121,3 +122,11 @@ def test_tables_of_toml_are_named_by_their_header() -> None:
 def test_what_cannot_merge_by_value_says_why(kind: str, text: str, message: str) -> None:
     with pytest.raises(NotJson, match=message):
         parse_document(f"a.{kind}".encode(), text.encode())
+
+
+@pytest.mark.parametrize("text", ['"a.b" = @\na.b = 0\n', 'x = {"a.b" = @, a.b = 0}\n'])
+def test_toml_keys_that_differ_only_by_quotes_hide_no_conflict(text: str) -> None:
+    base, ours, theirs = (text.replace("@", digit).encode() for digit in "123")
+    merged = merge_file("a.toml", base=base, ours=ours, theirs=theirs)
+    assert not merged.is_clean
+    assert "differ only by quotes" in merged.note
