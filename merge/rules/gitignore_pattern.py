@@ -175,7 +175,9 @@ def _bracket(glob: bytes, at: int) -> tuple[bytes | None, int]:
 def _class_of(members: set[int]) -> bytes:
     if not members:
         return b"(?!)"
-    return b"[" + b"".join(b"\\x%02x" % member for member in sorted(members)) + b"]"
+    firsts = sorted(member for member in members if member - 1 not in members)
+    lasts = sorted(member for member in members if member + 1 not in members)
+    return b"[%s]" % b"".join(b"\\x%02x-\\x%02x" % run for run in zip(firsts, lasts, strict=True))
 
 
 def _regex(items: list[tuple[bytes, bytes]]) -> bytes:

@@ -154,3 +154,9 @@ def test_the_length_of_markers_times_the_conflicts_is_counted() -> None:
     text = "=" * 100_000 + "".join(f"\n{n}\n{n}\n{n}\n@" for n in range(10, 310))
     with pytest.raises(ValueError, match="markers would have more than"):
         merged("a.txt", text)
+
+
+def test_a_bracket_in_a_path_compiles_to_ranges_not_to_each_byte() -> None:
+    with counted_calls() as calls:
+        read_rules(b"version = 1\n[[file]]\npath = '%s'" % (b"[!q]" * 100))
+    assert calls["_class_escape"] < 1000  # a function of the compiler in `re`
