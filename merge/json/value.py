@@ -13,8 +13,7 @@ import re
 from collections.abc import Iterator
 from enum import Enum
 from io import StringIO
-from itertools import accumulate, repeat
-from operator import itemgetter
+from itertools import accumulate
 
 from pyvcs.merge.json.number import (
     MAX_NUMBER_LENGTH,
@@ -222,18 +221,22 @@ def check_level(depth: int) -> None:
 
 def check_depth(value: Json) -> None:
     """Raise OverLimit if a container is below MAX_DEPTH levels, or MAX_KEYS_LENGTH of keys."""
-    level: list[tuple[int, Any]] = [(0, value)] if type(value) in _CONTAINERS else []
-    depth = 0
-    while level:
-        check_level(depth := depth + 1)
-        if max(map(itemgetter(0), level)) > MAX_KEYS_LENGTH:
-            raise OverLimit(f"the keys above a value have more than {MAX_KEYS_LENGTH:,} characters")
-        level = [
-            (length + len(key), item)
-            for length, parent in level
-            for key, item in (parent.items() if type(parent) is dict else zip(repeat(""), parent))
-            if type(item) in _CONTAINERS
-        ]
+    if type(value) in _CONTAINERS:
+        _check_container(value, 1, 0)
+
+
+def _check_container(container: Any, depth: int, keys_length: int) -> None:
+    check_level(depth)
+    if keys_length > MAX_KEYS_LENGTH:
+        raise OverLimit(f"the keys above a value have more than {MAX_KEYS_LENGTH:,} characters")
+    if type(container) is dict:
+        for key, item in container.items():
+            if type(item) in _CONTAINERS:
+                _check_container(item, depth + 1, keys_length + len(key))
+    else:
+        for item in container:
+            if type(item) in _CONTAINERS:
+                _check_container(item, depth + 1, keys_length)
 
 
 def _check_strings(value: Json) -> None:
