@@ -45,13 +45,10 @@ def plan_edit_merge(
         if found.stat.size > MAX_MERGE_BYTES:
             return None
         edited = found.mode, draft.put(worktree.content(found))
-        old, new = known.get(path, (None, None))
-        if edited == old:
-            return Replacement(path, found, edited, new)
         merged = merge_edit(draft, path, base=before, ours=edited, theirs=after)
         return None if merged is None else Replacement(path, found, edited, merged)
 
-    return plan_checkout(draft, worktree, cache, to, merged_edit)
+    return plan_checkout(draft, worktree, cache, to, merged_edit, known)
 
 
 def _conflicted_paths(objects: ObjectReader, commit: Oid | None) -> set[bytes]:

@@ -85,7 +85,7 @@ def apply_checkout(
                     writer.put(plan.objects.blob(file[1]))
             writer.publish()
     with replaced_files(replica, [step.replacement for step in plan.steps]) as written:
-        update_refs(replica, old, new, command, files=plan.edits)
+        update_refs(replica, old, new, command, files={**plan.absorbed, **plan.edits})
     for (path, _, _, after), committed in plan.steps:
         if committed is None:
             cache.remove(path)

@@ -19,6 +19,9 @@ from pyvcs.worktree.replace_files import Replacement
 from pyvcs.worktree.stat_cache import StatCache
 
 
+FileChanges = Mapping[bytes, tuple[File | None, File | None]]
+
+
 class Step(NamedTuple):
     """A file to check out: how to replace it, and its entry in the new commit."""
 
@@ -32,15 +35,17 @@ class CheckoutPlan:
 
     `edits` are edited files that are merged with the new commit: the file before and after, both in
     `objects`. If there are files `in_the_way`, the working tree must not change: their content is
-    not committed, and can't be merged.
+    not committed, and can't be merged. `absorbed` are edits that are no longer edits afterwards,
+    because the new commit has them too, or restores a deleted file. `undo` needs them.
     """
 
     objects: ObjectReader
     steps: tuple[Step, ...]
     commit: Oid | None
     left_out: tuple[bytes, ...]
-    edits: Mapping[bytes, tuple[File | None, File | None]]
+    edits: FileChanges
     in_the_way: tuple[bytes, ...]
+    absorbed: FileChanges
 
 
 def plan_checkout(
@@ -49,6 +54,7 @@ def plan_checkout(
     cache: StatCache,
     to: Oid | None,
     merge_edit: Callable[[Difference], Replacement | None] | None = None,
+    known: FileChanges | None = None,
 ) -> CheckoutPlan:
     """Plan how to get from the cache's commit to `to`.
 
@@ -56,25 +62,47 @@ def plan_checkout(
     committed. Files that are equal in both commits stay as they are, edited or not. `merge_edit`
     merges an edited file with the new commit, or returns None if there is a conflict. Without it,
     deleting a file is no edit: the new commit restores the file.
+
+    `known` has files that an earlier checkout replaced, with the results. They are replaced again.
     """
     found, left_out = checkout_differences(objects, cache.commit, to, cache.left_out)
     leaving = {difference.path for difference in found if difference.after is None}
     is_ignored = _ignore_rules(objects, to)
     steps: list[Step] = []
-    edits = {}
+    edits, absorbed = {}, {}
     in_the_way: list[bytes] = []
     for difference in found:
         step = _plan_step(worktree, cache, difference, leaving, is_ignored)
-        if merge_edit and (step is None or _is_deleted(worktree, difference, step)):
-            step = None
-            if edit := merge_edit(difference):
-                step = Step(edit, difference.after)
-                edits[edit.path] = edit.before, edit.after
+        edit = _known_edit(worktree, cache, difference.path, leaving, known or {})
+        if not edit and merge_edit and (step is None or _is_deleted(worktree, difference, step)):
+            step, edit = None, merge_edit(difference)
+        if edit:
+            step = Step(edit, difference.after)
+            edits[edit.path] = edit.before, edit.after
+        elif step is not None and _is_absorbed(difference, step.replacement.before):
+            absorbed[difference.path] = step.replacement.before, difference.after
         if step is None:
             in_the_way.append(difference.path)
         else:
             steps.append(step)
-    return CheckoutPlan(objects, tuple(steps), to, left_out, edits, tuple(in_the_way))
+    return CheckoutPlan(objects, tuple(steps), to, left_out, edits, tuple(in_the_way), absorbed)
+
+
+def _known_edit(
+    worktree: Worktree, cache: StatCache, path: bytes, leaving: set[bytes], known: FileChanges
+) -> Replacement | None:
+    """Return how an earlier checkout replaced a file, if the file is as it was then."""
+    if path not in known:
+        return None
+    found, (old, new) = worktree.look(path), known[path]
+    current = None if found is None else _file_of(worktree, cache, found)
+    is_blocked = found is None and new is not None and worktree.is_blocked(path, leaving)
+    return Replacement(path, found, old, new) if current == old and not is_blocked else None
+
+
+def _is_absorbed(difference: Difference, current: File | None) -> bool:
+    """Return whether a file was deleted, or edited to what the new commit has."""
+    return current != difference.before and current in (None, difference.after)
 
 
 def _ignore_rules(objects: ObjectReader, commit: Oid | None) -> Callable[[bytes], bool]:

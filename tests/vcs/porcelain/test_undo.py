@@ -267,3 +267,26 @@ def test_a_merge_tool_on_two_files_is_one_command(tmp_path: Path) -> None:
     here.run("resolve", ".", "--tool", 'cp "$BASE" "$MERGED"')
     here.run("undo")
     assert files_in(tmp_path) == before
+
+
+@pytest.mark.parametrize("command", ["sync ../there", "merge other", "switch other"])
+def test_edits_that_the_new_commit_has_too_are_edits_again(tmp_path: Path, command: str) -> None:
+    here = Terminal.init(tmp_path / "here")
+    here.commit("one", {"same": "1\n", "gone": "1\n", "part": "1\n\n2\n"})
+    here.run("clone", ".", "../there")
+    there = here.at(tmp_path / "there")
+    edits = {"same": "2\n", "gone": None, "new": "2\n", "part": "one\n\n2\n"}
+    write(there.folder, {**edits, "part": "one\n\ntwo\n"} if "sync" in command else edits)
+    there.run("commit", "-m", "two")
+    if "other" in command:
+        there.run("branch", "--move", "main", "other")
+        here.run("branch", "keep")
+        here.run("switch", "keep")
+        here.run("sync", "../there")
+    write(here.folder, edits)
+    before = files_in(here.folder)
+    here.run(*command.split())
+    after = files_in(here.folder)
+    for step, expected in (("undo", before), ("redo", after), ("undo", before)):
+        here.run(step)
+        assert files_in(here.folder) == expected
