@@ -342,3 +342,15 @@ def test_another_site_cannot_edit(ada: httpx.Client) -> None:
     assert plain.status_code == 400
     asked = ada.options("documents/board.json")
     assert "access-control-allow-origin" not in asked.headers
+
+
+def test_a_tag_with_a_message_does_not_stop_edits(
+    repository: Repository, ada: httpx.Client
+) -> None:
+    repository.config.set("user.name", "Ada")
+    repository.config.set("user.email", "ada@example.org")
+    repository.tag("v1", message="the first release")
+    operation = {"op": "replace", "path": "/title", "value": "Dock"}
+    edit = {"id": "1", "rev": str(repository.tip()), "ops": [operation]}
+    assert ada.post("documents/board.json", json=edit).status_code == 200
+    assert json.loads(repository.read("main", "board.json"))["title"] == "Dock"
