@@ -9,11 +9,10 @@ from __future__ import annotations
 from pyvcs.merge.tree.merge_entries import MAX_MERGE_BYTES
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
-from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import Difference
 from pyvcs.refs.operation_log import NO_FILES, FileChanges
 from pyvcs.replica import Replica
-from pyvcs.worktree.checkout import CheckoutPlan, plan_checkout
+from pyvcs.worktree.checkout import CheckoutPlan, conflicted_paths, plan_checkout
 from pyvcs.worktree.merge_edit import merge_edit
 from pyvcs.worktree.replace_files import Replacement
 from pyvcs.worktree.stat_cache import StatCache
@@ -35,7 +34,7 @@ def plan_edit_merge(
     Cost.        Linear in the differences of the two commits. Keeps their edited files in memory.
     """
     draft, worktree = Draft(replica.store), replica.worktree
-    conflicted = _conflicted_paths(draft, cache.commit) | _conflicted_paths(draft, to)
+    conflicted = conflicted_paths(draft, cache.commit) | conflicted_paths(draft, to)
 
     def merged_edit(difference: Difference) -> Replacement | None:
         path, before, after = difference
@@ -49,11 +48,3 @@ def plan_edit_merge(
         return None if merged is None else Replacement(path, found, edited, merged)
 
     return plan_checkout(draft, worktree, cache, to, merged_edit, known)
-
-
-def _conflicted_paths(objects: ObjectReader, commit: Oid | None) -> set[bytes]:
-    """Return the paths with conflicts in a commit."""
-    if commit is None:
-        return set()
-    found = map(objects.conflict, objects.commit(commit).conflicts)
-    return {path for conflict in found for path in conflict.paths}

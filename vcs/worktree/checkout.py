@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 from collections.abc import Callable, Mapping, Sequence
 
 from pyvcs.objects.errors import WouldOverwrite
@@ -17,7 +18,6 @@ from pyvcs.worktree.path_text import in_quotes, some_of
 from pyvcs.worktree.repeated_folders import checkout_differences
 from pyvcs.worktree.replace_files import Replacement
 from pyvcs.worktree.stat_cache import StatCache
-
 
 FileChanges = Mapping[bytes, tuple[File | None, File | None]]
 
@@ -36,7 +36,7 @@ class CheckoutPlan:
     `edits` are edited files that are merged with the new commit: the file before and after, both in
     `objects`. If there are files `in_the_way`, the working tree must not change: their content is
     not committed, and can't be merged. `absorbed` are edits that are no longer edits afterwards,
-    because the new commit has them too, or restores a deleted file. `undo` needs them.
+    because the new commit has them too. `undo` needs them.
     """
 
     objects: ObjectReader
@@ -60,32 +60,45 @@ def plan_checkout(
 
     A file is replaced only if it matches one of the two commits, because other content is not
     committed. Files that are equal in both commits stay as they are, edited or not. `merge_edit`
-    merges an edited file with the new commit, or returns None if there is a conflict. Without it,
-    deleting a file is no edit: the new commit restores the file.
+    merges an edited file with the new commit, or returns None if there is a conflict. Deleting or
+    moving a file is an edit, too.
 
     `known` has files that an earlier checkout replaced, with the results. They are replaced again.
     """
     found, left_out = checkout_differences(objects, cache.commit, to, cache.left_out)
     leaving = {difference.path for difference in found if difference.after is None}
     is_ignored = _ignore_rules(objects, to)
+    conflicted = functools.cache(lambda: conflicted_paths(objects, cache.commit))
     steps: list[Step] = []
     edits, absorbed = {}, {}
     in_the_way: list[bytes] = []
     for difference in found:
         step = _plan_step(worktree, cache, difference, leaving, is_ignored)
         edit = _known_edit(worktree, cache, difference.path, leaving, known or {})
-        if not edit and merge_edit and (step is None or _is_deleted(worktree, difference, step)):
-            step, edit = None, merge_edit(difference)
+        if step is not None and _is_deleted(worktree, difference, step):
+            # If both delete it, it may only have moved here, and would lose its conflicts.
+            is_fine = difference.after is None and difference.path not in conflicted()
+            step = step if is_fine else None
+        if not edit and step is None and merge_edit:
+            edit = merge_edit(difference)
         if edit:
             step = Step(edit, difference.after)
             edits[edit.path] = edit.before, edit.after
-        elif step is not None and _is_absorbed(difference, step.replacement.before):
-            absorbed[difference.path] = step.replacement.before, difference.after
+        elif step is not None and step.replacement.before == difference.after:
+            absorbed[difference.path] = difference.after, difference.after
         if step is None:
             in_the_way.append(difference.path)
         else:
             steps.append(step)
     return CheckoutPlan(objects, tuple(steps), to, left_out, edits, tuple(in_the_way), absorbed)
+
+
+def conflicted_paths(objects: ObjectReader, commit: Oid | None) -> set[bytes]:
+    """Return the paths with conflicts in a commit."""
+    if commit is None:
+        return set()
+    found = map(objects.conflict, objects.commit(commit).conflicts)
+    return {path for conflict in found for path in conflict.paths}
 
 
 def _known_edit(
@@ -98,11 +111,6 @@ def _known_edit(
     current = None if found is None else _file_of(worktree, cache, found)
     is_blocked = found is None and new is not None and worktree.is_blocked(path, leaving)
     return Replacement(path, found, old, new) if current == old and not is_blocked else None
-
-
-def _is_absorbed(difference: Difference, current: File | None) -> bool:
-    """Return whether a file was deleted, or edited to what the new commit has."""
-    return current != difference.before and current in (None, difference.after)
 
 
 def _ignore_rules(objects: ObjectReader, commit: Oid | None) -> Callable[[bytes], bool]:
@@ -143,10 +151,9 @@ def _plan_step(
 
 
 def _is_deleted(worktree: Worktree, difference: Difference, planned: Step) -> bool:
-    """Return whether a file was deleted in the working tree, but changed by the new commit."""
-    path, before, after = difference
-    was_changed = before is not None and after is not None
-    if not was_changed or planned.replacement.found is not None or worktree.is_submodule(path):
+    """Return whether a file of the old commit was deleted in the working tree."""
+    path, before, _ = difference
+    if before is None or planned.replacement.found is not None or worktree.is_submodule(path):
         return False
     return worktree.refusal(path) is None
 

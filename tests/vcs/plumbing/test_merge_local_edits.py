@@ -240,3 +240,26 @@ def test_a_file_that_is_ignored_elsewhere_stays_on_this_disk(tmp_path: Path) -> 
     assert (tmp_path / "here/local").read_text() == "port 80"
     assert (tmp_path / "here/edited").read_text() == "port 81"
     assert here.status().is_clean
+
+
+@pytest.mark.parametrize("resolution", ["resolved\n", None])
+@pytest.mark.parametrize("command", ["merge later", "switch later", "cherry-pick later"])
+def test_a_moved_file_does_not_stay_behind_as_a_copy_with_markers(
+    tmp_path: Path, command: str, resolution: str | None
+) -> None:
+    here = Terminal.init(tmp_path)
+    here.commit("base", {"a": "0\n"})
+    here.run("switch", "-c", "later")
+    here.commit("theirs", {"a": "2\n"})
+    here.run("switch", "main")
+    here.commit("ours", {"a": "1\n"})
+    here.run("merge", "later", check=False)
+    here.run("switch", "later")
+    here.run("merge", "main", check=False)
+    write(tmp_path, {"a": resolution})
+    here.run("commit", "-m", "resolved")
+    here.run("switch", "main")
+    here.run("mv", "a", "b")
+    assert "would be overwritten: 'a'" in here.run(*command.split(), check=False).err
+    assert list(files_in(tmp_path)) == ["b"]
+    assert "contents: b" in here.run("conflicts").out
