@@ -104,5 +104,6 @@ def _set_up(world: World, seed: int) -> None:
     world.shell.pyvcs(first, "commit", "-m", "first")
     for action in profile.setup:
         action(world, first)
+    world.start = world.state(first).refs.position.commit
     for name in others:
         world.shell.pyvcs(".", "clone", first, name)

@@ -49,6 +49,8 @@ class World:
     shell: Shell
     ignored: Collection[str] = ()
     """Kinds of faults that don't end the run."""
+    start: Oid | None = None
+    """The commit that all replicas begin with."""
     model: Model = field(default_factory=Model)
     versions: Versions = field(default_factory=Versions)
     unchecked: list[tuple[str, Oid]] = field(default_factory=list)

@@ -27,6 +27,8 @@ def git_commit(world: World, _name: str) -> None:
 
 
 def git_amend(world: World, _name: str) -> None:
+    if world.state(world.names[0]).refs.position.commit == world.start:
+        return
     note_decisions(world, world.names[0])
     _rewind(world)
     _git(world, "add -A", "commit -q --amend -m amended")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from simulation.checks.command import checked, run
+from simulation.checks.history import ancestors
 from simulation.contents import COUNTER
 from simulation.world import World
 
@@ -72,6 +73,9 @@ def _pick(world: World, name: str, command: str, start: str, back: int) -> None:
 def undo(world: World, name: str) -> None:
     """Go back for good. What is gone now may be committed as removed, or come back with a sync."""
     outcome, model = run(world, name, "undo"), world.model
+    if world.start not in ancestors(world.versions, outcome.after.refs.tips.values()):
+        world.shell.pyvcs(name, "redo")  # or the next commit would begin another project
+        return
     model.removed |= outcome.before.shown - outcome.after.shown
     model.copied |= outcome.after.shown
     model.rewound |= outcome.before.refs.tips.keys() ^ outcome.after.refs.tips.keys()

@@ -12,6 +12,7 @@ from simulation.checks.command import Outcome, checked
 from simulation.contents import Tokens, tokens
 from simulation.shell import KILLED
 from simulation.steps.files import commit
+from simulation.versions import State
 from simulation.world import World
 
 
@@ -25,6 +26,8 @@ class Listed:
     sides: tuple[Tokens, ...]
     ours: int | None
     theirs: int | None
+    other_paths: tuple[str, ...]
+    """The paths of the sides that have the file elsewhere."""
 
     def is_like(self, other: Listed) -> bool:
         """Return whether this is the same conflict, maybe at another pointer."""
@@ -47,12 +50,14 @@ def resolve(world: World, name: str) -> None:
     removed = Tokens(world.model.removed)
     outcome = checked(world, name, "resolve", *place, *answer, removes=True)
     what = " ".join([*place, *answer])
+    before = outcome.before
+    may_refuse = answer == ["--both"] or not before.is_clean or _is_path_taken(asked, before)
     if outcome.has_run:
         _check_tokens(world, what, asked, outcome, removed)
         _check_exit_code(world, name, what, asked, outcome.done.code)
         if side is not None and asked[0].pointer is not None and asked[0].kind != "order":
             _check_side(world, what, asked[0].sides[side], outcome)
-    elif outcome.done.code != KILLED and answer != ["--both"] and outcome.before.is_clean:
+    elif not may_refuse and outcome.done.code != KILLED:
         world.fault("unresolvable", f"{what}: {outcome.done.err}")
     if world.chance(0.7):
         commit(world, name)
@@ -68,6 +73,7 @@ def _listed(world: World, name: str) -> list[Listed]:
             Listed(
                 *(each["path"], each["pointer"], each["kind"]),
                 *(tuple(map(in_side, each["sides"])), each["ours"], each["theirs"]),
+                tuple({side["path"] for side in each["sides"]} - {None, each["path"]}),
             )
             for each in world.shell.json(name, "conflicts")
         ]
@@ -86,6 +92,15 @@ def _choose_answer(world: World, asked: list[Listed]) -> tuple[list[str], int | 
     option = world.random.choice(["--ours", "--theirs", "--both"])
     sides = {"--ours": first.ours, "--theirs": first.theirs if len(first.sides) == 2 else None}
     return [option], sides.get(option) if is_single else None
+
+
+def _is_path_taken(asked: list[Listed], state: State) -> bool:
+    """Return whether an unrelated file is where a side has the file. It must not be replaced."""
+    return any(
+        path in state.files and not tokens(state.text(path)) & _in_sides([each])
+        for each in asked
+        for path in each.other_paths
+    )
 
 
 def _check_tokens(
