@@ -2,15 +2,16 @@
 
 Idea.        Lines see what values don't: that a key was only renamed, or which of several similar
              records was edited. But they may also put an edit into a lookalike, or add an item
-             twice. So walk the result with the three versions. What keeps its key or identity in
-             all of them must have the edits of both sides itself. The rest may have been renamed or
-             has no identity: it must have them together, by the count of its scalars and words.
+             twice. So walk the result with the three versions. A member that keeps its key, and a
+             record that both sides kept, must have the edits of both sides itself. The rest may
+             have been renamed or replaced: it must have them together, by the count of its scalars
+             and words.
 Invariant.   The result has no key that a side removed, and no identity twice that each side has
              once.
-Cost.        Linear in the values that both sides changed, times their depth.
+Cost.        Three matchings of each list that both sides changed; else linear, times the depth.
 Source.      Our own.
-Not handled. An edit that lines put into a similar record without an identity, as git does, if a
-             side changed that record too.
+Not handled. An edit that lines put into one of several equal records, as git does. Counts reject a
+             right result if both sides removed a word, and one of them added it elsewhere.
 """
 
 from __future__ import annotations
@@ -21,11 +22,11 @@ from itertools import chain
 from typing import Any, NamedTuple
 
 from pyvcs.merge.json.equality import ValueKeys, equal_values
-from pyvcs.merge.json.lists.item_ids import ID_FIELDS, item_ids
+from pyvcs.merge.json.lists.item_ids import ID_FIELDS
+from pyvcs.merge.json.lists.match_items import match_lists
 from pyvcs.merge.json.lists.positions import edits_overlap, is_positional, repeats_a_scalar
 from pyvcs.merge.json.lists.similar_items import parts_of
 from pyvcs.merge.json.number import Json
-from pyvcs.merge.json.value import all_values
 from pyvcs.merge.sequence.diff3 import diff3
 from pyvcs.merge.text.kept_edits import keeps_edits
 
@@ -46,22 +47,7 @@ def has_both_edits(*, base: Json, ours: Json, theirs: Json, result: Json) -> boo
     (True, False)
     """
     values, keys = (base, ours, theirs, result), ValueKeys()
-    return _has_edits(values, keys) and not (
-        _doubles_an_item(values, keys) or _changes_a_lookalike(values, keys)
-    )
-
-
-def _changes_a_lookalike(values: Sequence[Json], keys: ValueKeys) -> bool:
-    """Whether the result lacks a record that each version has once, so that no side changed it."""
-    *versions, result = (Counter(_records(each, keys)) for each in values)
-    return any(all(each[x] == 1 for each in versions) for x in versions[0].keys() - result.keys())
-
-
-def _records(value: Json, keys: ValueKeys) -> Iterator[Hashable]:
-    """Yield the objects and lists that are items of a list, at any depth."""
-    for each in all_values(value):
-        if isinstance(each, list):
-            yield from (keys.of(item) for item in each if isinstance(item, (dict, list)))
+    return _has_edits(values, keys) and not _doubles_an_item(values, keys)
 
 
 def _doubles_an_item(values: Sequence[Json], keys: ValueKeys) -> bool:
@@ -139,13 +125,28 @@ def _items_have_edits(lists: Sequence[list[Json]], keys: ValueKeys) -> bool:
         chunks = diff3(base=old, ours=one, theirs=other)
         if chunks.is_clean and [*chunks.result] == merged:
             return True
-    ids = item_ids(lists, keys)
-    named: list[dict[Hashable, Json]] = [
-        dict(zip(*pair, strict=True)) for pair in zip(ids, lists, strict=True)
-    ]
-    return _add_up(lists, keys) and all(
-        name in named[3] and _has_edits([each[name] for each in named], keys)
-        for name in set(ids[0]).intersection(ids[1], ids[2]) - {None}
+    return _add_up(lists, keys) and _records_have_edits(lists, keys)
+
+
+def _records_have_edits(lists: Sequence[list[Json]], keys: ValueKeys) -> bool:
+    """Whether each record that both sides kept has their edits, and not those of a lookalike."""
+    base, *later = lists
+    times, values = Counter(map(keys.of, base)), set(map(keys.of, lists[3]))
+    ours, theirs, result = (
+        {n: items[m] for m, n in match_lists(base, items, keys).items()} for items in later
+    )
+
+    def has_edits(n: int) -> bool:
+        if keys.of(ours[n]) == keys.of(base[n]):
+            return keys.of(theirs[n]) in values
+        if keys.of(theirs[n]) == keys.of(base[n]):
+            return keys.of(ours[n]) in values
+        return n not in result or _has_edits((base[n], ours[n], theirs[n], result[n]), keys)
+
+    return all(
+        has_edits(n)
+        for n in ours.keys() & theirs.keys()
+        if isinstance(base[n], (dict, list)) and times[keys.of(base[n])] == 1
     )
 
 

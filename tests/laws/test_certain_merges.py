@@ -2,6 +2,10 @@
 
 No merge can be always right: a replaced record may look like an edited one. So the limits are
 shares. They are those of large samples; `make oracle` prints the table for any seed and size.
+
+For other seeds, "only git right" is about 0.4 %, above the limit. Most of these merges would be
+wrong for other edits with the same three versions: both sides freed one seat and each booked
+another, or made two different jobs equal. We prefer the conflict.
 """
 
 from __future__ import annotations

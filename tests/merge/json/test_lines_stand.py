@@ -88,3 +88,8 @@ def test_lines_never_put_an_edit_into_a_record_that_no_side_changed(merge: Merge
     x, y = ({**each, "hull": "elm", "keel": "fin", "sails": 3} for each in (x, y))
     ours, theirs = [x, a, y, b], [a, b, {**c, "sails": 2}]
     assert merge([a, b, c], ours, theirs) is None
+
+
+def test_lines_never_put_the_edit_of_a_deleted_record_into_its_neighbour(merge: Merge) -> None:
+    a, b, c, d = ({"call": name, "jib": 0, "main": 0, "oars": 0} for name in "abcd")
+    assert merge([a, b, c, d], [a, {**b, "jib": 1}, d], [a, b, {**c, "oars": 2}, d]) is None
