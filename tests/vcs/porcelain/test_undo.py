@@ -275,7 +275,12 @@ def test_edits_that_the_new_commit_has_too_are_edits_again(tmp_path: Path, comma
     here.commit("one", {"same": "1\n", "gone": "1\n", "part": "1\n\n2\n"})
     here.run("clone", ".", "../there")
     there = here.at(tmp_path / "there")
-    edits = {"same": "2\n", "gone": None, "new": "2\n", "part": "one\n\n2\n"}
+    edits: dict[str, str | bytes | None] = {
+        "same": "2\n",
+        "gone": None,
+        "new": "2\n",
+        "part": "one\n\n2\n",
+    }
     write(there.folder, {**edits, "part": "one\n\ntwo\n"} if "sync" in command else edits)
     there.run("commit", "-m", "two")
     if "other" in command:
