@@ -6,8 +6,7 @@ Idea.        Lines see what values don't: that a key was only renamed, or which 
              record that both sides kept, must have the edits of both sides itself. The rest may
              have been renamed or replaced: it must have them together, by the count of its scalars
              and words.
-Invariant.   The result has no key that a side removed, and no identity twice that each side has
-             once.
+Invariant.   The result has no key that a side removed, and no item twice that all versions have once.
 Cost.        Three matchings of each list that both sides changed; else linear, times the depth.
 Source.      Our own.
 Not handled. An edit that lines put into one of several equal records, as git does. Counts reject a
@@ -51,9 +50,9 @@ def has_both_edits(*, base: Json, ours: Json, theirs: Json, result: Json) -> boo
 
 
 def _doubles_an_item(values: Sequence[Json], keys: ValueKeys) -> bool:
-    """Whether only the result has an identity twice in a list, or a value that both sides added.
+    """Whether only the result has an identity twice in a list, or a value that both sides have.
 
-    Values don't count in a list in which a side repeats one, like the options of a command.
+    New values don't count in a list in which a side repeats one, like the options of a command.
     """
     doubled = set(_doubled(values[3], keys))
     if not doubled:
@@ -61,11 +60,8 @@ def _doubles_an_item(values: Sequence[Json], keys: ValueKeys) -> bool:
     known = {*_doubled(values[1], keys), *_doubled(values[2], keys)}
     with_repeats = {path for path, field, _ in known if field is None}
     base, ours, theirs = ({*chain.from_iterable(_names(each, (), keys))} for each in values[:3])
-    added = (ours & theirs) - base
-    return any(
-        name.field is not None or (name in added and name.path not in with_repeats)
-        for name in doubled - known
-    )
+    unique = {name for name in ours & theirs if name in base or name.path not in with_repeats}
+    return any(name.field is not None or name in unique for name in doubled - known)
 
 
 def _doubled(value: Json, keys: ValueKeys) -> Iterator[_Name]:
@@ -119,7 +115,7 @@ def _items_have_edits(lists: Sequence[list[Json]], keys: ValueKeys) -> bool:
             and not edits_overlap(base=base, ours=ours, theirs=theirs)
             and all(_has_edits(items, keys) for items in zip(*lists, strict=True))
         )
-    if any(repeats_a_scalar(each, keys) for each in lists):
+    if any(repeats_a_scalar(each, keys) for each in lists[:3]):
         # Counts fail if both sides removed one `-v`, and one of them added another.
         old, one, other, merged = ([*map(keys.of, each)] for each in lists)
         chunks = diff3(base=old, ours=one, theirs=other)

@@ -77,10 +77,9 @@ def test_lines_stand_in_a_list_that_repeats_values(merge: Merge) -> None:
     assert merge(*(each.split() for each in sides)) == sides[1].split()
 
 
-def test_lines_stand_if_edits_of_one_row_make_it_equal_to_another(merge: Merge) -> None:
-    sides = [[1, 0, 0], [0, 0, 1]], [[1, 0, 0], [1, 0, 1]], [[1, 0, 0], [0, 0, 0]]
-    rows = ([[5, 5, 5], *each] for each in sides)
-    assert merge(*rows) == [[5, 5, 5], [1, 0, 0], [1, 0, 0]]
+@pytest.mark.parametrize("rest", ["", "xx"])
+def test_lines_never_double_an_item_that_both_moved(merge: Merge, rest: str) -> None:
+    assert merge(*([*each, *rest, "z"] for each in ("abcde", "bcade", "bcdea"))) is None
 
 
 def test_lines_never_put_an_edit_into_a_record_that_no_side_changed(merge: Merge) -> None:
