@@ -6,7 +6,8 @@ Idea.        Lines see what values don't: that a key was only renamed, or which 
              record that both sides kept, must have the edits of both sides itself. The rest may
              have been renamed or replaced: it must have them together, by the count of its scalars
              and words.
-Invariant.   The result has no key that a side removed, and no item twice that all versions have once.
+Invariant.   The result has no key that a side removed, and no scalar or identity twice in a
+             list that all versions have once.
 Cost.        Three matchings of each list that both sides changed; else linear, times the depth.
 Source.      Our own.
 Not handled. An edit that lines put into one of several equal records, as git does. Counts reject a
@@ -50,9 +51,9 @@ def has_both_edits(*, base: Json, ours: Json, theirs: Json, result: Json) -> boo
 
 
 def _doubles_an_item(values: Sequence[Json], keys: ValueKeys) -> bool:
-    """Whether only the result has an identity twice in a list, or a value that both sides have.
+    """Whether only the result has an identity twice in a list, or a value that both sides added.
 
-    New values don't count in a list in which a side repeats one, like the options of a command.
+    Values don't count in a list in which a side repeats one, like the options of a command.
     """
     doubled = set(_doubled(values[3], keys))
     if not doubled:
@@ -60,8 +61,8 @@ def _doubles_an_item(values: Sequence[Json], keys: ValueKeys) -> bool:
     known = {*_doubled(values[1], keys), *_doubled(values[2], keys)}
     with_repeats = {path for path, field, _ in known if field is None}
     base, ours, theirs = ({*chain.from_iterable(_names(each, (), keys))} for each in values[:3])
-    unique = {name for name in ours & theirs if name in base or name.path not in with_repeats}
-    return any(name.field is not None or name in unique for name in doubled - known)
+    added = {name for name in (ours & theirs) - base if name.path not in with_repeats}
+    return any(name.field is not None or name in added for name in doubled - known)
 
 
 def _doubled(value: Json, keys: ValueKeys) -> Iterator[_Name]:
@@ -115,13 +116,22 @@ def _items_have_edits(lists: Sequence[list[Json]], keys: ValueKeys) -> bool:
             and not edits_overlap(base=base, ours=ours, theirs=theirs)
             and all(_has_edits(items, keys) for items in zip(*lists, strict=True))
         )
-    if any(repeats_a_scalar(each, keys) for each in lists[:3]):
-        # Counts fail if both sides removed one `-v`, and one of them added another.
-        old, one, other, merged = ([*map(keys.of, each)] for each in lists)
-        chunks = diff3(base=old, ours=one, theirs=other)
-        if chunks.is_clean and [*chunks.result] == merged:
-            return True
+    if any(repeats_a_scalar(each, keys) for each in lists[:3]) and _is_diff3(lists, keys):
+        return True  # counts fail if both sides removed one `-v`, and one of them added another
     return _add_up(lists, keys) and _records_have_edits(lists, keys)
+
+
+def _is_diff3(lists: Sequence[list[Json]], keys: ValueKeys) -> bool:
+    """Whether diff3 gives the result, and doesn't double an item that both sides moved."""
+    base, ours, theirs, result = ([*map(keys.of, each)] for each in lists)
+    chunks = diff3(base=base, ours=ours, theirs=theirs)
+    counts = [*map(Counter, (base, ours, theirs))]
+    doubled = (item for item, times in Counter(result).items() if times > 1)
+    return (
+        chunks.is_clean
+        and [*chunks.result] == result
+        and not any(all(count[item] == 1 for count in counts) for item in doubled)
+    )
 
 
 def _records_have_edits(lists: Sequence[list[Json]], keys: ValueKeys) -> bool:

@@ -92,3 +92,9 @@ def test_lines_never_put_an_edit_into_a_record_that_no_side_changed(merge: Merge
 def test_lines_never_put_the_edit_of_a_deleted_record_into_its_neighbour(merge: Merge) -> None:
     a, b, c, d = ({"call": name, "jib": 0, "main": 0, "oars": 0} for name in "abcd")
     assert merge([a, b, c, d], [a, {**b, "jib": 1}, d], [a, b, {**c, "oars": 2}, d]) is None
+
+
+def test_lines_stand_if_edits_of_one_row_make_it_equal_to_another(merge: Merge) -> None:
+    sides = [[1, 0, 0], [0, 0, 1]], [[1, 0, 0], [1, 0, 1]], [[1, 0, 0], [0, 0, 0]]
+    rows = ([[5, 5, 5], *each] for each in sides)
+    assert merge(*rows) == [[5, 5, 5], [1, 0, 0], [1, 0, 0]]
