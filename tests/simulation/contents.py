@@ -15,6 +15,7 @@ from pyvcs.objects.kind import Mode
 
 TOKEN = re.compile(r"t\d+q")
 MARKER = re.compile(r"^(<{7,}|>{7,}|\|{7,}|={7,})( |$)", re.MULTILINE)
+_BASE_LINES = re.compile(r"^\|{7,}.*?^(?=={7,})", re.MULTILINE | re.DOTALL)
 
 RULES, COUNTER = ".pyvcs.toml", "counter.json"
 """The files of the merge rules and of a counter. No step moves or removes them."""
@@ -36,6 +37,11 @@ def tokens(*values: object) -> Tokens:
     """Return the tokens in texts, files or values of documents."""
     texts = (each if isinstance(each, str) else repr(each) for each in values)
     return frozenset(token for text in texts for token in TOKEN.findall(text))
+
+
+def without_base(text: str) -> str:
+    """Return a text without the lines of the base between its conflict markers."""
+    return _BASE_LINES.sub("", text) if "|" in text else text
 
 
 def is_document(path: str) -> bool:

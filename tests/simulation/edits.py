@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-import re
 from copy import deepcopy
 from random import Random
 from typing import Any
 
 from pyvcs.objects.kind import Mode
-from simulation.contents import MARKER, File, dump, is_document, parse
-
-_BASE_LINES = re.compile(r"^\|{7,}.*?^(?=={7,})", re.MULTILINE | re.DOTALL)
+from simulation.contents import MARKER, File, dump, is_document, parse, without_base
 
 
 class Editor:
@@ -62,7 +59,7 @@ class Editor:
     def _edited_text(self, text: str) -> str:
         how = self._random.random()
         if MARKER.search(text):  # write below the markers, or keep both sides and delete them
-            lines = _BASE_LINES.sub("", text).splitlines(keepends=True)
+            lines = without_base(text).splitlines(keepends=True)
             both = dict.fromkeys(line for line in lines if not MARKER.match(line))
             return text + self.line() if how < 0.3 else "".join(both)
         lines = text.splitlines(keepends=True)

@@ -9,6 +9,7 @@ import signal
 import sys
 from http.client import HTTPConnection
 from importlib import import_module
+from threading import Thread
 from urllib.parse import quote
 
 from pyvcs.cli.main import run
@@ -34,14 +35,18 @@ class Server:
     def start(self) -> None:
         """Start the server on a free port, and wait until it listens."""
         reading, writing = os.pipe()
+        parent_ends, self._alive = os.pipe()
         self._process = self._shell.machine.fork()
         if not self._process:
             try:
+                os.close(self._alive)
+                Thread(target=_exit_at_end, args=[parent_ends], daemon=True).start()
                 with open(writing, "w") as sys.stdout, open("server.log", "a") as sys.stderr:
                     run(_SERVE)
             finally:
                 os._exit(0)
         os.close(writing)
+        os.close(parent_ends)
         with open(reading) as pipe:
             self.url = pipe.readline().strip()
         self._shell.script.append(f"exec 3< <(exec pyvcs {shlex.join(_SERVE)}); read -u 3 URL")
@@ -50,6 +55,7 @@ class Server:
         """End the server with SIGKILL."""
         os.kill(self._process, signal.SIGKILL)
         os.waitpid(self._process, 0)
+        os.close(self._alive)
         script = self._shell.script
         script[:] = [line.replace(self.url, '"$URL"') for line in script]
         script.append("kill -9 $!")
@@ -73,3 +79,9 @@ class Server:
             return response.status, response.read().decode()
         finally:
             connection.close()
+
+
+def _exit_at_end(pipe: int) -> None:
+    """End this process when a pipe ends, so that no server outlives a killed simulation."""
+    os.read(pipe, 1)
+    os._exit(0)

@@ -15,7 +15,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.refs.ref import Refs
 from pyvcs.repository import Repository
-from simulation.contents import File, Files, Tokens, tokens
+from simulation.contents import MARKER, File, Files, Tokens, tokens, without_base
 
 
 @dataclass(frozen=True)
@@ -27,12 +27,17 @@ class Version:
 
     @cached_property
     def shown(self) -> Tokens:
-        return tokens(*(file.text for file in self.files.values()))
+        """The tokens in the files. The base of a conflict is not content."""
+        return tokens(*(without_base(file.text) for file in self.files.values()))
 
     @cached_property
     def held(self) -> Tokens:
-        """The tokens in the files and in the sides of conflicts."""
-        return self.shown | self.in_sides(self.conflicts)
+        """The tokens in the files, and in the sides of conflicts that markers don't show."""
+        return self.shown | self.in_sides(
+            each
+            for each in self.conflicts
+            if each.kind != "contents" or not MARKER.search(self.text(each.path.decode()))
+        )
 
     def in_sides(self, conflicts: Iterable[Conflict]) -> Tokens:
         return Tokens().union(*(side for each in conflicts for side in self.conflicts[each]))

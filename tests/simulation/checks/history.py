@@ -47,13 +47,24 @@ def _dropped(versions: Versions, oid: Oid) -> Tokens:
     return Tokens().union(*held) - versions[oid].held
 
 
+def _removed(versions: Versions, oid: Oid) -> Tokens:
+    """Return the tokens that a person's commit removes.
+
+    The side of a conflict about a whole file may still have them, because it doesn't follow edits.
+    """
+    version = versions[oid]
+    shown = Tokens().union(*(versions[parent].shown for parent in versions.commits[oid].parents))
+    hidden = version.in_sides(each for each in version.conflicts if each.pointer is not None)
+    return _dropped(versions, oid) | (shown - version.shown - hidden)
+
+
 def _check_nothing_lost(world: World, merge: Oid) -> None:
-    """A merge only drops a token that a person's commit among its ancestors has dropped."""
+    """A merge only drops a token that a person's commit among its ancestors has removed."""
     versions = world.versions
     lost = _dropped(versions, merge)
     for oid in ancestors(versions, [merge]):
         if lost and not versions.commits[oid].is_automatic:
-            lost -= _dropped(versions, oid)
+            lost -= _removed(versions, oid)
     if lost:
         world.fault("lost-in-merge", f"{merge.short()}: {sorted(lost)}")
 

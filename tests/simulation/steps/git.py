@@ -27,7 +27,9 @@ def git_commit(world: World, _name: str) -> None:
 
 
 def git_amend(world: World, _name: str) -> None:
-    if world.state(world.names[0]).refs.position.commit == world.start:
+    """Amend a commit, unless it has conflicts: git knows none, so its new commit has none."""
+    state = world.state(world.names[0])
+    if state.refs.position.commit == world.start or state.committed.conflicts:
         return
     note_decisions(world, world.names[0])
     _rewind(world)
