@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from pyvcs.merge.json.merge_json import MergedJson
     from pyvcs.merge.json.number import Number
     from pyvcs.merge.json.style import dump_json
-    from pyvcs.merge.json.value import ABSENT, UNKNOWN, NotJson, parse_json
+    from pyvcs.merge.json.value import ABSENT, NotJson, parse_json
     from pyvcs.merge.json.value_merge import JsonConflict, SettledByRule
     from pyvcs.merge.json.value_rules import FileRules, InvalidRules
     from pyvcs.merge.merged_file import FileConflict, MergedFile
@@ -30,7 +30,6 @@ if TYPE_CHECKING:
 
 __all__ = [
     "ABSENT",
-    "UNKNOWN",
     "Chunk",
     "ChunkKind",
     "ConflictKind",
@@ -97,7 +96,6 @@ _HOMES = {
     "Rules": "rules.rules",
     "SettledByRule": "json.value_merge",
     "Suggestion": "result",
-    "UNKNOWN": "json.value",
     "diff": "sequence.diff",
     "diff3": "sequence.diff3",
     "diff_json": "json.json_diff",

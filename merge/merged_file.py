@@ -4,15 +4,18 @@ from __future__ import annotations
 
 from pyvcs.merge.result import ConflictKind, Suggestion
 from pyvcs.objects.quick_stdlib.dataclasses import dataclass
+from pyvcs.objects.quick_stdlib.typing import NamedTuple
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Collection
     from typing import Literal, TypeAlias
 
-    from pyvcs.merge.json.value import BaseValue
+    from pyvcs.merge.json.marks.mark import Marks
+    from pyvcs.merge.json.value import SideValue
     from pyvcs.merge.json.value_merge import JsonConflict, SettledByRule
     from pyvcs.merge.json.value_rules import FileRules
+    from pyvcs.merge.text.conflict_markers import Text
 
 Format: TypeAlias = "Literal['json', 'jsonl', 'yaml', 'toml', 'ini', 'text', 'binary', 'same']"
 """How a file was merged. With `same`, one side was used unchanged, whatever its format."""
@@ -23,7 +26,7 @@ class FileConflict:
     """A conflict in one file.
 
     In a document, `pointer` (RFC 6901) is the position in the result, and the sides are the values
-    there as JSON text. A side is None if it has no value, the base also if it is unknown. In text
+    there as JSON text. A side is None if it has no value. In text
     and binary files, the conflict is about the whole file, and pointer and sides are None. A
     failed check has no sides, and `reason` says what is wrong.
     """
@@ -57,24 +60,46 @@ class MergedFile:
         return not self.conflicts
 
 
-def trivial_merge(
-    base: bytes | None, ours: bytes, theirs: bytes, unknown: Collection[str], rules: FileRules
-) -> bytes | None:
+class FileVersion(NamedTuple):
+    """One version of a file with its open conflicts: `marks` in a document, or blocks in a text.
+
+    The markers of the blocks name `commits`. If a document is invalid, its marks lead into
+    `anchor`, the last version that was valid.
+    """
+
+    content: bytes
+    marks: Marks = ()
+    commits: Collection[bytes] = ()
+    anchor: bytes | None = None
+
+
+class MergedVersion(NamedTuple):
+    """A merged file with all its conflicts: the `marks` of a document, or the blocks in `text`.
+
+    In a document, `file.conflicts` only has the new ones.
+    """
+
+    file: MergedFile
+    marks: Marks = ()
+    text: Text = ()
+
+
+def trivial_merge(base: bytes | None, ours: bytes, theirs: bytes, rules: FileRules) -> bytes | None:
     """Return the result if both sides are equal or only one changed, else None."""
     if rules.is_never_trivial and not base == ours == theirs:
         return None
-    if ours == theirs or (base == theirs and not unknown):
+    if theirs in (ours, base):
         return ours
-    return theirs if base == ours and not unknown else None
+    return theirs if base == ours else None
 
 
 def value_conflict(conflict: JsonConflict) -> FileConflict:
     """Return the conflict of a value in a document."""
     from pyvcs.merge.json.style import dump_json  # not needed for text
-    from pyvcs.merge.json.value import Missing, holds_unknown
+    from pyvcs.merge.json.value import ABSENT
 
-    def text(value: BaseValue) -> bytes | None:
-        return None if isinstance(value, Missing) or holds_unknown(value) else dump_json(value)
+    def text(value: SideValue) -> bytes | None:
+        return None if value is ABSENT else dump_json(value)
 
     return FileConflict(
         kind=conflict.kind,

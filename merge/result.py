@@ -16,6 +16,7 @@ class ConflictKind(StrEnum):
 
     CONTENTS = "contents"  # both sides changed the same lines
     BINARY = "binary"  # both sides changed a file that is not text
+    UNMERGED = "unmerged"  # both sides changed a file, and its merge failed
     ADD_ADD = "add/add"  # both sides added the path, with different contents
     MODIFY_DELETE = "modify/delete"  # one side changed the file, the other deleted it
     FILE_DIRECTORY = "file/directory"  # a file on one side, a directory on the other
@@ -36,6 +37,9 @@ class ConflictKind(StrEnum):
 TEXT_KINDS = (ConflictKind.CONTENTS, ConflictKind.ADD_ADD)
 """Conflicts of whole files that are shown with markers in the text."""
 
+WHOLE_FILE_KINDS = (ConflictKind.BINARY, ConflictKind.UNMERGED)
+"""Conflicts whose sides are whole files, of which one is shown."""
+
 PATH_KINDS = (ConflictKind.RENAME_RENAME, ConflictKind.LOCATION)
 """Conflicts about the path of a file, not its content."""
 
@@ -52,6 +56,10 @@ class Suggestion:
     why: str
     value: Any
     dropped: tuple[Any, ...] = ()
+
+
+class MergeFailed(RuntimeWarning):
+    """A fault of pyvcs has made a file a conflict of the kind `unmerged`."""
 
 
 class ChunkKind(Enum):

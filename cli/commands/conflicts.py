@@ -10,7 +10,7 @@ from pyvcs.cli.format.text import conflict_line
 from pyvcs.cli.parser.command import argument, command, option
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write, write_json
-from pyvcs.conflicts.open_conflict import one_per_place, open_conflicts
+from pyvcs.conflicts.open_conflict import open_conflicts
 from pyvcs.conflicts.suggested import suggestions_for
 from pyvcs.objects.store.tree_files import content_at
 from pyvcs.repository import Repository
@@ -23,7 +23,7 @@ from pyvcs.worktree.files import is_selected
 def conflicts(session: Session, paths: tuple[str, ...], as_json: bool) -> None:
     """List the conflicts in the working tree.
 
-    You see the base and both sides, the commits that they come from, and how to resolve each
+    You see the base and all sides, who wrote them, where and when, and how to resolve each
     conflict. In a document, every value in conflict is listed separately; the document
     itself shows one side. If pyvcs has a suggestion, `pyvcs resolve --suggested` accepts it.
 
@@ -34,18 +34,17 @@ def conflicts(session: Session, paths: tuple[str, ...], as_json: bool) -> None:
     repository = session.repository
     wanted = session.paths(paths)
     items = [item for item in open_conflicts(repository) if is_selected(item.conflict.path, wanted)]
-    found = one_per_place(repository, items)
     suggestions = suggestions_for(repository.store, items, partial(_read, repository))
     if as_json:
         write_json(
             [
                 open_conflict_shape(repository, item)
                 | {"suggestion": suggestion_shape(suggestions.get(item.oid))}
-                for item in found
+                for item in items
             ]
         )
         return
-    for item in found:
+    for item in items:
         write(conflict_line(item.conflict))
         for line in side_lines(repository, item):
             write(f"  {line}")

@@ -181,7 +181,7 @@ def _merged(
         from pyvcs.merge.documents.merge_document import merge_by_value
 
         try:
-            return merge_by_value("json", base=known, ours=ours, theirs=theirs, rules=rules)
+            return merge_by_value("json", base=known, ours=ours, theirs=theirs, rules=rules).file
         except ValueError as error:
             raise InvalidObject(str(error), hint="merge it with --type text") from None
     if kind == "text":

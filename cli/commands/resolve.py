@@ -4,18 +4,22 @@ from __future__ import annotations
 
 import os
 
-from pyvcs.cli.exit_codes import DONE
+from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import conflict_shape
 from pyvcs.cli.format.text import conflict_line
-from pyvcs.cli.parser.command import argument, command, option
+from pyvcs.cli.parser.command import argument, command, number, option
 from pyvcs.cli.session import Session
-from pyvcs.cli.terminal.output import info, write, write_json
+from pyvcs.cli.terminal.output import info, write, write_json, write_warning
+from pyvcs.conflicts.answers import value_with_side
 from pyvcs.conflicts.edited_files import has_markers
-from pyvcs.conflicts.open_conflict import Answer, OpenConflict, one_per_place
+from pyvcs.conflicts.open_conflict import Answer, OpenConflict, open_conflicts
+from pyvcs.merge.json.style import dump_json
+from pyvcs.merge.json.value import ABSENT, NotJson
+from pyvcs.objects.conflict import ConflictSide
 from pyvcs.objects.errors import Refused, Usage
-from pyvcs.objects.oid import Oid
 from pyvcs.porcelain.resolve import conflicts_at
 from pyvcs.repository import Repository
+from pyvcs.worktree.files import is_selected
 from pyvcs.worktree.path_text import path_text
 
 
@@ -23,6 +27,7 @@ from pyvcs.worktree.path_text import path_text
 @argument("paths", nargs=-1, metavar="PATH...", completes="conflicted")
 @option("--ours", is_flag=True, help="Take our side.")
 @option("--theirs", is_flag=True, help="Take their side.")
+@option("--side", metavar="N", type=number(1), help="Take side N of three or more.")
 @option("--base", is_flag=True, help="Take the base: the state before both changes.")
 @option("--both", is_flag=True, help="Take the lines or list items of both sides, ours first.")
 @option("--suggested", is_flag=True, help="Accept the suggestions; also in a merge of git.")
@@ -35,6 +40,7 @@ def resolve(
     paths: tuple[str, ...],
     ours: bool,
     theirs: bool,
+    side: int | None,
     base: bool,
     both: bool,
     suggested: bool,
@@ -45,12 +51,14 @@ def resolve(
 ) -> int:
     """Mark conflicts as resolved, or take one side.
 
-    `pyvcs conflicts` shows both sides. Taking a side changes only the part in conflict, not the
-    rest of the file. Your next commit records the resolution.
+    `pyvcs conflicts` shows all sides. Taking a side changes only the part in conflict, not the
+    rest of the file. In a conflict of order, it only reorders the items. Your next commit records
+    the resolution. The exit code is 1 if a conflict stays open, such as one with three sides after
+    --theirs.
 
-    With --suggested, PATH is optional, and the exit code is 1 if a conflict stays open. This also
-    works while git is in the middle of a merge, rebase or cherry-pick: files without conflicts
-    are staged, and files that you have edited stay as they are.
+    With --suggested, PATH is optional. This also works while git is in the middle of a merge,
+    rebase or cherry-pick: files without conflicts are staged, and files that you have edited stay
+    as they are.
 
     \b
     Example:
@@ -58,11 +66,11 @@ def resolve(
     """
     from pyvcs.porcelain.resolve import resolve
 
-    flags = {"ours": ours, "theirs": theirs, "base": base, "both": both}
-    sides = [name for name, taken in flags.items() if taken]
+    flags: dict[Answer, bool] = {"ours": ours, "theirs": theirs, "base": base, "both": both}
+    sides = [name for name, taken in flags.items() if taken] + ([side] if side else [])
     if len(sides) + (value is not None) + (tool is not None) + suggested > 1:
         raise Usage(
-            "use only one of --ours, --theirs, --base, --both, --suggested, --value and --tool"
+            "use only one of --ours, --theirs, --side, --base, --both, --suggested, --value, --tool"
         )
     if value is not None and pointer is None:
         raise Usage("--value needs a --pointer", hint="`pyvcs conflicts` shows it, after `at`")
@@ -72,7 +80,7 @@ def resolve(
         return accept_suggested(session, paths, pointer, as_json=as_json)
     if not paths:
         raise Usage("name a PATH, or `.` for all", hint="`pyvcs conflicts` lists the conflicts")
-    take: Answer | None = sides[0] if sides else None  # type: ignore[assignment]
+    take = sides[0] if sides else None
     if tool is None:
         content = None if value is None else value.encode("utf-8", "surrogateescape")
         asked = session.paths(paths)
@@ -81,7 +89,22 @@ def resolve(
         with session.repository.ref_store.one_command():
             done = _with_tool(session, paths, pointer, tool)
     _print(session, done, take, as_json=as_json)
-    return DONE
+    return DONE if take is None else _tell_open(session, paths, pointer)
+
+
+def _tell_open(session: Session, paths: tuple[str, ...], pointer: str | None) -> int:
+    """Name the conflicts that an answer has left open, and return the exit code."""
+    asked = session.paths(paths)
+    left = [
+        item.conflict
+        for item in open_conflicts(session.repository)
+        if is_selected(item.conflict.path, asked) and pointer in (None, item.conflict.pointer)
+    ]
+    for conflict in left:
+        write_warning(f"Still open, with {len(conflict.sides)} sides: {conflict_line(conflict)}")
+    if left:
+        info("hint: `pyvcs conflicts` numbers the sides; take one with `pyvcs resolve --side N`")
+    return CONFLICTS if left else DONE
 
 
 def _with_tool(
@@ -93,6 +116,11 @@ def _with_tool(
     repository = session.repository
     found = [conflicts_at(repository, path, pointer) for path in session.paths(paths)]
     items = [item for conflicts in found for item in conflicts]
+    if many := [item.conflict for item in items if item.others]:
+        raise Refused(
+            f"a merge tool takes two sides, but there are more in {conflict_line(many[0])}",
+            hint="take one with `pyvcs resolve --side N`, or edit the file",
+        )
     for item in items:
         made = _run_tool(repository, item, tool)
         place, at = item.conflict.path, item.conflict.pointer
@@ -113,11 +141,10 @@ def _run_tool(repository: Repository, item: OpenConflict, tool: str) -> bytes:
     import subprocess
     import tempfile
 
-    from pyvcs.cli.format.conflict import SIDES
-
     name = os.fsdecode(item.conflict.path.rpartition(b"/")[2])
     suffix = os.path.splitext(name)[1] if item.conflict.pointer is None else ".json"
-    contents = {side.upper(): _content(repository, item, item.side(side).oid) for side in SIDES}
+    sides = {"BASE": item.conflict.base, "OURS": item.ours, "THEIRS": item.theirs}
+    contents = {name: _content(repository, item, side) for name, side in sides.items()}
     contents["MERGED"] = _shown(repository, item)
     with tempfile.TemporaryDirectory(prefix="pyvcs-") as folder:
         files = {name: os.path.join(folder, name.lower() + suffix) for name in contents}
@@ -140,17 +167,25 @@ def _run_tool(repository: Repository, item: OpenConflict, tool: str) -> bytes:
         return made
 
 
-def _content(repository: Repository, item: OpenConflict, oid: Oid | None) -> bytes:
-    """Return the content of a side. A value is JSON on one line."""
-    content = b"" if oid is None else repository.store.blob(oid)
-    return content + b"\n" if oid is not None and item.conflict.pointer is not None else content
+def _content(repository: Repository, item: OpenConflict, side: ConflictSide) -> bytes:
+    """Return the content of a side. A value is JSON on one line; an order is its whole list."""
+    if side.oid is None:
+        return b""
+    if item.conflict.pointer is None:
+        return repository.store.blob(side.oid)
+    try:
+        value = value_with_side(repository, item, side)
+    except NotJson as error:
+        place = conflict_line(item.conflict)
+        raise Refused(f"{place}: {error}", hint="run `pyvcs resolve` without a side") from None
+    return b"" if value is ABSENT else dump_json(value) + b"\n"
 
 
 def _shown(repository: Repository, item: OpenConflict) -> bytes:
     """Return the current content of the working tree: the file, or our side of a value."""
     if item.conflict.pointer is None:
         return repository.worktree.read(item.conflict.path) or b""
-    return _content(repository, item, item.ours.oid)
+    return _content(repository, item, item.ours)
 
 
 def _print(
@@ -162,12 +197,14 @@ def _print(
         write_json([{"oid": str(item.oid), **conflict_shape(item.conflict)} for item in done])
         return
     repository = session.repository
-    for item in one_per_place(repository, done):
+    for item in done:
         write(f"resolved {conflict_line(item.conflict)}")
-        if take is not None and take != "both":
-            info(f"  took {take}: {side_line(repository, item, item.side(take))}")
+        if take is not None and take != "both" and (side := item.side(take)):
+            name = f"side {take}" if isinstance(take, int) else take
+            info(f"  took {name}: {side_line(repository, item, side)}")
         path = item.conflict.path
         content = repository.worktree.read(path) or b""
         if any(has_markers(each.conflict, content) for each in done if each.conflict.path == path):
             info(f"note: {path_text(path)} still contains conflict markers")
-    info("hint: `pyvcs commit` records it")
+    if done:
+        info("hint: `pyvcs commit` records it")

@@ -4,17 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pyvcs.cli.format.json import Shape, conflict_shape, oid_shape
+from pyvcs.cli.format.json import Shape, conflict_shape, oid_shape, time_shape
+from pyvcs.cli.format.text import time_text
 from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.sides import marker_label
 from pyvcs.worktree.path_text import path_text
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from pyvcs.conflicts.open_conflict import OpenConflict, SideName
     from pyvcs.objects.conflict import ConflictSide
+    from pyvcs.objects.oid import Oid
     from pyvcs.repository import Repository
 
 _SHOWN = 60
+_MACHINE_DIGITS = 8
 SIDES: tuple[SideName, ...] = ("base", "ours", "theirs")
 
 _EDIT = "take a side, or edit the file, then `resolve` without a side"
@@ -22,7 +26,8 @@ _KEEP = "keep it (`resolve` without a side), or take the side that deleted it"
 ADVICE = {
     ConflictKind.CONTENTS: "edit the file between the markers, or take a side",
     ConflictKind.ADD_ADD: "edit the file between the markers, or take a side",
-    ConflictKind.BINARY: _EDIT,
+    ConflictKind.BINARY: "take a side, or delete the copy that you don't want",
+    ConflictKind.UNMERGED: _EDIT,
     ConflictKind.MODIFY_DELETE: _KEEP,
     ConflictKind.FILE_DIRECTORY: "take a side, or rename one of the two",
     ConflictKind.RENAME_RENAME: "take the side with the right name, or delete one of the two",
@@ -33,7 +38,7 @@ ADVICE = {
     ConflictKind.NAME: "take a side, or rename one of the two",
     ConflictKind.VALUE: "take a side, or give a --value",
     ConflictKind.VALUE_DELETE: "take a side, or give a --value",
-    ConflictKind.ORDER: "take a side, or edit the list",
+    ConflictKind.ORDER: "take the order of a side, or edit the list",
     ConflictKind.KEY: "remove one of the two members, then `resolve` without a side",
     ConflictKind.REVIEW: "look at the file, then `resolve` without a side",
 }
@@ -46,21 +51,26 @@ def advice(kind: str) -> str:
 
 
 def side_lines(repository: Repository, item: OpenConflict) -> Iterator[str]:
-    """Yield a line for each side; those that are neither ours nor theirs are called `other`."""
-    named = {name: item.side(name) for name in SIDES}
-    others = [side for side in item.conflict.sides if side not in named.values()]
-    for name, side in (*named.items(), *(("other", side) for side in others)):
+    """Yield a line for each side. Three or more have the numbers that `resolve --side` takes."""
+    sides = item.conflict.sides
+    named = [("base", item.conflict.base), ("ours", item.ours), ("theirs", item.theirs)]
+    if len(sides) > 2:
+        named[1:] = (
+            (f"side {n}{' (ours)' * (side is item.ours)}", side) for n, side in enumerate(sides, 1)
+        )
+    for name, side in named:
         yield f"{name + ':':7} {side_line(repository, item, side)}"
 
 
 def side_line(repository: Repository, item: OpenConflict, side: ConflictSide) -> str:
-    """Return the value of a side and its commit, such as `"Soup"  [3f2a9c Ada: a soup]`."""
+    """Return the value of a side, and who wrote it, where and when."""
     if side.oid is None or side.mode is None:
         held = "(nothing)"
     elif item.conflict.pointer is not None:
         from pyvcs.cli.format.json_changes import with_aliases
+        from pyvcs.conflicts.answers import side_text
 
-        text = with_aliases(repository.store.blob(side.oid).decode("utf-8", "replace").strip())
+        text = with_aliases(side_text(repository, item, side).decode("utf-8", "replace").strip())
         held = text if len(text) <= _SHOWN else text[:_SHOWN] + "…"
     else:
         held = f"{side.mode.word} {side.oid.short()}"
@@ -70,25 +80,45 @@ def side_line(repository: Repository, item: OpenConflict, side: ConflictSide) ->
 
 def _origin_text(repository: Repository, item: OpenConflict, side: ConflictSide) -> str:
     from pyvcs.conflicts.origins import origin
-    from pyvcs.merge.tree.merge_entries import marker_label
 
     oid = origin(repository, item, side)
     if oid is None:
-        return marker_label(side.label)
+        return marker_label(side.label).decode()
     commit = repository.store.commit(oid)
-    author = "canonical merge" if commit.author is None else commit.author.name
-    return f"{oid.short()} {author}: {commit.subject}"
+    who = "canonical merge" if commit.author is None else commit.author.name
+    if commit.replica == repository.id:
+        who += " on this machine"
+    elif commit.replica is not None:
+        who += f" on machine {commit.replica[:_MACHINE_DIGITS]}"
+    return f"{oid.short()} {who}, {time_text(commit.authored)}: {commit.subject}"
 
 
 def open_conflict_shape(repository: Repository, item: OpenConflict) -> Shape:
-    """Return an open conflict as JSON, with the commit of each side."""
+    """Return an open conflict as JSON, with the commit, author, replica and time of each side."""
     from pyvcs.conflicts.origins import origin
 
-    sides = item.conflict.sides
+    conflict = item.conflict
+    made_by = [origin(repository, item, side) for side in (conflict.base, *conflict.sides)]
+    ours, theirs = conflict.sides.index(item.ours), conflict.sides.index(item.theirs)
     return {
         "oid": str(item.oid),
-        **conflict_shape(item.conflict),
-        "ours": sides.index(item.ours),
-        "theirs": sides.index(item.theirs),
-        "made_by": {name: oid_shape(origin(repository, item, item.side(name))) for name in SIDES},
+        **conflict_shape(conflict),
+        "ours": ours,
+        "theirs": theirs,
+        "made_by": dict(
+            zip(SIDES, (oid_shape(made_by[n + 1]) for n in (-1, ours, theirs)), strict=True)
+        ),
+        "origins": [_origin_shape(repository, oid) for oid in made_by[1:]],
+    }
+
+
+def _origin_shape(repository: Repository, oid: Oid | None) -> Shape | None:
+    if oid is None:
+        return None
+    commit = repository.store.commit(oid)
+    return {
+        "commit": str(oid),
+        "author": commit.author and {"name": commit.author.name, "email": commit.author.email},
+        "replica": commit.replica,
+        "time": time_shape(commit.authored),
     }

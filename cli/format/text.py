@@ -74,8 +74,8 @@ def conflict_line(conflict: Conflict) -> str:
 
 
 def conflict_lines(conflicts: Iterable[Conflict]) -> list[str]:
-    """Return a line for each place in conflict, even if more than two sides disagree there."""
-    return [conflict_line(each) for each in {each.place: each for each in conflicts}.values()]
+    """Return a line for each conflict. Several orders in one list share theirs."""
+    return [*dict.fromkeys(map(conflict_line, conflicts))]
 
 
 def some_paths(paths: Collection[bytes], limit: int = 5) -> str:

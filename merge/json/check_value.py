@@ -8,7 +8,7 @@ from typing import cast
 
 from pyvcs.merge.json.number import Json, Number
 from pyvcs.merge.json.pointer import join_pointer
-from pyvcs.merge.json.value import MAX_BITS, MAX_DEPTH, UNKNOWN
+from pyvcs.merge.json.value import MAX_BITS, MAX_DEPTH
 
 _VALID = {str, bool, type(None), Number}
 """Types whose values are all valid."""
@@ -16,11 +16,8 @@ _VALID = {str, bool, type(None), Number}
 _LIMIT = 1 << MAX_BITS
 
 
-def check_json(value: object, *, unknown: bool = False) -> Json:
-    """Return the value itself. Raises ValueError if it is not JSON, or nested too deeply.
-
-    With `unknown`, it may contain UNKNOWN.
-    """
+def check_json(value: object) -> Json:
+    """Return the value itself. Raises ValueError if it is not JSON, or nested too deeply."""
     level = [value]
     for _ in range(MAX_DEPTH + 1):
         containers: dict[int, dict[object, object] | list[object]] = {}  # by id: each once
@@ -30,7 +27,7 @@ def check_json(value: object, *, unknown: bool = False) -> Json:
             if isinstance(item, (dict, list)):
                 containers[id(item)] = item
             elif not isinstance(item, (int, float)) or not -_LIMIT < item < _LIMIT:
-                _check_scalar(item, unknown=unknown)
+                _check_scalar(item)
         level = []
         names: set[object] = set()
         for each in containers.values():
@@ -46,51 +43,49 @@ def check_json(value: object, *, unknown: bool = False) -> Json:
     raise ValueError(f"nested deeper than {MAX_DEPTH}")
 
 
-def _check_scalar(item: object, *, unknown: bool) -> None:
+def _check_scalar(item: object) -> None:
     if isinstance(item, float) and not isfinite(item):
         raise ValueError(f"{item!r} is not a JSON value")
     if isinstance(item, int) and item.bit_length() > MAX_BITS:
         raise ValueError(f"an integer has at most {MAX_BITS:,} bits")
-    if not isinstance(item, (str, int, float, Number)) and not (unknown and item is UNKNOWN):
-        raise ValueError(
+    if not isinstance(item, (str, int, float, Number)):
+        raise ValueError(  # noqa: TRY004 - callers catch one error for all invalid values
             f"a {type(item).__name__} is not a JSON value; "
             "pass dict, list, str, int, float, bool or None"
         )
 
 
-def check_argument(name: str, value: object, *, unknown: bool = False) -> None:
+def check_argument(name: str, value: object) -> None:
     """Raise ValueError if an argument is not JSON. The error names the argument and the place.
-
-    With `unknown`, it may contain UNKNOWN.
 
     >>> check_argument("ours", {"sizes": [1.5, float("inf")]})
     Traceback (most recent call last):
     ValueError: ours at /sizes/1: inf is not a JSON value
     """
     try:
-        check_json(value, unknown=unknown)
+        check_json(value)
     except ValueError as error:
-        pointer = join_pointer(_path_to_error(value, unknown=unknown))
+        pointer = join_pointer(_path_to_error(value))
         raise ValueError(
             f"{name} at {pointer:.100}: {error}" if pointer else f"{name}: {error}"
         ) from None
 
 
-def _path_to_error(value: object, *, unknown: bool) -> Iterator[str]:
+def _path_to_error(value: object) -> Iterator[str]:
     """Yield the keys and indices that lead to the innermost value that is not JSON."""
     for _ in range(MAX_DEPTH):
         items = value.items() if isinstance(value, dict) else ()
         members = enumerate(value) if isinstance(value, list) else items
-        found = next(((key, item) for key, item in members if not _is_json(item, unknown)), None)
+        found = next(((key, item) for key, item in members if not _is_json(item)), None)
         if found is None:
             return
         key, value = found
         yield str(key)
 
 
-def _is_json(value: object, unknown: bool) -> bool:
+def _is_json(value: object) -> bool:
     try:
-        check_json(value, unknown=unknown)
+        check_json(value)
     except ValueError:
         return False
     return True

@@ -19,24 +19,24 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any
 
-    from pyvcs.merge.json.value import BaseValue
+    from pyvcs.merge.json.value import SideValue
 
 _written: Callable[[Any, int], bytes] = marshal.dumps
 _PLAIN = 2
 """Version of marshal's format. Later versions may write the same value in different ways."""
 
 
-def equal_values(a: BaseValue, b: BaseValue) -> bool:
+def equal_values(a: SideValue, b: SideValue) -> bool:
     """Whether two values are equal, whatever the order of keys and the format of numbers."""
     return a is b or (a == b and (_written_alike(a, b) or _agree(a, b, exactly=False)))
 
 
-def identical_values(a: BaseValue, b: BaseValue) -> bool:
+def identical_values(a: SideValue, b: SideValue) -> bool:
     """Whether two values are equal, with the same order of keys and format of numbers."""
     return a is b or (a == b and (_written_alike(a, b) or _agree(a, b, exactly=True)))
 
 
-def _written_alike(a: BaseValue, b: BaseValue) -> bool:
+def _written_alike(a: SideValue, b: SideValue) -> bool:
     """Whether marshal writes the same bytes for two equal values. False if it can't write them."""
     if type(a) is str or (type(a) is type(b) is list and all(map(is_, a, b))):
         return True
@@ -46,11 +46,11 @@ def _written_alike(a: BaseValue, b: BaseValue) -> bool:
         return False
 
 
-def _agree(a: BaseValue, b: BaseValue, *, exactly: bool) -> bool:
+def _agree(a: SideValue, b: SideValue, *, exactly: bool) -> bool:
     """Whether equal values have equal booleans; with `exactly`, also key order and formats."""
-    pairs: list[tuple[BaseValue, BaseValue]] = [(a, b)]
-    left: Sequence[BaseValue]
-    right: Sequence[BaseValue]
+    pairs: list[tuple[SideValue, SideValue]] = [(a, b)]
+    left: Sequence[SideValue]
+    right: Sequence[SideValue]
     while pairs:
         a, b = pairs.pop()
         if isinstance(a, dict) and isinstance(b, dict):
@@ -73,7 +73,7 @@ def _agree(a: BaseValue, b: BaseValue, *, exactly: bool) -> bool:
     return True
 
 
-def _scalars_agree(left: Sequence[BaseValue], right: Sequence[BaseValue], *, exactly: bool) -> bool:
+def _scalars_agree(left: Sequence[SideValue], right: Sequence[SideValue], *, exactly: bool) -> bool:
     """Whether equal scalars agree pairwise, as in `_agree`."""
     kinds = list(map(type, left))
     alike = all(map(is_, kinds, map(type, right)))

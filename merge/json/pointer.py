@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
-from pyvcs.merge.json.value import ABSENT, BaseValue, Json, SideValue
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
 
 _INDEX = re.compile("0|[1-9][0-9]{0,11}")
 
@@ -49,7 +49,7 @@ def ancestors(pointer: str) -> Iterator[str]:
         end = pointer.find("/", end + 1)
 
 
-def resolve_pointer(document: Json, pointer: str) -> BaseValue:
+def resolve_pointer(document: Json, pointer: str) -> SideValue:
     """Return the value at a pointer, or ABSENT."""
     value = document
     for token in split_pointer(pointer):

@@ -10,15 +10,12 @@ Not handled. A key that was renamed and its value edited; moves from one contain
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Iterator
 
 from pyvcs.merge.json.equality import ValueKeys, equal_values
 from pyvcs.merge.json.json_diff import matching_items, renamed_members
 from pyvcs.merge.json.pointer import escape_token, split_pointer
 from pyvcs.merge.json.value import Json
-
-_INDEX = re.compile(r"/[0-9]+(?=/|\Z)")
 
 
 def find_previous_paths(
@@ -34,30 +31,6 @@ def find_previous_paths(
     previous = PreviousPaths(before, after)
     found = ((pointer, previous.find(pointer, changed_too=changed_too)) for pointer in pointers)
     return {pointer: place for pointer, place in found if place is not None}
-
-
-def follow_items(before: Json, after: Json, pointers: Collection[str]) -> dict[str, str]:
-    """Return the later pointers of values in list items, which may have moved.
-
-    If an item doesn't exist any more, its pointers are missing.
-
-    >>> follow_items([{"id": 1}, {"id": 2}], [{"id": 3}, {"id": 1}, {"id": 2}], ["/1/name"])
-    {'/1/name': '/2/name'}
-    """
-    ends = {pointer: _end_of_item(pointer) for pointer in pointers}
-    items = {pointer[:end] for pointer, end in ends.items()}
-    found = find_previous_paths(after, before, items, changed_too=True)
-    return {
-        pointer: found[pointer[:end]] + pointer[end:]
-        for pointer, end in ends.items()
-        if pointer[:end] in found
-    }
-
-
-def _end_of_item(pointer: str) -> int:
-    """Return the length of the longest part of a pointer that leads to a list item, or to a key
-    that looks like one."""
-    return max((index.end() for index in _INDEX.finditer(pointer)), default=0)
 
 
 class PreviousPaths:

@@ -37,8 +37,6 @@ __all__ = [
     "MAX_BYTES",
     "MAX_DEPTH",
     "MAX_NUMBER_LENGTH",
-    "UNKNOWN",
-    "BaseValue",
     "DuplicateKey",
     "Json",
     "JsonDocument",
@@ -48,7 +46,6 @@ __all__ = [
     "Number",
     "SideValue",
     "dump_json",
-    "holds_unknown",
     "parse_json",
 ]
 
@@ -66,10 +63,9 @@ MAX_BITS = 3_000
 
 
 class Missing(Enum):
-    """Markers for a value that doesn't exist or isn't known."""
+    """The type of ABSENT."""
 
     ABSENT = "absent"
-    UNKNOWN = "unknown"
 
     def __repr__(self) -> str:
         return self.name
@@ -77,11 +73,6 @@ class Missing(Enum):
 
 ABSENT: Final = Missing.ABSENT
 """This version does not have the value."""
-
-UNKNOWN: Final = Missing.UNKNOWN
-"""A value of a virtual base that was in conflict itself."""
-
-BaseValue: TypeAlias = "Json | Literal[Missing.ABSENT, Missing.UNKNOWN]"
 
 SideValue: TypeAlias = "Json | Literal[Missing.ABSENT]"
 
@@ -249,7 +240,7 @@ def _check_strings(value: Json) -> None:
                     raise NotJson(f"{text!r} contains a lone surrogate") from None
 
 
-def all_values(value: BaseValue) -> Iterator[BaseValue]:
+def all_values(value: SideValue) -> Iterator[SideValue]:
     """Yield a value and all values within it."""
     rest = [value]
     while rest:
@@ -259,8 +250,3 @@ def all_values(value: BaseValue) -> Iterator[BaseValue]:
             rest.extend(item.values())
         elif isinstance(item, list):
             rest.extend(item)
-
-
-def holds_unknown(value: Json) -> bool:
-    """Whether a value contains UNKNOWN."""
-    return any(isinstance(item, Missing) for item in all_values(value))

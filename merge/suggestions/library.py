@@ -11,7 +11,7 @@ from pyvcs.objects.quick_stdlib.dataclasses import replace
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping, Sequence
+    from collections.abc import Mapping, Sequence
     from typing import Any, Literal
 
     from pyvcs.merge.documents.merge_document import MergedJsonText
@@ -57,23 +57,19 @@ def merge_json_text(
     base: bytes | None,
     ours: bytes,
     theirs: bytes,
-    unknown: Collection[str] = (),
     rules: FileRules | Mapping[str, Any] = NO_RULES,
     syntax: Literal["json", "jsonc", "jsonl"] = "json",
 ) -> MergedJsonText:
     """Merge JSON documents as `merge_json` does, and keep their formatting.
 
-    Base is None if both sides added the document. `unknown` are pointers (RFC 6901) to values of a
-    virtual base that was itself in conflict there. `syntax` is "json", "jsonc" (with comments and
+    Base is None if both sides added the document. `syntax` is "json", "jsonc" (with comments and
     trailing commas) or "jsonl" (JSON Lines, which are a list of records). Raises NotJson if a
     version is invalid, or if both sides changed the same comment.
     """
     from pyvcs.merge.documents.json_text import JSONC, JSONL
     from pyvcs.merge.documents.merge_document import merge_json_text as engine
 
-    merged = engine(
-        base=base, ours=ours, theirs=theirs, unknown=unknown, rules=rules, syntax=syntax
-    )
+    merged = engine(base=base, ours=ours, theirs=theirs, rules=rules, syntax=syntax)
     if merged.is_clean:
         return merged
     document = (JSONL if syntax == "jsonl" else JSONC).read(merged.content)

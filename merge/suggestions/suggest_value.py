@@ -9,7 +9,7 @@ from typing import Any
 from pyvcs.merge.file_format import is_lock_file
 from pyvcs.merge.json.equality import ValueKeys, canonical_text, equal_values
 from pyvcs.merge.json.pointer import resolve_pointer
-from pyvcs.merge.json.value import ABSENT, Json, SideValue, holds_unknown
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.json.value_merge import JsonConflict
 from pyvcs.merge.result import ConflictKind, Suggestion
 from pyvcs.merge.suggestions.manifests import Versions, is_dependency, versions_at
@@ -38,8 +38,6 @@ def suggest_value(conflict: JsonConflict, document: Json, path: bytes = b"") -> 
     >>> suggest_value(conflict, {"version": "1.9.0"}, b"package.json").value
     '1.10.0'
     """
-    if conflict.base is not ABSENT and holds_unknown(conflict.base):
-        return None
     if conflict.kind is ConflictKind.ORDER:
         return _keep_both(conflict, document)
     versions = versions_at(path, conflict.pointer)

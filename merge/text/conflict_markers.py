@@ -2,9 +2,8 @@
 
 Idea.        Markers are lines of one repeated character: `<` opens ours, `|` the base (styles diff3
              and zdiff3), `=` theirs, and `>` closes. They have seven characters, as in git, or more
-             if the content itself contains lines that look like markers. If a side already has a
-             conflict, each version in it becomes a side, between `=` and a label, so that markers
-             never nest.
+             if the content itself contains lines that look like markers. A third side and all
+             further ones are between `=` and a label, so that markers never nest.
 Invariant.   No line of the content starts with a marker of the same length.
 Cost.        Linear in the content.
 Source.      The layout is that of git merge-file (git-merge-file documentation, 2.39).
@@ -19,14 +18,7 @@ from itertools import chain
 from pyvcs.merge.result import Chunk
 from pyvcs.merge.sequence.myers import common_prefix, common_suffix
 from pyvcs.merge.text.line_endings import LF, line_ending
-from pyvcs.merge.text.parse_conflicts import (
-    ShownConflict,
-    Side,
-    base_version,
-    find_conflicts,
-    is_conflict,
-    versions,
-)
+from pyvcs.merge.text.parse_conflicts import Block, Side
 from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 
 TYPE_CHECKING = False
@@ -34,6 +26,9 @@ if TYPE_CHECKING:
     from typing import Literal, TypeAlias
 
 Style: TypeAlias = "Literal['merge', 'diff3', 'zdiff3']"
+
+Text: TypeAlias = "Sequence[bytes | Block]"
+"""The parts of a text: whole lines, and conflicts."""
 
 STYLES: tuple[Style, ...] = ("merge", "diff3", "zdiff3")
 """merge shows both sides; diff3 also the base; zdiff3 moves lines that both sides start or end with
@@ -47,6 +42,10 @@ MARKER_LENGTH = 7
 
 _SIGNS = (b"<", b"|", b"=", b">")
 _QUOTED = rb"(?m)^(<+|\|+|=+|>+)"
+
+
+class MarkersTooLong(ValueError):
+    """The markers of a text would exceed MAX_MARKER_BYTES."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,72 +80,40 @@ def render(
     """Return chunks of lines as one text, with conflicts between markers.
 
     Markers have `min_length` characters (at least 1), or more if the content contains markers.
-    Raises ValueError if they would have more than MAX_MARKER_BYTES together.
+    Raises MarkersTooLong if they would have more than MAX_MARKER_BYTES together.
     """
+    text = [as_block(c, labels) if c.is_conflict else b"".join(c.result) for c in chunks]
+    return write_blocks(text, style=style, min_length=min_length)
+
+
+def as_block(chunk: Chunk[bytes], labels: Labels) -> Block:
+    """Return a chunk in conflict with the labels of its sides."""
+    base, *sides = map(Side, labels.as_bytes(), (chunk.base, chunk.ours, chunk.theirs))
+    return Block(base, tuple(sides))
+
+
+def write_blocks(text: Text, *, style: Style = "diff3", min_length: int = MARKER_LENGTH) -> bytes:
+    """Return a text with markers around its blocks, as `render` does."""
     if min_length < 1:
         raise ValueError(f"the length of a marker must be at least 1, not {min_length}")
-    chunks = tuple(chunks)
-    if not any(chunk.is_conflict for chunk in chunks):
-        return b"".join(chain.from_iterable(chunk.result for chunk in chunks))
-    pieces = [_conflict(chunk, labels) if chunk.is_conflict else chunk.result for chunk in chunks]
-    length = marker_length(chain.from_iterable(map(_quotable, pieces)), min_length)
-    if 4 * length * sum(chunk.is_conflict for chunk in chunks) > MAX_MARKER_BYTES:
-        raise ValueError(f"the conflict markers would have more than {MAX_MARKER_BYTES:,} bytes")
+    plain = [part for part in text if isinstance(part, bytes)]
+    if len(plain) == len(text):
+        return b"".join(plain)
+    quoted = (_lines_of(part) for part in text if isinstance(part, Block))
+    length = marker_length(chain(plain, *quoted), min_length)
+    if 4 * length * (len(text) - len(plain)) > MAX_MARKER_BYTES:
+        raise MarkersTooLong(f"the markers would have more than {MAX_MARKER_BYTES:,} bytes")
     out: list[bytes] = []
-    for piece in pieces:
-        if isinstance(piece, ShownConflict):
-            write_conflict(out, piece, style, length)
+    for part in text:
+        if isinstance(part, Block):
+            write_conflict(out, part, style, length)
         else:
-            out.extend(piece)
+            out.append(part)
     return b"".join(out)
 
 
-def take_side(content: bytes, *, ours: bytes, theirs: bytes, taken: str) -> bytes:
-    """Return a text in which conflicts between ours and theirs are resolved for one side.
-
-    `ours` and `theirs` are the labels of the sides. `taken` is "base", "ours", "theirs" or "both"
-    (first ours, then theirs). In a conflict with more than two sides, taking ours or theirs only
-    removes the other one of the two.
-    """
-    out: list[bytes] = []
-    done = 0
-    for start, end, conflict in find_conflicts(content, (ours, theirs)):
-        mine, others = ([s for s in conflict.sides if s.comes_from(x)] for x in (ours, theirs))
-        if not mine or not others:
-            continue
-        out.append(content[done:start])
-        done = end
-        kept = {"ours": mine, "theirs": others}.get(taken, conflict.sides)
-        left = [side for side in conflict.sides if side in kept or side not in (*mine, *others)]
-        if taken == "base":
-            out += conflict.version()
-        elif taken == "both":
-            out += chain(*(side.lines for side in dict.fromkeys((*mine, *conflict.sides))))
-        elif len(left) > 1:
-            length = end - start - len(content[start:end].lstrip(b"<"))
-            write_conflict(out, ShownConflict(conflict.base, tuple(left)), "diff3", length)
-        else:
-            out += left[0].lines
-    return b"".join([*out, content[done:]])
-
-
-def _conflict(chunk: Chunk[bytes], labels: Labels) -> ShownConflict:
-    base_label, our_label, their_label = labels.as_bytes()
-    labels_of: dict[tuple[bytes, ...], dict[bytes, None]] = {}
-    for side in (*versions(chunk.ours, our_label), *versions(chunk.theirs, their_label)):
-        labels_of.setdefault(side.lines, {}).update(dict.fromkeys(side.label.split(b" ")))
-    sides = tuple(Side(b" ".join(labels), lines) for lines, labels in labels_of.items())
-    return ShownConflict(Side(base_label, base_version(chunk.base)), sides)
-
-
-def _quotable(piece: ShownConflict | Sequence[bytes]) -> Iterable[bytes]:
-    """Yield the lines that may look like markers, except those of conflicts from before."""
-    if isinstance(piece, ShownConflict):
-        return chain(piece.version(), *(side.lines for side in piece.sides))
-    text = b"".join(piece)
-    if _SIGNS[0] * MARKER_LENGTH not in text:
-        return (text,)
-    return (line for line in piece if not is_conflict(line))
+def _lines_of(block: Block) -> Iterable[bytes]:
+    return chain.from_iterable(side.lines for side in (block.base, *block.sides) if side)
 
 
 def marker_length(contents: Iterable[bytes], min_length: int = MARKER_LENGTH) -> int:
@@ -160,7 +127,7 @@ def marker_length(contents: Iterable[bytes], min_length: int = MARKER_LENGTH) ->
     return max((min_length, *(length + 1 for length in lengths if length >= min_length)))
 
 
-def write_conflict(out: list[bytes], conflict: ShownConflict, style: Style, length: int) -> None:
+def write_conflict(out: list[bytes], conflict: Block, style: Style, length: int) -> None:
     """Append a conflict with its markers to the lines of a text."""
     first, *others = conflict.sides
     last = others.pop() if others else first
@@ -169,8 +136,7 @@ def write_conflict(out: list[bytes], conflict: ShownConflict, style: Style, leng
     if style != "diff3" and not others:
         head = common_prefix(ours, theirs)
         tail = common_suffix(ours[head:], theirs[head:])
-    lines = chain(conflict.version(), *(side.lines for side in conflict.sides))
-    end = line_ending(b"".join(lines)) or LF
+    end = line_ending(b"".join(_lines_of(conflict))) or LF
     out.extend(ours[:head])
     out.append(_marker(b"<", length, first.label, end))
     _write_side(out, ours[head : len(ours) - tail], end)

@@ -16,7 +16,6 @@ from pyvcs.merge.text.line_endings import (
     with_line_ending,
 )
 from pyvcs.merge.text.lines import end_lines, split_lines
-from pyvcs.merge.text.parse_conflicts import find_conflicts
 from pyvcs.merge.text.split_conflicts import split_conflict
 from pyvcs.objects.arguments import check_bytes, check_choice, check_type
 from pyvcs.objects.quick_stdlib.dataclasses import dataclass
@@ -63,19 +62,6 @@ class MergedText:
         return not self.conflicts
 
 
-def _elements(content: bytes, open_conflicts: Sequence[Labels]) -> list[bytes]:
-    """Return the lines of a text, with each open conflict as one element."""
-    if not open_conflicts:
-        return split_lines(content)
-    elements: list[bytes] = []
-    done = 0
-    labels = {label for each in open_conflicts for label in each.as_bytes()[1:]}
-    for start, end, _ in find_conflicts(content, labels):
-        elements += [*split_lines(content[done:start]), content[start:end]]
-        done = end
-    return elements + split_lines(content[done:])
-
-
 def merge_text(
     *,
     base: bytes,
@@ -84,7 +70,6 @@ def merge_text(
     labels: Labels | None = None,
     style: Style = "diff3",
     marker_length: int = MARKER_LENGTH,
-    open_conflicts: Sequence[Labels] = (),
     diff3: Callable[..., Merged[bytes]] = diff3_as_git,
     resolve: Resolve | None = None,
 ) -> MergedText:
@@ -95,8 +80,6 @@ def merge_text(
     don't merge binary content or UTF-16 by lines.
 
     Conflict markers have `marker_length` characters, or more if the content contains markers.
-    `open_conflicts` are the labels of conflicts that a side already contains. Each of these merges
-    like a single line; if it is in conflict again, the markers show all sides.
     `diff3` merges the three lists of lines. `resolve` returns the lines that resolve a conflict, or
     None.
 
@@ -106,16 +89,29 @@ def merge_text(
     check_bytes(base=base, ours=ours, theirs=theirs)
     check_choice("style", style, STYLES)
     check_type("labels", labels, Labels, type(None))
-    b, o, t = (_elements(side, open_conflicts) for side in (base, ours, theirs))
+    chunks = merge_lines(base, ours, theirs, style=style, diff3=diff3, resolve=resolve)
+    content = render(chunks, labels=labels or Labels(), style=style, min_length=marker_length)
+    return MergedText(content, _conflicts(chunks))
+
+
+def merge_lines(
+    base: bytes,
+    ours: bytes,
+    theirs: bytes,
+    *,
+    style: Style,
+    diff3: Callable[..., Merged[bytes]],
+    resolve: Resolve | None,
+) -> Sequence[Chunk[bytes]]:
+    """Return the chunks of the merge that `merge_text` writes."""
+    b, o, t = map(split_lines, (base, ours, theirs))
     merged = diff3(base=b, ours=o, theirs=t)
-    if not merged.is_clean and not open_conflicts:
+    if not merged.is_clean:
         newline = merge_line_endings(base=base, ours=ours, theirs=theirs)
         converted = [with_line_ending(text, newline) for text in (base, ours, theirs)]
         if newline != MIXED and converted != [base, ours, theirs]:
             b, o, t = map(split_lines, converted)
             merged = diff3(base=b, ours=o, theirs=t)
-    if merged.is_clean:
-        return MergedText(b"".join(merged.result), ())
     chunks = merged.chunks
     if resolve is not None:
         chunks = tuple(resolve_conflicts(chunks, resolve, line_ending(base) or LF))
@@ -125,9 +121,7 @@ def merge_text(
         else [chunk]
         for chunk in chunks
     )
-    chunks = tuple(chain.from_iterable(parts))
-    content = render(chunks, labels=labels or Labels(), style=style, min_length=marker_length)
-    return MergedText(content, _conflicts(chunks))
+    return tuple(chain.from_iterable(parts))
 
 
 def resolve_conflicts(

@@ -50,7 +50,6 @@ def merge_words(
     labels: Labels | None = None,
     style: Style = "diff3",
     marker_length: int = MARKER_LENGTH,
-    open_conflicts: Sequence[Labels] = (),
 ) -> MergedText:
     r"""Merge a file like `merge_text`, but by words where lines conflict.
 
@@ -68,7 +67,6 @@ def merge_words(
         labels=labels,
         style=style,
         marker_length=marker_length,
-        open_conflicts=open_conflicts,
         resolve=resolve_by_words,
     )
 

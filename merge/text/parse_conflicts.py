@@ -1,12 +1,12 @@
 """Parse text with conflict markers, also if a conflict has more than two sides.
 
-The label of a marker names the commits that a side comes from, separated by spaces if the side went
-through several merges.
+The label of a marker names the commits that a side comes from, each with its author:
+`51a08bd55234 Ada + 57e46153212c Bob`.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator
 
 from pyvcs.objects.arguments import check_bytes
 from pyvcs.objects.quick_stdlib.dataclasses import dataclass
@@ -46,21 +46,35 @@ class Side(NamedTuple):
     label: bytes
     lines: tuple[bytes, ...]
 
-    def comes_from(self, label: bytes) -> bool:
-        """Return whether the side comes from a commit in this label."""
-        return not {label, *label.split(b"+")}.isdisjoint(self.label.split(b" "))
 
-
-class ShownConflict(NamedTuple):
+class Block(NamedTuple):
     """A conflict between markers, with any number of sides. Style merge has no base."""
 
     base: Side | None
     sides: tuple[Side, ...]
 
-    def version(self, label: bytes = b"") -> tuple[bytes, ...]:
-        """Return the lines of the side from the commit in this label, or else of the base."""
-        of_base = () if self.base is None else self.base.lines
-        return next((side.lines for side in self.sides if side.comes_from(label)), of_base)
+    def side_of(self, label: bytes) -> Side | None:
+        """Return the side that comes from the commits in a label, or from one of them."""
+        wanted = set(commits_in(label))
+        found = [side for side in self.sides if not wanted.isdisjoint(commits_in(side.label))]
+        return min(found, key=lambda side: len(wanted ^ {*commits_in(side.label)}), default=None)
+
+
+def commits_in(label: bytes) -> list[bytes]:
+    """Return the commits that the label of a marker names.
+
+    >>> commits_in(b"51a08bd55234 Ada Byron + 57e46153212c")
+    [b'51a08bd55234', b'57e46153212c']
+    """
+    return [part.strip(b" ").partition(b" ")[0] for part in label.split(b"+")]
+
+
+def has_markers(content: bytes, commits: Collection[bytes]) -> bool:
+    """Return whether a text contains a marker that names one of these commits, even if indented."""
+    import re
+
+    labels = re.findall(rb"(?m)^[ \t]*[<=>]{7,} ([^\r\n]*)", content) if commits else ()
+    return any(commit in commits for label in labels for commit in commits_in(label))
 
 
 def parse_conflicts(content: bytes) -> tuple[Piece, ...]:
@@ -90,59 +104,28 @@ def parse_conflicts(content: bytes) -> tuple[Piece, ...]:
     return tuple(pieces)
 
 
-def find_conflicts(
-    content: bytes, labels: Collection[bytes]
-) -> Iterator[tuple[int, int, ShownConflict]]:
-    """Yield start, end and sides of each conflict in which two sides have these labels.
+def find_conflicts(content: bytes, commits: Collection[bytes]) -> Iterator[tuple[int, int, Block]]:
+    """Yield start, end and sides of each conflict in which two sides name one of these commits.
 
     If a conflict contains another one, only the outer one counts.
     """
     import re
 
     lengths = {len(run) for run in re.findall(rb"^<{7,}", content, re.MULTILINE)}
-    found: list[tuple[int, int, ShownConflict]] = []
-    for length in sorted(lengths, reverse=True):
-        for start, end, conflict in _conflicts(content, length):
-            known = [side for side in conflict.sides if any(map(side.comes_from, labels))]
-            if len(known) > 1 and all(end <= first or last <= start for first, last, _ in found):
-                found.append((start, end, conflict))
-    yield from sorted(found)
-
-
-def is_conflict(element: bytes) -> bool:
-    """Return whether an element is a complete conflict, not a line."""
-    return b"\n" in element[:-1]
-
-
-def versions(elements: Sequence[bytes], label: bytes) -> list[Side]:
-    """Return the versions of a stretch of text that is one side of a merge.
-
-    This is one version, or all sides of the conflicts that the text contains.
-    """
-    shown = {each: _parse_conflict(each) for each in elements if is_conflict(each)}
-    if not shown:
-        return [Side(label, tuple(elements))]
-    names = dict.fromkeys(side.label for each in shown.values() for side in each.sides)
-    found = [Side(name, _version(elements, name.replace(b" ", b"+"))) for name in names]
-    return [
-        side if side.comes_from(label) else Side(side.label + b" " + label, side.lines)
-        for side in found
+    found = [
+        (start, end, block)
+        for length in lengths
+        for start, end, block in _conflicts(content, length)
+        if sum(any(x in commits for x in commits_in(side.label)) for side in block.sides) > 1
     ]
+    done = 0
+    for start, end, block in sorted(found, key=lambda place: place[0]):
+        if start >= done:
+            yield start, end, block
+            done = end
 
 
-def base_version(elements: Sequence[bytes]) -> tuple[bytes, ...]:
-    """Return the lines of a stretch of text, with each conflict replaced by its base."""
-    return _version(elements, b"")
-
-
-def _version(elements: Sequence[bytes], label: bytes) -> tuple[bytes, ...]:
-    lines: list[bytes] = []
-    for each in elements:
-        lines += _parse_conflict(each).version(label) if is_conflict(each) else (each,)
-    return tuple(lines)
-
-
-def _parse_conflict(text: bytes) -> ShownConflict:
+def _parse_conflict(text: bytes) -> Block:
     """Parse a complete conflict, as `_conflicts` finds it."""
     import re
 
@@ -159,10 +142,10 @@ def _parse_conflict(text: bytes) -> ShownConflict:
             sides[-1] = Side(side.label, sides[-1].lines)
         else:
             sides.append(side)
-    return ShownConflict(base, tuple(sides))
+    return Block(base, tuple(sides))
 
 
-def _conflicts(content: bytes, length: int) -> Iterator[tuple[int, int, ShownConflict]]:
+def _conflicts(content: bytes, length: int) -> Iterator[tuple[int, int, Block]]:
     """Yield start, end and sides of each conflict whose markers have this length.
 
     A side consists of lines that are not markers, so matching takes linear time.

@@ -185,12 +185,12 @@ def _add_conflicted(
     deleted: PathSets,
 ) -> None:
     """Add files with a conflict that a side has or resolved, because that is a change, too."""
-    base, *changed = sides
+    base, *changed = (side.conflicts for side in sides)
     for side in (OURS, THEIRS):
         other = changed[2 - side]
-        for path in {*base.conflicts, *other.conflicts}:
+        for path in {*base, *other}:
             if (
-                base.conflicts.get(path, NONE) != other.conflicts.get(path, NONE)
+                base.get(path, NONE) != other.get(path, NONE)
                 and folders.file_at(roots[BASE], path)
                 and not folders.file_at(roots[side], path)
             ):

@@ -24,7 +24,7 @@ LAYERS: tuple[tuple[str, ...], ...] = (
     ("pyvcs.objects.backends",),
     ("pyvcs.objects.graph", "pyvcs.objects.packs"),
     ("pyvcs.objects.store",),
-    ("pyvcs.merge.result", "pyvcs.merge.file_format"),
+    ("pyvcs.merge.result", "pyvcs.merge.file_format", "pyvcs.merge.sides"),
     ("pyvcs.merge.sequence",),
     ("pyvcs.merge.text",),
     ("pyvcs.merge.json",),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from hypothesis import assume, given
 from hypothesis import strategies as st
+from mirrored import with_side
 
 from pyvcs.merge.result import Chunk
 from pyvcs.merge.sequence.diff3 import diff3
@@ -12,7 +13,6 @@ from pyvcs.merge.text.conflict_markers import (
     Labels,
     Style,
     render,
-    take_side,
 )
 from pyvcs.merge.text.merge_text import merge_text
 from pyvcs.merge.text.parse_conflicts import (
@@ -60,8 +60,8 @@ def test_a_file_that_both_added_has_each_side_whole(ours: list[bytes], theirs: l
     assume(not any(list(find_conflicts(side, (b"o", b"t"))) for side in (one, other)))
     content = merge_text(base=b"", ours=one, theirs=other, labels=LABELS).content
     if content not in (one, other):
-        assert take_side(content, ours=b"o", theirs=b"t", taken="ours") == one
-        assert take_side(content, ours=b"o", theirs=b"t", taken="theirs") == other
+        assert with_side(content, b"o", (b"o", b"t")) == one
+        assert with_side(content, b"t", (b"o", b"t")) == other
 
 
 @given(lines, lines, lines, st.sampled_from(STYLES))

@@ -51,7 +51,7 @@ def test_what_is_no_json_merges_as_text_and_the_note_says_why() -> None:
 def test_asked_for_json_it_is_json_or_an_error() -> None:
     good, bad = (b"{}", b'{"a": 1}', b'{"b": 1}'), b"{"
     result = merge_by_value("json", base=good[0], ours=good[1], theirs=good[2], rules=NO_RULES)
-    assert result.content == b'{"a": 1, "b": 1}'
+    assert result.file.content == b'{"a": 1, "b": 1}'
     for n in range(3):
         base, ours, theirs = (bad if m == n else content for m, content in enumerate(good))
         with pytest.raises(NotJson):
@@ -85,18 +85,6 @@ def test_a_binary_file_changed_on_both_sides_shows_the_side_that_sorts_last() ->
     for ours, theirs in ((b"\0a", b"\0b"), (b"\0b", b"\0a")):
         result = merged(b"x.bin", b"\0", ours, theirs)
         assert result == MergedFile(b"\0b", (FileConflict(ConflictKind.BINARY),), "binary")
-
-
-def test_an_unknown_base_lets_neither_side_win_alone() -> None:
-    known = {"base": b'{"a": 1}', "ours": b'{"a": 1}', "theirs": b'{"a": 2}', "labels": LABELS}
-    result = merge_file(b"a.json", **known, unknown=["/a"])  # type: ignore[arg-type]
-    assert result.conflicts == (FileConflict(ConflictKind.VALUE, "/a", None, b"1", b"2"),)
-    result = merge_file(b"a.json", **known, unknown=[""])  # type: ignore[arg-type]
-    assert result.conflicts == (FileConflict(ConflictKind.VALUE, "", None, b'{"a":1}', b'{"a":2}'),)
-    result = merge_file(
-        b"a.json", base=b"x\n", ours=b"x\n", theirs=b"y\n", labels=LABELS, unknown=["/a"]
-    )
-    assert (result.format, result.is_clean) == ("text", False)
 
 
 TWICE = b'{\n  "a": 1,\n  "a": 1,\n  "b": 2,\n  "c": 3,\n  "d": 4,\n  "e": 5\n}\n'

@@ -18,7 +18,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 from typing import Any, Protocol
 
-from pyvcs.merge.json.value import BaseValue, Json, Missing
+from pyvcs.merge.json.value import Json, Missing, SideValue
 
 Path = tuple[str, ...]
 Leaf = tuple[Path, Any]
@@ -30,11 +30,11 @@ class ThreeSides(Protocol):
     @property
     def pointer(self) -> str: ...
     @property
-    def base(self) -> BaseValue: ...
+    def base(self) -> SideValue: ...
     @property
-    def ours(self) -> BaseValue: ...
+    def ours(self) -> SideValue: ...
     @property
-    def theirs(self) -> BaseValue: ...
+    def theirs(self) -> SideValue: ...
 
 
 def _key(value: Json) -> Any:

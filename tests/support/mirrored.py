@@ -11,13 +11,14 @@ from pyvcs.merge.json.merge_json import MergedJson
 from pyvcs.merge.json.read_value_rule import rules_of_mapping
 from pyvcs.merge.json.value_merge import JsonConflict
 from pyvcs.merge.merged_file import MergedFile
+from pyvcs.merge.text.blocks import blocks_of, lines_with, read_blocks
 
 
 def merged_both_ways(base: Any, ours: Any, theirs: Any, rules: Any = None) -> MergedJson:
     """Merge JSON values without asking their lines, and check that the sides can be swapped."""
     found = rules_of_mapping(rules or {})
-    merged = merge_json.merge_values(base=base, ours=ours, theirs=theirs, rules=found)
-    mirrored = merge_json.merge_values(base=base, ours=theirs, theirs=ours, rules=found)
+    merged = merge_json.merge_values(base=base, ours=ours, theirs=theirs, rules=found).as_json()
+    mirrored = merge_json.merge_values(base=base, ours=theirs, theirs=ours, rules=found).as_json()
     assert repr(mirrored.value) == repr(merged.value)
     assert mirrored.conflicts == tuple(
         JsonConflict(c.kind, c.pointer, c.base, c.theirs, c.ours) for c in merged.conflicts
@@ -46,3 +47,9 @@ def clean_value(merged: MergedFile) -> Any:
     """Return the value of a JSON file that merged cleanly."""
     assert merged.is_clean, merged.conflicts
     return json.loads(merged.content)
+
+
+def with_side(content: bytes, label: bytes, labels: tuple[bytes, bytes]) -> bytes:
+    """Return a text with the side of one label in each block between these two."""
+    text = read_blocks(content, labels)
+    return b"".join(lines_with(text, (block.side_of(label) for block in blocks_of(text))))

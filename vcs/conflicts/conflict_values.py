@@ -6,12 +6,13 @@ import json
 from functools import partial
 from typing import Any
 
-from pyvcs.conflicts.open_conflict import conflicts_of
+from pyvcs.conflicts.answers import side_text
+from pyvcs.conflicts.open_conflict import OpenConflict, conflicts_of
 from pyvcs.conflicts.suggested import suggestions_for
 from pyvcs.merge.json.value import ABSENT
 from pyvcs.merge.result import Suggestion
 from pyvcs.objects.arguments import path_text
-from pyvcs.objects.conflict import Conflict, ConflictSide
+from pyvcs.objects.conflict import ConflictSide
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.quick_stdlib.dataclasses import dataclass
@@ -26,7 +27,8 @@ class ConflictValues:
     In a document, `pointer` (RFC 6901) leads to the value, and `base`, `ours` and `theirs` are
     its versions. Otherwise `pointer` is None, and they are the contents of the file as bytes. A
     side is ABSENT if it has no value or file. `kind` is a `pyvcs.merge.ConflictKind`. `suggestion`
-    has a value or content that would resolve the conflict, if pyvcs has a guess.
+    has a value or content that would resolve the conflict, if pyvcs has a guess. If three or more
+    sides disagree, `others` are those beside ours and theirs.
     """
 
     kind: str
@@ -36,6 +38,7 @@ class ConflictValues:
     ours: Any
     theirs: Any
     suggestion: Suggestion | None = None
+    others: tuple[Any, ...] = ()
 
 
 def conflict_values(replica: Replica, commit: Oid) -> list[ConflictValues]:
@@ -47,19 +50,19 @@ def conflict_values(replica: Replica, commit: Oid) -> list[ConflictValues]:
             str(item.conflict.kind),
             path_text(item.conflict.path),
             item.conflict.pointer,
-            _value(replica, item.conflict, item.conflict.base),
-            _value(replica, item.conflict, item.ours),
-            _value(replica, item.conflict, item.theirs),
+            _value(replica, item, item.conflict.base),
+            _value(replica, item, item.ours),
+            _value(replica, item, item.theirs),
             found.get(item.oid),
+            tuple(_value(replica, item, side) for side in item.others),
         )
         for item in items
     ]
 
 
-def _value(replica: Replica, conflict: Conflict, side: ConflictSide) -> Any:
+def _value(replica: Replica, item: OpenConflict, side: ConflictSide) -> Any:
     if side.oid is None or side.mode is Mode.TREE:
         return ABSENT
-    content = replica.store.blob(side.oid)
-    if conflict.pointer is None:
-        return content
-    return json.loads(content)
+    if item.conflict.pointer is None:
+        return replica.store.blob(side.oid)
+    return json.loads(side_text(replica, item, side))

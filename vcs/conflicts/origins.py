@@ -39,8 +39,9 @@ def changing_commits(replica: Replica, item: OpenConflict, side: ConflictSide) -
     """
     labelled = label_commits(replica, item.conflict, side)
     if side is not item.conflict.base and labelled:
-        other = item.theirs if side is item.ours else item.ours
-        others = label_commits(replica, item.conflict, other)
+        rest = (each for each in item.conflict.sides if each is not side)
+        named = {oid for each in rest for oid in label_commits(replica, item.conflict, each)}
+        others = named.difference(labelled)
         bases = replica.history.merge_bases(labelled, others) if others else ()
         newest_first = reversed(replica.history.missing(wants=labelled, haves=bases))
         latest = islice(newest_first, MAX_COMMITS)
@@ -68,13 +69,13 @@ def _changed_value(replica: Replica, path: bytes, pointer: str, oid: Oid) -> boo
     from pyvcs.merge.documents.read_document import read_document
     from pyvcs.merge.json.equality import equal_values
     from pyvcs.merge.json.pointer import resolve_pointer
-    from pyvcs.merge.json.value import BaseValue, Missing, NotJson
+    from pyvcs.merge.json.value import Missing, NotJson, SideValue
 
-    def value(tree: Oid) -> BaseValue:
+    def value(tree: Oid) -> SideValue:
         content = content_at(replica.store, tree, path)
         return resolve_pointer(read_document(path, content or b"null"), pointer)
 
-    def equal(one: BaseValue, other: BaseValue) -> bool:
+    def equal(one: SideValue, other: SideValue) -> bool:
         if isinstance(one, Missing) or isinstance(other, Missing):
             return one is other
         return equal_values(one, other)

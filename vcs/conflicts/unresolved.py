@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
-from functools import partial
+from collections.abc import Collection, Hashable, Iterable, Mapping
+from functools import cache, partial
 from itertools import combinations
 
 from pyvcs.conflicts.edited_files import EditedFiles, Taken, shown_paths
@@ -30,24 +30,30 @@ def in_order(conflicts: Iterable[Conflict]) -> tuple[Conflict, ...]:
 
 
 def still_unresolved(
-    replica: Replica,
-    position: Position,
-    changed: Mapping[bytes, Change],
-    *,
-    for_commit: bool = False,
+    replica: Replica, position: Position, changed: Mapping[bytes, Change]
 ) -> dict[Oid, Conflict]:
     """Return the open conflicts of the checked out commit, after changes in the working tree.
 
     Those that `resolve` marked as resolved are not open. The conflicts of a renamed file are
-    reported at its new path. Pointers lead into the committed document or, with `for_commit`, into
-    the new one.
+    reported at its new path. Pointers lead into the committed document.
     """
     if position.commit is None:
         return {}
+    return _in_worktree(replica, position.commit, changed).still_open(position.resolved)
+
+
+def unresolved_in_commit(
+    replica: Replica, position: Position, changed: Mapping[bytes, Change]
+) -> tuple[Oid, ...]:
+    """Store the conflicts that stay open in a commit of these changes, and return their oids."""
+    if position.commit is None:
+        return ()
+    return _put(replica, _in_worktree(replica, position.commit, changed), position.resolved)
+
+
+def _in_worktree(replica: Replica, commit: Oid, changed: Mapping[bytes, Change]) -> EditedFiles:
     files = {path: change.found for path, change in changed.items()}
-    commit = replica.store.commit(position.commit)
-    edited = EditedFiles(replica.store, commit, files, replica.worktree.read)
-    return edited.still_open(position.resolved, moved=for_commit)
+    return EditedFiles(replica.store, replica.store.commit(commit), files, replica.worktree.read)
 
 
 def unresolved_after(
@@ -72,15 +78,15 @@ def unresolved_after(
         for oid, conflict in edited.conflicts.items()
         if conflict.path in contents and (conflict.pointer or "") in resolved
     }
-    return put_conflicts(replica, edited.still_open(done | ({taken.conflict} if taken else set())))
+    return _put(replica, edited, done | ({taken.conflict} if taken else set()))
 
 
-def put_conflicts(replica: Replica, conflicts: Mapping[Oid, Conflict]) -> tuple[Oid, ...]:
-    """Store conflicts, given by their old oids, in one pack; return their oids."""
+def _put(replica: Replica, edited: EditedFiles, resolved: Collection[Oid]) -> tuple[Oid, ...]:
+    """Store the conflicts that stay open in one pack, and return their sorted oids."""
     with StoreWriter(replica.store) as writer:
-        oids = tuple(map(writer.put, conflicts.values()))
+        oids = set(map(writer.put, edited.after_edits(writer, resolved)))
         writer.publish()
-    return oids
+    return tuple(sorted(oids))
 
 
 def unresolved_by(replica: Replica, commit: Commit) -> tuple[Oid, ...]:
@@ -89,34 +95,33 @@ def unresolved_by(replica: Replica, commit: Commit) -> tuple[Oid, ...]:
     A conflict without markers or a value is resolved if its file was changed, and one between two
     names if one of them is gone. A merge keeps what one of its parents resolved.
     """
-    found: set[Oid] = set()
-    store = replica.store
-    settled = _settled_before(replica, commit.parents)
-    for parent in map(store.commit, commit.parents):
-        if settled.issuperset(parent.conflicts):
-            continue
-        changed = {path: new for path, _, new in differences(store, parent.tree, commit.tree)}
-        edited = EditedFiles(store, parent, changed, partial(content_at, store, commit.tree))
-        done = {
-            oid
-            for oid, conflict in edited.conflicts.items()
-            if conflict.pointer is None
-            and conflict.kind not in (*TEXT_KINDS, ConflictKind.RENAME_RENAME)
-            and not shown_paths(conflict).isdisjoint(changed)
-        }
-        found.update(put_conflicts(replica, edited.still_open(settled | done)))
-    return tuple(sorted(found))
+    if not any(replica.store.commit(parent).conflicts for parent in commit.parents):
+        return ()
+    left = cache(partial(_left_open, replica, commit.tree))
+    found = {key: oid for parent in commit.parents for key, oid in left(parent).items()}
+    for one, other in combinations(commit.parents, 2):
+        for base in replica.history.merge_bases([one], [other]):
+            for key in (left(one).keys() ^ left(other).keys()) & left(base).keys():
+                found.pop(key, None)
+    return tuple(sorted(set(found.values())))
 
 
-def _settled_before(replica: Replica, parents: Sequence[Oid]) -> set[Oid]:
-    """Return the conflicts that only one of two parents still has, and their merge base had."""
-
-    def conflicts(commits: Iterable[Oid]) -> set[Oid]:
-        return {oid for commit in commits for oid in replica.store.commit(commit).conflicts}
-
-    return {
+def _left_open(replica: Replica, tree: Oid, ancestor: Oid) -> dict[Hashable, Oid]:
+    """Return the conflicts of an ancestor that are open in a tree, by place and sides."""
+    store, old = replica.store, replica.store.commit(ancestor)
+    if not old.conflicts:
+        return {}
+    changed = {path: new for path, _, new in differences(store, old.tree, tree)}
+    edited = EditedFiles(store, old, changed, partial(content_at, store, tree))
+    done = {
         oid
-        for one, other in combinations(parents, 2)
-        for oid in (conflicts([one]) ^ conflicts([other]))
-        & conflicts(replica.history.merge_bases([one], [other]))
+        for oid, conflict in edited.conflicts.items()
+        if conflict.pointer is None
+        and conflict.kind not in (*TEXT_KINDS, ConflictKind.RENAME_RENAME)
+        and not shown_paths(conflict).isdisjoint(changed)
+    }
+    conflicts = {oid: store.conflict(oid) for oid in _put(replica, edited, done)}
+    return {
+        (each.kind, each.path, each.pointer, frozenset(side.oid for side in each.sides)): oid
+        for oid, each in conflicts.items()
     }

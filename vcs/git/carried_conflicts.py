@@ -41,6 +41,8 @@ def carried(objects: ObjectReader, history: CommitHistory, oid: Oid, commit: Com
             if side.oid is not None and side.mode is not None:
                 path = conflict.path if conflict.pointer is None else None
                 found |= _needed(objects, side.mode, side.oid, path, trees)
+        if conflict.anchor is not None:
+            found[conflict.anchor] = objects.blob(conflict.anchor)
     canonical = b"".join(codec.encode(found[each]) for each in sorted(found))
     text = base64.b64encode(canonical)
     return b"\n".join(text[at : at + _LINE] for at in range(0, len(text), _LINE))

@@ -2,20 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from contextlib import suppress
-from functools import cache, partial
 
+from pyvcs.conflicts.answers import text_with_side, value_with_side
 from pyvcs.conflicts.edited_files import shown_paths
-from pyvcs.conflicts.open_conflict import OpenConflict, SideName, conflicts_of
+from pyvcs.conflicts.open_conflict import OpenConflict, conflicts_of
 from pyvcs.conflicts.origins import changing_commits, origin
-from pyvcs.conflicts.side_values import text_with_side, value_with_side
 from pyvcs.live.document_version import DocumentVersion
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.merge.json.json_patch import Operation
 from pyvcs.merge.json.pointer import resolve_pointer
-from pyvcs.merge.json.value import ABSENT, BaseValue, Json, NotJson, SideValue
-from pyvcs.merge.result import TEXT_KINDS, ConflictKind, Suggestion
+from pyvcs.merge.json.value import ABSENT, Json, NotJson, SideValue
+from pyvcs.merge.result import TEXT_KINDS, WHOLE_FILE_KINDS, ConflictKind, Suggestion
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.oid import Oid
@@ -23,7 +21,7 @@ from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 from pyvcs.replica import Replica
 from pyvcs.worktree.files import is_below
 
-_WHOLE_FILE = (ConflictKind.MODIFY_DELETE, ConflictKind.REVIEW, ConflictKind.BINARY)
+_WHOLE_FILE = (ConflictKind.MODIFY_DELETE, ConflictKind.REVIEW, *WHOLE_FILE_KINDS)
 """Conflicts about the whole file: its content, or whether it exists."""
 
 
@@ -34,7 +32,8 @@ class DocumentConflict:
     `base`, `ours` and `theirs` are the values that take that side. ABSENT removes the value, or the
     file. With `is_about_file`, they describe the file on each side: its path, mode or type.
     `ours_by` and `theirs_by` are the authors, if known. The value of `suggestion` resolves the
-    conflict as pyvcs would guess.
+    conflict as pyvcs would guess. If three or more sides disagree, `others` has the value and the
+    author of each further one.
     """
 
     oid: Oid
@@ -47,12 +46,12 @@ class DocumentConflict:
     ours_by: Identity | None
     theirs_by: Identity | None
     suggestion: Suggestion | None = None
+    others: tuple[tuple[SideValue, Identity | None], ...] = ()
 
 
 def document_conflicts(replica: Replica, version: DocumentVersion) -> list[DocumentConflict]:
     """Return the conflicts of a document, sorted by position: about its path first."""
     found = []
-    document = cache(partial(read_document, version.path, version.content))
     items = [
         item
         for item in conflicts_of(replica, version.commit)
@@ -62,7 +61,7 @@ def document_conflicts(replica: Replica, version: DocumentVersion) -> list[Docum
     for item in items:
         # A file that was edited since may no longer fit the sides.
         with suppress(KeyError, NotJson, UnicodeDecodeError):
-            conflict = _with_values(replica, version, document, item)
+            conflict = _with_values(replica, version, item)
             suggestion = suggestions.get(item.oid)
             if suggestion and isinstance(suggestion.value, bytes):
                 text = suggestion.value.decode()
@@ -82,33 +81,34 @@ def _suggestions(
 
 
 def _with_values(
-    replica: Replica, version: DocumentVersion, document: Callable[[], Json], item: OpenConflict
+    replica: Replica, version: DocumentVersion, item: OpenConflict
 ) -> DocumentConflict:
-    pointer, kind = item.conflict.pointer, item.conflict.kind
+    conflict = item.conflict
+    pointer, kind = conflict.pointer, conflict.kind
     is_about_file = pointer is None and kind not in (*TEXT_KINDS, *_WHOLE_FILE)
-    shown: BaseValue = ABSENT
-    if pointer is not None:
-        shown = resolve_pointer(document(), pointer)
 
-    def value(side: SideName) -> SideValue:
+    def value(side: ConflictSide) -> SideValue:
         if is_about_file:
-            return _described(item.conflict, item.side(side))
+            return _described(conflict, side)
+        if pointer is not None:
+            return value_with_side(replica, item, side)
         if kind in _WHOLE_FILE:
-            return _file_of(replica, version, item.side(side))
-        if pointer is None:
-            return text_with_side(version.content, item, side).decode()
-        return value_with_side(replica, item, side, shown)
+            return _file_of(replica, version, side)
+        number = next((n for n, each in enumerate(conflict.sides, 1) if each is side), None)
+        text = text_with_side(replica, version.content, item, number or "base")
+        return text_with_side(replica, text, item, "ours").decode()  # blocks without this side
 
     return DocumentConflict(
         item.oid,
-        str(item.conflict.kind),
+        str(kind),
         is_about_file,
         pointer or "",
-        value("base"),
-        value("ours"),
-        value("theirs"),
+        value(conflict.base),
+        value(item.ours),
+        value(item.theirs),
         _author(replica, item, item.ours),
         _author(replica, item, item.theirs),
+        others=tuple((value(side), _author(replica, item, side)) for side in item.others),
     )
 
 

@@ -6,7 +6,7 @@ uncommitted on top of the new commit, or nothing changes.
 
 from __future__ import annotations
 
-from pyvcs.merge.tree.merge_entries import MAX_MERGE_BYTES
+from pyvcs.merge.tree.side import MAX_MERGE_BYTES
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.store.tree_files import Difference

@@ -188,10 +188,9 @@ def _open_conflicts(
     """Return the conflicts that stay open. Moved ones get new oids."""
     if position.commit is None or not replica.store.commit(position.commit).conflicts:
         return ()
-    from pyvcs.conflicts.unresolved import put_conflicts, still_unresolved
+    from pyvcs.conflicts.unresolved import unresolved_in_commit
 
-    left = still_unresolved(replica, position, found, for_commit=True)
-    return tuple(put_conflicts(replica, left))
+    return unresolved_in_commit(replica, position, found)
 
 
 def _split_marks(

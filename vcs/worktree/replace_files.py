@@ -145,7 +145,7 @@ def _merged(
     store: ObjectStore, worktree: Worktree, found: Found, base: File, theirs: File
 ) -> Replacement | None:
     """Merge an edited file, and save it and the result; return None if there is a conflict."""
-    from pyvcs.merge.tree.merge_entries import MAX_MERGE_BYTES
+    from pyvcs.merge.tree.side import MAX_MERGE_BYTES
     from pyvcs.worktree.merge_edit import merge_edit
 
     if found.stat.size > MAX_MERGE_BYTES or not (store.has(base[1]) and store.has(theirs[1])):

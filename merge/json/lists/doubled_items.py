@@ -17,7 +17,7 @@ from collections import Counter
 from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.lists.item_ids import ID_FIELDS
+from pyvcs.merge.json.lists.item_ids import ID_FIELDS, identity_of
 from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.value import ABSENT, all_values
 from pyvcs.merge.result import ConflictKind
@@ -51,7 +51,9 @@ def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -
     found = [name for name in moved if all(count[name] < 2 for count in counts)]
     found += new
     by_ours, by_theirs = (_outermost(side, found, counts[0]) for side in (by_ours, by_theirs))
-    known = {conflict.pointer for conflict in merge.conflicts}
+    known = {
+        join_pointer(mark.path) for mark in (*merge.conflicts, *merge.carried) if mark.hides_sides
+    }
     for name in found:
         places: list[tuple[Path, SideValue, SideValue]] = []
         if name in by_ours:
@@ -84,7 +86,7 @@ def _numbers(version: Json, keys: ValueKeys) -> Iterator[tuple[str, int]]:
     """Yield the names of all list items that are numbers."""
     for value in all_values(version):
         for item in value if isinstance(value, list) else ():
-            name = _identity(item, keys)
+            name = identity_of(item, keys)
             if _is_number(name):
                 yield name
 
@@ -127,16 +129,7 @@ def _values(
 
 def _name(value: Json, keys: ValueKeys) -> Hashable:
     """Return the identity of a value in a whole document, or else its key; None if it has none."""
-    return _identity(value, keys) or (keys.of(value) if value and value is not True else None)
-
-
-def _identity(value: Json, keys: ValueKeys) -> Hashable:
-    """Return the first field that may identify an object, with its key; None if it has none."""
-    if isinstance(value, dict):
-        for field in ID_FIELDS:
-            if isinstance(value.get(field), (str, int)):
-                return field, keys.of(value[field])
-    return None
+    return identity_of(value, keys) or (keys.of(value) if value and value is not True else None)
 
 
 def _has_identity(name: Hashable) -> bool:

@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from typing import TypeAlias
 
     from pyvcs.merge.json.value import Json
+    from pyvcs.merge.json.value_rules import MergeKey
 
 Gap: TypeAlias = "tuple[list[int], list[int]]"
 """Indices of items without a match, into `before` and into `after`."""
@@ -60,9 +61,14 @@ class Matches:
     replaced: dict[int, int]
 
 
-def match_lists(before: Sequence[Json], after: Sequence[Json], keys: ValueKeys) -> dict[int, int]:
+def match_lists(
+    before: Sequence[Json],
+    after: Sequence[Json],
+    keys: ValueKeys,
+    merge_key: MergeKey | None = None,
+) -> dict[int, int]:
     """Return the indices of items in `before`, by indices of the items in `after` that match."""
-    ids = item_ids([before, after], keys)
+    ids = item_ids([before, after], keys, merge_key)
     found = match_items(Version(before, ids[0]), Version(after, ids[1]), keys)
     return found.same | found.replaced
 

@@ -2,7 +2,7 @@
 
 A merger is a function of base, ours and theirs that returns the merged value, or ABSENT if the
 values don't have its type; then they merge like any others. Base is ABSENT if both sides added the
-value, and may be UNKNOWN. All mergers follow three laws. The order of the sides doesn't matter. If
+value. All mergers follow three laws. The order of the sides doesn't matter. If
 one side equals base, the result is the other side, except for the types in `NEVER_TRIVIAL`. If
 both sides are equal, they are the result, except for counters, where equal changes add up.
 """
@@ -16,16 +16,16 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import TypeAlias
 
-    from pyvcs.merge.json.value import BaseValue, Json, SideValue
+    from pyvcs.merge.json.value import Json, SideValue
 
-Merger: TypeAlias = "Callable[[BaseValue, Json, Json], SideValue]"
+Merger: TypeAlias = "Callable[[SideValue, Json, Json], SideValue]"
 
 
 def merger(home: str) -> Merger:
     """Return a merger in this folder, given as `module.function`. Imports it when needed."""
     module, _, name = home.partition(".")
 
-    def merge(base: BaseValue, ours: Json, theirs: Json) -> SideValue:
+    def merge(base: SideValue, ours: Json, theirs: Json) -> SideValue:
         from importlib import import_module
 
         merge_values: Merger = getattr(import_module(f"{__name__}.{module}"), name)

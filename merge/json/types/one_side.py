@@ -8,10 +8,10 @@ from __future__ import annotations
 from pyvcs.merge.json.equality import canonical_text
 from pyvcs.merge.json.types import Merger
 from pyvcs.merge.json.types.numbers import merge_max
-from pyvcs.merge.json.value import ABSENT, BaseValue, Json, SideValue
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
 
 
-def merge_either(_base: BaseValue, ours: Json, theirs: Json) -> SideValue:
+def merge_either(_base: SideValue, ours: Json, theirs: Json) -> SideValue:
     """Return the longer value, for generated ones such as the output of a notebook's cell.
 
     Values of the same length are compared as canonical text.
@@ -33,7 +33,7 @@ def register_by(field: str) -> Merger:
     {'v': 2, 'at': 5}
     """
 
-    def merge_register(_base: BaseValue, ours: Json, theirs: Json) -> SideValue:
+    def merge_register(_base: SideValue, ours: Json, theirs: Json) -> SideValue:
         if not isinstance(ours, dict) or not isinstance(theirs, dict):
             return ABSENT
         if field not in ours or field not in theirs:

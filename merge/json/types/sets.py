@@ -11,10 +11,10 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterable
 
 from pyvcs.merge.json.equality import ValueKeys, canonical_text
-from pyvcs.merge.json.value import ABSENT, BaseValue, Json, SideValue
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
 
 
-def merge_set(base: BaseValue, ours: Json, theirs: Json) -> SideValue:
+def merge_set(base: SideValue, ours: Json, theirs: Json) -> SideValue:
     """Return the items of base that neither side removed, then the new ones, sorted.
 
     >>> merge_set(["a", "b"], ["a", "b", "d"], ["b", "c"])
@@ -30,7 +30,7 @@ def merge_set(base: BaseValue, ours: Json, theirs: Json) -> SideValue:
     return [*kept, *sorted(new.values(), key=canonical_text)]
 
 
-def merge_grow_only_set(base: BaseValue, ours: Json, theirs: Json) -> SideValue:
+def merge_grow_only_set(base: SideValue, ours: Json, theirs: Json) -> SideValue:
     """Return the items of all versions: those of base, then the new ones, sorted."""
     if not isinstance(ours, list) or not isinstance(theirs, list):
         return ABSENT
@@ -40,7 +40,7 @@ def merge_grow_only_set(base: BaseValue, ours: Json, theirs: Json) -> SideValue:
     return [*old.values(), *sorted(new.values(), key=canonical_text)]
 
 
-def merge_two_phase_set(base: BaseValue, ours: Json, theirs: Json) -> SideValue:
+def merge_two_phase_set(base: SideValue, ours: Json, theirs: Json) -> SideValue:
     """Merge `added` and `removed`; an item is in one of them."""
     sides = ours, theirs
     if not all(isinstance(side, dict) and set(side) <= {"added", "removed"} for side in sides):

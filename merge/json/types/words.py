@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from pyvcs.merge.json.value import ABSENT, BaseValue, Json, SideValue
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.text.merge_words import merge_strings
 
 
-def merge_by_words(base: BaseValue, ours: Json, theirs: Json) -> SideValue:
+def merge_by_words(base: SideValue, ours: Json, theirs: Json) -> SideValue:
     """Return a string with the edits of both sides. If both added it, it has both texts.
 
     >>> merge_by_words("a red car", "a blue car", "a red bike")

@@ -152,8 +152,7 @@ def test_repeated_stars_in_a_pointer_cost_no_more_than_one() -> None:
 
 def test_the_length_of_markers_times_the_conflicts_is_counted() -> None:
     text = "=" * 100_000 + "".join(f"\n{n}\n{n}\n{n}\n@" for n in range(10, 310))
-    with pytest.raises(ValueError, match="markers would have more than"):
-        merged("a.txt", text)
+    assert [each.kind for each in merged("a.txt", text).conflicts] == ["unmerged"]
 
 
 def test_a_bracket_in_a_path_compiles_to_ranges_not_to_each_byte() -> None:

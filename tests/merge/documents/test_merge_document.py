@@ -114,14 +114,6 @@ def test_a_key_with_two_values_is_a_conflict(path: str, sign: str) -> None:
     assert same.content.count(b"b") == 1
 
 
-def test_a_value_that_is_in_conflict_in_the_base_is_unknown() -> None:
-    """In a criss-cross merge, only the values in conflict have no base, not the whole file."""
-    base, ours, theirs = b"a: 1\nb: 1\nc: 1\n", b"a: 1\nb: 2\nc: 1\n", b"a: 1\nb: 1\nc: 2\n"
-    merged = merge_file("a.yaml", base=base, ours=ours, theirs=theirs, unknown=["/b"])
-    assert [each.pointer for each in merged.conflicts] == ["/b"]
-    assert b"c: 2" in merged.content
-
-
 def test_an_invalid_document_merges_by_lines_but_gets_no_new_duplicate() -> None:
     base = "x: 1\nx: 2\na: 1\nb: 1\nc: 1\nd: 1\n"
     fine = merge_texts("a.yaml", base, base.replace("a: 1", "a: 2"), base.replace("d: 1", "d: 2"))

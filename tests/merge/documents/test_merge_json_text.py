@@ -1,15 +1,13 @@
-"""JSON documents merged as texts: bytes that must come out, styles, unknown places."""
+"""JSON documents merged as texts: bytes that must come out, and styles."""
 
 from __future__ import annotations
-
-from typing import Any
 
 import pytest
 
 from pyvcs.merge.documents.document import replace_value
 from pyvcs.merge.documents.json_text import JSON
-from pyvcs.merge.documents.merge_document import mark_unknown, merge_json_text
-from pyvcs.merge.json.value import UNKNOWN, Json, NotJson, parse_json
+from pyvcs.merge.documents.merge_document import merge_json_text
+from pyvcs.merge.json.value import Json, NotJson, parse_json
 
 
 def merged(base: bytes | None, ours: bytes, theirs: bytes) -> bytes:
@@ -136,28 +134,6 @@ def test_a_side_that_is_no_json_is_refused(bad: int) -> None:
         merge_json_text(base=sides[0], ours=sides[1], theirs=sides[2])
     with pytest.raises(NotJson):
         merge_json_text(base=b"{}", ours=b"{a: 1}", theirs=b"{a: 1}")
-
-
-def test_an_unknown_place_of_the_base_agrees_with_no_side() -> None:
-    base, ours, theirs = b'{"a": 1, "b": 1}', b'{"a": 1, "b": 2}', b'{"a": 3, "b": 1}'
-    assert merge_json_text(base=base, ours=ours, theirs=theirs).is_clean
-    result = merge_json_text(base=base, ours=ours, theirs=theirs, unknown=["/a"])
-    assert [(c.pointer, c.base) for c in result.conflicts] == [("/a", UNKNOWN)]
-    assert parse_json(result.content).value == {"a": 3, "b": 2}
-    assert not merge_json_text(base=base, ours=base, theirs=theirs, unknown=["/a"]).is_clean
-    assert merge_json_text(base=base, ours=theirs, theirs=theirs, unknown=["/a"]).is_clean
-
-
-def test_unknown_places_are_named_by_pointers() -> None:
-    value: Any = {"a": [1, {"x/y": 2}], "b": 3}
-    assert mark_unknown(value, ["/a/1/x~1y"]) == {"a": [1, {"x/y": UNKNOWN}], "b": 3}
-    assert mark_unknown(value, ["/a/0", "/b"]) == {"a": [UNKNOWN, {"x/y": 2}], "b": UNKNOWN}
-    assert mark_unknown(value, ["/a/7"]) == {"a": UNKNOWN, "b": 3}
-    assert mark_unknown(value, ["/new"]) == {**value, "new": UNKNOWN}
-    assert mark_unknown(value, ["/b/below/a/scalar"]) == {**value, "b": UNKNOWN}
-    assert mark_unknown(value, [""]) is UNKNOWN
-    assert mark_unknown(value, ["/a", "/a/0"]) == {"a": UNKNOWN, "b": 3}
-    assert value == {"a": [1, {"x/y": 2}], "b": 3}
 
 
 def test_an_edit_gets_the_layout_that_the_other_side_chose() -> None:

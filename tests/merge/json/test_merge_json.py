@@ -9,7 +9,7 @@ from mirrored import merged_both_ways
 
 from pyvcs.merge.json.merge_json import merge_json
 from pyvcs.merge.json.pointer import join_pointer
-from pyvcs.merge.json.value import ABSENT, MAX_DEPTH, UNKNOWN, Json, Number
+from pyvcs.merge.json.value import ABSENT, MAX_DEPTH, Json, Number
 from pyvcs.merge.json.value_merge import JsonConflict
 from pyvcs.merge.result import ConflictKind
 
@@ -125,24 +125,6 @@ def test_a_deletion_wins_over_a_new_spelling() -> None:
     assert merged_both_ways({"a": Number("1.0")}, {}, {"a": 1}).value == {}
 
 
-@pytest.mark.parametrize(
-    ("base", "ours", "theirs", "clean"),
-    [
-        (UNKNOWN, {"a": 1}, {"a": 1}, True),
-        (UNKNOWN, {"a": 1}, {"a": 2}, False),
-        ({"a": UNKNOWN, "b": 1}, {"a": 1, "b": 2}, {"a": 1, "b": 1}, True),
-        ({"a": UNKNOWN}, {"a": 1}, {}, False),
-        ({"a": UNKNOWN}, {}, {}, True),
-        ({"a": [1, UNKNOWN]}, {"a": [1, 2]}, {"a": [1, 2]}, True),
-        ({"a": [1, UNKNOWN]}, {"a": [1, 2]}, {"a": [1, 3]}, False),
-        ([{"id": 1, "v": UNKNOWN}], [{"id": 1, "v": 1}], [{"id": 1, "v": 2}], False),
-        ([{"id": 1, "v": UNKNOWN}], [{"id": 1, "v": 1}], [], False),
-    ],
-)
-def test_an_unknown_base_equals_nothing(base: Any, ours: Json, theirs: Json, clean: bool) -> None:
-    assert merged_both_ways(base, ours, theirs).is_clean is clean
-
-
 def test_a_document_added_on_both_sides_is_clean_only_if_it_is_the_same() -> None:
     assert not merged_both_ways(ABSENT, {"a": 1}, {"b": 2}).is_clean
     assert not merged_both_ways(ABSENT, [1], [1, 2]).is_clean
@@ -178,7 +160,7 @@ def test_containers_that_contain_themselves_are_refused() -> None:
         merge_json(base={"a": loop}, ours={"a": loop}, theirs={"a": loop, "b": 1})
 
 
-@pytest.mark.parametrize("value", [float("nan"), (1, 2), {1: 2}, ABSENT, UNKNOWN, object()])
+@pytest.mark.parametrize("value", [float("nan"), (1, 2), {1: 2}, ABSENT, object()])
 @pytest.mark.parametrize("name", ["ours", "theirs"])
 def test_a_value_that_is_not_json_is_refused_wherever_it_is(name: str, value: object) -> None:
     sides: dict[str, Any] = {"base": {}, "ours": {"b": 1}, "theirs": {"c": 1}}

@@ -6,17 +6,15 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pyvcs.merge.json.check_value import check_json
 from pyvcs.merge.json.equality import ValueKeys, canonical_text, equal_values, identical_values
 from pyvcs.merge.json.number import Number, decimal
 from pyvcs.merge.json.value import (
+    ABSENT,
     MAX_BYTES,
     MAX_DEPTH,
-    UNKNOWN,
     Json,
     NotJson,
     dump_json,
-    holds_unknown,
     parse_json,
 )
 
@@ -100,7 +98,7 @@ def test_spellings_of_one_value_are_the_same(one: Json, other: Json) -> None:
         (None, False),
         ([], {}),
         ([1, 2], [2, 1]),
-        (UNKNOWN, None),
+        (ABSENT, None),
     ],
 )
 def test_different_values_are_not_the_same(one: Json, other: Json) -> None:
@@ -110,7 +108,7 @@ def test_different_values_are_not_the_same(one: Json, other: Json) -> None:
     assert canonical_text(one) != canonical_text(other)
 
 
-_SCALARS = st.sampled_from([None, True, False, 0, 1, 1.0, -0.0, 2, "1", "", Number("1.0"), UNKNOWN])
+_SCALARS = st.sampled_from([None, True, False, 0, 1, 1.0, -0.0, 2, "1", "", Number("1.0")])
 _VALUES = st.recursive(
     _SCALARS,
     lambda inner: st.lists(inner, max_size=3) | st.dictionaries(st.sampled_from("ab"), inner),
@@ -143,13 +141,6 @@ def test_a_number_is_checked_and_never_computed() -> None:
     for spelling in ("", "+1", "1.", "0x1", "1e", "NaN", "1 ", "٣"):
         with pytest.raises(ValueError, match="not a JSON number"):
             Number(spelling)
-
-
-def test_unknown_is_allowed_where_a_base_is_meant() -> None:
-    assert holds_unknown(check_json({"a": [UNKNOWN]}, unknown=True))
-    assert not holds_unknown(check_json({"a": [1]}))
-    with pytest.raises(ValueError, match="Missing is not a JSON value"):
-        check_json([UNKNOWN])
 
 
 @pytest.mark.parametrize(

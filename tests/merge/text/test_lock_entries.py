@@ -7,9 +7,9 @@ from collections.abc import Callable
 import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
+from mirrored import with_side
 
 from pyvcs.merge import merge_file
-from pyvcs.merge.text.conflict_markers import take_side
 
 names = st.frozensets(st.sampled_from(["ape", "ape-egg", "bat", "cod", "cod2", "dog", "eel"]))
 
@@ -139,7 +139,7 @@ def test_an_entry_is_no_mixture_even_if_its_lines_merge() -> None:
 def test_markers_surround_only_the_package_in_conflict() -> None:
     base, ours, theirs = map(classic, ("b@1=1", "a@1=1 b@2=2", "b@3=3 c@1=1"))
     content = merge_file("yarn.lock", base=base, ours=ours, theirs=theirs).content
-    taken = take_side(content, ours=b"ours", theirs=b"theirs", taken="theirs")
+    taken = with_side(content, b"theirs", (b"ours", b"theirs"))
     assert taken == classic("a@1=1 b@3=3 c@1=1")
 
 

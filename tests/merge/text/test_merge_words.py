@@ -11,7 +11,6 @@ from hypothesis import strategies as st
 
 from pyvcs.merge import merge_file, merge_json, merge_text
 from pyvcs.merge.rules.rules_file import read_rules
-from pyvcs.merge.text.conflict_markers import Labels
 from pyvcs.merge.text.merge_words import MAX_WORDS, merge_strings, merge_words
 
 RULES = Path(__file__).parents[3] / "docs/formats/rules.md"
@@ -100,16 +99,6 @@ def test_the_driver_merges_some_lines_and_marks_the_others() -> None:
     merged = merge_file("a.md", base=base, ours=ours, theirs=theirs, rules=rules)
     assert not merged.is_clean
     assert merged.content.startswith(b"th\xe9 a \xff\n\n<<<<<<< ours\n2\n")
-
-
-def test_an_open_conflict_merges_as_a_whole() -> None:
-    opened = merge_text(base=b"a b c\n", ours=b"x b c\n", theirs=b"y b c\n").content
-    base = opened + b"\n1 2 3\n"
-    ours, theirs = base.replace(b"1", b"one"), base.replace(b"3", b"three")
-    merged = merge_words(base=base, ours=ours, theirs=theirs, open_conflicts=[Labels()])
-    assert (merged.is_clean, merged.content) == (True, opened + b"\none 2 three\n")
-    ours, theirs = base.replace(b"x b", b"z b"), base.replace(b"y b", b"w b")
-    assert not merge_words(base=base, ours=ours, theirs=theirs, open_conflicts=[Labels()]).is_clean
 
 
 def test_a_line_with_too_many_words_stays_in_conflict() -> None:

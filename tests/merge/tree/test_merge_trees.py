@@ -45,7 +45,11 @@ CONFLICTS: list[tuple[str, Files, Files, Files, dict[str, str] | None]] = [
     ("contents", {"a": "1\n"}, {"a": "2\n"}, {"a": "3\n"}, None),
     ("add/add", {}, {"a": "2\n"}, {"a": "3\n"}, None),
     ("modify/delete", {"a": "1"}, {"a": "2"}, {}, {"a": "2"}),
-    ("binary", {"a": "\0 1"}, {"a": "\0 2"}, {"a": "\0 3"}, {"a": "\0 3"}),
+    (
+        "binary",
+        *({"a": "\0 1"}, {"a": "\0 2"}, {"a": "\0 3"}),
+        {"a": "\0 3", "a (conflict e9b99d1d)": "\0 2"},
+    ),
     ("type", {"a": "1"}, {"a": "2"}, {"a": (Mode.SYMLINK, "b")}, {"a": "2"}),
     ("file/directory", {}, {"a": "1"}, {"a/b": "2"}, {"a/b": "2"}),
     ("file/directory", {"a": "1"}, {"a": "2"}, {"a/b": "2"}, {"a/b": "2"}),

@@ -39,7 +39,7 @@ def test_an_edit_elsewhere_leaves_every_side_open(tmp_path: Path) -> None:
     shown = files_in(tmp_path)["poem"].decode()
     assert all(f"by {name}\n" in shown for name in NAMES)
     commit(repository, {"poem": shown.replace("end", "The End")}, "elsewhere")
-    assert len(open_conflicts(repository)) == len(NAMES) - 1
+    assert [len(item.conflict.sides) for item in open_conflicts(repository)] == [len(NAMES)]
     commit(repository, {"poem": "title\n\nby all\n\nend\n"}, "settled")
     assert open_conflicts(repository) == []
 
@@ -49,9 +49,9 @@ def test_a_program_that_writes_a_file_leaves_its_conflicts_open_too(tmp_path: Pa
     versions = [json.dumps({**base, "by": name}, indent=1) for name in NAMES[:3]]
     repository = all_disagree(tmp_path, "book.json", json.dumps(base, indent=1), versions)
     shown = json.loads(repository.read(repository.branches()[0], "book.json"))
-    assert len(repository.conflicts()) == 2
+    assert [len(each.others) for each in repository.conflicts()] == [1]
     repository.commit("year", changes={"book.json": json.dumps({**shown, "year": 2000}).encode()})
-    assert len(repository.conflicts()) == 2
+    assert [len(each.others) for each in repository.conflicts()] == [1]
     repository.commit("by", changes={"book.json": json.dumps({"by": "all three"}).encode()})
     assert repository.conflicts() == []
 
@@ -77,7 +77,7 @@ def test_only_an_answer_closes_a_conflict_that_the_file_does_not_show(tmp_path: 
     repository = all_disagree(tmp_path, "data", "\0 0", ["\0 1", "\0 2", "\0 3"])
     write(tmp_path, {"data": files_in(tmp_path)["data"] + b" and more"})
     repository.commit("more")
-    assert len(open_conflicts(repository)) == 2
+    assert len(open_conflicts(repository)) == 1
     resolve(repository, b"data")
     repository.commit("settled")
     assert open_conflicts(repository) == []

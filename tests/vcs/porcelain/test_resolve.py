@@ -45,7 +45,7 @@ def test_a_text_shows_markers_with_commits_as_labels(tmp_path: Path) -> None:
     assert text.startswith("a\n<<<<<<< ")
     assert text.endswith("c\nd\nE\n")
     for head in repository.heads():
-        assert f" {head.short()}\n" in text
+        assert f" {head.short()} Ada\n" in text
     assert places(repository) == [("t", None)]
     assert len(repository.status().conflicts) == 1
 
@@ -79,7 +79,7 @@ def test_a_conflict_stays_open_when_an_editor_indents_its_markers(tmp_path: Path
 def test_a_side_is_taken_only_where_the_markers_are(tmp_path: Path, take: SideName) -> None:
     repository = text_conflict(tmp_path)
     [item] = open_conflicts(repository)
-    label = item.side(take).label
+    label = (item.side(take) or item.ours).label
     subject = repository.store.commit(repository.resolve(label)).subject
     resolve(repository, b"t", take=take)
     line = {"base": "b", "ours": "B", "theirs": "β"}[subject]
@@ -171,7 +171,7 @@ def test_a_list_that_became_longer_does_not_resolve_a_place_in_it(tmp_path: Path
 def test_a_deleted_file_is_brought_back_or_deleted(tmp_path: Path, take: SideName) -> None:
     repository = merged_branches(tmp_path, {"f": "1\n"}, {"f": "2\n"}, {"f": None})
     [item] = open_conflicts(repository)
-    expected = item.side(take).oid
+    expected = (item.side(take) or item.ours).oid
     resolve(repository, b"f", take=take)
     assert ("f" in files_in(tmp_path)) == (expected is not None)
     assert places(repository) == []
@@ -248,13 +248,12 @@ def test_two_conflicts_of_one_list_do_not_shift_each_other(tmp_path: Path) -> No
     assert left[2]["v"] == 1
 
 
-def test_a_place_that_has_moved_since_the_commit_is_not_changed(tmp_path: Path) -> None:
+def test_a_conflict_follows_its_item_when_an_answer_removes_an_earlier_one(tmp_path: Path) -> None:
     repository = two_in_one_list(tmp_path)
     resolve(repository, b"p.json", pointer="/2", take="theirs")
-    before = files_in(tmp_path)
-    with pytest.raises(Refused, match="edited around /10"):
-        resolve(repository, b"p.json", pointer="/10", take="ours")
-    assert files_in(tmp_path) == before
+    resolve(repository, b"p.json", pointer="/10", take="ours")
+    left = json.loads(files_in(tmp_path)["p.json"])
+    assert [item["id"] for item in left] == [0, 1, 3, 4, 5, 6, 7, 8, 9, 11]
 
 
 def test_ours_is_the_side_that_we_had_before_the_merge(tmp_path: Path) -> None:
@@ -282,7 +281,7 @@ def test_a_look_at_the_other_branch_does_not_change_what_is_ours(tmp_path: Path)
         assert files_in(folder)["song"] == b"bass\n"
 
 
-def test_with_three_heads_a_side_is_taken_from_the_outside_in(tmp_path: Path) -> None:
+def test_three_heads_make_one_conflict(tmp_path: Path) -> None:
     first = new_repository(tmp_path / "a")
     commit(first, {"f": "top\n1\n2\nx\n"})
     others = [
@@ -294,7 +293,7 @@ def test_with_three_heads_a_side_is_taken_from_the_outside_in(tmp_path: Path) ->
     for other in others:
         first.sync(other)
     others[0].sync(first)
-    assert len(open_conflicts(others[0])) == 2
+    assert [len(item.conflict.sides) for item in open_conflicts(others[0])] == [3]
     resolve(others[0], b"f", take="ours")
     assert files_in(tmp_path / "b")["f"] == b"TOP\n1\n2\nB\n"
 

@@ -1,4 +1,4 @@
-"""Take a side where both sides inserted items at the same place of a list."""
+"""Answer conflicts in lists. An answer to a conflict of order only reorders."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ from pathlib import Path
 import pytest
 from people import Files, files_in, merged_branches
 
-from pyvcs.conflicts.open_conflict import Answer, SideName, one_per_place, open_conflicts
+from pyvcs.conflicts.open_conflict import Answer, SideName, open_conflicts
 from pyvcs.porcelain.resolve import resolve
 
 
-@pytest.mark.parametrize(("take", "run"), [("ours", [7]), ("theirs", [8]), ("base", [])])
-def test_a_side_of_two_insertions_replaces_only_what_is_shown_of_them(
+@pytest.mark.parametrize(("take", "run"), [("ours", [7, 8]), ("theirs", [8, 7]), ("base", [7, 8])])
+def test_the_side_that_is_taken_of_two_insertions_comes_first(
     tmp_path: Path, take: SideName, run: list[int]
 ) -> None:
     base, ours, theirs = (json.dumps({"l": [1, 2, *new, 3, 4]}, indent=1) for new in ([], [7], [8]))
@@ -27,9 +27,9 @@ def test_a_side_of_two_insertions_replaces_only_what_is_shown_of_them(
 @pytest.mark.parametrize(
     ("take", "expected"),
     [
-        ("ours", [{"id": 1}, {"id": 7, "b": "x"}, {"id": 8}, {"id": 2}]),
-        ("theirs", [{"id": 1}, {"id": 7, "b": "y"}, {"id": 9}, {"id": 2}]),
-        ("base", [{"id": 1}, {"id": 2}]),
+        ("ours", [{"id": 1}, {"id": 7, "b": "x"}, {"id": 8}, {"id": 9}, {"id": 2}]),
+        ("theirs", [{"id": 1}, {"id": 7, "b": "y"}, {"id": 9}, {"id": 8}, {"id": 2}]),
+        ("base", [{"id": 1}, {"id": 8}, {"id": 9}, {"id": 2}]),
     ],
 )
 def test_a_side_can_be_taken_of_a_list_and_of_items_in_it(
@@ -49,9 +49,8 @@ def test_a_side_can_be_taken_of_a_list_and_of_items_in_it(
 @pytest.mark.parametrize(
     ("take", "expected"),
     [
-        ("ours", [7, 1, 2, 9]),
-        ("theirs", [8, 1, 2, 6]),
-        ("base", [1, 2]),
+        ("ours", [7, 8, 1, 2, 9, 6]),
+        ("theirs", [8, 7, 1, 2, 6, 9]),
         ("both", [7, 8, 1, 2, 9, 6]),
     ],
 )
@@ -60,17 +59,16 @@ def test_a_side_is_taken_at_every_place_of_a_list(
 ) -> None:
     base, ours, theirs = (json.dumps(each) for each in ([1, 2], [7, 1, 2, 9], [8, 1, 2, 6]))
     repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
-    shown = one_per_place(repository, open_conflicts(repository))
-    assert [len(item.conflict.sides) for item in shown] == [2, 2]
+    assert [len(item.conflict.sides) for item in open_conflicts(repository)] == [2, 2]
     resolve(repository, b"l.json", take=take)
     assert json.loads(files_in(tmp_path)["l.json"]) == expected
 
 
 @pytest.mark.parametrize(
     ("take", "expected"),
-    [("ours", [1, 2, 3, 7]), ("theirs", [1, 5, 8]), ("base", [1, 2, 3, 5]), ("both", [1, 7, 8])],
+    [("ours", [1, 7, 8]), ("theirs", [1, 8, 7]), ("base", [1, 7, 8]), ("both", [1, 7, 8])],
 )
-def test_a_side_of_two_insertions_has_what_the_other_side_removed_there(
+def test_no_answer_restores_what_a_side_removed_beside_two_insertions(
     tmp_path: Path, take: Answer, expected: list[int]
 ) -> None:
     base, ours, theirs = (
@@ -87,10 +85,8 @@ _YAML = "# pier {0}\n- id: {0}\n  berths:\n    - '{0}{0}'  # in {0}\n"
 
 
 @pytest.mark.parametrize(("name", "record"), [("l.toml", _TOML), ("l.yaml", _YAML)])
-@pytest.mark.parametrize(
-    ("take", "ids"), [("ours", [1, 2, 3, 7]), ("theirs", [1, 5, 8]), ("base", [1, 2, 3, 5])]
-)
-def test_a_record_that_the_file_no_longer_shows_comes_back_as_it_was_written(
+@pytest.mark.parametrize(("take", "ids"), [("ours", [1, 7, 8]), ("theirs", [1, 8, 7])])
+def test_records_are_reordered_as_they_were_written(
     tmp_path: Path, name: str, record: str, take: SideName, ids: list[int]
 ) -> None:
     base, ours, theirs, expected = (

@@ -169,7 +169,7 @@ def test_items_without_identity_merge_by_equality(
         ([1], [1, 2], [1, 3], [1, 2, 3], [("order", "", [], [2], [3])]),
         ([1], [2], [3], [3], [("value", "/0", 1, 2, 3)]),
         ([1], [], [2], [2], [("value/delete", "/0", 1, ABSENT, 2)]),
-        ([1, 2], [3], [4, 5, 6], [3, 4, 5, 6], [("order", "", [1, 2], [3], [4, 5, 6])]),
+        ([1, 2], [3], [4, 5, 6], [3, 4, 5, 6], [("order", "", [], [3], [4, 5, 6])]),
     ],
 )
 def test_a_conflict_has_all_that_each_side_had_there(

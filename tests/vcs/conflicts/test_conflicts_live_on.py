@@ -1,0 +1,122 @@
+"""An open conflict is part of the content: it stays with its item through edits and merges."""
+
+from __future__ import annotations
+
+import json
+import os
+from pathlib import Path
+from typing import Any, NoReturn
+
+import pytest
+from people import commit, files_in, merged_branches, new_repository, root_of, write
+
+from pyvcs.conflicts.open_conflict import open_conflicts
+from pyvcs.merge.result import MergeFailed
+from pyvcs.merge.tree import merge_contents
+from pyvcs.objects.errors import NotFound
+from pyvcs.porcelain.resolve import resolve
+from pyvcs.repository import Repository
+
+
+def users(**roles: str) -> str:
+    return json.dumps([{"id": name, "role": role} for name, role in roles.items()], indent=1)
+
+
+def roles_in(repository: Repository) -> dict[str, str]:
+    return {x["id"]: x["role"] for x in json.loads(files_in(root_of(repository))["u.json"])}
+
+
+def pointers(repository: Repository) -> list[str | None]:
+    return [item.conflict.pointer for item in open_conflicts(repository)]
+
+
+def clone_of(repository: Repository, folder: Path) -> Repository:
+    return Repository.clone(os.fspath(root_of(repository)), os.fspath(folder))
+
+
+@pytest.fixture
+def bob_in_conflict(tmp_path: Path) -> Repository:
+    versions = ({"u.json": users(ada="x", bob=role, cyd="x")} for role in ("x", "guest", "admin"))
+    return merged_branches(tmp_path / "a", *versions)
+
+
+def test_a_conflict_follows_its_item_through_a_sync(
+    bob_in_conflict: Repository, tmp_path: Path
+) -> None:
+    other = clone_of(bob_in_conflict, tmp_path / "b")
+    shown = roles_in(other)["bob"]
+    commit(other, {"u.json": users(bob=shown, cyd="x")})
+    commit(bob_in_conflict, {"u.json": users(ada="x", bob=shown, cyd="y")})
+    bob_in_conflict.sync(other)
+    assert pointers(bob_in_conflict) == ["/0/role"]
+    resolve(bob_in_conflict, b"u.json", take="theirs")
+    assert roles_in(bob_in_conflict) == {"bob": "admin", "cyd": "y"}
+
+
+def test_a_conflict_follows_its_item_in_the_working_tree(bob_in_conflict: Repository) -> None:
+    shown = roles_in(bob_in_conflict)["bob"]
+    write(root_of(bob_in_conflict), {"u.json": users(dan="x", cyd="x", ada="x", bob=shown)})
+    assert pointers(bob_in_conflict) == ["/1/role"]  # a conflict keeps its name until a commit
+    resolve(bob_in_conflict, b"u.json", take="theirs")
+    assert roles_in(bob_in_conflict) == {"dan": "x", "cyd": "x", "ada": "x", "bob": "admin"}
+
+
+def test_a_side_never_replaces_a_value_that_is_none_of_the_sides(
+    bob_in_conflict: Repository,
+) -> None:
+    write(root_of(bob_in_conflict), {"u.json": users(ada="x", bob="owner", cyd="x")})
+    with pytest.raises(NotFound):
+        resolve(bob_in_conflict, b"u.json", take="theirs")
+    assert roles_in(bob_in_conflict)["bob"] == "owner"
+
+
+def test_a_conflict_outlives_a_commit_in_which_the_document_does_not_parse(
+    bob_in_conflict: Repository,
+) -> None:
+    shown = roles_in(bob_in_conflict)["bob"]
+    commit(bob_in_conflict, {"u.json": users(ada="x", bob=shown, cyd="x")[:-1]})
+    assert len(pointers(bob_in_conflict)) == 1
+    commit(bob_in_conflict, {"u.json": users(bob=shown, cyd="x")})
+    assert pointers(bob_in_conflict) == ["/0/role"]
+
+
+def test_a_renamed_toml_file_keeps_its_conflict(tmp_path: Path) -> None:
+    versions = ({"a.toml": f"name = 'pier'\nport = {n}\n\n[db]\nsize = 1\n"} for n in (1, 2, 3))
+    first = merged_branches(tmp_path / "a", *versions)
+    other = clone_of(first, tmp_path / "b")
+    shown = files_in(tmp_path / "a")["a.toml"]
+    commit(other, {"a.toml": None, "b.toml": shown})
+    commit(first, {"a.toml": shown.replace(b"size = 1", b"size = 2")})
+    first.sync(other)
+    resolve(first, b"b.toml", take="theirs")
+    assert files_in(tmp_path / "a")["b.toml"] == b"name = 'pier'\nport = 3\n\n[db]\nsize = 2\n"
+
+
+def test_a_merge_that_fails_is_a_conflict_and_all_else_syncs(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def fail(*_: Any, **__: Any) -> NoReturn:
+        raise KeyError("a fault of the engine")
+
+    first = new_repository(tmp_path / "a")
+    commit(first, {"f.txt": "1\n2\n3\n"})
+    other = clone_of(first, tmp_path / "b")
+    commit(first, {"f.txt": "one\n2\n3\n"})
+    commit(other, {"f.txt": "1\n2\nthree\n", "g": "new\n"})
+    monkeypatch.setattr(merge_contents, "merge_versions", fail)
+    with pytest.warns(MergeFailed, match="f.txt"):
+        first.sync(other)
+    other.sync(first)
+    assert first.resolve("main") == other.resolve("main")
+    assert files_in(tmp_path / "a")["g"] == b"new\n"
+    assert [item.conflict.kind for item in open_conflicts(first)] == ["unmerged"]
+    resolve(first, b"f.txt", take="theirs")
+    assert files_in(tmp_path / "a")["f.txt"] == b"1\n2\nthree\n"
+
+
+def test_both_versions_of_a_binary_are_files_until_it_is_resolved(tmp_path: Path) -> None:
+    repository = merged_branches(tmp_path, *({"a.png": b"\0%d" % n} for n in (1, 2, 3)))
+    images = {name: data for name, data in files_in(tmp_path).items() if name.endswith(".png")}
+    assert sorted(images.values()) == [b"\x002", b"\x003"]
+    resolve(repository, b"a.png", take="ours")
+    assert files_in(tmp_path) == {"keep": b"x\n", "a.png": b"\x002"}

@@ -1,0 +1,98 @@
+"""Compute the lines or the value that an answer to a conflict gives."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+
+from pyvcs.conflicts.open_conflict import Answer, OpenConflict, checked_out, our_side
+from pyvcs.merge.json.edit_marks import answer
+from pyvcs.merge.json.marks.mark import Mark, Side, shown_at, value_of
+from pyvcs.merge.json.style import dump_json
+from pyvcs.merge.json.value import ABSENT, NotJson, SideValue
+from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.sides import marker_label
+from pyvcs.merge.text import parse_conflicts
+from pyvcs.merge.text.blocks import read_blocks
+from pyvcs.merge.text.conflict_markers import write_blocks
+from pyvcs.merge.text.parse_conflicts import Block, commits_in
+from pyvcs.merge.tree.side import marker_commits
+from pyvcs.merge.tree.stored_marks import load_marks
+from pyvcs.objects.conflict import ConflictSide
+from pyvcs.objects.kind import Kind
+from pyvcs.objects.oid import Oid
+from pyvcs.replica import Replica
+
+
+def side_of_mark(mark: Mark, item: OpenConflict, side: ConflictSide) -> Side:
+    """Return the side of a mark that is this side of its conflict."""
+    stored = (item.conflict.base, *item.conflict.sides)
+    index = next(n for n, each in enumerate(stored) if each is side)
+    return (mark.base, *mark.sides)[index]
+
+
+def _mark(replica: Replica, item: OpenConflict) -> Mark:
+    found = load_marks(replica.store, {item.oid: item.conflict}, item.document())
+    if not found:
+        raise NotJson("the value there is not one of the sides")
+    return found[item.oid]
+
+
+def side_text(replica: Replica, item: OpenConflict, side: ConflictSide) -> bytes:
+    """Return one side of a conflict in a document as JSON text: for an order, its items."""
+    if item.conflict.kind == ConflictKind.ORDER:
+        with suppress(NotJson):
+            mark = _mark(replica, item)
+            return dump_json(value_of(side_of_mark(mark, item, side), mark, item.document()))
+    return b"" if side.oid is None else replica.store.blob(side.oid)
+
+
+def value_with_side(replica: Replica, item: OpenConflict, side: ConflictSide) -> SideValue:
+    """Return the value at the pointer after taking a side: for an order, the whole list.
+
+    Raises NotJson if the conflict has no place in the document.
+    """
+    mark = _mark(replica, item)
+    shown = shown_at(item.document(), mark)
+    assert shown is not ABSENT
+    return answer(shown, [(mark._replace(path=()), side_of_mark(mark, item, side))])
+
+
+def text_with_side(replica: Replica, content: bytes, item: OpenConflict, take: Answer) -> bytes:
+    """Return a text with one side, or all, in place of each block of a conflict.
+
+    A block stays if the answer names none of its sides: `theirs` among three or more, or the number
+    of a side that has no part in it.
+    """
+    before = checked_out(replica)
+    text = [*read_blocks(content, marker_commits([item.conflict]))]
+    answered = [
+        part if isinstance(part, bytes) else _answered(replica, part, item, take, before)
+        for part in text
+    ]
+    return content if answered == text else write_blocks(answered)
+
+
+def _answered(
+    replica: Replica, block: Block, item: OpenConflict, take: Answer, before: Sequence[Oid]
+) -> bytes | Block:
+    others = [*block.sides]
+    ours = others.pop(our_side(replica, [_commits(replica, s.label) for s in others], before))
+    chosen: Sequence[parse_conflicts.Side | None]
+    if isinstance(take, int):
+        wanted = item.side(take)
+        chosen = [block.side_of(marker_label(wanted.label)) if wanted else None]
+    else:
+        theirs = others if len(others) == 1 else [None]
+        old = [block.base] if block.base else []
+        chosen = {"base": old, "ours": [ours], "theirs": theirs, "both": [ours, *others]}[take]
+    if None in chosen:
+        return block
+    return b"".join(line for side in chosen if side for line in side.lines)
+
+
+def _commits(replica: Replica, label: bytes) -> list[Oid]:
+    """Return the commits of this replica that the label of a marker names."""
+    names = (name.decode(errors="replace") for name in commits_in(label))
+    found = (oid for name in names for oid in replica.store.by_prefix(name))
+    return [oid for oid in found if replica.store.kind(oid) is Kind.COMMIT]
