@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 
 from pyvcs.objects.errors import ObjectMissing, Refused, WouldOverwrite
 from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
-from pyvcs.objects.store.tree_files import File
+from pyvcs.objects.store.tree_files import File, file_at
 from pyvcs.plumbing.change_files import replaced_files
 from pyvcs.plumbing.move_head import check_out
 from pyvcs.refs.operation_log import Operation
@@ -101,8 +101,11 @@ def _go_to(
     files: dict[bytes, tuple[File | None, File | None]] = {}
     for step in reversed(steps) if back else steps:
         standing, wanted = step.files(before=not back), step.files(before=back)
+        then = replica.ref_store.state_after(step.number - back) if wanted else new
         for path, file in wanted.items():
-            files[path] = files.get(path, (standing[path], None))[0], file
+            is_unedited = file == _committed(replica, then, path)  # so it follows the commit
+            last = _committed(replica, new, path) if is_unedited else file
+            files[path] = files.get(path, (standing[path], None))[0], last
     planned: list[Replacement] = []
     if replica.has_worktree and not steps[0].command.startswith(COMMIT):
         if old.position.commit != new.position.commit:
@@ -118,6 +121,13 @@ def _go_to(
         # Log it even if no ref changes, so that the next undo knows about this one.
         done = replica.ref_store.swap(old, new, command=command, now_ms=replica.now_ms())
     return Undone(tuple(steps), done)
+
+
+def _committed(replica: Replica, refs: Refs, path: bytes) -> File | None:
+    """Return a file as it is in the commit that was checked out."""
+    commit = refs.position.commit
+    store = replica.store
+    return None if commit is None else file_at(store, store.commit(commit).tree, path)
 
 
 def _put_back(
