@@ -14,8 +14,9 @@ from pyvcs.live.document_version import DocumentReader, DocumentVersion
 from pyvcs.live.value_history import value_history
 from pyvcs.merge.canonical import flatten
 from pyvcs.merge.json.json_diff import JsonChange, compare_json
-from pyvcs.merge.json.value import ABSENT, Json
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.result import Suggestion
+from pyvcs.objects.commit import Identity
 from pyvcs.objects.errors import (
     InvalidObject,
     PathUnknown,
@@ -214,7 +215,13 @@ def _conflict(conflict: DocumentConflict) -> Json:
         **{name: value for name, value in sides.items() if value is not ABSENT},
         **{name: author.name for name, author in authors.items() if author is not None},
         **({"suggestion": _suggestion(conflict.suggestion)} if conflict.suggestion else {}),
+        **({"others": [_side(*each) for each in conflict.others]} if conflict.others else {}),
     }
+
+
+def _side(value: SideValue, author: Identity | None) -> Json:
+    by = {} if author is None else {"by": author.name}
+    return {**by} if value is ABSENT else {**by, "value": value}
 
 
 def _suggestion(suggestion: Suggestion) -> Json:

@@ -5,7 +5,7 @@ import {LiveDocument, newId, request} from './live.js';
 
 const $ = id => document.getElementById(id);
 const server = new URL('.', import.meta.url);
-const KEY = 'pyvcs:token', MAX_FIELDS = 5000, WHOLE_FILE = ['modify/delete', 'review', 'binary'];
+const KEY = 'pyvcs:token', MAX_FIELDS = 5000, WHOLE_FILE = ['modify/delete', 'review', 'binary', 'unmerged'];
 const ABOUT_FILE = {
   'rename/rename': 'Both sides renamed this file', 'rename/delete': 'One side renamed this file, the other deleted it',
   location: 'This file was added to a folder that the other side renamed', mode: 'Two modes for this file',
@@ -127,17 +127,21 @@ function conflicts(parent, doc, belongs) {
   parent.conflicts = key;
   old.forEach(each => each.remove());
   for (const conflict of found) {
-    const keep = name => conflict.about_file ? take(doc, conflict, name) : doc.resolve(conflict.pointer, conflict[name]);
-    const side = (name, by) => element('div', {},
-      element('span', {className: 'soft', textContent: by}), element('pre', {textContent: shown(conflict[name])}),
-      repository.editable ? button('Keep this', () => keep(name)) : null);
-    const sides = element('div', {className: 'sides'}, side('ours', conflict.ours_by ?? 'One version'),
-      side('theirs', conflict.theirs_by ?? 'The other version'), side('base', 'Before'));
+    const isOrder = conflict.kind === 'order';
+    const side = (by, value, name) => element('div', {},
+      element('span', {className: 'soft', textContent: by}), element('pre', {textContent: shown(value)}),
+      repository.editable ? button(isOrder ? 'Keep this order' : 'Keep this',
+        () => conflict.about_file ? take(doc, conflict, name) : doc.resolve(conflict.pointer, value)) : null);
+    const sides = element('div', {className: 'sides'}, side(conflict.ours_by ?? 'One version', conflict.ours, 'ours'),
+      side(conflict.theirs_by ?? 'The other version', conflict.theirs, 'theirs'),
+      ...(conflict.others ?? []).map(({by, value}) => side(by ?? 'Another version', value)),
+      isOrder ? null : side('Before', conflict.base, 'base'));
     const {suggestion} = conflict;
     if (suggestion) sides.append(element('div', {className: 'suggestion'},
       element('span', {className: 'soft', textContent: `Suggestion: ${suggestion.why}`}), element('pre', {textContent: shown(suggestion.value)}),
       repository.editable ? button('Accept', () => doc.resolve(conflict.pointer, suggestion.value)) : null));
-    const text = ABOUT_FILE[conflict.kind] ?? (conflict.pointer ? `Two edits of ${conflict.pointer.slice(1)}`
+    const text = ABOUT_FILE[conflict.kind] ?? (isOrder ? 'All items are kept. Which come first?'
+      : conflict.pointer ? `${conflict.others ? 'Several' : 'Two'} edits of ${conflict.pointer.slice(1)}`
       : conflict.kind === 'modify/delete' ? 'One side edited this file, the other deleted it'
       : WHOLE_FILE.includes(conflict.kind) ? 'Two versions of this file' : 'Two edits of the same lines');
     parent.append(element('section', {className: 'conflict', ariaLabel: 'Conflict'}, element('p', {textContent: text}), sides));
