@@ -9,7 +9,7 @@ from pyvcs.cli.format.json import conflict_shape
 from pyvcs.cli.format.text import conflict_line
 from pyvcs.cli.parser.command import argument, command, number, option
 from pyvcs.cli.session import Session
-from pyvcs.cli.terminal.output import info, write, write_json, write_warning
+from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.conflicts.answers import value_with_side
 from pyvcs.conflicts.edited_files import has_markers
 from pyvcs.conflicts.open_conflict import Answer, OpenConflict, open_conflicts
@@ -101,7 +101,7 @@ def _tell_open(session: Session, paths: tuple[str, ...], pointer: str | None) ->
         if is_selected(item.conflict.path, asked) and pointer in (None, item.conflict.pointer)
     ]
     for conflict in left:
-        write_warning(f"Still open, with {len(conflict.sides)} sides: {conflict_line(conflict)}")
+        info(f"Still open, with {len(conflict.sides)} sides: {conflict_line(conflict)}")
     if left:
         info("hint: `pyvcs conflicts` numbers the sides; take one with `pyvcs resolve --side N`")
     return CONFLICTS if left else DONE

@@ -70,7 +70,9 @@ def side_line(repository: Repository, item: OpenConflict, side: ConflictSide) ->
         from pyvcs.cli.format.json_changes import with_aliases
         from pyvcs.conflicts.answers import side_text
 
-        text = with_aliases(side_text(repository, item, side).decode("utf-8", "replace").strip())
+        text = with_aliases(
+            side_text(repository.store, item, side).decode("utf-8", "replace").strip()
+        )
         held = text if len(text) <= _SHOWN else text[:_SHOWN] + "…"
     else:
         held = f"{side.mode.word} {side.oid.short()}"

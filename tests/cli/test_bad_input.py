@@ -190,7 +190,7 @@ def test_rules_with_a_number_of_too_many_digits_are_told(terminal: Terminal) -> 
     terminal.write("rules", "a = " + "9" * 5_000)
     done = terminal.run("merge-file", "--rules", "rules", "a", "b", "c", check=False)
     assert done.code == exit_codes.INVALID
-    assert "4300 digits" in done.err
+    assert "more than 1,000 characters" in done.err
 
 
 def test_settings_that_are_no_toml_are_named_with_their_file(terminal: Terminal) -> None:

@@ -26,6 +26,7 @@ DRAWN: dict[str, st.SearchStrategy[Any]] = {
     "set": items,
     "grow-only-set": items,
     "two-phase-set": st.fixed_dictionaries({"added": items, "removed": items}),
+    "words": st.lists(st.sampled_from(["a", "red", "car"]), max_size=5).map(" ".join),
     "run-count": st.none() | st.integers(0, 9),
     "register": st.fixed_dictionaries({"v": numbers, "at": st.integers(0, 5)}),
 }

@@ -21,6 +21,7 @@ from pyvcs.merge.tree.stored_marks import load_marks
 from pyvcs.objects.conflict import ConflictSide
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.replica import Replica
 
 
@@ -31,20 +32,20 @@ def side_of_mark(mark: Mark, item: OpenConflict, side: ConflictSide) -> Side:
     return (mark.base, *mark.sides)[index]
 
 
-def _mark(replica: Replica, item: OpenConflict) -> Mark:
-    found = load_marks(replica.store, {item.oid: item.conflict}, item.document())
+def _mark(objects: ObjectReader, item: OpenConflict) -> Mark:
+    found = load_marks(objects, {item.oid: item.conflict}, item.document())
     if not found:
         raise NotJson("the value there is not one of the sides")
     return found[item.oid]
 
 
-def side_text(replica: Replica, item: OpenConflict, side: ConflictSide) -> bytes:
+def side_text(objects: ObjectReader, item: OpenConflict, side: ConflictSide) -> bytes:
     """Return one side of a conflict in a document as JSON text: for an order, its items."""
     if item.conflict.kind == ConflictKind.ORDER:
         with suppress(NotJson):
-            mark = _mark(replica, item)
+            mark = _mark(objects, item)
             return dump_json(value_of(side_of_mark(mark, item, side), mark, item.document()))
-    return b"" if side.oid is None else replica.store.blob(side.oid)
+    return b"" if side.oid is None else objects.blob(side.oid)
 
 
 def value_with_side(replica: Replica, item: OpenConflict, side: ConflictSide) -> SideValue:
@@ -52,7 +53,7 @@ def value_with_side(replica: Replica, item: OpenConflict, side: ConflictSide) ->
 
     Raises NotJson if the conflict has no place in the document.
     """
-    mark = _mark(replica, item)
+    mark = _mark(replica.store, item)
     shown = shown_at(item.document(), mark)
     assert shown is not ABSENT
     return answer(shown, [(mark._replace(path=()), side_of_mark(mark, item, side))])

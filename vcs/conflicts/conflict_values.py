@@ -65,4 +65,4 @@ def _value(replica: Replica, item: OpenConflict, side: ConflictSide) -> Any:
         return ABSENT
     if item.conflict.pointer is None:
         return replica.store.blob(side.oid)
-    return json.loads(side_text(replica, item, side))
+    return json.loads(side_text(replica.store, item, side))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 
+from pyvcs.conflicts.answers import side_text
 from pyvcs.conflicts.edited_files import has_markers
 from pyvcs.conflicts.open_conflict import OpenConflict
 from pyvcs.merge.json.value import NotJson
@@ -25,7 +26,7 @@ def suggestions_for(
 ) -> dict[Oid, Suggestion]:
     """Return the suggestions by the oids of their conflicts. `read` returns a file as it is now.
 
-    `items` are all open conflicts of their files. A place where more than two sides disagree has no
+    `items` are all open conflicts of their files. A value with more than two sides has no
     suggestion, and neither has a text with a second conflict, such as one about its name.
     """
     places: dict[tuple[bytes, str | None], list[OpenConflict]] = {}
@@ -49,9 +50,8 @@ def _suggest(
     sides = conflict.base, *conflict.sides
     is_supported = conflict.kind in (TEXT_KINDS if conflict.pointer is None else [*ConflictKind])
     are_files = all(side.mode is None or side.mode.is_file for side in sides)
-    if conflict.kind == ConflictKind.ORDER:  # the list shows the items of all sides
-        order = FileConflict(ConflictKind.ORDER, conflict.pointer, b"[]", b"[]", b"[]")
-        return suggest_at_pointer(conflict.path, order, item.document())
+    if conflict.kind == ConflictKind.ORDER:
+        return _suggest_order(objects, item)
     if len(conflict.sides) != 2 or not is_supported or not are_files:
         return None
     base, one, other = (None if side.oid is None else objects.blob(side.oid) for side in sides)
@@ -73,3 +73,12 @@ def _suggest(
         if blocks_of(now) or has_markers(conflict, content)
         else replace(suggestion, value=content)
     )
+
+
+def _suggest_order(objects: ObjectReader, item: OpenConflict) -> Suggestion | None:
+    """Return the suggestion that the first side has with each other one, or None."""
+    conflict = item.conflict
+    base, first, *others = (side_text(objects, item, x) for x in (conflict.base, *conflict.sides))
+    pairs = (FileConflict(ConflictKind.ORDER, conflict.pointer, base, first, x) for x in others)
+    found = [suggest_at_pointer(conflict.path, pair, item.document()) for pair in pairs]
+    return found[0] if all(found) else None

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -34,7 +35,7 @@ def test_sides_are_explained_by_the_subjects_of_their_commits(terminal: Terminal
         strict=True,
     ):
         assert line.split()[:2] == [f"{name}:", value]
-        assert line.endswith(f"Ada: {subject}]")
+        assert re.search(rf" Ada on this machine, .* \d{{4}} .*: {subject}]$", line)
     done = terminal.run("resolve", "x.json", "--theirs")
     assert done.out == "resolved value: x.json at /v\n"
     assert "took theirs: 2  [" in done.err
@@ -73,16 +74,20 @@ def test_a_conflict_of_three_replicas_is_listed_once(tmp_path: Path) -> None:
         ada.run("sync", str(other.folder), check=False)
     lines = ada.run("conflicts").out.splitlines()
     assert lines[0] == "value: x.json at /v"
-    sides = [line.split()[:2] for line in lines[1:5]]
-    assert sides[:2] == [["base:", "0"], ["ours:", "1"]]
-    assert [name for name, _ in sides[2:]] == ["theirs:", "other:"]
-    assert {value for _, value in sides[2:]} == {"2", "3"}
+    sides = [re.match(r"  side (\d)( \(ours\))?: (\d) .* on (.*?),", line) for line in lines[2:5]]
+    by_value = {side[3]: side for side in sides if side}
+    assert [bool(by_value[value][2]) for value in "123"] == [True, False, False]
+    assert len({side[4] for side in by_value.values()}) == 3  # each from its own machine
     assert len(lines) == 6
     assert "1 conflict to resolve" in ada.run("status").out
     (found,) = json.loads(ada.run("conflicts", "--json").out)
     assert len(found["sides"]) == 3
-    assert ada.run("resolve", "x.json", "--theirs").out == "resolved value: x.json at /v\n"
-    assert ada.read("x.json") == f'{{"v": {sides[2][1]}}}\n'
+    unclear = ada.run("resolve", "x.json", "--theirs", check=False)
+    assert (unclear.code, unclear.out) == (1, "")
+    assert "--side" in unclear.err
+    done = ada.run("resolve", "x.json", "--side", by_value["3"][1])
+    assert done.out == "resolved value: x.json at /v\n"
+    assert ada.read("x.json") == '{"v": 3}\n'
 
 
 def test_of_several_paths_all_are_resolved_or_none(terminal: Terminal) -> None:

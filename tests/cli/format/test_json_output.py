@@ -52,7 +52,10 @@ FIELDS: dict[str, tuple[list[str], set[str]]] = {
     "tag": (["tag", "v1"], {"name", "heads", "targets", "message"}),
     "merge": (["merge", "main"], {"kind", "before", "tip", "conflicts"}),
     "merge-base": (["merge-base", "main", "HEAD"], {"merge_bases", "relation"}),
-    "conflicts": (["conflicts"], {"oid", "ours", "theirs", "made_by", "suggestion"} | CONFLICT),
+    "conflicts": (
+        ["conflicts"],
+        {"oid", "ours", "theirs", "made_by", "origins", "suggestion"} | CONFLICT,
+    ),
     "resolve": (["resolve", "data.json"], {"oid"} | CONFLICT),
     "heads": (["heads"], {"branch", "tip", "heads"}),
     "cherry-pick": (["cherry-pick", "side"], {"id", "source", "conflicts"}),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any, NoReturn
 
@@ -30,14 +31,19 @@ def pointers(repository: Repository) -> list[str | None]:
     return [item.conflict.pointer for item in open_conflicts(repository)]
 
 
+def in_conflict(folder: Path, path: str, versions: Iterable[str]) -> Repository:
+    base, ours, theirs = versions
+    return merged_branches(folder, {path: base}, {path: ours}, {path: theirs})
+
+
 def clone_of(repository: Repository, folder: Path) -> Repository:
     return Repository.clone(os.fspath(root_of(repository)), os.fspath(folder))
 
 
 @pytest.fixture
 def bob_in_conflict(tmp_path: Path) -> Repository:
-    versions = ({"u.json": users(ada="x", bob=role, cyd="x")} for role in ("x", "guest", "admin"))
-    return merged_branches(tmp_path / "a", *versions)
+    versions = (users(ada="x", bob=role, cyd="x") for role in ("x", "guest", "admin"))
+    return in_conflict(tmp_path / "a", "u.json", versions)
 
 
 def test_a_conflict_follows_its_item_through_a_sync(
@@ -81,8 +87,8 @@ def test_a_conflict_outlives_a_commit_in_which_the_document_does_not_parse(
 
 
 def test_a_renamed_toml_file_keeps_its_conflict(tmp_path: Path) -> None:
-    versions = ({"a.toml": f"name = 'pier'\nport = {n}\n\n[db]\nsize = 1\n"} for n in (1, 2, 3))
-    first = merged_branches(tmp_path / "a", *versions)
+    versions = (f"name = 'pier'\nport = {n}\n\n[db]\nsize = 1\n" for n in (1, 2, 3))
+    first = in_conflict(tmp_path / "a", "a.toml", versions)
     other = clone_of(first, tmp_path / "b")
     shown = files_in(tmp_path / "a")["a.toml"]
     commit(other, {"a.toml": None, "b.toml": shown})
@@ -115,7 +121,7 @@ def test_a_merge_that_fails_is_a_conflict_and_all_else_syncs(
 
 
 def test_both_versions_of_a_binary_are_files_until_it_is_resolved(tmp_path: Path) -> None:
-    repository = merged_branches(tmp_path, *({"a.png": b"\0%d" % n} for n in (1, 2, 3)))
+    repository = in_conflict(tmp_path, "a.png", (f"\0{n}" for n in (1, 2, 3)))
     images = {name: data for name, data in files_in(tmp_path).items() if name.endswith(".png")}
     assert sorted(images.values()) == [b"\x002", b"\x003"]
     resolve(repository, b"a.png", take="ours")
