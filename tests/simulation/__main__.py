@@ -8,12 +8,12 @@ import multiprocessing
 import os
 import sys
 from collections import Counter
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from concurrent.futures import ProcessPoolExecutor
 from functools import partial
 
 from simulation.faults import KINDS
-from simulation.play import Run, plan, play, profile_of
+from simulation.play import STEPS, Run, plan, play, profile_of
 from simulation.shrink import shrink
 
 
@@ -22,7 +22,8 @@ def main() -> int:
     add = parser.add_argument
     add("seeds", type=_seeds, help="N, FIRST:END or FIRST:END:STRIDE; several with commas")
     add("--jobs", type=int, default=os.cpu_count(), help="processes (default: one for each core)")
-    add("--ignore", action="append", default=[], choices=KINDS, metavar="KIND", help="go on")
+    add("--steps", type=int, default=STEPS, help="end each run after fewer steps")
+    add("--ignore", action="append", default=[], choices=KINDS, metavar="KIND", help="skip it")
     add("--script", action="store_true", help="print each run as a script for bash")
     add("--shrink", action="store_true", help="the same, with only the steps that a fault needs")
     add("--keep", type=os.path.abspath, metavar="FOLDER", help="leave the replicas there")
@@ -46,7 +47,7 @@ def _seeds(text: str) -> list[int]:
 
 
 def _runs(seeds: Sequence[int], options: argparse.Namespace) -> Iterator[Run]:
-    run = partial(_run, ignored=options.ignore, shrinks=options.shrink, keep=options.keep)
+    run = partial(_run, options)
     if min(options.jobs, len(seeds)) <= 1:
         yield from map(run, seeds)
         return
@@ -54,9 +55,12 @@ def _runs(seeds: Sequence[int], options: argparse.Namespace) -> Iterator[Run]:
         yield from pool.map(run, seeds)
 
 
-def _run(seed: int, *, ignored: Collection[str], shrinks: bool, keep: str | None) -> Run:
-    steps = shrink(seed, ignored) if shrinks else plan(seed)
-    return play(seed, steps, ignored=ignored, keep=keep and os.path.join(keep, str(seed)))
+def _run(options: argparse.Namespace, seed: int) -> Run:
+    steps = plan(seed)[: options.steps]
+    if options.shrink:
+        steps = shrink(seed, steps, options.ignore)
+    keep = options.keep and os.path.join(options.keep, str(seed))
+    return play(seed, steps, ignored=options.ignore, keep=keep)
 
 
 def _print_summary(runs: Sequence[Run]) -> None:

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 
-from simulation.play import Step, plan, play
+from simulation.play import Step, play
 
 
-def shrink(seed: int, ignored: Collection[str] = ()) -> list[Step]:
-    """Return few steps of a seed that end in the same kind of fault; all if there is no fault."""
-    steps = plan(seed)
+def shrink(seed: int, planned: Sequence[Step], ignored: Collection[str] = ()) -> list[Step]:
+    """Return few of the planned steps that end in the same kind of fault; all if there is no fault."""
+    steps = list(planned)
     first = play(seed, steps, ignored=ignored)
     del steps[first.steps :]
     for unwanted in _groups(steps) if first.kind else ():

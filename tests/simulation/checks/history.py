@@ -9,7 +9,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
 from pyvcs.repository import Repository
 from simulation.checks.files import check_conflicts, check_files, paths_in_conflict
-from simulation.contents import COUNTER, Tokens, is_document, parse
+from simulation.contents import COUNTER, MARKER, Tokens, parse, tokens, without_base
 from simulation.shell import crash_is_fault
 from simulation.versions import Version, Versions
 from simulation.world import World
@@ -129,14 +129,12 @@ def _check_modes(world: World, versions: list[Version]) -> None:
 
 def _unordered(version: Version) -> set[object]:
     """Return the files and conflicts of a merge, without the order of sides and their markers."""
-    in_conflict = paths_in_conflict(version)
     files = {
-        (path, file)
+        (path, tokens(without_base(file.text)) if MARKER.search(file.text) else file)
         for path, file in version.files.items()
-        if is_document(path) or path not in in_conflict
     }
     conflicts = {
-        (each.path, each.pointer, str(each.kind), frozenset(sides))
+        (each.path, each.pointer, str(each.kind), frozenset(sides if each.pointer else ()))
         for each, sides in version.conflicts.items()
     }
     return {*files, *conflicts}
