@@ -8,7 +8,7 @@ from simulation.play import Step, play
 
 
 def shrink(seed: int, planned: Sequence[Step], ignored: Collection[str] = ()) -> list[Step]:
-    """Return few of the planned steps that end in the same kind of fault; all if there is no fault."""
+    """Return few of the planned steps with the same kind of fault, or all if there is none."""
     steps = list(planned)
     first = play(seed, steps, ignored=ignored)
     del steps[first.steps :]

@@ -10,18 +10,10 @@ from pathlib import Path
 
 import pytest
 
-SEEDS = {
-    "everyday": "0,24",
-    "hot": "9,13",
-    "deep": "14",
-    "modes": "27",
-    "rules": "4,16",
-    "live": "5",
-    "server": "6,18",
-    "kills": "31",
-    "git": "23",
-}
-"""Seeds by their profile, see `profiles.py`."""
+PROFILES = 12
+"""Seeds that differ by this number have the same profile, see `profiles.py`."""
+
+SERVER, GIT = 6, 11
 
 
 def simulate(*words: str, hash_seed: str = "random") -> str:
@@ -38,15 +30,14 @@ def simulate(*words: str, hash_seed: str = "random") -> str:
     return done.stdout
 
 
-@pytest.mark.parametrize("profile", SEEDS)
-def test_nothing_goes_wrong(profile: str) -> None:
-    if profile == "git" and shutil.which("git") is None:
+@pytest.mark.parametrize("seed", range(PROFILES))
+def test_nothing_goes_wrong(seed: int) -> None:
+    if seed == GIT and shutil.which("git") is None:
         pytest.skip("needs git")
-    assert "faults: 0" in simulate(SEEDS[profile])
+    assert "faults: 0" in simulate(f"{seed},{seed + PROFILES}")
 
 
 def test_a_seed_gives_the_same_commands_and_commits_each_time() -> None:
-    seed = SEEDS["server"].split(",")[0]
-    first, second = (simulate(seed, "--script", hash_seed=each) for each in "12")
+    first, second = (simulate(str(SERVER), "--script", hash_seed=each) for each in "12")
     assert "# the last commit was" in first
     assert first == second
