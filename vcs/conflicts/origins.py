@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from functools import cache
 from itertools import islice
 
 from pyvcs.conflicts.open_conflict import OpenConflict, label_commits
-from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.result import TEXT_KINDS
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.conflict import ConflictSide
 from pyvcs.objects.oid import Oid
@@ -22,13 +24,9 @@ def origin(replica: Replica, item: OpenConflict, side: ConflictSide) -> Oid | No
 
     For the base side, return the merge base. Returns None if there is no such commit.
     """
-    conflict = item.conflict
     changing = changing_commits(replica, item, side)
-    if len(changing) > 1 and conflict.pointer is not None and conflict.kind != ConflictKind.ORDER:
-        path, pointer = conflict.path_of(side), conflict.pointer
-        for oid in changing:
-            if _changed_value(replica, path, pointer, oid):
-                return oid
+    if len(changing) > 1:
+        changing = [*islice(_writing(replica, item, side, changing), 1), *changing]
     return changing[0] if changing else None
 
 
@@ -64,25 +62,20 @@ def _parent_trees(replica: Replica, commit: Commit) -> Sequence[Oid]:
     return [replica.store.commit(parent).tree for parent in commit.parents]
 
 
-def _changed_value(replica: Replica, path: bytes, pointer: str, oid: Oid) -> bool:
-    """Return whether a commit changed the value at a pointer."""
-    from pyvcs.merge.documents.read_document import read_document
-    from pyvcs.merge.json.equality import equal_values
-    from pyvcs.merge.json.pointer import resolve_pointer
-    from pyvcs.merge.json.value import Missing, NotJson, SideValue
+def _writing(
+    replica: Replica, item: OpenConflict, side: ConflictSide, commits: Sequence[Oid]
+) -> Iterator[Oid]:
+    """Yield the commits that changed the values or lines that a side has in conflict."""
+    from pyvcs.conflicts.conflict_parts import count_lines, count_values
+    from pyvcs.merge.json.value import NotJson
 
-    def value(tree: Oid) -> SideValue:
-        content = content_at(replica.store, tree, path)
-        return resolve_pointer(read_document(path, content or b"null"), pointer)
-
-    def equal(one: SideValue, other: SideValue) -> bool:
-        if isinstance(one, Missing) or isinstance(other, Missing):
-            return one is other
-        return equal_values(one, other)
-
-    commit = replica.store.commit(oid)
-    try:
-        here = value(commit.tree)
-        return not any(equal(here, value(tree)) for tree in _parent_trees(replica, commit))
-    except NotJson:
-        return True
+    conflict, store = item.conflict, replica.store
+    if conflict.pointer is None and conflict.kind not in TEXT_KINDS:
+        return
+    with suppress(NotJson):
+        count = (count_lines if conflict.pointer is None else count_values)(store, item, side)
+        counts = cache(lambda tree: count(content_at(store, tree, conflict.path_of(side)) or b""))
+        for oid in commits:
+            commit = store.commit(oid)
+            if counts(commit.tree) not in map(counts, _parent_trees(replica, commit)):
+                yield oid

@@ -12,6 +12,7 @@ import pytest
 from people import commit, files_in, merged_branches, new_repository, root_of, write
 
 from pyvcs.conflicts.open_conflict import open_conflicts
+from pyvcs.conflicts.origins import origin
 from pyvcs.merge.result import MergeFailed
 from pyvcs.merge.tree import merge_contents
 from pyvcs.objects.errors import NotFound
@@ -126,3 +127,26 @@ def test_both_versions_of_a_binary_are_files_until_it_is_resolved(tmp_path: Path
     assert sorted(images.values()) == [b"\x002", b"\x003"]
     resolve(repository, b"a.png", take="ours")
     assert files_in(tmp_path) == {"keep": b"x\n", "a.png": b"\x002"}
+
+
+@pytest.mark.parametrize(
+    ("path", "versions"),
+    [
+        ("t.txt", ["a\nb\nc\n", "X\nb\nc\n", "X\nb\nc\nd\n", "Y\nb\nc\n"]),
+        ("u.json", [users(a="0"), users(a="1"), users(z="0", a="1"), users(a="2")]),
+        ("l.json", ['["a"]', '["a", "b"]', '["z", "a", "b"]', '["a", "c"]']),
+    ],
+)
+def test_a_side_is_named_after_the_commit_that_wrote_it_and_not_a_later_one(
+    tmp_path: Path, path: str, versions: list[str]
+) -> None:
+    base, ours, edited_elsewhere, theirs = versions
+    first = new_repository(tmp_path / "a")
+    commit(first, {path: base})
+    other = clone_of(first, tmp_path / "b")
+    wrote = commit(first, {path: ours})
+    commit(first, {path: edited_elsewhere})
+    commit(other, {path: theirs})
+    first.sync(other)
+    [item] = open_conflicts(first)
+    assert origin(first, item, item.ours) == wrote
