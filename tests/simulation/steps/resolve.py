@@ -20,6 +20,7 @@ from simulation.world import World
 class Listed:
     """A conflict of `pyvcs conflicts --json`, with the tokens of each side."""
 
+    oid: str
     path: str
     pointer: str | None
     kind: str
@@ -28,10 +29,6 @@ class Listed:
     theirs: int | None
     other_paths: tuple[str, ...]
     """The paths of the sides that have the file elsewhere."""
-
-    def is_like(self, other: Listed) -> bool:
-        """Return whether this is the same conflict, maybe at another pointer."""
-        return (self.path, self.kind, self.sides) == (other.path, other.kind, other.sides)
 
 
 def resolve(world: World, name: str) -> None:
@@ -71,7 +68,7 @@ def _listed(world: World, name: str) -> list[Listed]:
     with Repository.open(name) as repository:
         return [
             Listed(
-                *(each["path"], each["pointer"], each["kind"]),
+                *(each["oid"], each["path"], each["pointer"], each["kind"]),
                 *(tuple(map(in_side, each["sides"])), each["ours"], each["theirs"]),
                 tuple({side["path"] for side in each["sides"]} - {None, each["path"]}),
             )
@@ -121,7 +118,7 @@ def _check_tokens(
 def _check_exit_code(world: World, name: str, what: str, asked: list[Listed], code: int) -> None:
     """`resolve` exits with 1 exactly if a place stays open, which needs three or more sides."""
     listed = _listed(world, name)
-    left = [each for each in listed if any(map(each.is_like, asked))]
+    left = [each for each in listed if each.oid in {one.oid for one in asked}]
     many = [each for each in asked if len(each.sides) > 2]
     if code == DONE and left:
         world.fault("resolve-exit", f"{what} exits with 0, but {left[0].kind} stays open")
