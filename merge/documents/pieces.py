@@ -141,7 +141,9 @@ class ContainerText:
         """Return the key or the dash of a member, and the text up to its value."""
         scalars = (member for member in self._members[:4] if not member.node.content)
         member = next(scalars, self._members[0])
-        return Piece(self._text[member.start : member.node.start])
+        label = self._text[member.start : member.node.start]
+        is_block = member.node.content and not member.node.is_flow  # a new value is on one line
+        return Piece(label.rstrip(" \n") + " " if is_block else label)
 
     def comments(self, n: int) -> Piece | None:
         """Return the comment lines directly above a member, which describe it."""

@@ -83,9 +83,10 @@ class ValueWriter:
         lead = text[near.label_end : start]
         if near.node.content and not near.node.is_flow:
             label = lead.rstrip(" \n")
-            if (isinstance(value, (dict, list)) and value) or label not in ("", ":"):
+            has_two_styles = isinstance(value, (dict, list)) and value and all(places[1:])
+            if has_two_styles or label not in ("", ":"):
                 raise CannotWrite("no version shows how to write this value")
-            lead = label + " "  # the block has become a scalar, [] or {}
+            lead = label + " "  # the block has become a value on one line
         like = Piece(text[start : near.node.end], near.column).moved_to(column)
         return lead + self.format_value(value, like, indent)
 
