@@ -150,3 +150,17 @@ def test_a_side_is_named_after_the_commit_that_wrote_it_and_not_a_later_one(
     first.sync(other)
     [item] = open_conflicts(first)
     assert origin(first, item, item.ours) == wrote
+
+
+def test_keeping_a_deleted_file_keeps_its_later_edits(tmp_path: Path) -> None:
+    repository = merged_branches(tmp_path, {"f": "1\n"}, {"f": None}, {"f": "2\n"})
+    commit(repository, {"f": "2\n3\n"})
+    resolve(repository, b"f", take="theirs")
+    assert files_in(tmp_path)["f"] == b"2\n3\n"
+
+
+def test_an_edit_of_a_binary_in_conflict_belongs_to_the_side_that_is_shown(tmp_path: Path) -> None:
+    repository = in_conflict(tmp_path, "a.png", (f"\0{n}" for n in (1, 2, 3)))
+    commit(repository, {"a.png": "\x003, edited"})
+    resolve(repository, b"a.png", take="theirs")
+    assert files_in(tmp_path)["a.png"] == b"\x003, edited"

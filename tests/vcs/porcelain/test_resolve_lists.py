@@ -107,3 +107,36 @@ def test_a_list_and_a_word_take_turns_in_yaml(tmp_path: Path, take: SideName) ->
     repository.undo()
     resolve(repository, b"l.yaml", pointer="/a", value=b"5")
     assert files_in(tmp_path)["l.yaml"] == b"a: 5\n"
+
+
+def test_a_list_replaces_a_block_mapping_of_yaml(tmp_path: Path) -> None:
+    base, ours, theirs = ("a: x\n", "a:\n  b: y\n", "a:\n  b: z\n")
+    repository = merged_branches(tmp_path, {"l.yaml": base}, {"l.yaml": ours}, {"l.yaml": theirs})
+    resolve(repository, b"l.yaml", pointer="/a", value=b'["p", "q"]')
+    assert files_in(tmp_path)["l.yaml"] == b'a: ["p","q"]\n'
+
+
+def cards(*names: str) -> str:
+    return json.dumps([{"id": name[0], "title": name} for name in names])
+
+
+@pytest.mark.parametrize(("take", "names"), [("ours", "axb"), ("theirs", "bax")])
+def test_an_insertion_between_two_cards_that_the_other_side_swapped_is_about_order(
+    tmp_path: Path, take: SideName, names: str
+) -> None:
+    base, ours, theirs = cards(*"ab"), cards(*"axb"), cards(*"ba")
+    repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
+    assert [item.conflict.kind for item in open_conflicts(repository)] == ["order"]
+    resolve(repository, b"l.json", take=take)
+    assert files_in(tmp_path)["l.json"].decode() == cards(*names)
+
+
+@pytest.mark.parametrize(("take", "new"), [("ours", ["x"]), ("theirs", [])])
+def test_an_answer_to_a_review_keeps_the_changes_that_are_not_in_doubt(
+    tmp_path: Path, take: SideName, new: list[str]
+) -> None:
+    base, ours, theirs = cards(*"abcd"), cards("a1", *"xcd"), cards(*"ac", "d2")
+    repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
+    assert [item.conflict.kind for item in open_conflicts(repository)] == ["review"]
+    resolve(repository, b"l.json", take=take)
+    assert files_in(tmp_path)["l.json"].decode() == cards("a1", *new, "c", "d2")
