@@ -39,6 +39,9 @@ class Version:
             if each.kind != "contents" or not MARKER.search(self.text(each.path.decode()))
         )
 
+    def shown_in(self, path: str) -> Tokens:
+        return tokens(without_base(self.text(path)))
+
     def in_sides(self, conflicts: Iterable[Conflict]) -> Tokens:
         return Tokens().union(*(side for each in conflicts for side in self.conflicts[each]))
 

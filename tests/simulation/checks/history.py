@@ -51,11 +51,15 @@ def _removed(versions: Versions, oid: Oid) -> Tokens:
     """Return the tokens that a person's commit removes.
 
     The side of a conflict about a whole file may still have them, because it doesn't follow edits.
+    So may a copy of the file, which somebody else deletes.
     """
-    version = versions[oid]
-    shown = Tokens().union(*(versions[parent].shown for parent in versions.commits[oid].parents))
+    version, gone = versions[oid], Tokens()
+    for parent in (versions[each] for each in versions.commits[oid].parents):
+        gone |= parent.shown - version.shown
+        for path in parent.files.keys() & version.files.keys():
+            gone |= parent.shown_in(path) - version.shown_in(path)
     hidden = version.in_sides(each for each in version.conflicts if each.pointer is not None)
-    return _dropped(versions, oid) | (shown - version.shown - hidden)
+    return _dropped(versions, oid) | (gone - hidden)
 
 
 def _check_nothing_lost(world: World, merge: Oid) -> None:
