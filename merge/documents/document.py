@@ -116,6 +116,7 @@ def replace_value(document: Document, value: Json, like: Iterable[bytes] = ()) -
     Raises CannotWrite if the text doesn't show how to write the value.
     """
     check_depth(value)
+    value = _as_written(value, document)
     style, is_lines = document.style, document.format.name == "jsonl"
     format_value, comma = document.format.formatting(style)
     is_plain = _is_plain_json(document)
@@ -138,6 +139,24 @@ def replace_value(document: Document, value: Json, like: Iterable[bytes] = ()) -
     if not is_plain:
         raise CannotWrite("the file doesn't show how to write this value")
     return document.format.read(dump_document(value, style))
+
+
+def _as_written(value: Json, *documents: Document) -> Json:
+    """Return a value without TOML's arrays of tables that became empty: no text is left of them."""
+    if documents[0].format.name != "toml" or not isinstance(value, dict):
+        return value
+    shown = [each.node(each.style) for each in documents]
+    arrays = [
+        {
+            key
+            for key, member in zip(node.value, node.members, strict=True)
+            if member.node.members and not member.node.is_flow
+        }
+        for node in shown
+        if isinstance(node.value, dict) and node.members
+    ]
+    gone = set.intersection(*arrays) if len(arrays) == len(shown) else set()
+    return {key: each for key, each in value.items() if each != [] or key not in gone}
 
 
 def _with_tag(text: str, start: int, end: int, new: str, value: Json) -> tuple[int, int, str, Json]:
@@ -172,7 +191,7 @@ def write_merged(
     """
     if not value and ours.format.name == "jsonl":
         return b""
-    styles = ours.style, theirs.style
+    value, styles = _as_written(value, ours, theirs), (ours.style, theirs.style)
     style = _merge_styles(base.style if base else max(styles, key=repr), *styles)
     format_value, comma = ours.format.formatting(style)
     try:

@@ -83,6 +83,8 @@ class ValueWriter:
         lead = text[near.label_end : start]
         if near.node.content and not near.node.is_flow:
             label = lead.rstrip(" \n")
+            if value == {} and not label and text[: near.label_end].endswith("]"):
+                return ""  # a table without keys is only its header
             has_two_styles = isinstance(value, (dict, list)) and value and all(places[1:])
             if has_two_styles or label not in ("", ":"):
                 raise CannotWrite("no version shows how to write this value")

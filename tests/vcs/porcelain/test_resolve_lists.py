@@ -113,7 +113,7 @@ def test_a_list_replaces_a_block_mapping_of_yaml(tmp_path: Path) -> None:
     base, ours, theirs = ("a: x\n", "a:\n  b: y\n", "a:\n  b: z\n")
     repository = merged_branches(tmp_path, {"l.yaml": base}, {"l.yaml": ours}, {"l.yaml": theirs})
     resolve(repository, b"l.yaml", pointer="/a", value=b'["p", "q"]')
-    assert files_in(tmp_path)["l.yaml"] == b'a: ["p","q"]\n'
+    assert files_in(tmp_path)["l.yaml"] == b'a: ["p", "q"]\n'
 
 
 def cards(*names: str) -> str:
@@ -140,3 +140,19 @@ def test_an_answer_to_a_review_keeps_the_changes_that_are_not_in_doubt(
     assert [item.conflict.kind for item in open_conflicts(repository)] == ["review"]
     resolve(repository, b"l.json", take=take)
     assert files_in(tmp_path)["l.json"].decode() == cards("a1", *new, "c", "d2")
+
+
+def test_an_array_of_tables_goes_with_its_last_table(tmp_path: Path) -> None:
+    base, ours, theirs = (
+        "n = 1\n" + "".join(f"\n[[pier]]\nid = {n}\n" for n in ids) for ids in ([1, 2], [1], [2])
+    )
+    repository = merged_branches(tmp_path, {"l.toml": base}, {"l.toml": ours}, {"l.toml": theirs})
+    assert (open_conflicts(repository), files_in(tmp_path)["l.toml"]) == ([], b"n = 1\n")
+
+
+def test_a_table_stays_without_its_last_key(tmp_path: Path) -> None:
+    base, ours, theirs = (
+        f"[a]\n{keys}\n[b]\nn = 1\n" for keys in ("x = 1\ny = 2\n", "x = 1\n", "y = 2\n")
+    )
+    merged_branches(tmp_path, {"l.toml": base}, {"l.toml": ours}, {"l.toml": theirs})
+    assert files_in(tmp_path)["l.toml"] == b"[a]\n\n[b]\nn = 1\n"
