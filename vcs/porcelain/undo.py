@@ -53,7 +53,7 @@ def undo(replica: Replica) -> Undone:
             raise Refused("there is no operation to undo", hint="see `pyvcs op log`")
         first = _first_step(log, last)
         taken = [log[number] for number in range(first, last + 1)]
-        return _go_to(replica, first - 1, f"{UNDO} {first}", taken, back=True)
+        return _go_to(replica, first - 1, f"{UNDO} {first}", taken)
 
 
 def redo(replica: Replica) -> Undone:
@@ -65,7 +65,7 @@ def redo(replica: Replica) -> Undone:
             raise Refused("there is nothing to redo", hint="see `pyvcs op log`")
         first, last = _number(undone), _effective_operation(log, undone.number - 1)
         again = [log[number] for number in range(first, last + 1)]
-        return _go_to(replica, last, f"{REDO} {last}", again, back=False)
+        return _go_to(replica, last, f"{REDO} {last}", again, undone)
 
 
 def restore_operation(replica: Replica, number: int) -> Undone:
@@ -94,10 +94,17 @@ def _state_after(replica: Replica, number: int) -> Refs:
 
 
 def _go_to(
-    replica: Replica, number: int, command: str, steps: Sequence[Operation], *, back: bool
+    replica: Replica,
+    number: int,
+    command: str,
+    steps: Sequence[Operation],
+    undone: Operation | None = None,
 ) -> Undone:
-    """Undo or redo some operations, so that refs and files are as after operation `number`."""
-    old, new = replica.refs, _state_after(replica, number)
+    """Undo some operations, so that refs and files are as after operation `number`.
+
+    With `undone`, redo them: that is the undo, which may have merged edits into the old files.
+    """
+    old, new, back = replica.refs, _state_after(replica, number), undone is None
     files: dict[bytes, tuple[File | None, File | None]] = {}
     for step in reversed(steps) if back else steps:
         standing, wanted = step.files(before=not back), step.files(before=back)
@@ -106,6 +113,9 @@ def _go_to(
             is_unedited = file == _committed(replica, then, path)  # so it follows the commit
             last = _committed(replica, new, path) if is_unedited else file
             files[path] = files.get(path, (standing[path], None))[0], last
+    if undone is not None:
+        left = undone.files(before=False)
+        files |= {path: (left[path], file) for path, file in undone.files(before=True).items()}
     planned: list[Replacement] = []
     if replica.has_worktree and not steps[0].command.startswith(COMMIT):
         if old.position.commit != new.position.commit:
