@@ -127,7 +127,8 @@ def _merged_review(
         ((mark, version) for mark, version in zip(found, (ours, theirs), strict=True) if mark),
         key=lambda pair: _tie([pair[0]]),
     )
-    return [merge.rebase(path, mark, before=version.value, after=value)]
+    moved = merge.rebase(path, mark, before=version.value, after=value)
+    return [] if all(identical_values(side.value, value) for side in moved.sides) else [moved]
 
 
 def _carry_deletion(
