@@ -39,8 +39,10 @@ class Version:
             if each.kind != "contents" or not MARKER.search(self.text(each.path.decode()))
         )
 
-    def shown_in(self, path: str) -> Tokens:
-        return tokens(without_base(self.text(path)))
+    def held_in(self, path: str) -> Tokens:
+        """Return the tokens of a file, and of the values in conflict inside it."""
+        inside = (x for x in self.conflicts if x.pointer is not None and x.path.decode() == path)
+        return tokens(without_base(self.text(path))) | self.in_sides(inside)
 
     def in_sides(self, conflicts: Iterable[Conflict]) -> Tokens:
         return Tokens().union(*(side for each in conflicts for side in self.conflicts[each]))

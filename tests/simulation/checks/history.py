@@ -53,13 +53,13 @@ def _removed(versions: Versions, oid: Oid) -> Tokens:
     The side of a conflict about a whole file may still have them, because it doesn't follow edits.
     So may a copy of the file, which somebody else deletes.
     """
-    version, gone = versions[oid], Tokens()
-    for parent in (versions[each] for each in versions.commits[oid].parents):
-        gone |= parent.shown - version.shown
-        for path in parent.files.keys() & version.files.keys():
-            gone |= parent.shown_in(path) - version.shown_in(path)
+    version, gone = versions[oid], _dropped(versions, oid)
     hidden = version.in_sides(each for each in version.conflicts if each.pointer is not None)
-    return _dropped(versions, oid) | (gone - hidden)
+    for parent in (versions[each] for each in versions.commits[oid].parents):
+        gone |= parent.shown - version.shown - hidden
+        for path in parent.files.keys() & version.files.keys():
+            gone |= parent.held_in(path) - version.held_in(path)
+    return gone
 
 
 def _check_nothing_lost(world: World, merge: Oid) -> None:
