@@ -10,6 +10,7 @@ from pyvcs.conflicts.edited_files import EditedFiles, Taken, shown_paths
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.conflict import Conflict
+from pyvcs.objects.errors import Refused
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.store_writer import StoreWriter
@@ -17,6 +18,7 @@ from pyvcs.objects.store.tree_files import content_at, differences
 from pyvcs.refs.ref import Position
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import Change
+from pyvcs.worktree.path_text import in_quotes
 
 
 def sorted_conflicts(objects: ObjectReader, oids: Iterable[Oid]) -> tuple[Conflict, ...]:
@@ -49,6 +51,21 @@ def unresolved_in_commit(
     if position.commit is None:
         return ()
     return _put(replica, _in_worktree(replica, position.commit, changed), position.resolved)
+
+
+def check_whole_renames(
+    replica: Replica, commit: Oid, changed: Mapping[bytes, Change], chosen: Collection[bytes]
+) -> None:
+    """Raise Refused if a commit of some paths has only one name of a renamed file in conflict.
+
+    Its conflicts can't stay with the file then.
+    """
+    for old, new in _in_worktree(replica, commit, changed).renamed.items():
+        if (old in chosen) != (new in chosen):
+            raise Refused(
+                f"{in_quotes(old)} has an open conflict, and was renamed to {in_quotes(new)}",
+                hint="commit both paths together",
+            )
 
 
 def _in_worktree(replica: Replica, commit: Oid, changed: Mapping[bytes, Change]) -> EditedFiles:

@@ -156,6 +156,10 @@ def _record(
     """Write the commit, and update the refs and the stat cache."""
     cache, parent = snapshot.cache, refs.position.commit
     found = {path: change for path, change in snapshot.changes.items() if path in contents}
+    if parent and len(found) < len(snapshot.changes) and replica.store.commit(parent).conflicts:
+        from pyvcs.conflicts.unresolved import check_whole_renames
+
+        check_whole_renames(replica, parent, snapshot.changes, found)
     position, later = _split_marks(replica, refs.position, paths)
     info = replace(info, conflicts=_open_conflicts(replica, position, found))
     oid, files = write_commit(replica, info, contents, snapshot.worktree)

@@ -9,13 +9,14 @@ from pathlib import Path
 from typing import Any, NoReturn
 
 import pytest
-from people import commit, files_in, merged_branches, new_repository, root_of, write
+from people import ADA, commit, files_in, merged_branches, new_repository, root_of, write
 
 from pyvcs.conflicts.open_conflict import open_conflicts
 from pyvcs.conflicts.origins import origin
 from pyvcs.merge.result import MergeFailed
 from pyvcs.merge.tree import merge_contents
-from pyvcs.objects.errors import NotFound
+from pyvcs.objects.errors import NotFound, Refused
+from pyvcs.porcelain.commit import commit_worktree
 from pyvcs.porcelain.resolve import resolve
 from pyvcs.repository import Repository
 
@@ -164,3 +165,13 @@ def test_an_edit_of_a_binary_in_conflict_belongs_to_the_side_that_is_shown(tmp_p
     commit(repository, {"a.png": "\x003, edited"})
     resolve(repository, b"a.png", take="theirs")
     assert files_in(tmp_path)["a.png"] == b"\x003, edited"
+
+
+@pytest.mark.parametrize("path", ["u.json", "v.json"])
+def test_half_of_a_rename_is_not_committed_while_the_file_is_in_conflict(
+    bob_in_conflict: Repository, path: str
+) -> None:
+    root = root_of(bob_in_conflict)
+    (root / "u.json").rename(root / "v.json")
+    with pytest.raises(Refused, match="was renamed to"):
+        commit_worktree(bob_in_conflict, "half", [path.encode()], author=ADA)
