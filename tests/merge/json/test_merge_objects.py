@@ -80,3 +80,6 @@ def test_two_new_keys_at_one_place_conflict_in_an_ordered_map() -> None:
     assert merged_both_ways(base, last, {"b": 1, "a": 1}, rules).is_clean
     [conflict] = merged_both_ways(base, last, {"a": 1, "b": 1}, rules).conflicts
     assert (conflict.kind, conflict.pointer) == ("review", "")
+    assert repr([conflict.ours, conflict.theirs]) == repr(
+        [{**last, "b": 1}, {"a": 1, "b": 1, "z": 1}]
+    )
