@@ -15,6 +15,7 @@ from pyvcs.conflicts.edited_files import has_markers
 from pyvcs.conflicts.open_conflict import Answer, OpenConflict, open_conflicts
 from pyvcs.merge.json.style import dump_json
 from pyvcs.merge.json.value import ABSENT, NotJson
+from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.conflict import ConflictSide
 from pyvcs.objects.errors import Refused, Usage
 from pyvcs.porcelain.resolve import conflicts_at
@@ -201,7 +202,8 @@ def _print(
         write(f"resolved {conflict_line(item.conflict)}")
         if take is not None and take != "both" and (side := item.side(take)):
             name = f"side {take}" if isinstance(take, int) else take
-            info(f"  took {name}: {side_line(repository, item, side)}")
+            what = "the order of " * (item.conflict.kind == ConflictKind.ORDER)
+            info(f"  took {what}{name}: {side_line(repository, item, side)}")
         path = item.conflict.path
         content = repository.worktree.read(path) or b""
         if any(has_markers(each.conflict, content) for each in done if each.conflict.path == path):

@@ -40,7 +40,7 @@ ADVICE = {
     ConflictKind.VALUE_DELETE: "take a side, or give a --value",
     ConflictKind.ORDER: "take the order of a side, or edit the list",
     ConflictKind.KEY: "remove one of the two members, then `resolve` without a side",
-    ConflictKind.REVIEW: "look at the file, then `resolve` without a side",
+    ConflictKind.REVIEW: "check the merge, then `resolve` without a side, or take one",
 }
 """How to resolve a conflict, by its kind."""
 

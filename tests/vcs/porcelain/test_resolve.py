@@ -196,7 +196,7 @@ def test_what_is_no_conflict_cannot_be_resolved(tmp_path: Path) -> None:
         resolve(repository, b"d/x.json", pointer="/same")
     with pytest.raises(Usage):
         resolve(repository, b"d/x.json", value=b"1")
-    with pytest.raises(Refused, match="can't be changed at /v"):
+    with pytest.raises(Usage, match="value is invalid"):
         resolve(repository, b"d/x.json", pointer="/v", value=b"{")
 
 
