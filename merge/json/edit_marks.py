@@ -45,7 +45,7 @@ def follow(
     >>> follow({7: mark}, before=["x", "b"], after=["x", "c"])
     {}
     """
-    return _Edit(before, after, rules).follow(marks, (), before, after) if marks else {}
+    return _Edit(before, after, rules).follow_anywhere(marks, (), before, after) if marks else {}
 
 
 def answer(document: Json, choices: Sequence[Choice], rules: FileRules = NO_RULES) -> SideValue:
@@ -84,40 +84,38 @@ class _Edit:
         steps = tuple(map(str, path))
         if equal_values(old, new):
             return {name: mark._replace(path=steps + mark.path) for name, mark in marks.items()}
-        if new is ABSENT or (matches := self._matches(path, old, new)) is None:
-            return {}
+        matches = None if new is ABSENT else self._matches(path, old, new)
         inner: dict[str, dict[Name, Mark]] = {}
         found: dict[Name, Mark] = {}
         for name, mark in marks.items():
             if mark.path:
                 inner.setdefault(mark.path[0], {})[name] = mark._replace(path=mark.path[1:])
-            elif (left := self._own(mark, path, old, new, matches, len(marks))) is not None:
+            elif matches is not None and (
+                left := self._own(mark, path, old, new, matches, len(marks))
+            ):
                 found[name] = left._replace(path=steps)
         for step, each in inner.items():
-            found |= self._follow_member(each, path, _member(old, step), new, matches.get(step))
+            to = (matches or {}).get(step)
+            there = ABSENT if to is None or new is ABSENT else _member(new, to)
+            found |= self.follow_anywhere(
+                each, (*path, step if to is None else to), _member(old, step), there
+            )
         return found
 
-    def _follow_member(
-        self,
-        marks: Mapping[Name, Mark],
-        path: Path,
-        old: Json,
-        around: Json,
-        step: str | int | None,
+    def follow_anywhere(
+        self, marks: Mapping[Name, Mark], path: Path, old: Json, new: SideValue
     ) -> dict[Name, Mark]:
-        """Follow the marks of a member or item to its `step` in a container, or to another one."""
-        found = (
-            {} if step is None else self.follow(marks, (*path, step), old, _member(around, step))
-        )
+        """Follow marks to `new`, or to the place that the container `old` has moved to."""
+        found = self.follow(marks, path, old, new)
         lost = {name: mark for name, mark in marks.items() if name not in found}
         if lost and old and isinstance(old, (dict, list)):
             was, now = (each.get(self._name(old), []) for each in self._containers)
-            if len(was) == len(now) == 1 and now[0][0] != (*path, step):
+            if len(was) == len(now) == 1 and (new is ABSENT or now[0][0] != path):
                 found |= self.follow(lost, now[0][0], old, now[0][1])
         return found
 
     def _own(
-        self, mark: Mark, path: Path, old: Json, new: Json, matches: _Steps, count: int
+        self, mark: Mark, path: Path, old: Json, new: SideValue, matches: _Steps, count: int
     ) -> Mark | None:
         """Return the mark of an edited container with `count` marks in all; None if it closes."""
         if mark.is_order:
