@@ -152,7 +152,25 @@ class _Merge:
         kinds = [each.kind for each in merged.file.conflicts if each.pointer is None]
         if kinds and kinds[0] in TEXT_KINDS and not self._is_new:
             conflicts.append(self._of_blocks(kinds.pop(0), merged.text))
+        if kinds == [ConflictKind.REVIEW] and not self._is_new:
+            conflicts.append(self._review())
+            kinds.clear()
         return MergedContents(self._objects.put(merged.file.content), conflicts, kinds)
+
+    def _review(self) -> Conflict:
+        """Return the review of a whole file. Its sides are versions without markers or marks."""
+        base, *sides = (
+            [ConflictSide(label, self._mode, oid) for oid, label in self._as_files(*each).items()]
+            for each in zip(self._files, self.versions, strict=True)
+        )
+        first = base[0] if base else ConflictSide(self._files[0].label)
+        return Conflict(
+            kind=ConflictKind.REVIEW,
+            path=self._path,
+            pointer=None,
+            base=first,
+            sides=(*sides[0], *sides[1]),
+        )
 
     def _of_blocks(self, kind: ConflictKind, text: Text) -> Conflict:
         """Return the one conflict of a text: a side for each label of its blocks."""
