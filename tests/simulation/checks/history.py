@@ -97,9 +97,11 @@ def _check_counter(world: World, merge: Oid) -> None:
 
 
 def _check_binary_sides(world: World, merge: Oid) -> None:
-    """Each side of a new conflict in a binary file is a file. Later, people may delete those."""
+    """Each side of a new conflict in a binary is a file. Later, people may delete or edit those."""
     version, parents = world.versions[merge], world.versions.commits[merge].parents
     if any(each.kind == "binary" for oid in parents for each in world.versions[oid].conflicts):
+        return
+    if any(" (conflict " in path for oid in parents for path in world.versions[oid].files):
         return
     files = [Version({path: file}, {}).shown for path, file in version.files.items()]
     for conflict, sides in version.conflicts.items():
