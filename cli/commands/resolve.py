@@ -10,7 +10,7 @@ from pyvcs.cli.format.text import conflict_line
 from pyvcs.cli.parser.command import argument, command, number, option
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
-from pyvcs.conflicts.answers import value_with_side
+from pyvcs.conflicts.answers import text_with_side, value_with_side
 from pyvcs.conflicts.edited_files import has_markers
 from pyvcs.conflicts.open_conflict import Answer, OpenConflict, open_conflicts
 from pyvcs.merge.json.style import dump_json
@@ -173,7 +173,10 @@ def _content(repository: Repository, item: OpenConflict, side: ConflictSide) -> 
     if side.oid is None:
         return b""
     if item.conflict.pointer is None:
-        return repository.store.blob(side.oid)
+        shown = _shown(repository, item)
+        take: Answer = "ours" if side is item.ours else "theirs" if side is item.theirs else "base"
+        edited = text_with_side(repository, shown, item, take)  # with the edits made since
+        return repository.store.blob(side.oid) if edited == shown else edited
     try:
         value = value_with_side(repository, item, side)
     except NotJson as error:

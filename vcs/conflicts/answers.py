@@ -71,7 +71,17 @@ def text_with_side(replica: Replica, content: bytes, item: OpenConflict, take: A
         part if isinstance(part, bytes) else _answered(replica, part, item, take, before)
         for part in text
     ]
-    return content if answered == text else write_blocks(answered)
+    if answered == text:
+        return content
+    result = write_blocks(answered)
+    last = item.theirs if take == "both" else item.side(take)
+    if isinstance(text[-1], Block) and last and last.oid:
+        # A marker needs a line break before it, even if the side ends without one.
+        end = replica.store.blob(last.oid).rpartition(b"\n")[2]
+        for ending in (b"\n", b"\r\n") if end else ():
+            if result.endswith(end + ending):
+                return result.removesuffix(ending)
+    return result
 
 
 def _answered(

@@ -162,3 +162,9 @@ def test_a_conflict_in_another_merge_is_open_again(terminal: Terminal) -> None:
     done = terminal.run("merge", "main~1^2", check=False)
     assert done.code == 1
     assert len(json.loads(terminal.run("conflicts", "--json").out)) == 2
+
+
+def test_a_merge_tool_gets_the_edits_that_were_made_since(terminal: Terminal) -> None:
+    terminal.commit("later", {"t.txt": terminal.read("t.txt") + "later\n"})
+    terminal.run("resolve", "t.txt", "--tool", 'cp "$OURS" "$MERGED"')
+    assert terminal.read("t.txt") == "B\nlater\n"

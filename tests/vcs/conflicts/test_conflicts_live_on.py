@@ -175,3 +175,47 @@ def test_half_of_a_rename_is_not_committed_while_the_file_is_in_conflict(
     (root / "u.json").rename(root / "v.json")
     with pytest.raises(Refused, match="was renamed to"):
         commit_worktree(bob_in_conflict, "half", [path.encode()], author=ADA)
+
+
+@pytest.mark.parametrize(
+    ("path", "edit", "pointer"),
+    [("a.yaml", "%s---\nname: c\n", "/0/v"), ("a.json", '{"all": %s}', "/all/v")],
+)
+def test_a_conflict_stays_when_its_document_becomes_a_part_of_another(
+    tmp_path: Path, path: str, edit: str, pointer: str
+) -> None:
+    repository = in_conflict(tmp_path, path, (f'{{"v": {n}}}\n' for n in (1, 2, 3)))
+    commit(repository, {path: edit % files_in(tmp_path)[path].decode()})
+    assert pointers(repository) == [pointer]
+
+
+def test_a_side_can_be_taken_under_a_name_that_tells_no_format(tmp_path: Path) -> None:
+    repository = in_conflict(tmp_path, "a.yaml", (f"v: {n}\n" for n in (1, 2, 3)))
+    commit(repository, {"a.yaml": None, "a.yaml.old": files_in(tmp_path)["a.yaml"]})
+    resolve(repository, b"a.yaml.old", take="ours")
+    assert files_in(tmp_path)["a.yaml.old"] == b"v: 2\n"
+
+
+@pytest.mark.parametrize("ending", ["\n", "\r\n"])
+def test_a_side_without_a_final_line_break_gets_none(tmp_path: Path, ending: str) -> None:
+    repository = in_conflict(tmp_path, "t", (f"a{ending}{n}" for n in (1, 2, 3)))
+    resolve(repository, b"t", take="ours")
+    assert files_in(tmp_path)["t"].decode() == f"a{ending}2"
+
+
+@pytest.mark.parametrize("path", ["f.txt", "f.json"])
+@pytest.mark.parametrize("turn", range(3))  # heads merge by oid, so try some orders
+def test_ours_is_our_file_if_a_folder_hides_the_files_of_two_people(
+    tmp_path: Path, path: str, turn: int
+) -> None:
+    first = new_repository(tmp_path / "a")
+    commit(first, {path: f"[{turn}]\n"})
+    second, third = (clone_of(first, tmp_path / name) for name in "bc")
+    commit(first, {path: '["a"]\n'})
+    commit(second, {path: '["b"]\n'})
+    commit(third, {path: None, f"{path}/inside": "c\n"})
+    for one, other in ((first, second), (first, third), (second, first)):
+        one.sync(other)
+    for repository in (first, second):
+        resolve(repository, path.encode(), take="ours")
+    assert [files_in(tmp_path / name)[path] for name in "ab"] == [b'["a"]\n', b'["b"]\n']
