@@ -16,7 +16,6 @@ from pyvcs.merge.json.value_rules import DRIVERS
 PINNED = read_pins(PATH)
 
 
-@pytest.mark.skipif(not PATH.exists(), reason="engine 4 is not finished: `make pin` pins it")
 @pytest.mark.parametrize("family", sorted({*FAMILIES, *PINNED.hashes}))
 def test_results_are_those_that_are_pinned_to_the_engine(family: str) -> None:
     assert PINNED.engine == ENGINE, f"engine {ENGINE} is not pinned: run `make pin`"
