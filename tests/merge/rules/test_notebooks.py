@@ -153,8 +153,9 @@ def test_a_cell_has_the_outputs_of_the_side_that_changed_its_source(old: Any, ow
     assert clean_value(merged) == edited
 
 
-def test_outputs_of_two_other_sources_are_cleared() -> None:
-    ours, theirs = ran("# a sum\n" + LONG, "7", 2), ran(LONG + " # once", "8", 3)
+@pytest.mark.parametrize("own", [("7", 2), ("6", 1)], ids=["both ran", "one ran"])
+def test_outputs_of_two_other_sources_are_cleared(own: Any) -> None:
+    ours, theirs = ran("# a sum\n" + LONG, *own), ran(LONG + " # once", "8", 3)
     merged = merge_values("a.ipynb", ran(LONG, "6", 1), ours, theirs)
     assert clean_value(merged) == ran("# a sum\n" + LONG + " # once", None, None)
 

@@ -219,3 +219,10 @@ def test_ours_is_our_file_if_a_folder_hides_the_files_of_two_people(
     for repository in (first, second):
         resolve(repository, path.encode(), take="ours")
     assert [files_in(tmp_path / name)[path] for name in "ab"] == [b'["a"]\n', b'["b"]\n']
+
+
+def test_the_copy_of_a_binary_side_goes_even_after_a_rename(tmp_path: Path) -> None:
+    repository = in_conflict(tmp_path, "a.png", (f"\0{n}" for n in (1, 2, 3)))
+    commit(repository, {"a.png": None, "b.png": files_in(tmp_path)["a.png"]})
+    resolve(repository, b"b.png", take="ours")
+    assert files_in(tmp_path) == {"keep": b"x\n", "b.png": b"\x002"}
