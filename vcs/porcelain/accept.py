@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 
 from pyvcs.conflicts.open_conflict import OpenConflict, open_conflicts
@@ -30,12 +30,25 @@ def accept(
     A conflict stays open if it has no suggestion of these names, or if the file was edited around
     it. The next commit records the resolutions.
     """
+    return _accept(replica, items, _suggestions(replica, items, names))
+
+
+def _suggestions(
+    replica: Replica, items: Sequence[OpenConflict], names: Collection[str]
+) -> dict[Oid, Suggestion]:
+    """Return the suggestions of these names, by the oids of their conflicts."""
     found = suggestions_for(replica.store, items, replica.worktree.read)
+    return {oid: each for oid, each in found.items() if each.name in names}
+
+
+def _accept(
+    replica: Replica, items: Sequence[OpenConflict], found: Mapping[Oid, Suggestion]
+) -> Accepted:
     places = {(item.conflict.path, item.conflict.pointer): item for item in items}.values()
     accepted: Accepted = []
     # Begin at the end, so that removing an item of a list moves no other place.
     for item in sorted(places, key=_position, reverse=True):
-        if (suggestion := found.get(item.oid)) and suggestion.name in names:
+        if suggestion := found.get(item.oid):
             with suppress(NotFound, Refused):
                 _put(replica, item, suggestion)
                 accepted.append((item, suggestion))
@@ -51,11 +64,10 @@ def commit_accepted(replica: Replica, names: Collection[str]) -> tuple[Accepted,
         return [], None
     edited = WorktreeSnapshot(replica, replica.refs.position.commit).changes
     items = [item for item in open_conflicts(replica) if item.conflict.path not in edited]
-    found = suggestions_for(replica.store, items, replica.worktree.read)
-    if not any(suggestion.name in names for suggestion in found.values()):
+    if not (found := _suggestions(replica, items, names)):
         return [], None
     author = replica.identity()
-    if not (accepted := accept(replica, items, names)):
+    if not (accepted := _accept(replica, items, found)):
         return [], None
     message = f"Accept suggestions: {', '.join(sorted({each.name for _, each in accepted}))}"
     paths = {item.conflict.path for item, _ in accepted}
