@@ -156,12 +156,8 @@ def _record(
     """Write the commit, and update the refs and the stat cache."""
     cache, parent = snapshot.cache, refs.position.commit
     found = {path: change for path, change in snapshot.changes.items() if path in contents}
-    if parent and len(found) < len(snapshot.changes) and replica.store.commit(parent).conflicts:
-        from pyvcs.conflicts.unresolved import check_whole_renames
-
-        check_whole_renames(replica, parent, snapshot.changes, found)
     position, later = _split_marks(replica, refs.position, paths)
-    info = replace(info, conflicts=_open_conflicts(replica, position, found))
+    info = replace(info, conflicts=_open_conflicts(replica, position, snapshot, found))
     oid, files = write_commit(replica, info, contents, snapshot.worktree)
     _advance(replica, refs, oid, later, replaced=None if parent in info.parents else parent)
     _update_cache(cache, found.values(), contents, files)
@@ -187,13 +183,15 @@ def _update_cache(
 
 
 def _open_conflicts(
-    replica: Replica, position: Position, found: Mapping[bytes, Change]
+    replica: Replica, position: Position, snapshot: WorktreeSnapshot, found: Mapping[bytes, Change]
 ) -> tuple[Oid, ...]:
     """Return the conflicts that stay open. Moved ones get new oids."""
     if position.commit is None or not replica.store.commit(position.commit).conflicts:
         return ()
-    from pyvcs.conflicts.unresolved import unresolved_in_commit
+    from pyvcs.conflicts.unresolved import check_whole_renames, unresolved_in_commit
 
+    if len(found) < len(snapshot.changes):
+        check_whole_renames(replica, position.commit, snapshot.changes, found)
     return unresolved_in_commit(replica, position, found)
 
 
