@@ -9,6 +9,7 @@ from pyvcs.cli.format.json_changes import change_lines
 from pyvcs.cli.terminal.output import info, prompt
 from pyvcs.merge.documents.read_document import document_with, is_json, read_document
 from pyvcs.merge.file_format import is_binary
+from pyvcs.merge.json.json_diff import JsonChange
 from pyvcs.merge.json.json_patch import patch_json
 from pyvcs.merge.json.merge_json import merge_json
 from pyvcs.merge.sequence.diff import Hunk, diff, patch
@@ -16,13 +17,9 @@ from pyvcs.merge.text.lines import split_lines
 from pyvcs.objects.errors import Refused
 from pyvcs.plumbing.diff import FileDiff, diff_of_change, json_changes, unified_lines
 from pyvcs.repository import Repository
+from pyvcs.worktree.changes import Change
 from pyvcs.worktree.files import Found
 from pyvcs.worktree.path_text import path_text
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.merge.json.json_diff import JsonChange
-    from pyvcs.worktree.changes import Change
 
 _HELP = """\
 y  record this change

@@ -6,14 +6,15 @@ import os
 import sys
 from collections.abc import Collection
 
+from pyvcs.cli.format.colour import Paint
+from pyvcs.cli.format.diff import Form, file_lines
 from pyvcs.cli.session import Session
 from pyvcs.objects.errors import Usage
+from pyvcs.plumbing.diff import diff_of_change
+from pyvcs.plumbing.diff_renames import with_renames
 from pyvcs.repository import Repository
+from pyvcs.worktree.changes import Change
 from pyvcs.worktree.path_text import path_text
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.worktree.changes import Change
 
 _RULE = "Enter a message. Lines starting with '#' are ignored; an empty message aborts the commit."
 
@@ -102,11 +103,6 @@ def _template(repository: Repository) -> str:
 
 
 def _difference(repository: Repository, changes: Collection[Change]) -> list[str]:
-    from pyvcs.cli.format.colour import Paint
-    from pyvcs.cli.format.diff import Form, file_lines
-    from pyvcs.plumbing.diff import diff_of_change
-    from pyvcs.plumbing.diff_renames import with_renames
-
     files = with_renames(diff_of_change(repository, change) for change in changes)
     return file_lines(files, Form(), Paint(is_on=False))
 

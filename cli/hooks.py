@@ -7,13 +7,16 @@ hooks. docs/hooks.md lists the hooks and their arguments.
 from __future__ import annotations
 
 import os
+import subprocess
 import sys
+import tempfile
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info
 from pyvcs.objects.errors import Refused
+from pyvcs.plumbing.remotes import address_of
 
 HOOKS = (
     "pre-commit",
@@ -51,8 +54,6 @@ def checked_message(session: Session, message: str) -> str:
     """Return the message after the hook commit-msg. Raises Refused if the hook fails."""
     if find_hook(session, "commit-msg") is None:
         return message
-    import tempfile
-
     with tempfile.TemporaryDirectory(prefix="pyvcs-") as folder:
         path = os.path.join(folder, "message.txt")
         with open(path, "w", encoding="utf-8", errors="surrogateescape") as file:
@@ -84,8 +85,6 @@ def telling_of_moves(session: Session, name: str) -> Iterator[None]:
 @contextmanager
 def around_sync(session: Session, place: str, *, verify: bool) -> Iterator[str]:
     """Run the hooks before and after a sync. Yields the path or URL of the other side."""
-    from pyvcs.plumbing.remotes import address_of
-
     address = address_of(session.repository, place)
     if verify:
         ask_hook(session, "pre-sync", place, address)
@@ -138,8 +137,6 @@ def _run(session: Session, name: str, arguments: Sequence[str]) -> int:
     path = find_hook(session, name)
     if path is None:
         return 0
-    import subprocess
-
     location = session.repository.location
     assert location is not None
     session.close()

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import errno
+import gc
 import os
 import sys
 from collections.abc import Sequence
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import NoReturn
+from typing import NoReturn
 
 _GC_THRESHOLD = 100_000
 """New objects before Python's garbage collector runs. With the default of 700, it would run about
@@ -23,8 +21,6 @@ def main(arguments: Sequence[str] | None = None) -> NoReturn:
 
     Skips Python's slow cleanup at exit.
     """
-    import gc
-
     gc.set_threshold(_GC_THRESHOLD)
     code = run(arguments)
     from pyvcs.cli.terminal.output import flush

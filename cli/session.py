@@ -5,12 +5,12 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Iterable
+from typing import TYPE_CHECKING
 
 from pyvcs.cli.terminal.output import info, write_notes
 from pyvcs.objects.errors import NotARepository, PyvcsError, Usage
 from pyvcs.worktree.path_text import show_paths_from
 
-TYPE_CHECKING = False
 if TYPE_CHECKING:
     from pyvcs.cli.terminal.progress import TerminalProgress
     from pyvcs.replica import Progress

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from pyvcs.cli.format.suggestion import check_hints, check_lines
 from pyvcs.cli.format.text import refresh_hints
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info
+from pyvcs.conflicts.check_merge import check_merge
 from pyvcs.objects.oid import Oid
 
 
@@ -23,9 +25,6 @@ def warn_of_checks(
     repository = session.repository
     if len(repository.store.commit(merge).parents) < 2:
         return []  # the usual case, which needs none of the imports
-    from pyvcs.cli.format.suggestion import check_hints, check_lines
-    from pyvcs.conflicts.check_merge import check_merge
-
     where = "" if branch in (None, repository.refs.position.branch) else f" (on {branch})"
     found = check_merge(repository, merge, result=result, schemas=schemas)
     for path, failed in found.items():

@@ -5,7 +5,9 @@ Modules are imported on first use, so that commands start fast.
 
 from __future__ import annotations
 
-TYPE_CHECKING = False
+from importlib import import_module
+from typing import TYPE_CHECKING
+
 if TYPE_CHECKING:
     from pyvcs.merge.documents.merge_document import MergedJsonText
     from pyvcs.merge.json.json_diff import diff_json
@@ -118,8 +120,6 @@ def __getattr__(name: str) -> object:
     home = _HOMES.get(name)
     if home is None:
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-    from importlib import import_module
-
     value = getattr(import_module(f"{__name__}.{home}"), name)
     globals()[name] = value  # so that Python doesn't ask again
     return value

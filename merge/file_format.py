@@ -3,10 +3,7 @@
 from __future__ import annotations
 
 import re
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Literal, TypeAlias
+from typing import Literal, TypeAlias
 
 FileFormat: TypeAlias = "Literal['json', 'jsonl', 'yaml', 'toml', 'ini', 'lock', 'union']"
 

@@ -2,20 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
+from dataclasses import dataclass
+from typing import Literal, NamedTuple, TypeAlias
+
+from pyvcs.merge.json.marks.mark import Marks
+from pyvcs.merge.json.style import dump_json
+from pyvcs.merge.json.value import ABSENT, SideValue
+from pyvcs.merge.json.value_merge import JsonConflict, SettledByRule
+from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.result import ConflictKind, Suggestion
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Collection
-    from typing import Literal, TypeAlias
-
-    from pyvcs.merge.json.marks.mark import Marks
-    from pyvcs.merge.json.value import SideValue
-    from pyvcs.merge.json.value_merge import JsonConflict, SettledByRule
-    from pyvcs.merge.json.value_rules import FileRules
-    from pyvcs.merge.text.conflict_markers import Text
+from pyvcs.merge.text.conflict_markers import Text
 
 Format: TypeAlias = "Literal['json', 'jsonl', 'yaml', 'toml', 'ini', 'text', 'binary', 'same']"
 """How a file was merged. With `same`, one side was used unchanged, whatever its format."""
@@ -95,8 +92,6 @@ def trivial_merge(base: bytes | None, ours: bytes, theirs: bytes, rules: FileRul
 
 def value_conflict(conflict: JsonConflict) -> FileConflict:
     """Return the conflict of a value in a document."""
-    from pyvcs.merge.json.style import dump_json  # not needed for text
-    from pyvcs.merge.json.value import ABSENT
 
     def text(value: SideValue) -> bytes | None:
         return None if value is ABSENT else dump_json(value)

@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 from enum import Enum, StrEnum
-
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-from pyvcs.objects.quick_stdlib.typing import Any, Generic, TypeVar
+from typing import Any, Generic, TypeVar
 
 T = TypeVar("T")
 

@@ -3,19 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
 from functools import partial
+from typing import Protocol
 
+from pyvcs.merge.rules.rules import Rules
+from pyvcs.merge.tree.merge_trees import MergedTree, merge_trees
 from pyvcs.merge.tree.side import Objects, Side
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import replace
-from pyvcs.objects.quick_stdlib.typing import Protocol
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.tree import Tree
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.merge.rules.rules import Rules
-    from pyvcs.merge.tree.merge_trees import MergedTree
 
 MAX_MERGE_BASES = 100
 """The most merge bases that a virtual base combines."""
@@ -121,11 +118,6 @@ def _fold(
 
     `bases` are the merge bases of the last steps; `merged` is the result of the steps before.
     """
-    from pyvcs.merge.tree.merge_trees import (  # heavy, and most tips are one head
-        MergedTree,
-        merge_trees,
-    )
-
     begun = len(commits) - len(bases)
     if merged is None:
         first = objects.commit(commits[0])

@@ -20,12 +20,10 @@ The functions are pure: they get the current time and random bytes as arguments.
 
 from __future__ import annotations
 
-from pyvcs.objects.errors import InvalidObject
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
+from dataclasses import dataclass
+from typing import Self
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Self
+from pyvcs.objects.errors import InvalidObject
 
 MAX_MILLISECONDS = 2**48 - 1
 """The largest time, in milliseconds since 1970 UTC: the year 10889."""

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
+from typing import NamedTuple
+
 from pyvcs.objects.arguments import check_type
 from pyvcs.objects.clock import Clock, ReplicaId
 from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.fields import check_extra, check_text
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
 
 MAX_OFFSET_MINUTES = 24 * 60 - 1
 

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-from pyvcs.objects.errors import InvalidObject
+from typing import Self
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Self
+from pyvcs.objects.errors import InvalidObject
 
 OID_BYTES = 32
 """Length of an oid in bytes; as text, it has 64 hex digits."""

@@ -7,7 +7,9 @@ were created, and `untrusted_objects` validates those from a sync.
 
 from __future__ import annotations
 
+import re
 from functools import cache
+from typing import TypeAlias
 
 from pyvcs.objects import codec
 from pyvcs.objects.commit import Commit
@@ -15,11 +17,6 @@ from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.objects.tree import TreeEntry
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    import re
-    from typing import TypeAlias
 
 Row: TypeAlias = tuple[bytes, bytes, bytes]
 """An entry of a tree: letter of the mode, name, and oid."""
@@ -34,8 +31,6 @@ MODES = {mode.value.encode(): mode for mode in Mode}
 @cache
 def _patterns() -> tuple[re.Pattern[bytes], re.Pattern[bytes]]:
     """Return patterns for the header of a commit and for an entry of a tree."""
-    import re
-
     head = rb"commit [0-9]+\0tree ([0-9a-f]{64})\n(?:parent [0-9a-f]{64}\n)*(conflict )?"
     return re.compile(head), re.compile(rb"([fxlt]) ([^\0]+)\0(.{%d})" % OID_BYTES, re.DOTALL)
 

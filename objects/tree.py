@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import re
+from bisect import bisect_left
 from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
 from itertools import groupby, islice, pairwise
 from operator import ge, itemgetter
+from typing import NamedTuple
+from unicodedata import normalize, ucd_3_2_0
 
 from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
 
 MAX_NAME_BYTES = 4096
 """Limit for names. No file system supports longer ones."""
@@ -55,16 +58,12 @@ def folded(name: bytes) -> str:
     """
     if name.isascii():
         return name.decode("ascii").lower()
-    from unicodedata import ucd_3_2_0
-
     text = name.decode("utf-8", "surrogateescape")
     runs = groupby(text, lambda character: ucd_3_2_0.category(character) == "Cn")
     return "".join("".join(run) if is_newer else _fold("".join(run)) for is_newer, run in runs)
 
 
 def _fold(text: str) -> str:
-    from unicodedata import normalize
-
     return normalize("NFC", normalize("NFC", text).casefold())
 
 
@@ -79,8 +78,6 @@ def is_own_folder(name: bytes) -> bool:
         return False
     text = name.decode("utf-8", "surrogateescape")
     if not text.isascii():
-        import re
-
         text = re.sub(_IGNORED, "", text).replace("\u017f", "s")  # the long s is a lower-case `S`
     return any(map(_is_own, text.split("\\")))
 
@@ -211,8 +208,6 @@ class Tree:
 
     def get(self, name: bytes) -> TreeEntry | None:
         """Return the entry with this name, or None."""
-        from bisect import bisect_left  # rarely needed
-
         at = bisect_left(self.entries, name, key=itemgetter(0))
         found = self.entries[at : at + 1]
         return found[0] if found and found[0].name == name else None

@@ -8,7 +8,9 @@
 
 from __future__ import annotations
 
-TYPE_CHECKING = False
+from importlib import import_module
+from typing import TYPE_CHECKING
+
 if TYPE_CHECKING:
     from pyvcs.history.relation import Relation
     from pyvcs.objects.commit import Identity
@@ -33,8 +35,6 @@ def __getattr__(name: str) -> object:
     """Import a public name on first use, because `pyvcs --help` needs none of them."""
     if name not in _HOMES:
         raise AttributeError(f"module 'pyvcs' has no attribute {name!r}")
-    from importlib import import_module
-
     return getattr(import_module(_HOMES[name]), name)
 
 

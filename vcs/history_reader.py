@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
 from pyvcs.objects.arguments import check_type
 from pyvcs.objects.errors import RevisionUnknown
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica
 
-TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from pyvcs.conflicts.conflict_values import ConflictValues
     from pyvcs.history.commit_history import LogEntry
     from pyvcs.history.relation import Relation

@@ -4,12 +4,29 @@ from __future__ import annotations
 
 import os
 import time
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import cached_property
+from threading import Lock
+from typing import Any, NoReturn, Self, TypeAlias
 
+from pyvcs.history.commit_history import CommitHistory
+from pyvcs.objects.arguments import FilePath
+from pyvcs.objects.backends.base import Backend
+from pyvcs.objects.backends.directory import DirectoryBackend
+from pyvcs.objects.backends.memory import MemoryBackend
+from pyvcs.objects.clock import ZERO, Clock, ReplicaId, tick
+from pyvcs.objects.commit import CommitFacts, Identity, Timestamp
 from pyvcs.objects.errors import NotARepository, Refused
+from pyvcs.objects.graph.commit_graph import CommitGraph
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.pack_list import MANY_PACKS
+from pyvcs.objects.store.repack import merge_packs, packs_to_merge
 from pyvcs.refs.ref import Position, Refs, check_ref_name
 from pyvcs.refs.ref_store import RefStore
+from pyvcs.storage.config import Config, identity
+from pyvcs.storage.git_folder import GitFolder
 from pyvcs.storage.location import (
     FORMAT,
     FORMAT_KEY,
@@ -22,23 +39,10 @@ from pyvcs.storage.location import (
     path_in_repository,
     replica_of,
 )
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping
-    from typing import Any, NoReturn, Self, TypeAlias
-
-    from pyvcs.history.commit_history import CommitHistory
-    from pyvcs.objects.arguments import FilePath
-    from pyvcs.objects.backends.base import Backend
-    from pyvcs.objects.clock import Clock, ReplicaId
-    from pyvcs.objects.commit import CommitFacts, Identity, Timestamp
-    from pyvcs.objects.oid import Oid
-    from pyvcs.objects.store.object_store import ObjectStore
-    from pyvcs.storage.config import Config
-    from pyvcs.storage.git_folder import GitFolder
-    from pyvcs.worktree.files import Worktree
-    from pyvcs.worktree.stat_cache import StatCache
+from pyvcs.storage.lock import lock
+from pyvcs.worktree.files import Worktree
+from pyvcs.worktree.replace_files import restore_files
+from pyvcs.worktree.stat_cache import StatCache
 
 DEFAULT_BRANCH = "main"
 
@@ -88,8 +92,6 @@ class Replica:
         self.environ: Mapping[str, str] = os.environ
         self.progress: Progress = quiet
         if location is None:
-            from threading import Lock
-
             self._memory_lock = Lock()
         self.is_server = False
         """Whether to merge heads without conflicts in a commit, so that others can build on it."""
@@ -125,8 +127,6 @@ class Replica:
 
     def complete(self) -> None:
         """Flush all data written since `begin`, then mark the folder as a repository."""
-        from pyvcs.objects.backends.directory import DirectoryBackend
-
         assert isinstance(self.backend, DirectoryBackend)
         self.backend.flush_all()
         self.backend.durable = True
@@ -134,8 +134,6 @@ class Replica:
 
     @classmethod
     def _in_folder(cls, path: FilePath, *, bare: bool, durable: bool) -> Self:
-        from pyvcs.objects.backends.directory import DirectoryBackend
-
         location = RepositoryLocation.bare(path) if bare else RepositoryLocation.of_worktree(path)
         if is_repository(location.folder):
             raise NotARepository(
@@ -153,8 +151,6 @@ class Replica:
 
         With `repair_format`, restore the file that marks the folder as a repository.
         """
-        from pyvcs.objects.backends.directory import DirectoryBackend
-
         location = RepositoryLocation.around(path) if search else RepositoryLocation.at(path)
         replica = cls(DirectoryBackend(os.fsdecode(location.folder)), location)
         check_format(replica.backend, repair=repair_format)
@@ -165,8 +161,6 @@ class Replica:
         cls, *, branch: str = DEFAULT_BRANCH, now_ms: Callable[[], int] = wall_clock_ms
     ) -> Self:
         """Create a repository in memory. It is gone when the process ends."""
-        from pyvcs.objects.backends.memory import MemoryBackend
-
         replica = cls(MemoryBackend(), None, now_ms=now_ms)
         replica._create(branch)
         return replica
@@ -194,16 +188,11 @@ class Replica:
     @cached_property
     def store(self) -> ObjectStore:
         """The objects."""
-        from pyvcs.objects.store.object_store import ObjectStore
-
         return ObjectStore(self.backend)
 
     @cached_property
     def history(self) -> CommitHistory:
         """The commit graph, for questions about ancestors."""
-        from pyvcs.history.commit_history import CommitHistory
-        from pyvcs.objects.graph.commit_graph import CommitGraph
-
         store = self.store  # a method of ours would keep this replica in memory until a gc
 
         def load_commit(oid: Oid) -> CommitFacts:
@@ -213,12 +202,8 @@ class Replica:
 
     def collect_if_many(self) -> None:
         """Merge packs of similar size if there are many. The caller holds the lock."""
-        from pyvcs.objects.store.pack_list import MANY_PACKS
-
         if len(self.store.packs) <= MANY_PACKS:
             return  # the usual case, without slow imports
-        from pyvcs.objects.store.repack import merge_packs, packs_to_merge
-
         keys = packs_to_merge({key: len(pack.index) for key, pack in self.store.packs.items()})
         if keys:
             merge_packs(self.store, keys)
@@ -226,8 +211,6 @@ class Replica:
     @cached_property
     def config(self) -> Config:
         """The settings of this repository, and the user's own as defaults."""
-        from pyvcs.storage.config import Config
-
         folder = None if self.location is None else os.fsdecode(self.location.folder)
         return Config.load(folder, self.environ)
 
@@ -252,14 +235,10 @@ class Replica:
                 "this repository has no working tree",
                 hint="clone it to get one; in Python, `commit` also takes `changes`",
             )
-        from pyvcs.worktree.files import Worktree
-
         return Worktree(self.location.root, self.location.folder)
 
     def stat_cache(self, commit: Oid | None) -> StatCache:
         """Return the stat cache of the working tree for a commit."""
-        from pyvcs.worktree.stat_cache import StatCache
-
         cache = StatCache.load(self.backend)
         return cache if cache.commit == commit else cache.moved_to(self.store, commit)
 
@@ -278,8 +257,6 @@ class Replica:
         """The folder of git, if git and pyvcs share this working tree and are kept in sync."""
         if not self.has_worktree or self.backend.size(GIT_REFS_KEY) is None:
             return None
-        from pyvcs.storage.git_folder import GitFolder
-
         return GitFolder.of(self.worktree.root)
 
     @property
@@ -308,8 +285,6 @@ class Replica:
             with self._memory_lock:
                 yield
             return
-        from pyvcs.storage.lock import lock
-
         with lock(os.fsdecode(self.location.folder), command=command):
             if command not in ("fsck", "gc", "git import"):
                 self.restore_files()
@@ -336,8 +311,6 @@ class Replica:
         """
         if not self.is_interrupted:
             return
-        from pyvcs.worktree.replace_files import restore_files
-
         refs = self.refs
         edited = restore_files(self.store, self.worktree, refs.operation)
         if edited:
@@ -349,21 +322,15 @@ class Replica:
 
     def clock_after(self, parents: Iterable[Oid]) -> Clock:
         """Return the clock of a commit made now: later than those of its parents."""
-        from pyvcs.objects.clock import ZERO, tick
-
         last = max((self.store.commit(oid).clock for oid in parents), default=ZERO)
         return tick(last, now_ms=self.now_ms())
 
     def identity(self) -> Identity:
         """Return the author of new commits. Raises IdentityUnknown if none is set."""
-        from pyvcs.storage.config import identity
-
         return identity(self.config, self.environ)
 
     def timestamp(self) -> Timestamp:
         """Return the current time, with the time zone of this machine."""
-        from pyvcs.objects.commit import Timestamp
-
         seconds = self.now_ms() // 1000
         return Timestamp(seconds, (time.localtime(seconds).tm_gmtoff or 0) // 60)
 

@@ -6,6 +6,8 @@ Each method calls a function of its own, mostly from `porcelain/`, which is impo
 from __future__ import annotations
 
 import os
+from collections.abc import Iterable, Mapping
+from typing import TYPE_CHECKING, Any, Self
 
 from pyvcs.history_reader import HistoryReader, revision_text
 from pyvcs.objects.arguments import check_several, check_type, path_bytes
@@ -13,11 +15,7 @@ from pyvcs.objects.errors import NothingToCommit, Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import Progress, Replica, quiet
 
-TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-    from typing import Any, Self
-
     from pyvcs.live.document import Document
     from pyvcs.objects.arguments import FilePath
     from pyvcs.objects.commit import Identity

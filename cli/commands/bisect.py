@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import subprocess
 
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import oid_shape
@@ -111,8 +112,6 @@ def bisect() -> None:
 
 def _verdict(folder: str, words: tuple[str, ...]) -> str:
     """Run the command, and return what its exit code says about the current commit."""
-    import subprocess
-
     flush()
     code = subprocess.run(words, cwd=folder, check=False).returncode
     if code == _SKIP:

@@ -8,6 +8,7 @@ from typing import Any
 
 from pyvcs.cli.format.colour import Paint, color_option, paint_for
 from pyvcs.cli.format.json import Shape, identity_shape, path_shape, time_shape
+from pyvcs.cli.format.json_changes import value_text
 from pyvcs.cli.parser.command import argument, command, option
 from pyvcs.cli.parser.revisions_and_paths import commit_and_paths
 from pyvcs.cli.session import Session
@@ -97,8 +98,6 @@ def _texts(
     repository: Repository, path: bytes, found: list[tuple[Any, Any, Blamed[Any]]], paint: Paint
 ) -> Iterator[str]:
     """Yield a line for each element: commit, earlier position if it moved, author, date, text."""
-    from pyvcs.cli.format.json_changes import value_text
-
     who = {}
     for _, _, blamed in found:
         commit = repository.store.commit(blamed.commit)

@@ -9,6 +9,7 @@ from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write, write_json
 from pyvcs.objects.errors import Corrupt, ObjectMissing, Usage
 from pyvcs.objects.oid import Oid
+from pyvcs.porcelain.branch import create_branch, delete_branch, rename_branch
 from pyvcs.repository import Repository
 
 
@@ -72,8 +73,6 @@ def branch(
 
 
 def _create(repository: Repository, name: str, start: str, as_json: bool) -> None:
-    from pyvcs.porcelain.branch import create_branch
-
     tip = create_branch(repository, name, start)
     if as_json:
         write_json({"name": name, "tip": str(tip), "deleted": False})
@@ -82,8 +81,6 @@ def _create(repository: Repository, name: str, start: str, as_json: bool) -> Non
 
 
 def _delete(repository: Repository, names: Sequence[str], as_json: bool) -> None:
-    from pyvcs.porcelain.branch import delete_branch
-
     if not names:
         raise Usage("name the branch to delete")
     for name in names:
@@ -97,8 +94,6 @@ def _delete(repository: Repository, names: Sequence[str], as_json: bool) -> None
 def _move(
     repository: Repository, name: str | None, start: str | None, delete: bool, as_json: bool
 ) -> None:
-    from pyvcs.porcelain.branch import rename_branch
-
     if name is None or delete:
         raise Usage("--move takes [OLD] NEW, and no --delete")
     old, new = (name, start) if start else (repository.refs.position.branch, name)

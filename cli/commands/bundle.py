@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from pyvcs.cli.commands.sync import finish, print_received, print_update, received_shape
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import Shape, conflict_shape
 from pyvcs.cli.format.text import counted
@@ -13,10 +14,8 @@ from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.objects.errors import NotARepository, Usage
 from pyvcs.refs.ref import Ref
 from pyvcs.repository import Repository
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.sync.transports.bundle import BundleHeader
+from pyvcs.sync.bundle import verify_bundle
+from pyvcs.sync.transports.bundle import Bundle, BundleHeader
 
 
 @command("bundle create")
@@ -72,8 +71,6 @@ def apply(session: Session, file: str, no_merge: bool, allow_unrelated: bool, as
     You can apply bundles in any order, and repeatedly. Exits with 1 if there are conflicts or the
     working tree wasn't updated.
     """
-    from pyvcs.cli.commands.sync import finish, print_received, print_update, received_shape
-
     path = session.beside(file)
     report = session.repository.apply_bundle(
         path, allow_unrelated=allow_unrelated, merge=not no_merge
@@ -96,9 +93,6 @@ def verify(session: Session, file: str, as_json: bool) -> int:
 
     Exits with 1 if commits are missing.
     """
-    from pyvcs.sync.bundle import verify_bundle
-    from pyvcs.sync.transports.bundle import Bundle
-
     path = session.beside(file)
     try:
         repository = session.repository
@@ -122,8 +116,6 @@ def verify(session: Session, file: str, as_json: bool) -> int:
 @option("--json", "as_json", is_flag=True, help="Print the contents as JSON.")
 def list_heads(session: Session, file: str, as_json: bool) -> None:
     """List the branches and tags in a bundle."""
-    from pyvcs.sync.transports.bundle import Bundle
-
     path = session.beside(file)
     header = Bundle.open(path).header
     if as_json:

@@ -10,6 +10,7 @@ from pyvcs.cli.terminal.output import write, write_bytes
 from pyvcs.objects.errors import PathUnknown, RevisionUnknown
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import entry_at
 from pyvcs.repository import Repository
 from pyvcs.worktree.path_text import quoted_path
 
@@ -52,8 +53,6 @@ def oid_at(session: Session, what: str) -> Oid:
     PATH is relative to the root, or with `./` to the current folder, as in git. Raises PathUnknown
     or RevisionUnknown.
     """
-    from pyvcs.objects.store.tree_files import entry_at
-
     repository = session.repository
     revision, _, path = what.partition(":")
     is_typed_here = path.startswith(("./", "../"))

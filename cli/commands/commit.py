@@ -5,17 +5,25 @@ from __future__ import annotations
 import os
 from collections.abc import Mapping
 
+from pyvcs.cli.choose_changes import choose_changes
 from pyvcs.cli.commit_message import given_message, keep_message, last_message, written_message
-from pyvcs.cli.format.text import skipped_lines
+from pyvcs.cli.format.json import commit_shape
+from pyvcs.cli.format.text import counted, orphaned_line, skipped_lines, waiting_line
 from pyvcs.cli.hooks import ask_hook, checked_message, tell_hook
 from pyvcs.cli.parser.command import argument, command, option, quiet_option
+from pyvcs.cli.parser.dates import parse_time
 from pyvcs.cli.review_changes import review_changes, summary
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
+from pyvcs.merge.json.value import NotJson, parse_json
+from pyvcs.merge.json.value_rules import InvalidRules
+from pyvcs.merge.rules.rules_file import read_rules
+from pyvcs.merge.tree.active_rules import MAX_BYTES, RULES_PATH
 from pyvcs.objects.commit import Identity, Timestamp
 from pyvcs.objects.errors import NothingToCommit, PyvcsError, Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.porcelain.commit import Contents, changes_to_commit, commit_worktree
+from pyvcs.porcelain.status import count_waiting
 from pyvcs.repository import Repository
 from pyvcs.worktree.changes import Change
 
@@ -122,8 +130,6 @@ def _chosen(
     """Return what to record, and the changes in it. Warns of files that are there by mistake."""
     contents: Contents = {change.path: change.found for change in changes}
     if patch:
-        from pyvcs.cli.choose_changes import choose_changes
-
         contents = choose_changes(repository, changes)
         if changes and not contents and not repository.refs.position.resolved:
             raise NothingToCommit("nothing to commit: you left out all changes")
@@ -137,8 +143,6 @@ def _chosen(
 def _print(repository: Repository, oid: Oid, counts: str, as_json: bool) -> None:
     commit = repository.store.commit(oid)
     if as_json:
-        from pyvcs.cli.format.json import commit_shape
-
         write_json(commit_shape(oid, commit, repository.branches_at(oid)))
         return
     refs = repository.refs
@@ -147,19 +151,12 @@ def _print(repository: Repository, oid: Oid, counts: str, as_json: bool) -> None
     if counts:
         write(f" {counts}")
     if branch is not None and refs.is_behind:
-        from pyvcs.cli.format.text import waiting_line
-        from pyvcs.porcelain.status import count_waiting
-
         info(f"hint: {waiting_line(branch, count_waiting(repository, refs))}")
     if commit.conflicts:
-        from pyvcs.cli.format.text import counted
-
         info(f"{counted(len(commit.conflicts), 'conflict')} still to resolve (`pyvcs conflicts`)")
 
 
 def _time(repository: Repository, text: str) -> Timestamp:
-    from pyvcs.cli.parser.dates import parse_time
-
     return parse_time(text, now=repository.timestamp(), option="--date")
 
 
@@ -173,8 +170,6 @@ def _person(text: str) -> Identity:
 def _warn_of_deletion(repository: Repository) -> None:
     refs = repository.refs
     if refs.position.branch is not None and refs.is_orphaned:
-        from pyvcs.cli.format.text import orphaned_line
-
         info(f"hint: {orphaned_line(refs.position.branch)}")
 
 
@@ -184,10 +179,6 @@ def _warn_of_rules(session: Session) -> None:
     found = worktree.look(b".pyvcs.toml")
     if found is None:
         return
-    from pyvcs.merge.json.value import NotJson, parse_json
-    from pyvcs.merge.json.value_rules import InvalidRules
-    from pyvcs.merge.rules.rules_file import read_rules
-    from pyvcs.merge.tree.active_rules import MAX_BYTES, RULES_PATH
 
     def load(schema: bytes) -> bytes | None:
         content = worktree.read(schema)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from fnmatch import fnmatchcase
 
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.parser.command import argument, command, option
@@ -71,8 +72,6 @@ def config(
 
 
 def _is_known(key: str) -> bool:
-    from fnmatch import fnmatchcase
-
     return any(fnmatchcase(key, known.replace("NAME", "*")) for known in KNOWN_KEYS)
 
 

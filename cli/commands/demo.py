@@ -6,16 +6,17 @@ Runs every command that it shows, each in its own process, in real folders.
 from __future__ import annotations
 
 import os
+import shlex
+import subprocess
 import sys
+import tempfile
+from importlib.resources import files
+from pathlib import Path
 
 from pyvcs.cli.parser.command import argument, command
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import flush, write
 from pyvcs.objects.errors import Refused
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pathlib import Path
 
 DOCUMENTS = ("en.json", "harbours.json", "notes.txt", "package.json", "tides.ipynb")
 _DESCRIPTION = "High and low water for small harbours"
@@ -33,9 +34,6 @@ def demo(session: Session, directory: str | None) -> None:
     Example:
       pyvcs demo /tmp/tides
     """
-    import tempfile
-    from pathlib import Path
-
     if directory is None:
         with tempfile.TemporaryDirectory(prefix="pyvcs-demo-") as folder:
             demonstrate(Path(folder))
@@ -60,9 +58,6 @@ class Person:
 
         Raises Refused if its exit code is not the expected one.
         """
-        import shlex
-        import subprocess
-
         write(f"{self.name.lower()}$ pyvcs {' '.join(map(shlex.quote, arguments))}")
         flush()
         done = subprocess.run(
@@ -87,8 +82,6 @@ class Person:
 
     def takes(self, version: str) -> None:
         """Write one version of the documents into the working tree."""
-        from importlib.resources import files
-
         source = files("pyvcs.cli") / "demo" / version
         for name in DOCUMENTS:
             (self.folder / name).write_bytes((source / name).read_bytes())

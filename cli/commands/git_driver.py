@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from typing import TYPE_CHECKING
 
 from pyvcs.cli.exit_codes import DONE
 from pyvcs.cli.format.text import refresh_hints, some_paths
@@ -12,7 +13,6 @@ from pyvcs.cli.terminal.output import info, write
 from pyvcs.objects.errors import Usage
 from pyvcs.worktree.path_text import some_of
 
-TYPE_CHECKING = False
 if TYPE_CHECKING:
     from pyvcs.git.merge_driver import MergedForGit
 

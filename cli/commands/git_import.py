@@ -3,22 +3,25 @@
 from __future__ import annotations
 
 import os
+import shutil
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from dataclasses import replace
+from typing import Literal
 
 from pyvcs.cli.format.text import counted, some_paths
 from pyvcs.cli.parser.command import argument, command, option
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_notes
+from pyvcs.git.colocated.adopt import adopt, init_in_git
+from pyvcs.git.import_history import Imported, import_git
+from pyvcs.git.mirror import fetched, opened
+from pyvcs.git.run_git import worktree_of
 from pyvcs.objects.errors import NotARepository, PyvcsError, Refused
+from pyvcs.plumbing.check_out_clone import check_out_clone
+from pyvcs.plumbing.update_worktree import update_worktree
 from pyvcs.repository import Repository
 from pyvcs.storage.location import FOLDER
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Literal
-
-    from pyvcs.git.import_history import Imported
 
 chosen_branches = option(
     "--branch",
@@ -64,12 +67,6 @@ def import_(
     Example:
       pyvcs git import ../project project
     """
-    from dataclasses import replace
-
-    from pyvcs.git.colocated.adopt import adopt
-    from pyvcs.git.import_history import import_git
-    from pyvcs.git.mirror import opened
-
     place = session.git_source(source)
     with (
         opened(place) as git,  # before creating a folder, in case the name is wrong
@@ -90,9 +87,6 @@ def import_(
 @allow_unrelated_histories
 def pull(session: Session, url: str, branches: tuple[str, ...], allow_unrelated: bool) -> None:
     """Fetch from a git server, and merge."""
-    from pyvcs.git.import_history import import_git
-    from pyvcs.git.mirror import fetched
-
     repository = session.repository
     git = fetched(repository, session.git_source(url))
     with repository.ref_store.one_command():
@@ -111,11 +105,6 @@ def _import_target(
     repository. The kind is "new" for a new repository, "adopted" if it is in git's working tree. If
     the import fails before it stores anything, a new repository is removed again.
     """
-    import shutil
-
-    from pyvcs.git.colocated.adopt import init_in_git
-    from pyvcs.git.run_git import worktree_of
-
     top = worktree_of(source)
     if directory is not None:
         folder = session.beside(directory)
@@ -161,9 +150,6 @@ def _is_inside(folder: str, top: str) -> bool:
 
 
 def _follow(repository: Repository, *, is_new: bool) -> None:
-    from pyvcs.plumbing.check_out_clone import check_out_clone
-    from pyvcs.plumbing.update_worktree import update_worktree
-
     if is_new:
         check_out_clone(repository)
         return

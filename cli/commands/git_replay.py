@@ -9,12 +9,10 @@ from pyvcs.cli.format.text import counted
 from pyvcs.cli.parser.command import argument, command, number, option
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write, write_json
+from pyvcs.git.mirror import opened
+from pyvcs.git.replay_history import Replays, replay_git
+from pyvcs.git.replay_merge import Replayed, Verdict
 from pyvcs.worktree.path_text import quoted_path
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.git.replay_history import Replays
-    from pyvcs.git.replay_merge import Replayed, Verdict
 
 _SHOWN = 10
 """Merges to list for each verdict; `--json` lists all."""
@@ -44,9 +42,6 @@ def replay(
     Example:
       pyvcs git replay ../project --limit 500
     """
-    from pyvcs.git.mirror import opened
-    from pyvcs.git.replay_history import replay_git
-
     with opened(session.git_source(source)) as git:
         found = replay_git(
             git,
@@ -63,8 +58,6 @@ def replay(
 
 
 def _document(found: Replays, *, is_text_only: bool) -> dict[str, object]:
-    from pyvcs.git.replay_merge import Verdict
-
     return {
         "git": found.version,
         "rules": "text" if is_text_only else "json",
@@ -92,8 +85,6 @@ def _merge(one: Replayed) -> dict[str, object]:
 
 def _report(found: Replays) -> Iterator[str]:
     """Yield the report as text."""
-    from pyvcs.git.replay_merge import Verdict
-
     words = {
         Verdict.EQUAL: "clean with both, same result",
         Verdict.DIFFERENT: "clean with both, different results",
@@ -126,8 +117,6 @@ def _committed(found: Replays, verdict: Verdict) -> str:
 
 def _gain(found: Replays) -> Iterator[str]:
     """Yield the summary: how many conflicts pyvcs avoids, and the time of a merge."""
-    from pyvcs.git.replay_merge import Verdict
-
     if not found.judged:
         return
     both, fewer = found.counts[Verdict.NEITHER], found.counts[Verdict.ONLY_PYVCS]

@@ -2,10 +2,15 @@
 
 from __future__ import annotations
 
+from importlib.resources import files
+
 from pyvcs.cli.command_list import COMMANDS, TOPICS, overview
+from pyvcs.cli.parser import git_hints
 from pyvcs.cli.parser.command import argument, command
+from pyvcs.cli.parser.usage_errors import unknown_command
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write
+from pyvcs.storage.config import KNOWN_KEYS
 
 
 @command("help")
@@ -22,7 +27,6 @@ def help(_session: Session, words: tuple[str, ...]) -> object:  # noqa: A001 - a
         write(text)
         return None
     from pyvcs.cli.parser.click_commands import run_with_click
-    from pyvcs.cli.parser.usage_errors import unknown_command
 
     if words[0] not in COMMANDS:
         raise unknown_command(words[0], [*COMMANDS, *TOPICS])
@@ -35,13 +39,10 @@ def topic_text(name: str) -> str | None:
     `sync` and `config` are also commands, so their topics end with how to list the options.
     """
     if name in TOPICS:
-        from importlib.resources import files
-
         text = (files("pyvcs.cli") / "topics" / f"{name}.txt").read_text(encoding="utf-8")
         return text.replace("{settings}", _settings()).rstrip("\n") + _options(name)
-    from pyvcs.cli.parser.git_hints import COMMANDS
-
-    return f"git {name}: {COMMANDS[name]}." if name in COMMANDS else None
+    hints = git_hints.COMMANDS
+    return f"git {name}: {hints[name]}." if name in hints else None
 
 
 def _options(name: str) -> str:
@@ -49,6 +50,4 @@ def _options(name: str) -> str:
 
 
 def _settings() -> str:
-    from pyvcs.storage.config import KNOWN_KEYS
-
     return "\n".join(f"  {key:<20} {meaning}" for key, meaning in KNOWN_KEYS.items())

@@ -8,6 +8,7 @@ from pyvcs.cli.parser.command import argument, command, option, quiet_option
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write
 from pyvcs.repository import Repository
+from pyvcs.storage.config import Config
 
 
 @command("init")
@@ -34,8 +35,6 @@ def init(
     Example:
       pyvcs init notes
     """
-    from pyvcs.storage.config import Config
-
     path = os.path.normpath(session.beside(directory or os.curdir))
     if folder:
         from pyvcs.sync.transports.folder import Folder

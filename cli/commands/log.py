@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Iterator, Sequence
 from itertools import islice
 
@@ -10,6 +11,7 @@ from pyvcs.cli.format.colour import paint_for
 from pyvcs.cli.format.diff import Form, form_options
 from pyvcs.cli.format.log_printer import LogPrinter, commit_options
 from pyvcs.cli.parser.command import argument, command, number, option
+from pyvcs.cli.parser.dates import parse_time
 from pyvcs.cli.parser.revisions_and_paths import ranges_and_paths
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info
@@ -18,10 +20,6 @@ from pyvcs.objects.errors import Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.porcelain.log import LogFilter, Step, changing_count_of, fold_live_edits, walk
 from pyvcs.repository import Repository
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    import re
 
 
 @command("log", with_paths=True)
@@ -182,8 +180,6 @@ def _filter(
 def _seconds(repository: Repository, text: str | None, option_name: str) -> int | None:
     if text is None:
         return None
-    from pyvcs.cli.parser.dates import parse_time
-
     return parse_time(text, now=repository.timestamp(), option=option_name).seconds
 
 
@@ -192,8 +188,6 @@ def _patterns(
 ) -> tuple[re.Pattern[str], ...]:
     if not words:
         return ()
-    import re
-
     flags = re.MULTILINE | (re.IGNORECASE if ignore_case else 0)
     try:
         return tuple(re.compile(word, flags) for word in words)

@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
+from pyvcs.cli.format.json import merge_shape
+from pyvcs.cli.format.suggestion import accepted_line
 from pyvcs.cli.format.text import conflict_lines, refresh_hints
 from pyvcs.cli.hooks import telling_of_moves
 from pyvcs.cli.parser.command import argument, command, option, quiet_option
@@ -13,8 +17,8 @@ from pyvcs.conflicts.unresolved import sorted_conflicts
 from pyvcs.merge.file_format import is_lock_file
 from pyvcs.merge.suggestions.names import SETTING, accepted_names
 from pyvcs.objects.errors import IdentityUnknown
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.objects.store.tree_files import merged_files
+from pyvcs.porcelain.accept import commit_accepted
 from pyvcs.porcelain.merge import MergeKind, MergeOutcome
 
 _WORDS = {
@@ -53,8 +57,6 @@ def merge(session: Session, others: tuple[str, ...], message: str | None, as_jso
         if names and merged.conflicts and merged.kind is not MergeKind.UP_TO_DATE:
             outcome = _accept(session, merged, names)
     if as_json:
-        from pyvcs.cli.format.json import merge_shape
-
         write_json(merge_shape(outcome))
     else:
         write(f"{_WORDS[outcome.kind.value]} {merged.tip.short()}")
@@ -74,9 +76,6 @@ def merge(session: Session, others: tuple[str, ...], message: str | None, as_jso
 
 def _accept(session: Session, merged: MergeOutcome, names: frozenset[str]) -> MergeOutcome:
     """Commit the suggestions of these names on top of a merge, and print each of them."""
-    from pyvcs.cli.format.suggestion import accepted_line
-    from pyvcs.porcelain.accept import commit_accepted
-
     store = session.repository.store
     try:
         accepted, tip = commit_accepted(session.repository, names)

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import os
+from dataclasses import replace
 from functools import partial
+from typing import TYPE_CHECKING, Literal
 
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import Shape
@@ -14,10 +16,7 @@ from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write_bytes, write_json
 from pyvcs.objects.errors import InvalidConfig, InvalidObject, Usage
 
-TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Literal
-
     from pyvcs.merge.json.value_rules import FileRules
     from pyvcs.merge.merged_file import MergedFile
     from pyvcs.merge.rules.rules import Rules
@@ -173,7 +172,6 @@ def _merged(
     style: Style,
 ) -> MergedFile:
     from pyvcs.merge.driver import merge_file
-    from pyvcs.objects.quick_stdlib.dataclasses import replace
 
     base, ours, theirs = contents
     known = None if not base and ours and theirs else base

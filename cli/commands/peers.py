@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
+from pyvcs.cli.format.attention import attention_lines
 from pyvcs.cli.format.text import counted, when_text
 from pyvcs.cli.parser.command import argument, command, option
 from pyvcs.cli.session import Session
@@ -45,10 +48,6 @@ def peers(session: Session, as_json: bool) -> None:
     Example:
       pyvcs peers
     """
-    from dataclasses import replace
-
-    from pyvcs.cli.format.attention import attention_lines
-
     repository = session.repository
     store = PeerStore(repository.backend)
     peers, records = store.read().live(), store.records()

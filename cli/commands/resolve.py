@@ -3,8 +3,12 @@
 from __future__ import annotations
 
 import os
+import subprocess
+import tempfile
 
+from pyvcs.cli.accept_suggestions import accept_suggested
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
+from pyvcs.cli.format.conflict import side_line
 from pyvcs.cli.format.json import conflict_shape
 from pyvcs.cli.format.text import conflict_line
 from pyvcs.cli.parser.command import argument, command, number, option
@@ -76,8 +80,6 @@ def resolve(
     if value is not None and pointer is None:
         raise Usage("--value needs a --pointer", hint="`pyvcs conflicts` shows it, after `at`")
     if suggested:
-        from pyvcs.cli.accept_suggestions import accept_suggested
-
         return accept_suggested(session, paths, pointer, as_json=as_json)
     if not paths:
         raise Usage("name a PATH, or `.` for all", hint="`pyvcs conflicts` lists the conflicts")
@@ -139,9 +141,6 @@ def _run_tool(repository: Repository, item: OpenConflict, tool: str) -> bytes:
     a document, they contain only the value in conflict. Raises Refused if its exit code is not 0,
     or if it was closed without resolving anything.
     """
-    import subprocess
-    import tempfile
-
     name = os.fsdecode(item.conflict.path.rpartition(b"/")[2])
     suffix = os.path.splitext(name)[1] if item.conflict.pointer is None else ".json"
     sides = {"BASE": item.conflict.base, "OURS": item.ours, "THEIRS": item.theirs}
@@ -195,8 +194,6 @@ def _shown(repository: Repository, item: OpenConflict) -> bytes:
 def _print(
     session: Session, done: list[OpenConflict], take: Answer | None, *, as_json: bool
 ) -> None:
-    from pyvcs.cli.format.conflict import side_line
-
     if as_json:
         write_json([{"oid": str(item.oid), **conflict_shape(item.conflict)} for item in done])
         return

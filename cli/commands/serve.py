@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import sys
+from typing import TYPE_CHECKING
 
 from pyvcs.cli.parser.command import argument, command, number, option, seconds
 from pyvcs.cli.session import Session
+from pyvcs.objects.backends.directory import write_all
 from pyvcs.objects.errors import PyvcsError, Refused, Usage
 from pyvcs.repository import Repository
 from pyvcs.storage.location import is_bucket
 
-TYPE_CHECKING = False
 if TYPE_CHECKING:
     from pyvcs.server.run import Tls
 
@@ -127,7 +128,6 @@ def _tls(certificate: str | None, key: str | None) -> Tls | None:
 
 
 def _serve_pipe(folder: str, *, read_only: bool) -> None:
-    from pyvcs.objects.backends.directory import write_all
     from pyvcs.sync.protocol.permissions import ALL_RIGHTS, READ_ONLY
     from pyvcs.sync.protocol.remote_errors import failure_of
     from pyvcs.sync.protocol.session import Role

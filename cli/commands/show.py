@@ -15,6 +15,7 @@ from pyvcs.cli.parser.revisions_and_paths import commit_and_paths
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write, write_exact_json
 from pyvcs.cli.terminal.pager import pager
+from pyvcs.conflicts.unresolved import sorted_conflicts
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.plumbing.diff import FileDiff, diff_commits
@@ -96,8 +97,6 @@ def _print_tag(repository: Repository, name: str) -> None:
 
 
 def _print_conflicts(repository: Repository, oid: Oid) -> None:
-    from pyvcs.conflicts.unresolved import sorted_conflicts
-
     conflicts = repository.store.commit(oid).conflicts
     if conflicts:
         write()
@@ -106,8 +105,6 @@ def _print_conflicts(repository: Repository, oid: Oid) -> None:
 
 
 def _shape(repository: Repository, oid: Oid, paths: Sequence[bytes]) -> Shape:
-    from pyvcs.conflicts.unresolved import sorted_conflicts
-
     commit = repository.store.commit(oid)
     shape = commit_shape(oid, commit, repository.branches_at(oid), repository.tags_at(oid))
     conflicts = sorted_conflicts(repository.store, commit.conflicts)

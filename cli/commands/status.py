@@ -6,6 +6,8 @@ import os
 from collections.abc import Collection, Iterator
 
 from pyvcs.cli.format.colour import Paint, paint_for
+from pyvcs.cli.format.json import status_shape
+from pyvcs.cli.format.status_porcelain import porcelain_lines, porcelain_path
 from pyvcs.cli.format.text import (
     conflict_lines,
     counted,
@@ -16,13 +18,12 @@ from pyvcs.cli.format.text import (
 from pyvcs.cli.parser.command import argument, command, option
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write, write_json, write_pieces
+from pyvcs.merge.canonical import MAX_HEADS
+from pyvcs.plumbing.remote_tracking import Standing, standings
+from pyvcs.plumbing.remotes import DEFAULT_REMOTE
 from pyvcs.porcelain.status import Status
 from pyvcs.worktree.changes import Change
 from pyvcs.worktree.path_text import path_text
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.plumbing.remote_tracking import Standing
 
 _MAX_UNAVAILABLE = 10
 """Files to list that can't be checked out."""
@@ -59,12 +60,8 @@ def status(
     found = at_paths(status(session.repository), session.paths(paths))
     standings = _standings(session, found)
     if as_json:
-        from pyvcs.cli.format.json import status_shape
-
         write_json(status_shape(found, standings))
     elif short or porcelain or nul:
-        from pyvcs.cli.format.status_porcelain import porcelain_lines, porcelain_path
-
         is_stable = porcelain or nul
         paint = paint_for(session, "never" if is_stable else "auto")
         show = os.fsdecode if nul else porcelain_path if is_stable else path_text
@@ -77,8 +74,6 @@ def status(
 def _standings(session: Session, status: Status) -> list[Standing]:
     if status.branch is None or status.tip is None:
         return []
-    from pyvcs.plumbing.remote_tracking import standings
-
     return standings(session.repository, status.branch, status.heads)
 
 
@@ -118,8 +113,6 @@ def _unavailable_lines(status: Status) -> Iterator[str]:
 
 def _branch_lines(status: Status) -> Iterator[str]:
     if len(status.heads) > 1:
-        from pyvcs.merge.canonical import MAX_HEADS
-
         yield (
             f"The branch has {len(status.heads):,} heads; its tip is their canonical merge"
             if len(status.heads) <= MAX_HEADS
@@ -138,8 +131,6 @@ def _standing_line(standing: Standing) -> str:
     name, ahead, behind = standing.remote, standing.ahead, standing.behind
     if standing.is_there and not ahead and behind == 0:
         return f"Up to date with {name}, as of the last sync"
-    from pyvcs.plumbing.remotes import DEFAULT_REMOTE
-
     command = "pyvcs sync" if name == DEFAULT_REMOTE else f"pyvcs sync {name}"
     if not standing.is_there:
         return f"{name} does not have this branch; `{command}` sends it"

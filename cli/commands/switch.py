@@ -8,6 +8,7 @@ from pyvcs.cli.parser.command import argument, command, option, quiet_option
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write
 from pyvcs.objects.errors import Usage, WouldOverwrite
+from pyvcs.plumbing.revision import previous_branch
 
 
 @command("switch")
@@ -38,7 +39,6 @@ def switch(
     Example:
       pyvcs switch --create topic
     """
-    from pyvcs.plumbing.revision import previous_branch
     from pyvcs.porcelain.switch import commits_left_behind, switch
 
     repository = session.repository

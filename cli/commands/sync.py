@@ -12,11 +12,9 @@ from pyvcs.cli.terminal.output import info, write, write_json, write_notes, writ
 from pyvcs.cli.warn_of_checks import warn_of_checks
 from pyvcs.objects.errors import NotARepository, Usage
 from pyvcs.plumbing.remotes import DEFAULT_REMOTE, remote_called, remotes
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.refs.branch_update import BranchUpdate
-    from pyvcs.sync.report import FetchResult, SyncReport
+from pyvcs.plumbing.update_worktree import heads_since
+from pyvcs.refs.branch_update import BranchUpdate
+from pyvcs.sync.report import FetchResult, SyncReport
 
 
 @command("sync")
@@ -148,8 +146,6 @@ def _why_it_stayed(session: Session, report: SyncReport) -> str:
 
 
 def _print_heads(session: Session, report: SyncReport) -> None:
-    from pyvcs.plumbing.update_worktree import heads_since
-
     for move in report.pulled.moved:
         heads = heads_since(session.repository, move.heads, move.before)
         if len(heads) > 1:

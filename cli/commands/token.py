@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from pyvcs.cli.format.json import Shape
 from pyvcs.cli.format.text import when_text
 from pyvcs.cli.parser.command import argument, command, number, option
@@ -9,7 +11,6 @@ from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.objects.errors import Usage
 
-TYPE_CHECKING = False
 if TYPE_CHECKING:
     from pyvcs.server.tokens import Token
 

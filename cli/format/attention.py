@@ -11,11 +11,10 @@ from pyvcs.cli.format.text import (
     some_paths,
     waiting_line,
 )
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.refs.ref import Refs
-    from pyvcs.replica import Replica
+from pyvcs.conflicts.unresolved import sorted_conflicts
+from pyvcs.plumbing.update_worktree import edits_in_the_way
+from pyvcs.refs.ref import Refs
+from pyvcs.replica import Replica
 
 _MAX_CONFLICTS = 20
 """The most conflicts of one branch to list."""
@@ -28,8 +27,6 @@ def attention_lines(replica: Replica) -> list[str]:
 
 
 def _conflict_lines(replica: Replica, refs: Refs) -> Iterator[str]:
-    from pyvcs.conflicts.unresolved import sorted_conflicts
-
     for branch, tip in sorted(refs.tips.items()):
         oids = () if tip is None else replica.store.commit(tip).conflicts
         for conflict in sorted_conflicts(replica.store, oids[:_MAX_CONFLICTS]):
@@ -39,8 +36,6 @@ def _conflict_lines(replica: Replica, refs: Refs) -> Iterator[str]:
 
 
 def _file_lines(replica: Replica, refs: Refs) -> Iterator[str]:
-    from pyvcs.plumbing.update_worktree import edits_in_the_way
-
     branch = refs.position.branch
     if branch is not None and refs.is_orphaned:
         yield orphaned_line(branch)

@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pyvcs.cli.format.json import Shape, conflict_shape, oid_shape, time_shape
+from pyvcs.cli.format.json_changes import with_aliases
 from pyvcs.cli.format.text import time_text
+from pyvcs.conflicts.answers import side_text
+from pyvcs.conflicts.open_conflict import OpenConflict, SideName
+from pyvcs.conflicts.origins import origin
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.sides import marker_label
+from pyvcs.objects.conflict import ConflictSide
+from pyvcs.objects.oid import Oid
+from pyvcs.repository import Repository
 from pyvcs.worktree.path_text import path_text
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.conflicts.open_conflict import OpenConflict, SideName
-    from pyvcs.objects.conflict import ConflictSide
-    from pyvcs.objects.oid import Oid
-    from pyvcs.repository import Repository
 
 _SHOWN = 60
 _MACHINE_DIGITS = 8
@@ -67,9 +67,6 @@ def side_line(repository: Repository, item: OpenConflict, side: ConflictSide) ->
     if side.oid is None or side.mode is None:
         held = "(nothing)"
     elif item.conflict.pointer is not None:
-        from pyvcs.cli.format.json_changes import with_aliases
-        from pyvcs.conflicts.answers import side_text
-
         text = with_aliases(
             side_text(repository.store, item, side).decode("utf-8", "replace").strip()
         )
@@ -81,8 +78,6 @@ def side_line(repository: Repository, item: OpenConflict, side: ConflictSide) ->
 
 
 def _origin_text(repository: Repository, item: OpenConflict, side: ConflictSide) -> str:
-    from pyvcs.conflicts.origins import origin
-
     oid = origin(repository, item, side)
     if oid is None:
         return marker_label(side.label).decode()
@@ -97,8 +92,6 @@ def _origin_text(repository: Repository, item: OpenConflict, side: ConflictSide)
 
 def open_conflict_shape(repository: Repository, item: OpenConflict) -> Shape:
     """Return an open conflict as JSON, with the commit, author, replica and time of each side."""
-    from pyvcs.conflicts.origins import origin
-
     conflict = item.conflict
     made_by = [origin(repository, item, side) for side in (conflict.base, *conflict.sides)]
     ours, theirs = conflict.sides.index(item.ours), conflict.sides.index(item.theirs)

@@ -3,21 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass
+from typing import Any, TypeVar
 
 from pyvcs.cli.format.colour import Paint, color_option
+from pyvcs.cli.format.diffstat import stat_lines, stat_shape
+from pyvcs.cli.format.hunks import painted
+from pyvcs.cli.format.json import Shape, file_shape, path_shape
+from pyvcs.cli.format.json_changes import change_lines
 from pyvcs.cli.parser.command import option
 from pyvcs.cli.terminal.output import clean, write_pieces
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
+from pyvcs.plumbing.diff import FileDiff, count_lines, headers, json_changes, unified
 from pyvcs.worktree.path_text import quoted_path
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any, TypeVar
-
-    from pyvcs.cli.format.json import Shape
-    from pyvcs.plumbing.diff import FileDiff
-
-    Command = TypeVar("Command", bound=Callable[..., Any])
+Command = TypeVar("Command", bound=Callable[..., Any])
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -80,9 +79,6 @@ def _pieces(
     if form.name_only or form.name_status:
         yield from (_name_line(file, form) for file in files)
     if form.stat:
-        from pyvcs.cli.format.diffstat import stat_lines
-        from pyvcs.plumbing.diff import count_lines
-
         counts = [(file.label, count_lines(file)) for file in files]
         yield from (f"{line}\n" for line in stat_lines(counts, paint))
         if counts and with_patch:
@@ -102,17 +98,12 @@ def _name_line(file: FileDiff, form: Form) -> str:
 
 def _patch(file: FileDiff, form: Form, paint: Paint) -> Iterator[str | bytes]:
     """Yield the diff of one file as hunks, or as changed JSON values."""
-    from pyvcs.cli.format.hunks import painted
-    from pyvcs.plumbing.diff import headers, json_changes, unified
-
     changes = None if form.text or form.word_diff else json_changes(file)
     if changes is None:
         lines = unified(file, text=form.text, ignore_space=form.ignore_all_space)
         pieces = (_cleaned(line, with_content=paint.for_people) for line in lines)
         yield from painted(pieces, paint, by_word=form.word_diff)
         return
-    from pyvcs.cli.format.json_changes import change_lines
-
     yield from painted(map(_cleaned, headers(file)), paint)
     yield from (clean(line) + "\n" for line in change_lines(changes, paint))
 
@@ -130,10 +121,6 @@ def _cleaned(piece: str | bytes, *, with_content: bool = False) -> str | bytes:
 
 def file_diff_shape(file: FileDiff) -> Shape:
     """Return one changed path as JSON. Numbers in `operations` keep their spelling."""
-    from pyvcs.cli.format.diffstat import stat_shape
-    from pyvcs.cli.format.json import file_shape, path_shape
-    from pyvcs.plumbing.diff import count_lines, json_changes
-
     changes = json_changes(file)
     return {
         "path": path_shape(file.path),

@@ -6,11 +6,8 @@ from collections.abc import Collection, Iterator
 
 from pyvcs.cli.format.colour import Paint
 from pyvcs.cli.format.json import Shape, path_shape
+from pyvcs.plumbing.diff import LineCounts
 from pyvcs.worktree.path_text import quoted_path
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.plumbing.diff import LineCounts
 
 Counts = Collection[tuple[bytes, "LineCounts"]]
 

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 from itertools import groupby
 
 from pyvcs.cli.format.colour import Paint
+from pyvcs.cli.format.word_diff import changed_words, marked_words
 
 
 def painted(
@@ -32,8 +33,6 @@ def painted(
 
 
 def _painted_change(lines: list[bytes], paint: Paint, by_word: bool) -> Iterator[bytes]:
-    from pyvcs.cli.format.word_diff import changed_words, marked_words
-
     removed, added = ([line for line in lines if line[:1] == sign] for sign in (b"-", b"+"))
     old, new = ([_bare(line) for line in side] for side in (removed, added))
     if by_word:

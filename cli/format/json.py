@@ -3,21 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from datetime import datetime, timedelta, timezone
+from typing import Any, TypeAlias
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any, TypeAlias
-
-    from pyvcs.objects.commit import Commit, Identity, Timestamp
-    from pyvcs.objects.conflict import Conflict, ConflictSide
-    from pyvcs.objects.oid import Oid
-    from pyvcs.objects.store.tree_files import File
-    from pyvcs.plumbing.remote_tracking import Standing
-    from pyvcs.porcelain.merge import MergeOutcome
-    from pyvcs.porcelain.status import Status
-    from pyvcs.porcelain.tag import TagEntry
-    from pyvcs.refs.operation_log import Operation
-    from pyvcs.worktree.changes import Change
+from pyvcs.objects.commit import Commit, Identity, Timestamp
+from pyvcs.objects.conflict import Conflict, ConflictSide
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import File
+from pyvcs.plumbing.remote_tracking import Standing
+from pyvcs.porcelain.merge import MergeOutcome
+from pyvcs.porcelain.status import Status
+from pyvcs.porcelain.tag import TagEntry
+from pyvcs.refs.operation_log import Operation
+from pyvcs.worktree.changes import Change
 
 Shape: TypeAlias = "dict[str, Any]"
 
@@ -34,8 +32,6 @@ def oid_shape(oid: Oid | None) -> str | None:
 
 def time_shape(time: Timestamp) -> str:
     """Return a time as ISO 8601 with its offset, or as seconds if the calendar doesn't reach it."""
-    from datetime import datetime, timedelta, timezone
-
     try:
         zone = timezone(timedelta(minutes=time.offset))
         return datetime.fromtimestamp(time.seconds, zone).isoformat()
@@ -95,8 +91,6 @@ def _side_shape(conflict: Conflict, side: ConflictSide) -> Shape:
 
 def operation_shape(operation: Operation) -> Shape:
     """Return an entry of the operation log."""
-    from pyvcs.objects.commit import Timestamp
-
     return {
         "number": operation.number,
         "time": time_shape(Timestamp(operation.milliseconds // 1000, 0)),

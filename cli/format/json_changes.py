@@ -5,13 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from pyvcs.cli.format.colour import Paint
+from pyvcs.cli.format.hunks import painted
+from pyvcs.merge.json.json_diff import JsonChange
 from pyvcs.merge.json.style import JsonStyle
 from pyvcs.merge.json.value import ABSENT, Json, Missing, SideValue, dump_json
 from pyvcs.merge.text.lines import split_lines
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.merge.json.json_diff import JsonChange
+from pyvcs.plumbing.diff import unified_lines
 
 _SHORT = 30
 _LONGEST = 2_000
@@ -51,9 +50,6 @@ def _replaced(place: str, before: SideValue, after: SideValue, paint: Paint) -> 
 
 
 def _text_lines(before: str, after: str, paint: Paint) -> Iterator[str]:
-    from pyvcs.cli.format.hunks import painted
-    from pyvcs.plumbing.diff import unified_lines
-
     old, new = (split_lines(text.encode("utf-8", "surrogatepass")) for text in (before, after))
     pieces: Iterable[str | bytes] = painted(unified_lines(old, new), paint)
     whole = b"".join(p.encode() if isinstance(p, str) else p for p in pieces)

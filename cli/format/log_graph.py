@@ -26,9 +26,8 @@ Not handled. Lanes don't move to the left when the lane next to them ends.
 from __future__ import annotations
 
 from collections.abc import Collection, Hashable, Sequence
+from dataclasses import dataclass
 from typing import Generic, TypeVar
-
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 
 N = TypeVar("N", bound=Hashable)
 

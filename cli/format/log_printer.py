@@ -2,26 +2,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from itertools import zip_longest
+from typing import Any, TypeVar
 
 from pyvcs.cli.format.colour import Paint
 from pyvcs.cli.format.diff import Form, file_lines
+from pyvcs.cli.format.diffstat import stat_shape
+from pyvcs.cli.format.json import commit_shape
+from pyvcs.cli.format.log_format import formatter
+from pyvcs.cli.format.log_graph import GraphDrawing
 from pyvcs.cli.format.text import commit_lines, counted, names_text
 from pyvcs.cli.parser.command import option
 from pyvcs.cli.terminal.output import clean, write, write_json, write_pieces
 from pyvcs.objects.oid import Oid
+from pyvcs.plumbing.diff import count_lines
+from pyvcs.porcelain.log import Step, changed_files
+from pyvcs.porcelain.short_log import short_log
+from pyvcs.porcelain.tag import TagEntry, tags_by_commit
+from pyvcs.repository import Repository
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any, TypeVar
-
-    from pyvcs.porcelain.log import Step
-    from pyvcs.porcelain.tag import TagEntry
-    from pyvcs.repository import Repository
-
-    Command = TypeVar("Command", bound=Callable[..., Any])
+Command = TypeVar("Command", bound=Callable[..., Any])
 
 _BYTES = 6
 """Length of the short oids from `Oid.short`, in bytes."""
@@ -62,15 +63,11 @@ class LogPrinter:
         self.is_short = oneline or template is not None
         self._fill = None
         if template is not None:
-            from pyvcs.cli.format.log_format import formatter
-
             self._fill = formatter(template)
         refs = repository.refs
         self._names = {oid: repository.branches_at(oid, refs) for oid in refs.tips.values()}
         self._tags: dict[Any, list[TagEntry]] = {}
         if refs.tags:
-            from pyvcs.porcelain.tag import tags_by_commit
-
             self._tags = tags_by_commit(repository.tags(refs))
 
     def print(self, steps: Iterable[Step]) -> None:
@@ -82,8 +79,6 @@ class LogPrinter:
 
     def print_short(self, tips: Collection[Oid]) -> None:
         """Print oids and subjects of all ancestors, many at a time."""
-        from pyvcs.porcelain.short_log import short_log
-
         commits = short_log(self._repository, tips)
         named = {oid: self._names_text(oid) for oid in {*self._names, *self._tags}}
         line = self._paint("commit", "%s") + "%s %s"
@@ -100,8 +95,6 @@ class LogPrinter:
 
     def print_graph(self, steps: Iterable[Step]) -> None:
         """Print the steps next to a graph; hidden ones only connect others."""
-        from pyvcs.cli.format.log_graph import GraphDrawing
-
         graph = self._repository.history.graph
         drawing = GraphDrawing[Oid]()
         between = ""
@@ -119,11 +112,6 @@ class LogPrinter:
 
     def print_json(self, steps: Iterable[Step]) -> None:
         """Print one JSON object per line, with the counts of `--stat` if wanted."""
-        from pyvcs.cli.format.diffstat import stat_shape
-        from pyvcs.cli.format.json import commit_shape
-        from pyvcs.plumbing.diff import count_lines
-        from pyvcs.porcelain.log import changed_files
-
         for step in steps:
             names, tags = self._names.get(step.oid, []), self._tags.get(step.oid, [])
             commit = self._repository.store.commit(step.oid)
@@ -143,8 +131,6 @@ class LogPrinter:
             yield from ("", f"    ({counted(step.folded, 'edit')} before it; -p shows each)")
         if not self._patch and not self._form.is_summary:
             return
-        from pyvcs.porcelain.log import changed_files
-
         files = changed_files(self._repository, step)
         if files and not self._oneline:
             yield ""

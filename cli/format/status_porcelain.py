@@ -6,13 +6,10 @@ from collections.abc import Callable, Collection, Iterator
 
 from pyvcs.cli.format.colour import Paint
 from pyvcs.objects.kind import Mode
+from pyvcs.plumbing.remote_tracking import Standing
+from pyvcs.porcelain.status import Status
+from pyvcs.worktree.changes import Change
 from pyvcs.worktree.path_text import quoted_path
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.plumbing.remote_tracking import Standing
-    from pyvcs.porcelain.status import Status
-    from pyvcs.worktree.changes import Change
 
 
 def porcelain_lines(

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import Any
 
 from pyvcs.cli.format.json import Shape
 from pyvcs.merge.file_format import is_lock_file
+from pyvcs.merge.json.value import ABSENT, dump_json
 from pyvcs.merge.merged_file import FileConflict
 from pyvcs.merge.result import Suggestion
-from pyvcs.objects.quick_stdlib.typing import Any
 from pyvcs.worktree.path_text import path_text
 
 MAX_SHOWN = 200
@@ -75,8 +76,6 @@ def suggestion_shape(suggestion: Suggestion | None) -> Shape | None:
 
 
 def _text(value: Any) -> str | None:
-    from pyvcs.merge.json.value import ABSENT, dump_json  # a clean merge of text needs no JSON
-
     if value is ABSENT:
         return None
     content = value if isinstance(value, bytes) else dump_json(value)

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable
 from time import gmtime, localtime, strftime, struct_time
 
+from pyvcs.merge.file_format import REFRESH
+from pyvcs.objects.commit import Commit, Timestamp
+from pyvcs.objects.conflict import Conflict
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.porcelain.status import REPEATED
+from pyvcs.porcelain.tag import TagEntry
 from pyvcs.worktree.path_text import path_text, some_of
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.objects.commit import Commit, Timestamp
-    from pyvcs.objects.conflict import Conflict
-    from pyvcs.objects.oid import Oid
-    from pyvcs.objects.store.object_store import ObjectReader
-    from pyvcs.porcelain.tag import TagEntry
+from pyvcs.worktree.repeated_folders import left_out_of
 
 
 def time_text(time: Timestamp) -> str:
@@ -113,9 +113,6 @@ def orphaned_line(branch: str) -> str:
 
 def left_out_lines(objects: ObjectReader, tree: Oid) -> list[str]:
     """Return a note about folders that were left out of a list, if any."""
-    from pyvcs.porcelain.status import REPEATED
-    from pyvcs.worktree.repeated_folders import left_out_of
-
     folders = left_out_of(objects, tree)
     return [f"note: left out {some_paths(folders)}: {REPEATED}"] if folders else []
 
@@ -132,8 +129,6 @@ def refresh_hints(merged: Iterable[bytes], in_conflict: Collection[bytes] = ()) 
     A merge keeps the packages of both sides, but only the package manager knows which are needed.
     So it can start from either side of a conflict, but it can't read markers.
     """
-    from pyvcs.merge.file_format import REFRESH
-
     names = [(path, REFRESH.get(path.rpartition(b"/")[2])) for path in merged]
     return [
         f"hint: take either side of {path_text(path)}, then `{run}` updates it"

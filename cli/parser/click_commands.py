@@ -7,6 +7,7 @@ import os
 import shlex
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
+from typing import TYPE_CHECKING, Any
 
 import click
 from click.shell_completion import CompletionItem
@@ -21,10 +22,7 @@ from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write
 from pyvcs.objects.errors import Usage
 
-TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any
-
     from pyvcs.cli.parser.command import Parameter
 
 

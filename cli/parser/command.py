@@ -17,30 +17,28 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable, Sequence
+from typing import Any, TypedDict, TypeVar, Unpack
 
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import silence
 from pyvcs.objects.errors import Usage
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any, TypedDict, TypeVar, Unpack
+F = TypeVar("F", bound=Callable[..., Any])
 
-    F = TypeVar("F", bound=Callable[..., Any])
 
-    class Settings(TypedDict, total=False):
-        """Settings of an option or argument: those of click, and the last three."""
+class Settings(TypedDict, total=False):
+    """Settings of an option or argument: those of click, and the last three."""
 
-        help: str
-        metavar: str
-        is_flag: bool
-        multiple: bool
-        nargs: int
-        required: bool
-        default: Any
-        choices: Sequence[str]
-        type: Callable[[str], Any]  # parses a word, or raises ValueError
-        completes: str  # kinds of names, see `completion`
+    help: str
+    metavar: str
+    is_flag: bool
+    multiple: bool
+    nargs: int
+    required: bool
+    default: Any
+    choices: Sequence[str]
+    type: Callable[[str], Any]  # parses a word, or raises ValueError
+    completes: str  # kinds of names, see `completion`
 
 
 _DAY = 24 * 60 * 60

@@ -10,13 +10,13 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Iterable
 from contextlib import suppress
+from typing import TYPE_CHECKING
 
 from pyvcs.cli.command_list import COMMANDS, TOPICS
 from pyvcs.cli.session import Session
 from pyvcs.objects.errors import PyvcsError
 from pyvcs.worktree.path_text import from_here
 
-TYPE_CHECKING = False
 if TYPE_CHECKING:
     import click
     from click.shell_completion import CompletionItem

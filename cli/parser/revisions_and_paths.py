@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from contextlib import suppress
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
 from pyvcs.objects.errors import RevisionUnknown, Usage
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 
-TYPE_CHECKING = False
 if TYPE_CHECKING:
     from pyvcs.cli.session import Session
     from pyvcs.objects.oid import Oid

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from difflib import get_close_matches
 
 import click
 
@@ -31,8 +32,6 @@ def unknown_command(name: str, known: Iterable[str] = COMMANDS, *, group: str = 
 
     The hint has similar words of `known`.
     """
-    from difflib import get_close_matches
-
     close = " or ".join(get_close_matches(name, list(known), n=3))
     whole, page = f"{group} {name}".lstrip(), f"pyvcs help {group}".rstrip()
     hint = f"did you mean {close}?" if close else f"`{page}` lists all commands"
@@ -40,8 +39,6 @@ def unknown_command(name: str, known: Iterable[str] = COMMANDS, *, group: str = 
 
 
 def _option_hint(error: click.NoSuchOption, context: click.Context | None) -> str:
-    from difflib import get_close_matches
-
     path = "pyvcs" if context is None else context.command_path
     similar = get_close_matches(error.option_name, error.possibilities or (), cutoff=_MIN_SIMILAR)
     close = " or ".join(similar)

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
+import json
 import os
 import sys
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from io import TextIOWrapper
+from typing import Any
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
-    from typing import Any
+from pyvcs.merge.json.style import JsonStyle, dump_json
 
 OWN_ESCAPE = "\ud800"
 """The escape character in our own colour codes, until they are written.
@@ -117,15 +117,11 @@ def write_pieces(pieces: Iterable[str | bytes]) -> None:
 
 def write_json(value: Any, *, line: bool = False) -> None:
     """Print a value as JSON: indented, or on one line."""
-    import json
-
     write(json.dumps(value, indent=None if line else 2, ensure_ascii=True))
 
 
 def write_exact_json(value: Any) -> None:
     """Print a value that contains parts of documents. Their numbers keep their spelling."""
-    from pyvcs.merge.json.style import JsonStyle, dump_json
-
     style = JsonStyle(indent="  ", item_separator=",", ascii_only=True)
     write(dump_json(value, style).decode())
 

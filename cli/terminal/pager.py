@@ -3,9 +3,13 @@
 from __future__ import annotations
 
 import os
+import signal
+import subprocess
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from shlex import split
+from shutil import which
 
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import discard, flush
@@ -21,9 +25,6 @@ def pager(session: Session) -> Iterator[None]:
     if command is None:
         yield
         return
-    import signal
-    import subprocess
-
     # As in git. F: exit if the output fits on one screen; R: colours; X: leave it on the screen.
     environ = {"LESS": "FRX", "LV": "-c", **os.environ}
     sys.stdout.flush()
@@ -58,9 +59,6 @@ def _command(session: Session) -> str | None:
     command = next((str(each).strip() for each in known if each is not None), "less")
     if command in ("", "cat"):
         return None
-    from shlex import split
-    from shutil import which
-
     with suppress(ValueError):  # an open quotation
         program = next((word for word in split(command) if "=" not in word), "")  # LESS=R less
         return command if which(os.path.expanduser(program)) else None

@@ -6,7 +6,9 @@ import re
 from collections import Counter
 from collections.abc import Callable, Iterable
 from contextlib import suppress
+from dataclasses import dataclass, replace
 from operator import attrgetter
+from typing import Literal
 
 from pyvcs.merge.documents.node import CannotWrite, InvalidDocument, Node, stream_of
 from pyvcs.merge.documents.value_writer import FormatValue
@@ -16,11 +18,7 @@ from pyvcs.merge.json.number import Json
 from pyvcs.merge.json.style import USUAL, JsonStyle
 from pyvcs.merge.json.value import ABSENT, NotJson, OverLimit, SideValue, check_depth, dump_document
 from pyvcs.merge.text.encoding import decode_text, encode_merged, merge_setting
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Literal
+from pyvcs.merge.text.kept_edits import keeps_edits
 
 _TAGGED = re.compile(r"(:? *)(?:[!&][^ \n]* +)+")
 
@@ -235,8 +233,6 @@ def _keeps_marks(
     """
     if not (base or ours or theirs or merged):
         return True
-    from pyvcs.merge.text.kept_edits import keeps_edits  # most JSON has no comments
-
     if not is_clean:
         ours, theirs = ours | (base & merged), theirs | (base & merged)
     return keeps_edits(base=base, ours=ours, theirs=theirs, result=merged)

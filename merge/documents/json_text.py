@@ -10,13 +10,17 @@ import re
 from codecs import BOM_UTF8
 from collections import Counter
 from collections.abc import Iterator
+from dataclasses import replace
 from functools import partial
 from json import scanner
 from json.decoder import JSONDecoder
+from typing import Any, Final
 
 from pyvcs.merge.documents.document import Document, DocumentFormat
 from pyvcs.merge.documents.node import Content, Member, Node
 from pyvcs.merge.documents.value_writer import FormatValue
+from pyvcs.merge.json.formats.escape_json import escape_json, unescape_json
+from pyvcs.merge.json.formats.jsonc import comments_in, without_comments
 from pyvcs.merge.json.number import Json
 from pyvcs.merge.json.style import COMPACT, JsonStyle, style_of
 from pyvcs.merge.json.value import (
@@ -28,11 +32,6 @@ from pyvcs.merge.json.value import (
     dump_document,
     parse_value,
 )
-from pyvcs.objects.quick_stdlib.dataclasses import replace
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any, Final
 
 _SPACE = " \t\r\n"
 _MARGIN = re.compile(r"\n[ \t]+")
@@ -88,8 +87,6 @@ def _indented(
 
 
 def _without_comments(text: str) -> str:
-    from pyvcs.merge.json.formats.jsonc import without_comments  # most documents have none
-
     return without_comments(text)
 
 
@@ -171,8 +168,6 @@ def _formatting(style: JsonStyle) -> tuple[FormatValue, str]:
 
 
 def _comments(text: str) -> Counter[str]:
-    from pyvcs.merge.json.formats.jsonc import comments_in
-
     return Counter(comments_in(text))
 
 
@@ -185,7 +180,6 @@ JSONL = DocumentFormat("jsonl", _read_lines, lambda _: Counter(), _formatting, i
 
 def escaped(form: DocumentFormat) -> DocumentFormat:
     """Return the format for documents with duplicate keys or invalid values, such as NaN."""
-    from pyvcs.merge.json.formats.escape_json import escape_json, unescape_json
 
     def read(content: bytes, like: JsonStyle | None, value: SideValue) -> Document:
         return replace(form.read(escape_json(content), like, value), format=found)

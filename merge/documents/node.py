@@ -6,14 +6,10 @@ The readers of all formats return this tree, and `write_document` writes a merge
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
+from typing import NamedTuple, TypeAlias
 
 from pyvcs.merge.json.number import Json
 from pyvcs.merge.json.value import NotJson
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import TypeAlias
 
 
 class InvalidDocument(NotJson):

@@ -9,12 +9,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from dataclasses import dataclass
 
 from pyvcs.merge.documents.node import CannotWrite, Member, Node, column_of
 from pyvcs.merge.json.equality import ValueKeys
+from pyvcs.merge.json.lists.match_items import match_lists
 from pyvcs.merge.json.number import Json
 from pyvcs.merge.json.value import check_size
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 
 # Compiled when the first document with comments merges, because most have none.
 _COMMENT = r"(?:(?:#|//)[^\n]*|/\*(?:[^*]|\*(?!/))*+\*/[ \t]*)"
@@ -200,8 +201,6 @@ def _counterparts(
         return {n: places[key] for n, key in enumerate(merged) if key in places}
     assert isinstance(merged, list)
     assert isinstance(value, list)
-    from pyvcs.merge.json.lists.match_items import match_lists  # not needed for most documents
-
     return match_lists(value, merged, keys)
 
 

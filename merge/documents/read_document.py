@@ -3,24 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
+from typing import Any, TypeVar
 
 from pyvcs.merge.documents.document import Document, DocumentFormat, replace_value
 from pyvcs.merge.documents.json_text import JSON, JSONC, JSONL, escaped
 from pyvcs.merge.documents.node import InvalidDocument
+from pyvcs.merge.documents.read_ini import INI
+from pyvcs.merge.documents.read_toml import TOML
 from pyvcs.merge.file_format import format_of
 from pyvcs.merge.json.equality import ValueKeys
+from pyvcs.merge.json.formats.duplicate_keys import duplicate_keys
 from pyvcs.merge.json.number import Json
 from pyvcs.merge.json.pointer import resolve_pointer, set_pointer
-from pyvcs.merge.json.value import ABSENT, NotJson, OverLimit, parse_json
+from pyvcs.merge.json.value import ABSENT, NotJson, OverLimit, SideValue, parse_json
+from pyvcs.merge.merged_file import MergedFile
 from pyvcs.merge.result import ConflictKind
-from pyvcs.objects.quick_stdlib.typing import TypeVar
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
-
-    from pyvcs.merge.json.value import SideValue
-    from pyvcs.merge.merged_file import MergedFile
 
 T = TypeVar("T")
 
@@ -35,12 +32,8 @@ def formats_of(name: str, *, lenient: bool = False) -> Iterator[DocumentFormat]:
 
         yield YAML
     elif name in ("toml", "lock"):
-        from pyvcs.merge.documents.read_toml import TOML
-
         yield TOML
     elif name == "ini":
-        from pyvcs.merge.documents.read_ini import INI
-
         yield INI
     else:
         # Some files only have the name of JSON Lines.
@@ -71,11 +64,8 @@ def parse_document(path: bytes, content: bytes) -> Document:
     """
     name = format_of(path, content) or "json"
     found = first_valid(formats_of(name), lambda form: form.read(content))
-    if not found.format.is_strict:
-        from pyvcs.merge.json.formats.duplicate_keys import duplicate_keys
-
-        if keys := duplicate_keys(found.value):
-            raise InvalidDocument(f"it contains the key {min(keys)!r} twice")
+    if not found.format.is_strict and (keys := duplicate_keys(found.value)):
+        raise InvalidDocument(f"it contains the key {min(keys)!r} twice")
     return found
 
 

@@ -11,6 +11,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Callable
+from typing import Any, TypeAlias
 
 from pyvcs.merge.documents.block_scalar import format_block
 from pyvcs.merge.documents.document import node_format
@@ -28,11 +29,7 @@ from pyvcs.merge.json.style import JsonStyle, dump_json
 from pyvcs.merge.json.value import NotJson, OverLimit, check_level
 from pyvcs.objects.errors import LibraryMissing
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any, TypeAlias
-
-    Event: TypeAlias = Any  # PyYAML has classes for events, but no common one
+Event: TypeAlias = Any  # PyYAML has classes for events, but no common one
 
 MAX_DIRECTIVES_LENGTH = 10_000
 """Characters of all `%TAG` lines. libyaml searches them, and copies one, for every tag."""

@@ -18,6 +18,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 from functools import cached_property
+from typing import TypeAlias, TypeVar
 
 from pyvcs.merge.documents.node import CannotWrite
 from pyvcs.merge.documents.pieces import ContainerText, Piece, Place, changed_piece, merge_pieces
@@ -25,11 +26,7 @@ from pyvcs.merge.json.equality import ValueKeys, identical_values
 from pyvcs.merge.json.number import Json
 from pyvcs.merge.json.value import check_size
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import TypeAlias, TypeVar
-
-    T = TypeVar("T")
+T = TypeVar("T")
 
 FormatValue: TypeAlias = Callable[[Json, str, str], str]
 """Formats a value that no version has. The arguments are the value, the text of a neighbour, which

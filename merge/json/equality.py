@@ -12,14 +12,10 @@ from collections.abc import Callable, Hashable, Sequence
 from json.encoder import encode_basestring as quote
 from math import isfinite
 from operator import is_
+from typing import Any
 
 from pyvcs.merge.json.number import Json, Number, decimal
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
-
-    from pyvcs.merge.json.value import SideValue
+from pyvcs.merge.json.value import SideValue
 
 _written: Callable[[Any, int], bytes] = marshal.dumps
 _PLAIN = 2

@@ -15,6 +15,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Hashable, Sequence
+from dataclasses import dataclass
 from typing import Any
 
 from pyvcs.merge.json.check_value import check_argument
@@ -24,7 +25,6 @@ from pyvcs.merge.json.lists.match_items import match_lists
 from pyvcs.merge.json.pointer import escape_token
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.sequence.matching import longest_increasing
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 
 MAX_MOVES = 10_000
 """Moved items in one list, at most. This limits the time for malicious lists."""

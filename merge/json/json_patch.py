@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
+from dataclasses import dataclass
 from typing import Any, Literal, TypeAlias, cast
 
 from pyvcs.merge.json.check_value import check_argument, check_json
 from pyvcs.merge.json.pointer import resolve_pointer, split_pointer
 from pyvcs.merge.json.value import ABSENT, Json, all_values
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 
 Verb: TypeAlias = Literal["add", "remove", "replace", "move", "copy", "test"]
 

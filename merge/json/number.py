@@ -3,12 +3,8 @@
 from __future__ import annotations
 
 import re
-
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import TypeAlias
+from dataclasses import dataclass
+from typing import TypeAlias
 
 MAX_NUMBER_LENGTH = 1_000
 """Maximum length of a number."""

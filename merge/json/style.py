@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from dataclasses import dataclass
 from json.encoder import encode_basestring, encode_basestring_ascii
 from math import isfinite
 
 from pyvcs.merge.json.number import Json, Number
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 
 _STRING = r'"(?:[^"\\]|\\.)*+"'
 _FIRST_PLACE = re.compile(r"[ \t\r\n]*+[\[{]([ \t\r\n]*+)(?![\]} \t\r\n])")

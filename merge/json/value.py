@@ -11,9 +11,11 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator
+from dataclasses import dataclass
 from enum import Enum
 from io import StringIO
 from itertools import accumulate
+from typing import Any, Final, Literal, NoReturn, TypeAlias
 
 from pyvcs.merge.json.number import (
     MAX_NUMBER_LENGTH,
@@ -25,11 +27,6 @@ from pyvcs.merge.json.number import (
 )
 from pyvcs.merge.json.style import COMPACT, JsonStyle, dump_json, style_of, write_json
 from pyvcs.objects.arguments import check_bytes
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any, Final, Literal, NoReturn, TypeAlias
 
 __all__ = [
     "ABSENT",

@@ -19,8 +19,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
-
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
+from dataclasses import dataclass
 
 ONE_NAME, ANY_FOLDERS, ANYTHING = b"*", b"**/", b"**"
 """Kinds of stars: part of one name; any number of whole folders; anything, including slashes."""

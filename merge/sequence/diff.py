@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
+from dataclasses import dataclass
+from typing import Generic, TypeVar
 
 from pyvcs.merge.sequence.matching import matched_runs
 from pyvcs.merge.sequence.myers import Run
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-from pyvcs.objects.quick_stdlib.typing import Generic, TypeVar
 
 T = TypeVar("T", bound=Hashable)
 

@@ -20,16 +20,13 @@ Not handled. Moves: an element that moved is a deletion in one place and an inse
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterator, Sequence
+from typing import TypeAlias, TypeVar
 
 from pyvcs.merge.result import Chunk, ChunkKind, Merged
 from pyvcs.merge.sequence.matching import interned, matched_runs
 from pyvcs.merge.sequence.myers import Run
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import TypeAlias, TypeVar
-
-    T = TypeVar("T", bound=Hashable)
+T = TypeVar("T", bound=Hashable)
 
 Matcher: TypeAlias = Callable[[list[int], list[int]], list[Run]]
 

@@ -15,18 +15,16 @@ Not handled. Moves: if two blocks changed places, only one of them is matched.
 
 from __future__ import annotations
 
+import re
 from bisect import bisect_left
 from collections import Counter
 from collections.abc import Hashable, Iterable, Sequence
 from itertools import compress, count, repeat
 from operator import lt
+from typing import TypeAlias
 
 from pyvcs.merge.sequence.myers import Run, common_prefix, common_suffix, rough_root, shortest_edit
 from pyvcs.merge.sequence.sliders import Change, compact_changes
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import TypeAlias
 
 OFTEN = 1024
 """An element is frequent if the other side has it this often, or as often as the square root of its
@@ -93,8 +91,6 @@ def _keep_matchable(part: Elements, other: Elements, size: int) -> bytearray:
     kept = bytearray(classes.replace(bytes([COMMON]), bytes([MATCHED])))
     if COMMON not in classes:
         return kept
-    import re  # slow to import, and most texts don't need it
-
     for run in re.finditer(_FROM_A_CHANGE, classes):
         start, stop = run.span()
         place = classes.find(COMMON, start, stop)

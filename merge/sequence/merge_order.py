@@ -23,21 +23,18 @@ Not handled. Items that both sides moved to different places are one conflict, h
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Hashable, Sequence
+from dataclasses import dataclass
 from itertools import count
+from typing import Any, Generic, Protocol, TypeAlias, TypeVar
 
 from pyvcs.merge.sequence.matching import longest_increasing
 from pyvcs.merge.sequence.myers import common_prefix, common_suffix
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-from pyvcs.objects.quick_stdlib.typing import Generic, TypeVar
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any, Protocol, TypeAlias
 
-    class Ordered(Protocol):
-        """A value that can be compared with others of its type."""
+class Ordered(Protocol):
+    """A value that can be compared with others of its type."""
 
-        def __lt__(self, other: Any, /) -> bool: ...
+    def __lt__(self, other: Any, /) -> bool: ...
 
 
 T = TypeVar("T", bound=Hashable)

@@ -21,10 +21,7 @@ from collections import Counter
 from collections.abc import Hashable, Sequence
 from itertools import compress, count
 from operator import ne
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import TypeAlias
+from typing import TypeAlias
 
 Run: TypeAlias = tuple[int, int, int]
 Box: TypeAlias = tuple[int, int, int, int]

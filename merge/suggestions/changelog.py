@@ -14,6 +14,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from itertools import pairwise
 
 from pyvcs.merge.result import Chunk
@@ -30,7 +31,6 @@ from pyvcs.merge.suggestions.parse_changelog import (
     version_of,
 )
 from pyvcs.merge.text.line_endings import MIXED, merge_line_endings, with_line_ending
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 
 _ISSUE = re.compile(rb"#([0-9]{1,9})\b")
 

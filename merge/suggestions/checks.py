@@ -6,13 +6,16 @@ Each check is imported when a file needs it, because the git driver starts for e
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from pyvcs.merge.file_format import format_of, is_lock_file
 from pyvcs.merge.json.value_rules import NO_RULES, FileRules
 from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.suggestions.check_changelog import changelog_faults
+from pyvcs.merge.suggestions.check_lock_file import lock_file_faults
+from pyvcs.merge.suggestions.check_schema import schema_faults
 from pyvcs.merge.suggestions.names import is_changelog
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 
 
 def with_checks(
@@ -55,18 +58,12 @@ def failed_checks(
     """
     faults: list[tuple[str | None, str]] = []
     if is_changelog(path):
-        from pyvcs.merge.suggestions.check_changelog import changelog_faults
-
         found = changelog_faults(base=base or b"", sides=sides, merged=merged)
         more = f" (and {len(found) - 1} more)" if found[1:] else ""
         faults += [(None, first + more) for first in found[:1]]  # one suggestion resolves them all
     if is_lock_file(path):
-        from pyvcs.merge.suggestions.check_lock_file import lock_file_faults
-
         faults += [(None, it) for it in lock_file_faults(path, sides=sides, merged=merged)]
     if rules.schema is not None:
-        from pyvcs.merge.suggestions.check_schema import schema_faults
-
         named = rules.driver if rules.driver in ("json", "jsonl", "yaml", "toml") else None
         file_format = named or format_of(path) or "json"
         broken = schema_faults(rules.schema, file_format, sides=sides, merged=merged)

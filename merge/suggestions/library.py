@@ -5,25 +5,26 @@ Modules are imported on first use, so that a clean merge loads no more than the 
 
 from __future__ import annotations
 
-from pyvcs.merge.json.value_rules import NO_RULES
-from pyvcs.objects.arguments import path_bytes
-from pyvcs.objects.quick_stdlib.dataclasses import replace
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import Any, Literal
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from typing import Any, Literal
-
-    from pyvcs.merge.documents.merge_document import MergedJsonText
-    from pyvcs.merge.json.merge_json import MergedJson
-    from pyvcs.merge.json.value import Json
-    from pyvcs.merge.json.value_merge import JsonConflict
-    from pyvcs.merge.json.value_rules import FileRules
-    from pyvcs.merge.merged_file import MergedFile
-    from pyvcs.merge.rules.rules import Rules
-    from pyvcs.merge.text.conflict_markers import Labels, Style
-    from pyvcs.merge.text.merge_text import MergedText
-    from pyvcs.objects.arguments import FilePath
+from pyvcs.merge.documents.json_text import JSONC, JSONL
+from pyvcs.merge.documents.merge_document import MergedJsonText
+from pyvcs.merge.driver import file_rules
+from pyvcs.merge.json.merge_json import MergedJson
+from pyvcs.merge.json.value import Json
+from pyvcs.merge.json.value_merge import JsonConflict
+from pyvcs.merge.json.value_rules import NO_RULES, FileRules
+from pyvcs.merge.merged_file import MergedFile
+from pyvcs.merge.rules.rules import Rules
+from pyvcs.merge.suggestions.checks import with_checks
+from pyvcs.merge.suggestions.suggest_file import with_suggestions
+from pyvcs.merge.suggestions.suggest_text import suggest_lines
+from pyvcs.merge.suggestions.suggest_value import suggest_value
+from pyvcs.merge.text.conflict_markers import Labels, Style
+from pyvcs.merge.text.merge_text import MergedText
+from pyvcs.objects.arguments import FilePath, path_bytes
 
 
 def merge_json(
@@ -66,7 +67,6 @@ def merge_json_text(
     trailing commas) or "jsonl" (JSON Lines, which are a list of records). Raises NotJson if a
     version is invalid, or if both sides changed the same comment.
     """
-    from pyvcs.merge.documents.json_text import JSONC, JSONL
     from pyvcs.merge.documents.merge_document import merge_json_text as engine
 
     merged = engine(base=base, ours=ours, theirs=theirs, rules=rules, syntax=syntax)
@@ -79,8 +79,6 @@ def merge_json_text(
 def _with_suggestions(
     conflicts: Sequence[JsonConflict], document: Json
 ) -> tuple[JsonConflict, ...]:
-    from pyvcs.merge.suggestions.suggest_value import suggest_value
-
     return tuple(replace(each, suggestion=suggest_value(each, document)) for each in conflicts)
 
 
@@ -109,8 +107,6 @@ def merge_text(
     )
     if merged.is_clean:
         return merged
-    from pyvcs.merge.suggestions.suggest_text import suggest_lines
-
     conflicts = tuple(replace(each, suggestion=suggest_lines(each)) for each in merged.conflicts)
     return replace(merged, conflicts=conflicts)
 
@@ -138,9 +134,7 @@ def merge_file(
     >>> conflict.suggestion.name, conflict.suggestion.value
     ('higher-version', '1.10.0')
     """
-    from pyvcs.merge.driver import file_rules
     from pyvcs.merge.driver import merge_file as engine
-    from pyvcs.merge.suggestions.checks import with_checks
 
     path = path_bytes("path", path)
     rules = file_rules(path, rules)
@@ -157,6 +151,4 @@ def merge_file(
     merged = with_checks(path, merged, base=base, ours=ours, theirs=theirs, rules=rules)
     if merged.is_clean:
         return merged
-    from pyvcs.merge.suggestions.suggest_file import with_suggestions
-
     return with_suggestions(path, merged, base=base, ours=ours, theirs=theirs)

@@ -5,8 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
-
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
+from dataclasses import dataclass, replace
 
 Key = tuple[bytes, int]
 """The name of a block, and how many later siblings have the same name."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
+from dataclasses import replace
 
 from pyvcs.merge.documents.read_document import document_with, read_document
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer, set_pointer, split_pointer
@@ -13,7 +14,6 @@ from pyvcs.merge.result import TEXT_KINDS, ConflictKind, Suggestion
 from pyvcs.merge.suggestions.names import NAMES, is_changelog
 from pyvcs.merge.suggestions.suggest_text import suggest_text
 from pyvcs.merge.suggestions.suggest_value import suggest_value
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 
 
 def with_suggestions(

@@ -12,18 +12,16 @@ Not handled. A side without a final newline gets one if a marker must follow.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
 from itertools import chain
+from typing import Literal, TypeAlias
 
 from pyvcs.merge.result import Chunk
 from pyvcs.merge.sequence.myers import common_prefix, common_suffix
 from pyvcs.merge.text.line_endings import LF, line_ending
 from pyvcs.merge.text.parse_conflicts import Block, Side
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Literal, TypeAlias
 
 Style: TypeAlias = "Literal['merge', 'diff3', 'zdiff3']"
 
@@ -121,8 +119,6 @@ def marker_length(contents: Iterable[bytes], min_length: int = MARKER_LENGTH) ->
     content = b"\n".join(contents)
     if not any(sign * min_length in content for sign in _SIGNS):
         return min_length
-    import re  # slow to import, and most texts don't need it: so everywhere in this file
-
     lengths = map(len, re.findall(_QUOTED, content))
     return max((min_length, *(length + 1 for length in lengths if length >= min_length)))
 

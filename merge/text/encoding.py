@@ -7,6 +7,7 @@ line endings of its versions. If one side changed any of these, it gets the new 
 from __future__ import annotations
 
 from codecs import BOM_UTF8
+from typing import TypeVar
 
 from pyvcs.merge.sequence.matching import matched_runs
 from pyvcs.merge.text.line_endings import (
@@ -18,11 +19,7 @@ from pyvcs.merge.text.line_endings import (
 )
 from pyvcs.merge.text.lines import split_lines
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import TypeVar
-
-    T = TypeVar("T")
+T = TypeVar("T")
 
 
 def decode_text(content: bytes) -> str:

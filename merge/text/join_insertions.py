@@ -14,10 +14,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Hashable
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import TypeAlias
+from typing import TypeAlias
 
 Lines: TypeAlias = "list[bytes]"
 Sides: TypeAlias = "tuple[Lines, Lines, Lines]"

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass
 from itertools import chain
+from typing import TypeAlias
 
 from pyvcs.merge.result import Chunk, ChunkKind, ConflictKind, Merged, Suggestion
 from pyvcs.merge.sequence.diff3 import diff3_as_git
@@ -18,11 +20,6 @@ from pyvcs.merge.text.line_endings import (
 from pyvcs.merge.text.lines import end_lines, split_lines
 from pyvcs.merge.text.split_conflicts import split_conflict
 from pyvcs.objects.arguments import check_bytes, check_choice, check_type
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import TypeAlias
 
 __all__ = ["Labels", "LineConflict", "MergedText", "merge_text"]
 

@@ -6,15 +6,12 @@ The label of a marker names the commits that a side comes from, each with its au
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterator
+from dataclasses import dataclass
+from typing import NamedTuple, TypeAlias
 
 from pyvcs.objects.arguments import check_bytes
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import TypeAlias
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,8 +68,6 @@ def commits_in(label: bytes) -> list[bytes]:
 
 def has_markers(content: bytes, commits: Collection[bytes]) -> bool:
     """Return whether a text contains a marker that names one of these commits, even if indented."""
-    import re
-
     labels = re.findall(rb"(?m)^[ \t]*[<=>]{7,} ([^\r\n]*)", content) if commits else ()
     return any(commit in commits for label in labels for commit in commits_in(label))
 
@@ -86,8 +81,6 @@ def parse_conflicts(content: bytes) -> tuple[Piece, ...]:
     >>> parse_conflicts(b"<<<<<<< ours\na\n=======\nb\n>>>>>>> theirs\n")
     (ConflictText(base=None, ours=b'a\n', theirs=b'b\n', others=()),)
     """
-    import re
-
     check_bytes(content=content)
     openings = re.findall(rb"^(<{7,})(?: [^\r\n]*)?\r?$", content, re.MULTILINE)
     pieces: list[Piece] = []
@@ -109,8 +102,6 @@ def find_conflicts(content: bytes, commits: Collection[bytes]) -> Iterator[tuple
 
     If a conflict contains another one, only the outer one counts.
     """
-    import re
-
     lengths = {len(run) for run in re.findall(rb"^<{7,}", content, re.MULTILINE)}
     found = [
         (start, end, block)
@@ -127,8 +118,6 @@ def find_conflicts(content: bytes, commits: Collection[bytes]) -> Iterator[tuple
 
 def _parse_conflict(text: bytes) -> Block:
     """Parse a complete conflict, as `_conflicts` finds it."""
-    import re
-
     length = len(text) - len(text.lstrip(b"<"))
     marker = rb"^([<|=>])\1{%d}(?: ([^\r\n]*))?\r?(?:\n|\Z)" % (length - 1)
     parts = iter(re.split(marker, text, flags=re.MULTILINE)[1:])
@@ -150,8 +139,6 @@ def _conflicts(content: bytes, length: int) -> Iterator[tuple[int, int, Block]]:
 
     A side consists of lines that are not markers, so matching takes linear time.
     """
-    import re
-
     label = rb"(?: [^\r\n]*)?\r?"
     lines = rb"\n(?:(?!(?:<|\||=|>){%d})[^\n]*\n)*+" % length
     pattern = re.compile(

@@ -7,13 +7,14 @@ that can't be read counts as empty, and the rules say why.
 
 from __future__ import annotations
 
-from pyvcs.merge.rules.rules import BUILTIN, Rules
-from pyvcs.objects.quick_stdlib.dataclasses import replace
+from dataclasses import replace
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.merge.tree.side import Side
-    from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.merge.json.value_rules import InvalidRules
+from pyvcs.merge.rules.rules import BUILTIN, Rules
+from pyvcs.merge.rules.rules_file import read_rules
+from pyvcs.merge.text.merge_text import merge_text
+from pyvcs.merge.tree.side import Side
+from pyvcs.objects.store.object_store import ObjectReader
 
 RULES_PATH = b".pyvcs.toml"
 
@@ -29,9 +30,6 @@ def rules_of(objects: ObjectReader, *, base: Side, ours: Side, theirs: Side) -> 
     content = _merged(objects, sides, RULES_PATH)
     if content is None:
         return BUILTIN
-    from pyvcs.merge.json.value_rules import InvalidRules
-    from pyvcs.merge.rules.rules_file import read_rules
-
     try:
         return read_rules(content)
     except InvalidRules as error:
@@ -47,7 +45,5 @@ def _merged(objects: ObjectReader, sides: tuple[Side, Side, Side], path: bytes) 
         return theirs
     if base is None or ours is None or theirs is None:
         return base
-    from pyvcs.merge.text.merge_text import merge_text
-
     merged = merge_text(base=base, ours=ours, theirs=theirs)
     return merged.content if merged.is_clean else base

@@ -14,6 +14,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Hashable, Iterable, Mapping, Sequence
+from typing import Protocol
 
 from pyvcs.merge.tree.directory_cache import base_name
 from pyvcs.merge.tree.nearest_paths import moved_folder, moved_path, nearest_pairs
@@ -27,7 +28,6 @@ from pyvcs.merge.tree.similarity import (
 )
 from pyvcs.objects.codec import encode, oid_of
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.typing import Protocol
 from pyvcs.objects.store.tree_files import File
 
 _EMPTY = oid_of(encode(b""))

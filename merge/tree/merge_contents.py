@@ -15,7 +15,10 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple
 
+from pyvcs.merge.documents.read_document import read_document
 from pyvcs.merge.driver import as_text, merge_versions
+from pyvcs.merge.json.marks import mark
+from pyvcs.merge.json.style import dump_json
 from pyvcs.merge.json.value import NotJson
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.merged_file import FileVersion, MergedVersion
@@ -25,6 +28,7 @@ from pyvcs.merge.text.blocks import base_lines, read_blocks, spelled_out
 from pyvcs.merge.text.conflict_markers import Labels, Text
 from pyvcs.merge.text.parse_conflicts import commits_in, has_markers
 from pyvcs.merge.tree.side import MAX_MERGE_BYTES, Objects, marker_commits
+from pyvcs.merge.tree.stored_marks import load_marks, store_mark
 from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import OID_BYTES, Oid
@@ -121,9 +125,6 @@ class _Merge:
             unplaced[:] = [each for each in unplaced if each.pointer is not None]
         if all(each.pointer is None for each in unplaced):
             return FileVersion(content, commits=commits)
-        from pyvcs.merge.documents.read_document import read_document
-        from pyvcs.merge.tree.stored_marks import load_marks
-
         anchors = (each.anchor for each in unplaced if each.anchor)
         anchor = next((self._objects.blob_up_to(oid, MAX_MERGE_BYTES) for oid in anchors), None)
         marks = {}
@@ -146,8 +147,6 @@ class _Merge:
         """Store a merged version, and return it with its conflicts."""
         conflicts = self._kept()
         if merged.marks:
-            from pyvcs.merge.tree.stored_marks import store_mark
-
             conflicts += [store_mark(self._objects, self._path, mark) for mark in merged.marks]
         kinds = [each.kind for each in merged.file.conflicts if each.pointer is None]
         if kinds and kinds[0] in TEXT_KINDS and not self._is_new:
@@ -229,10 +228,6 @@ class _Merge:
 
     def _as_json(self, version: FileVersion) -> Iterator[tuple[Sequence[bytes], str]]:
         """Yield the sides of a document as JSON, if its own format can't be written."""
-        from pyvcs.merge.documents.read_document import read_document
-        from pyvcs.merge.json.marks import mark
-        from pyvcs.merge.json.style import dump_json
-
         value = read_document(self._path, version.anchor or version.content)
         for side in mark.spelled_out(mark.Side(value, ""), version.marks):
             if side.value != value:

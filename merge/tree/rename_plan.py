@@ -15,6 +15,8 @@ Source.      git merge-ort.c (`process_renames`, `collect_renames`), case by cas
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import NamedTuple
 
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.tree.directory_cache import (
@@ -25,10 +27,10 @@ from pyvcs.merge.tree.directory_cache import (
     folders_above,
     is_folder,
 )
+from pyvcs.merge.tree.renamed_folders import following_files
+from pyvcs.merge.tree.renames_of_side import renames_of_side
 from pyvcs.merge.tree.side import NONE, Objects, Side
 from pyvcs.objects.conflict import Conflict, ConflictSide
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, field, replace
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
 from pyvcs.objects.tree import TreeEntry, is_too_deep
 
 BASE, OURS, THEIRS = 0, 1, 2
@@ -104,16 +106,12 @@ def plan_renames(
     _add_conflicted(folders, sides, roots, deleted)
     if not any(deleted):
         return NO_RENAMES
-    from pyvcs.merge.tree.renames_of_side import renames_of_side
-
     planner = _RenamePlanner(folders, sides, roots)
     renames = [
         renames_of_side(objects, folders, base, side, matters) if matters else {}
         for side, matters in zip(sides[1:], deleted, strict=True)
     ]
     if any(gone):
-        from pyvcs.merge.tree.renamed_folders import following_files
-
         for side, moves in enumerate(following_files(folders, roots, gone, renames)):
             planner.follow(1 + side, moves)
             renames[side] = {old: moves.get(new, new) for old, new in renames[side].items()}

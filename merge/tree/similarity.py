@@ -12,13 +12,14 @@ Not handled. The order of the spans. Files of one template that share only commo
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Mapping
+from dataclasses import dataclass
 
 from pyvcs.merge.file_format import is_binary
 from pyvcs.merge.tree.directory_cache import base_name
 from pyvcs.merge.tree.nearest_paths import names_in_common
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 
 MAX_SCORE = 60_000
 """The score of equal contents."""
@@ -61,8 +62,6 @@ def spans_of(content: bytes) -> Spans:
     >>> sorted(spans_of(b"a\r\nb\na\n").counts.items())
     [(b'a\n', 2), (b'b\n', 1)]
     """
-    import re  # slow to import, and most merges have no renames
-
     text = content if is_binary(content) else content.replace(b"\r\n", b"\n")
     return Spans(len(content), Counter(re.findall(_SPAN, text)))
 

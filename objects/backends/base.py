@@ -15,16 +15,12 @@ the call raises OSError, and no key changes.
 
 from __future__ import annotations
 
-from pyvcs.objects.quick_stdlib.typing import Protocol
+from collections.abc import Iterator
+from contextlib import AbstractContextManager
+from mmap import mmap
+from typing import Protocol, TypeAlias
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from contextlib import AbstractContextManager
-    from mmap import mmap
-    from typing import TypeAlias
-
-    View: TypeAlias = bytes | mmap
+View: TypeAlias = bytes | mmap
 
 
 class BackendWriter(Protocol):

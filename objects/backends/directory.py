@@ -10,18 +10,15 @@ from __future__ import annotations
 
 import os
 import stat
-from contextlib import contextmanager, suppress
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager, suppress
 from mmap import ACCESS_READ, mmap
+from shutil import rmtree
 
+from pyvcs.objects.backends.base import BackendWriter, View
+from pyvcs.objects.backends.file_lock import lock, try_lock
 from pyvcs.objects.backends.keys import check_key, is_key
 from pyvcs.objects.errors import ObjectMissing
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from contextlib import AbstractContextManager
-
-    from pyvcs.objects.backends.base import BackendWriter, View
 
 _ABSENT = (FileNotFoundError, IsADirectoryError, NotADirectoryError)
 _BINARY = getattr(os, "O_BINARY", 0)  # only Windows has a text mode
@@ -169,8 +166,6 @@ class DirectoryBackend:
 
     def new_file(self) -> tuple[str, int]:
         """Create an empty file without a key; return its path and its locked descriptor."""
-        from pyvcs.objects.backends.file_lock import try_lock
-
         self._make_folder(self.root)
         while True:
             path = os.path.join(self.root, f"tmp-{os.urandom(8).hex()}")
@@ -301,14 +296,10 @@ def _removed_if_left_behind(path: str) -> bool:
 
     Checkouts leave symlinks and directories, too. They hold the same lock as `gc`.
     """
-    from pyvcs.objects.backends.file_lock import try_lock
-
     if os.path.islink(path):
         os.unlink(path)
         return True
     if os.path.isdir(path):
-        from shutil import rmtree
-
         rmtree(path)
         return True
     with suppress(FileNotFoundError), open(path, "rb") as file:
@@ -320,8 +311,6 @@ def _removed_if_left_behind(path: str) -> bool:
 
 @contextmanager
 def _locked(path: str) -> Iterator[None]:
-    from pyvcs.objects.backends.file_lock import lock  # readers don't need it
-
     descriptor = os.open(path, _OPEN_OR_NEW, 0o666)
     try:
         lock(descriptor)

@@ -9,6 +9,8 @@ recognizes its own.
 from __future__ import annotations
 
 import os
+from collections.abc import Collection
+from typing import TYPE_CHECKING, TypeAlias
 
 from pyvcs.objects.errors import ObjectMissing, Refused
 
@@ -23,11 +25,7 @@ from obstore.exceptions import AlreadyExistsError, GenericError, NotModifiedErro
 
 from pyvcs.objects.backends.object_storage_errors import clear_errors, is_final, is_missing_key
 
-TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Collection
-    from typing import TypeAlias
-
     from obstore import GetOptions, ObjectMeta, PutMode, UpdateVersion
     from obstore.store import ObjectStore as Storage
 

@@ -8,11 +8,13 @@ from __future__ import annotations
 
 import os
 import re
+from collections.abc import Mapping
 from configparser import ConfigParser
 from configparser import Error as InvalidFile
 from datetime import timedelta
 from functools import cache
 from pathlib import Path
+from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qs
 
 from obstore.exceptions import BaseError
@@ -21,11 +23,7 @@ from obstore.store import from_url
 from pyvcs.objects.backends.object_storage_errors import credentials_hint, without_prefix
 from pyvcs.objects.errors import InvalidConfig, Usage
 
-TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from typing import Any
-
     from obstore.store import ClientConfig, RetryConfig
     from obstore.store import ObjectStore as Storage
 

@@ -9,7 +9,9 @@ Result.      Whether the service wants the version of an object in quotes, as HT
 from __future__ import annotations
 
 import os
+from collections.abc import Sequence
 from threading import Barrier
+from typing import TYPE_CHECKING
 
 import obstore
 from obstore.exceptions import AlreadyExistsError, PreconditionError
@@ -18,10 +20,7 @@ from pyvcs.objects.backends.object_storage import ObjectStorage, condition
 from pyvcs.objects.backends.object_storage_errors import clear_errors
 from pyvcs.objects.errors import Refused
 
-TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from obstore import PutMode
     from obstore.store import ObjectStore as Storage
 

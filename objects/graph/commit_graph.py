@@ -8,19 +8,16 @@ Positions never depend on a clock; clocks are only stored to sort a log.
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import TypeAlias
+
 from blake3 import blake3
 
+from pyvcs.objects.backends.base import Backend
+from pyvcs.objects.commit import CommitFacts
 from pyvcs.objects.graph import commit_graph_format as record
 from pyvcs.objects.graph.commit_graph_format import LINE
 from pyvcs.objects.oid import OID_BYTES, Oid
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping
-    from typing import TypeAlias
-
-    from pyvcs.objects.backends.base import Backend
-    from pyvcs.objects.commit import CommitFacts
 
 KEY = "commit-graph"
 """The key of the graph in a repository's backend."""

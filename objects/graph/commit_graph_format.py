@@ -6,19 +6,15 @@ docs/formats/commit-graph.md describes the exact layout, with an example. Only t
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator, Sequence
 from struct import Struct
+from typing import TypeAlias
 from zlib import crc32
 
+from pyvcs.objects.backends.base import View
+from pyvcs.objects.commit import CommitFacts
 from pyvcs.objects.errors import Corrupt
 from pyvcs.objects.oid import OID_BYTES, Oid
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
-    from typing import TypeAlias
-
-    from pyvcs.objects.backends.base import View
-    from pyvcs.objects.commit import CommitFacts
 
 VERSION = 2
 """The version in the header. A file of any other version is rebuilt."""

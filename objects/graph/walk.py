@@ -17,12 +17,11 @@ A node is one of its own ancestors, as in git.
 
 from __future__ import annotations
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-    from typing import Any, TypeAlias
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from heapq import heapify, heappop, heappush
+from typing import Any, TypeAlias
 
-    ParentsOf: TypeAlias = Callable[[int], Sequence[int]]
+ParentsOf: TypeAlias = Callable[[int], Sequence[int]]
 
 _WANTED, _HAD = 1, 2
 
@@ -67,8 +66,6 @@ def latest_first(
 
     A rank ends in its node. `parents_of` is asked for a node after that was given out.
     """
-    from heapq import heapify, heappop, heappush
-
     seen = set(tips)
     heap = [rank(tip) for tip in seen]
     heapify(heap)
@@ -99,8 +96,6 @@ def line_by_line(parents_of: ParentsOf, tips: Sequence[int]) -> Iterator[int]:
     Source.      The incremental topological walk in git's revision.c, which uses generation
                  numbers.
     """
-    from heapq import heapify, heappop, heappush
-
     children: dict[int, int] = {}
     heap = [-tip for tip in set(tips)]
     heapify(heap)
@@ -140,8 +135,6 @@ def missing(parents_of: ParentsOf, *, wants: Collection[int], haves: Collection[
                  of the widest frontier.
     Source.      The same marks as in `merge_bases`. In git: `rev-list wants --not haves`.
     """
-    from heapq import heapify, heappop, heappush
-
     colours = dict.fromkeys(wants, _WANTED) | dict.fromkeys(haves, _HAD)
     heap = [-node for node in colours]
     heapify(heap)

@@ -14,9 +14,10 @@ from __future__ import annotations
 
 import struct
 from collections.abc import Callable
+from typing import NamedTuple
 
 from pyvcs.objects.errors import Corrupt
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
+from pyvcs.objects.packs.compression import compressed, decompressed
 
 BLOCK_BYTES = 256 * 1024
 """A block is closed when it reaches this size. A single object may make it larger."""
@@ -96,8 +97,6 @@ def encode_block(
 
     `after` is a base with its bytes. For `quick`, see `compressed`.
     """
-    from pyvcs.objects.packs.compression import compressed
-
     if after is None:
         encoding, stored = ZSTD, compressed(content, quick=quick)
     else:
@@ -165,8 +164,6 @@ def read_block(
 def open_block(block: StoredBlock, name: str, before: bytes = b"") -> bytes:
     """Return the content of a block whose payload is only a frame, compressed after `before`."""
     if block.encoding != AS_IT_IS:
-        from pyvcs.objects.packs.compression import decompressed  # `status` doesn't need it
-
         what = f"a block of the pack {name}"
         return decompressed(block.payload, block.length, before, name=what)
     if len(block.payload) != block.length:

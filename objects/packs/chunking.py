@@ -13,8 +13,7 @@ Linux.
 from __future__ import annotations
 
 from collections.abc import Iterator
-
-from pyvcs.objects.quick_stdlib.typing import Protocol
+from typing import Protocol
 
 MIN_CHUNK, AVERAGE_CHUNK, MAX_CHUNK = 64 * 1024, 128 * 1024, 512 * 1024
 """Sizes of chunks in bytes. All blobs larger than MAX_CHUNK are stored in chunks, and no others. So

@@ -7,8 +7,11 @@ blob of more than MAX_CHUNK bytes is stored as several blobs, its chunks, and a 
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from contextlib import suppress
+from threading import Thread
 
+from pyvcs.objects.backends.base import BackendWriter
 from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
@@ -28,13 +31,6 @@ from pyvcs.objects.packs.block import (
 )
 from pyvcs.objects.packs.pack_index import CHUNKED, KINDS, PackEntry, encode_index, pack_name
 from pyvcs.objects.packs.pack_reader import CHUNK_ENTRY, MAGIC
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-    from threading import Thread
-
-    from pyvcs.objects.backends.base import BackendWriter
 
 MAX_THREADS = 3
 """Threads for compression. These keep up with the thread that reads and hashes files."""
@@ -200,8 +196,6 @@ class PackWriter:
 
     def _close(self, block: _Block) -> None:
         """Start compressing a full block in a thread, and write earlier ones."""
-        from threading import Thread  # small packs have no full block
-
         self._is_open = False  # an interrupt from here on would lose the block
         full = _Block()
         full.take(block)

@@ -7,22 +7,18 @@ backend's view, so opening a large pack is as fast as a small one. Format: docs/
 from __future__ import annotations
 
 import struct
+from bisect import bisect_left
+from collections.abc import Iterator, Mapping
 from itertools import islice
 from operator import ge
+from typing import NamedTuple, TypeAlias
 
 from blake3 import blake3
 
+from pyvcs.objects.backends.base import View
 from pyvcs.objects.errors import Corrupt
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import OID_BYTES, Oid
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-    from typing import TypeAlias
-
-    from pyvcs.objects.backends.base import View
 
 FOOTER = struct.Struct("<8sIIQ32s")
 """Magic, number of objects, order, offset of the index, BLAKE3 of everything from the index on."""
@@ -115,8 +111,6 @@ class PackIndex:
         index = memoryview(self._view)[self._start : -_DIGEST_BYTES]
         if blake3(index).digest() != self._digest:
             raise Corrupt(f"the index of the pack {name} is damaged")
-        from bisect import bisect_left
-
         oids = [oid for row, _ in self.table() for oid in row]
         begins = [bisect_left(oids, bytes([first])) for first in range(1, 256)]
         if any(map(ge, oids, islice(oids, 1, None))) or begins != list(self._fanout[1:-1]):
@@ -140,8 +134,6 @@ class PackIndex:
 
     def with_prefix(self, low: Oid, high: Oid) -> Iterator[Oid]:
         """Yield all oids from `low` to `high` (inclusive) in order."""
-        from bisect import bisect_left
-
         first: bytes = low
         position = bisect_left(range(self._count), first, *self._near(low), key=self._oid_bytes)
         while position < self._count and (found := self._oid_bytes(position)) <= high:

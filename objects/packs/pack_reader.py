@@ -3,17 +3,13 @@
 from __future__ import annotations
 
 import struct
+from typing import Self
 
+from pyvcs.objects.backends.base import Backend, View
 from pyvcs.objects.errors import Corrupt
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.objects.packs.block import BLOCK, BlockCache, StoredBlock, block_lengths, read_block
 from pyvcs.objects.packs.pack_index import PackEntry, PackIndex
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Self
-
-    from pyvcs.objects.backends.base import Backend, View
 
 MAGIC = b"pyvcsPK\x01"
 """The first bytes of a pack. The last of them is the version of the format."""

@@ -6,21 +6,18 @@ copies the objects that the result needs to a writer, and the rest is discarded.
 
 from __future__ import annotations
 
+from typing import Protocol, TypeVar
+
 from pyvcs.objects import codec
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.links import references
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.typing import Protocol
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.tree import Tree
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import TypeVar
-
-    _Value = TypeVar("_Value", bytes, Tree, Commit, Conflict)
+_Value = TypeVar("_Value", bytes, Tree, Commit, Conflict)
 
 
 class ObjectWriter(Protocol):

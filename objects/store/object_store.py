@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
+from typing import Protocol, TypeVar
+
 from pyvcs.objects import codec
+from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.errors import Corrupt, InvalidObject, ObjectMissing
@@ -10,19 +14,11 @@ from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack_index import PackEntry
 from pyvcs.objects.packs.pack_reader import PackReader, decode_chunk_list
-from pyvcs.objects.quick_stdlib.typing import Protocol
 from pyvcs.objects.store.pack_list import PackList
 from pyvcs.objects.tag import Tag
 from pyvcs.objects.tree import Tree
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from typing import TypeVar
-
-    from pyvcs.objects.backends.base import Backend
-
-    _Value = TypeVar("_Value", Tree, Commit, Tag, Conflict)
+_Value = TypeVar("_Value", Tree, Commit, Tag, Conflict)
 
 MAX_TAGS = 16
 """Limit for chains of tags that refer to other tags."""

@@ -3,19 +3,15 @@
 from __future__ import annotations
 
 from _thread import allocate_lock  # `threading` is slow to import
+from collections.abc import Iterator
 
+from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.errors import REPAIR, Ambiguous, Corrupt, ObjectMissing
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.objects.packs.block import BlockCache
 from pyvcs.objects.packs.pack_index import PackEntry
 from pyvcs.objects.packs.pack_reader import PackReader
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyvcs.objects.backends.base import Backend
 
 PACK_PREFIX, PACK_SUFFIX = "objects/", ".pack"
 STORAGE_PREFIX = "storage/"

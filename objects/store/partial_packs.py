@@ -6,21 +6,17 @@ after everything that it refers to. `gc` removes them. They can be deleted at an
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from itertools import groupby
 
 from pyvcs.objects import codec
+from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.links import references
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack import Record
 from pyvcs.objects.packs.pack_reader import decode_chunk_list
 from pyvcs.objects.store.pack_list import PARTIAL_PREFIX, PackList
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyvcs.objects.backends.base import Backend
 
 
 class PartialPacks(PackList):

@@ -14,22 +14,17 @@ Source.      Subversion's skip-deltas; the order of objects in git's pack-object
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import TypeAlias, TypeVar
+
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.packs.block import BLOCK_BYTES
-from pyvcs.objects.packs.pack_index import CHUNK_LIST, CODES, PLAIN_BLOB
-from pyvcs.objects.packs.pack_reader import decode_chunk_list
+from pyvcs.objects.packs.pack_index import CHUNK_LIST, CODES, PLAIN_BLOB, EntryFields
+from pyvcs.objects.packs.pack_reader import PackReader, decode_chunk_list
 from pyvcs.objects.partial_decode import FOLDER, clock_of, tree_entries, tree_of
+from pyvcs.objects.partial_decode import Row as Entry
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping
-    from typing import TypeAlias, TypeVar
-
-    from pyvcs.objects.packs.pack_index import EntryFields
-    from pyvcs.objects.packs.pack_reader import PackReader
-    from pyvcs.objects.partial_decode import Row as Entry
-
-    _Path = TypeVar("_Path", tuple[bytes, bytes, int], tuple[int, bytes])
+_Path = TypeVar("_Path", tuple[bytes, bytes, int], tuple[int, bytes])
 
 Place: TypeAlias = "tuple[PackReader, EntryFields]"
 """The position of an object."""

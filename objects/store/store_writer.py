@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+import io
+from types import TracebackType
+from typing import Self
+
 from pyvcs.objects import codec
 from pyvcs.objects.errors import ChangedWhileRead, InvalidObject
 from pyvcs.objects.kind import Kind
@@ -10,11 +14,6 @@ from pyvcs.objects.packs.chunking import MAX_CHUNK, Readable, chunks
 from pyvcs.objects.packs.pack import PackWriter, encode_chunk_list
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import pack_key
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from types import TracebackType
-    from typing import Self
 
 MAX_OBJECT_BYTES = 64 * 1024 * 1024
 """Limit for trees, commits, tags and conflicts, which are read into memory. Blobs may be larger."""
@@ -57,8 +56,6 @@ class StoreWriter:
     def put(self, value: codec.Object) -> Oid:
         """Add an object, unless it exists, and return its oid. Large blobs are chunked."""
         if isinstance(value, bytes) and len(value) > MAX_CHUNK:
-            import io
-
             return self.put_stream(io.BytesIO(value), len(value))
         kind, canonical = codec.kind_of(value), codec.encode(value)
         if len(canonical) > MAX_OBJECT_BYTES:

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Collection, Iterator, Mapping
 from functools import lru_cache
+from typing import NamedTuple, TypeAlias
 
 from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Mode
@@ -10,22 +12,15 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import (
     FOLDER,
     MODES,
+    Row,
     entry_of,
     find_entry,
     tree_entries,
     tree_of,
 )
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
+from pyvcs.objects.store.draft import ObjectWriter
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.tree import Tree, TreeEntry, check_depth, check_path, display, is_too_deep
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator, Mapping
-    from typing import TypeAlias
-
-    from pyvcs.objects.partial_decode import Row
-    from pyvcs.objects.store.draft import ObjectWriter
 
 File = tuple[Mode, Oid]
 """Mode and oid of a file or symlink."""

@@ -6,11 +6,15 @@ others are decoded, and encoded again to compare.
 
 from __future__ import annotations
 
+import re
+from collections.abc import Collection, Mapping
 from functools import cache, lru_cache
+from typing import TypeAlias
 
 from pyvcs.objects import codec
 from pyvcs.objects.commit import Commit, CommitFacts
 from pyvcs.objects.kind import Kind
+from pyvcs.objects.links import links
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.objects.partial_decode import FOLDER, entries_from
 from pyvcs.objects.tree import are_plain
@@ -28,11 +32,6 @@ _PLAIN_COMMIT = (
 _MAX_CACHED = 16 * 1024
 """Bytes of names in a folder. Checks of larger ones are not cached."""
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    import re
-    from collections.abc import Collection, Mapping
-    from typing import TypeAlias
 
 Links: TypeAlias = "Mapping[Kind, Collection[bytes]]"
 """The oids that an object refers to, by the kind that they must have."""
@@ -40,8 +39,6 @@ Links: TypeAlias = "Mapping[Kind, Collection[bytes]]"
 
 @cache
 def _plain_commits() -> re.Pattern[bytes]:
-    import re
-
     return re.compile(_PLAIN_COMMIT)
 
 
@@ -60,8 +57,6 @@ def decode_untrusted(kind: Kind, canonical: bytes) -> tuple[Links, CommitFacts |
 
 def _decoded(canonical: bytes) -> tuple[Links, CommitFacts | None]:
     """Validate any object by decoding it completely."""
-    from pyvcs.objects.links import links
-
     value = codec.decode_canonical(canonical)
     named: dict[Kind, list[bytes]] = {}
     for oid, wanted in links(value):

@@ -2,10 +2,6 @@
 
 from __future__ import annotations
 
-import os
-import subprocess
-import sys
-
 import click
 import pytest
 from command_lines import calls, usage_problem
@@ -80,15 +76,3 @@ def test_the_version_is_that_of_the_package(capsys: pytest.CaptureFixture[str]) 
 
 def test_the_list_of_commands_has_the_first_line_of_their_help() -> None:
     assert {name: load(name).summary for name in COMMANDS} == COMMANDS
-
-
-@pytest.mark.parametrize("environ", [{}, {"_PYVCS_COMPLETE": "zsh_complete"}], ids=["help", "tab"])
-def test_a_list_of_commands_imports_none_of_them(environ: dict[str, str]) -> None:
-    code = "import sys; from pyvcs.cli.main import run; run(['--help']); print(*sys.modules)"
-    typed = {**os.environ, **environ, "COMP_WORDS": "pyvcs ", "COMP_CWORD": "1"}
-    command = [sys.executable, "-c", code]
-    done = subprocess.run(command, env=typed, capture_output=True, text=True, check=True)
-    listed, _, modules = done.stdout.rstrip("\n").rpartition("\n")
-    assert {*listed.split()} >= {*COMMANDS}
-    assert "pyvcs.cli.commands." not in modules
-    assert environ or "click" not in modules  # slower to import than everything else

@@ -19,7 +19,6 @@ Rule = Callable[[Mapping[str, Module]], list[str]]
 
 LAYERS: tuple[tuple[str, ...], ...] = (
     ("pyvcs.objects.errors",),
-    ("pyvcs.objects.quick_stdlib",),
     ("pyvcs.objects",),
     ("pyvcs.objects.backends",),
     ("pyvcs.objects.graph", "pyvcs.objects.packs"),

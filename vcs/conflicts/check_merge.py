@@ -7,6 +7,7 @@ from functools import partial
 from pyvcs.merge.json.value_rules import NO_RULES, FileRules, InvalidRules
 from pyvcs.merge.merged_file import FileConflict
 from pyvcs.merge.rules.rules import BUILTIN, Rules
+from pyvcs.merge.rules.rules_file import read_rules
 from pyvcs.merge.rules.rules_for_path import rules_for_path
 from pyvcs.merge.suggestions.checks import failed_checks, has_checks
 from pyvcs.merge.tree.active_rules import MAX_BYTES, RULES_PATH
@@ -54,8 +55,6 @@ def _rules_with_schemas(replica: Replica, commit: Oid) -> Rules:
     content = read(RULES_PATH)
     if content is None:
         return BUILTIN
-    from pyvcs.merge.rules.rules_file import read_rules
-
     try:
         return read_rules(content, read)
     except InvalidRules:  # `pyvcs commit` has warned of it

@@ -7,7 +7,9 @@ from contextlib import suppress
 from functools import cache
 from itertools import islice
 
+from pyvcs.conflicts.conflict_parts import count_lines, count_values
 from pyvcs.conflicts.open_conflict import OpenConflict, label_commits
+from pyvcs.merge.json.value import NotJson
 from pyvcs.merge.result import TEXT_KINDS
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.conflict import ConflictSide
@@ -66,9 +68,6 @@ def _writing(
     replica: Replica, item: OpenConflict, side: ConflictSide, commits: Sequence[Oid]
 ) -> Iterator[Oid]:
     """Yield the commits that changed the values or lines that a side has in conflict."""
-    from pyvcs.conflicts.conflict_parts import count_lines, count_values
-    from pyvcs.merge.json.value import NotJson
-
     conflict, store = item.conflict, replica.store
     if conflict.pointer is None and conflict.kind not in TEXT_KINDS:
         return

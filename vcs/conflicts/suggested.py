@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from contextlib import suppress
+from dataclasses import replace
 
 from pyvcs.conflicts.answers import side_text
 from pyvcs.conflicts.edited_files import has_markers
@@ -17,7 +18,6 @@ from pyvcs.merge.text.blocks import blocks_of, merge_blocks, read_blocks
 from pyvcs.merge.text.conflict_markers import Labels, write_blocks
 from pyvcs.merge.tree.side import marker_commits
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.objects.store.object_store import ObjectReader
 
 

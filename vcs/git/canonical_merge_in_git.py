@@ -7,10 +7,10 @@ the parents, so that every replica exports the same commit.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import NamedTuple
 
 from pyvcs.git.git_objects import GitCommit, message_of, read_person
 from pyvcs.objects.commit import Commit, Identity, subject_of
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
 
 NOBODY = Identity("pyvcs", "canonical-merge@pyvcs.invalid")
 """The committer of canonical merges."""

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from tempfile import TemporaryFile
 
 from pyvcs.git.canonical_merge_in_git import Change
+from pyvcs.git.carried_conflicts import carried
 from pyvcs.git.git_commits import oddities, sha_of, to_git, tree_in_both
 from pyvcs.git.git_objects import (
     GITLINK,
@@ -156,8 +157,6 @@ class CommitExport:
     def _conflicts(self, oid: Oid, commit: Commit) -> bytes:
         if not commit.conflicts:
             return b""
-        from pyvcs.git.carried_conflicts import carried
-
         return carried(self.replica.store, self.replica.history, oid, commit)
 
     def refs(self, refs: Mapping[str, Oid], haves: Collection[Oid] = ()) -> dict[str, Sha]:

@@ -12,6 +12,7 @@ Result.      `to_ours` and `to_git`.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 
 from pyvcs.git.canonical_merge_in_git import NOBODY, Change, author_of_merge, message_of_merge
 from pyvcs.git.git_objects import (
@@ -26,13 +27,13 @@ from pyvcs.git.git_objects import (
 )
 from pyvcs.git.git_trees import Oddity, TreePair
 from pyvcs.git.run_git import GitReader, GitRepository
+from pyvcs.merge.canonical import MESSAGE
 from pyvcs.objects import codec
 from pyvcs.objects.clock import ZERO, Clock, tick
 from pyvcs.objects.commit import Commit, Identity
 from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.plumbing.git_ids import FIELD as SHA
 
 RAW, ENTRY, RAW_TREE = "git-commit", "git-entry", "git-tree"
@@ -161,8 +162,6 @@ def made_here(
     if fields is None:
         return None
     carried = git.first(CONFLICTS) or b""
-    from pyvcs.merge.canonical import MESSAGE
-
     body = fields + b"\n\n" + (MESSAGE.encode() if merged else git.message)
     try:
         value = codec.decode_canonical(codec.header(Kind.COMMIT, len(body)) + body)

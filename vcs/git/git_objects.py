@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
 from hashlib import sha1
+from typing import TypeAlias
 
 from pyvcs.objects.commit import Identity, Timestamp
 from pyvcs.objects.errors import InvalidObject
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
-    from typing import TypeAlias
 
 Sha: TypeAlias = str
 """The hash of a git object: 40 hex digits."""

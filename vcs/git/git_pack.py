@@ -9,16 +9,13 @@ Source.      gitformat-pack(5): a header with the number of objects; for each ob
 from __future__ import annotations
 
 import zlib
+from collections.abc import Iterable
 from hashlib import file_digest, sha1
+from io import BufferedRandom
 from struct import pack
+from typing import NamedTuple
 
 from pyvcs.git.git_objects import Sha, name_of
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from io import BufferedRandom
 
 _KINDS = {"commit": 1, "tree": 2, "blob": 3, "tag": 4}
 _DELTA = 6

@@ -7,6 +7,10 @@ restores the original tree.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from typing import TypeVar
+
 from pyvcs.git.git_objects import (
     EXECUTABLE,
     FILE,
@@ -21,19 +25,12 @@ from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.chunking import MAX_CHUNK
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
+from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.tree import MAX_DEPTH, Tree, TreeEntry, are_plain, check_name, folded
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
-    from typing import TypeVar
-
-    from pyvcs.objects.store.object_store import ObjectReader
-
-    _Key = TypeVar("_Key")
-    _Value = TypeVar("_Value")
+_Key = TypeVar("_Key")
+_Value = TypeVar("_Value")
 
 GIT_MODES = {Mode.FILE: FILE, Mode.EXECUTABLE: EXECUTABLE, Mode.SYMLINK: SYMLINK, Mode.TREE: TREE}
 LINK_TEXT = b"Subproject commit %s\n"

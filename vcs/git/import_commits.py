@@ -6,7 +6,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 
+from pyvcs.conflicts.unresolved import unresolved_by
 from pyvcs.git.canonical_merge_in_git import Change
+from pyvcs.git.carried_conflicts import are_whole, brought
 from pyvcs.git.export_commits import RAW_TAG, tag_to_git
 from pyvcs.git.git_commits import CONFLICTS, is_canonical, made_here, sha_of, to_ours, tree_in_both
 from pyvcs.git.git_objects import GitCommit, Sha, message_of, read_commit, read_person
@@ -105,8 +107,6 @@ class CommitImport:
             clocks = {oid: clock for oid, (clock, _) in above.items()}
             commit = to_ours(sha, raw, git, imported, clocks)
             if any(conflicts for _, conflicts in above.values()):
-                from pyvcs.conflicts.unresolved import unresolved_by
-
                 self.keep()  # so that the trees can be read
                 commit = replace(commit, conflicts=unresolved_by(self.replica, commit))
         oid = self.writer.put(commit)
@@ -132,8 +132,6 @@ class CommitImport:
         """Store the conflicts of a commit that was created here. Returns False if incomplete."""
         if not commit.conflicts:
             return True
-        from pyvcs.git.carried_conflicts import are_whole, brought
-
         try:
             objects = brought(git.first(CONFLICTS) or b"")
         except InvalidObject:

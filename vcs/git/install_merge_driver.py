@@ -12,13 +12,13 @@ import os
 import shlex
 import sys
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 
 from pyvcs.git.merge_driver import IN_CONFLICT
 from pyvcs.git.run_git import GitRepository, worktree_of
 from pyvcs.merge.file_format import NAMES
 from pyvcs.merge.suggestions.names import CHANGELOGS, SETTING
 from pyvcs.objects.errors import NotARepository
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.storage.atomic_write import replace_file
 
 PATTERNS = (*(name for names in NAMES.values() for name in names), *CHANGELOGS)

@@ -7,7 +7,10 @@ little, and runs git only if there is a conflict.
 from __future__ import annotations
 
 import os
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, replace
 from functools import partial
+from typing import TYPE_CHECKING
 
 from pyvcs.merge.driver import merge_file
 from pyvcs.merge.file_format import format_of
@@ -18,12 +21,8 @@ from pyvcs.merge.rules.rules_for_path import rules_for_path
 from pyvcs.merge.suggestions.checks import with_checks
 from pyvcs.merge.suggestions.names import is_changelog
 from pyvcs.objects.errors import InvalidConfig
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 
-TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
-
     from pyvcs.merge.merged_file import FileConflict, MergedFile
     from pyvcs.merge.text.conflict_markers import Labels, Style
 

@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
+
+from pyvcs.objects.oid import Oid
+from pyvcs.refs.ref import Refs
 from pyvcs.storage.git_folder import HEADS, TAGS
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from pyvcs.objects.oid import Oid
-    from pyvcs.refs.ref import Refs
 
 
 def refs_for_git(refs: Refs) -> dict[str, Oid]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import atexit
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack
@@ -102,8 +103,6 @@ _worker: list[Replay] = []
 
 
 def _begin(folder: str, graph: GitGraph, is_text_only: bool) -> None:
-    import atexit
-
     stack = ExitStack()
     atexit.register(stack.close)
     _worker.append(stack.enter_context(replaying(folder, graph, is_text_only=is_text_only)))

@@ -17,6 +17,7 @@ import tempfile
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import dataclass
 from enum import StrEnum
 from pathlib import Path
 from typing import NamedTuple
@@ -31,7 +32,6 @@ from pyvcs.merge.tree.merge_trees import MergedTree
 from pyvcs.merge.virtual_bases import merge_commits
 from pyvcs.objects.errors import GitFailed, PyvcsError, Refused
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.objects.store.tree_files import differences
 
 NEEDED = (2, 38)

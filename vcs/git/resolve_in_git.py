@@ -11,12 +11,12 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
 
 from pyvcs.git.merge_driver import MergedForGit, conflict_style, merge_for_git
 from pyvcs.git.run_git import GitRepository
 from pyvcs.merge.suggestions.names import NAMES
 from pyvcs.merge.text.merge_text import merge_text
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.storage.atomic_write import replace_file
 
 _FILE_MODES = (b"100644", b"100755")

@@ -4,17 +4,13 @@ from __future__ import annotations
 
 import os
 import subprocess
+from collections.abc import Collection, Iterable, Iterator
 from contextlib import contextmanager, suppress
+from typing import IO, Self
 
 from pyvcs.git.git_objects import Sha
+from pyvcs.git.git_pack import PackStream
 from pyvcs.objects.errors import GitFailed, InvalidObject, NotARepository, ObjectMissing, Refused
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator
-    from typing import IO, Self
-
-    from pyvcs.git.git_pack import PackStream
 
 _SCRUBBED = ("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_OBJECT_DIRECTORY", "GIT_COMMON_DIR")
 

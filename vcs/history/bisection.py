@@ -15,9 +15,9 @@ Not handled. Commits next to a skipped one are likely to be skipped, too.
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Sequence
+from dataclasses import dataclass
 
 from pyvcs.objects.graph.walk import missing
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,19 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from typing import TypeAlias
+
+from pyvcs.history.relation import Relation
+from pyvcs.merge.merge_bases import merge_bases_of_commits
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.graph import walk
 from pyvcs.objects.graph.commit_graph import CommitGraph
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.objects.store.object_store import ObjectReader
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-    from typing import TypeAlias
-
-    from pyvcs.history.relation import Relation
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,8 +46,6 @@ class CommitHistory:
 
     def merge_bases(self, ours: Collection[Oid], theirs: Collection[Oid]) -> tuple[Oid, ...]:
         """Return all merge bases of two sets of commits."""
-        from pyvcs.merge.merge_bases import merge_bases_of_commits
-
         return merge_bases_of_commits(self.graph, ours, theirs)
 
     def is_ancestor(self, ancestor: Oid, descendant: Oid) -> bool:
@@ -59,8 +55,6 @@ class CommitHistory:
 
     def relation(self, one: Oid, other: Oid) -> Relation:
         """Return the relation of two commits: BEFORE if `other` descends from `one`, and so on."""
-        from pyvcs.history.relation import Relation
-
         if one == other:
             return Relation.EQUAL
         first, second = self._positions((one, other))

@@ -9,6 +9,7 @@ dropped first.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from typing import NamedTuple
 
 from pyvcs.merge.canonical import ENGINE
 from pyvcs.merge.tree.merge_trees import MergedTree
@@ -18,7 +19,6 @@ from pyvcs.objects.backends.base import Backend, overwrite
 from pyvcs.objects.links import references
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.compression import compressed, decompressed
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
 from pyvcs.objects.store.draft import Draft
 from pyvcs.storage.cache_file import checked, with_checksum
 

@@ -7,10 +7,12 @@ version that the program saw, so pyvcs merges it with the edits of others. `poll
 from __future__ import annotations
 
 import json
+from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import contextmanager, suppress
 from threading import RLock, Timer
-from typing import Any
+from typing import TYPE_CHECKING, Any, Self, TypeAlias
 
+from pyvcs.conflicts.open_conflict import SideName
 from pyvcs.conflicts.take_side import taken_side
 from pyvcs.live.document_conflicts import DocumentConflict, document_conflicts, put_value
 from pyvcs.live.document_version import DocumentReader, DocumentVersion, read_version
@@ -20,23 +22,16 @@ from pyvcs.live.value_history import ValueChange, value_history
 from pyvcs.merge.json.json_diff import compare_json
 from pyvcs.merge.json.json_patch import Operation, patch_in_place
 from pyvcs.merge.json.style import dump_json
+from pyvcs.objects.commit import Identity
 from pyvcs.objects.errors import ConnectionLost, InvalidObject, NotFound, PathUnknown, Usage
+from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import display
 from pyvcs.plumbing.revision import resolve_revision
+from pyvcs.refs.ref import Refs
+from pyvcs.replica import Replica
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Callable, Iterator
-    from typing import Self, TypeAlias
-
-    from pyvcs.conflicts.open_conflict import SideName
-    from pyvcs.objects.commit import Identity
-    from pyvcs.objects.oid import Oid
-    from pyvcs.refs.ref import Refs
-    from pyvcs.replica import Replica
-
-    Changes: TypeAlias = tuple[Operation, ...]
-    Listener: TypeAlias = Callable[[Changes], object]
+Changes: TypeAlias = tuple[Operation, ...]
+Listener: TypeAlias = Callable[[Changes], object]
 
 WINDOW_SECONDS = 0.3
 """Edits within this time go into one commit."""

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from dataclasses import dataclass, replace
 
 from pyvcs.conflicts.answers import text_with_side, value_with_side
 from pyvcs.conflicts.edited_files import shown_paths
 from pyvcs.conflicts.open_conflict import OpenConflict, conflicts_of
 from pyvcs.conflicts.origins import changing_commits, origin
+from pyvcs.conflicts.suggested import suggestions_for
 from pyvcs.live.document_version import DocumentVersion
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.merge.json.json_patch import Operation
@@ -17,7 +19,6 @@ from pyvcs.merge.result import TEXT_KINDS, WHOLE_FILE_KINDS, ConflictKind, Sugge
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 from pyvcs.replica import Replica
 from pyvcs.worktree.files import is_below
 
@@ -75,8 +76,6 @@ def _suggestions(
 ) -> dict[Oid, Suggestion]:
     if not items:
         return {}
-    from pyvcs.conflicts.suggested import suggestions_for  # most documents have no conflicts
-
     return suggestions_for(replica.store, items, {version.path: version.content}.get)
 
 

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass, replace
+
 from pyvcs.merge.documents.document import Document, replace_value
 from pyvcs.merge.documents.read_document import is_json, parse_document
 from pyvcs.merge.json.value import Json, NotJson
 from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 from pyvcs.objects.tree import display
 from pyvcs.plumbing.commit_files import file_in
 from pyvcs.replica import Replica

@@ -2,22 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, replace
+
+from pyvcs.conflicts.edited_files import Taken
 from pyvcs.live.document_version import DocumentReader, DocumentVersion
 from pyvcs.merge.json.json_patch import Operation, PatchError, patched
 from pyvcs.merge.json.value import NotJson
 from pyvcs.objects.commit import REQUEST, Identity
 from pyvcs.objects.errors import InvalidObject, NothingToCommit, PyvcsError
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 from pyvcs.objects.tree import display
 from pyvcs.porcelain.commit_changes import NewEdit, commit_together
 from pyvcs.replica import Replica
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
-
-    from pyvcs.conflicts.edited_files import Taken
 
 _REMOVAL = Operation("remove", "")
 """Removes the whole document: the file is deleted."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import dataclass
 from heapq import heappop, heappush
 
 from pyvcs.history.path_history import name_before
@@ -12,7 +13,6 @@ from pyvcs.merge.json.value import Json
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.errors import InvalidObject, PathUnknown
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.porcelain.blame import blame_values
 from pyvcs.replica import Replica
 

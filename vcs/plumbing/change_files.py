@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 
 from pyvcs.objects.errors import Refused
@@ -10,20 +11,14 @@ from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File
 from pyvcs.objects.tree import display
 from pyvcs.plumbing.update_refs import publish_object, update_refs
+from pyvcs.refs.ref import Refs
+from pyvcs.replica import Replica
 from pyvcs.storage.location import REPLACED_KEY
 from pyvcs.worktree.changes import store_file
-from pyvcs.worktree.files import is_below
+from pyvcs.worktree.files import Found, is_below
 from pyvcs.worktree.path_text import in_quotes
 from pyvcs.worktree.replace_files import Replacement, replace_files, restore_files
 from pyvcs.worktree.stat_scan import scan
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-
-    from pyvcs.refs.ref import Refs
-    from pyvcs.replica import Replica
-    from pyvcs.worktree.files import Found
 
 
 @contextmanager

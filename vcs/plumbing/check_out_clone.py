@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from pyvcs.objects.quick_stdlib.dataclasses import replace
+from dataclasses import replace
+
+from pyvcs.plumbing.move_head import check_out
 from pyvcs.plumbing.update_refs import update_refs
 from pyvcs.refs.ref import Position
 from pyvcs.replica import Replica
@@ -19,8 +21,6 @@ def check_out_clone(replica: Replica) -> None:
         return
     new = replace(refs, position=Position(branch, tip))
     if not HAS_DIR_FD:
-        from pyvcs.plumbing.move_head import check_out  # other systems don't need it here
-
         check_out(replica, refs, new, f"follow {branch}")
         return
     root, may_fork = replica.worktree.root, replica.may_fork

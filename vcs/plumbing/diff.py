@@ -3,26 +3,26 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Sequence
+from dataclasses import dataclass, replace
 from functools import partial
 
+from pyvcs.merge.documents.read_document import parse_document
 from pyvcs.merge.file_format import format_of, is_binary
+from pyvcs.merge.json.json_diff import JsonChange, compare_json
+from pyvcs.merge.json.value import NotJson
+from pyvcs.merge.sequence.diff import Hunk, diff
 from pyvcs.merge.sequence.matching import matched_runs
+from pyvcs.merge.text.indent_heuristic import apply_indent_heuristic
 from pyvcs.merge.text.lines import split_lines
 from pyvcs.objects.errors import LibraryMissing
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 from pyvcs.objects.store.tree_files import File
 from pyvcs.replica import Replica
+from pyvcs.worktree.changes import Change, changes, oid_of_file
 from pyvcs.worktree.files import is_selected
 from pyvcs.worktree.path_text import quoted_path
 from pyvcs.worktree.repeated_folders import checkout_differences
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.merge.json.json_diff import JsonChange
-    from pyvcs.merge.sequence.diff import Hunk
-    from pyvcs.worktree.changes import Change
 
 CONTEXT = 3
 """Lines shown before and after a change."""
@@ -98,8 +98,6 @@ def diff_worktree(
 
     New files are included unless they are ignored, as in a commit.
     """
-    from pyvcs.worktree.changes import changes
-
     replica.settle_files()
     cache = replica.stat_cache(before)
     for change in changes(replica.worktree, cache):
@@ -109,8 +107,6 @@ def diff_worktree(
 
 def diff_of_change(replica: Replica, change: Change) -> FileDiff:
     """Return a change in the working tree with the contents on both sides."""
-    from pyvcs.worktree.changes import oid_of_file
-
     worktree, found = replica.worktree, change.found
     after = None if found is None else (found.mode, oid_of_file(worktree, found))
     was = 0 if change.before is None else replica.store.blob_size(change.before[1])
@@ -155,10 +151,6 @@ def json_changes(file: FileDiff) -> tuple[JsonChange, ...] | None:
         return None
     if Mode.SYMLINK in (side[0] for side in (file.before, file.after) if side):
         return None
-    from pyvcs.merge.documents.read_document import parse_document
-    from pyvcs.merge.json.json_diff import compare_json
-    from pyvcs.merge.json.value import NotJson
-
     old, new = file.old(), file.new()
     if format_of(file.path, old, new) in (None, "union"):
         return None
@@ -243,9 +235,6 @@ def unified_lines(
     old: Sequence[bytes], new: Sequence[bytes], *, ignore_space: bool = False
 ) -> Iterator[str | bytes]:
     """Yield the hunks of a unified diff, with CONTEXT lines around each change."""
-    from pyvcs.merge.sequence.diff import diff
-    from pyvcs.merge.text.indent_heuristic import apply_indent_heuristic
-
     found = _diff_of_ink(old, new) if ignore_space else diff(old, new)
     for group in _groups(apply_indent_heuristic(old, new, found)):
         start = max(0, group[0].base_start - CONTEXT)
@@ -265,8 +254,6 @@ def unified_lines(
 
 def _diff_of_ink(old: Sequence[bytes], new: Sequence[bytes]) -> list[Hunk[bytes]]:
     """Return the hunks of lines that differ in more than white space."""
-    from pyvcs.merge.sequence.diff import diff
-
     bare = [[line.translate(None, b" \t\r\n\f\v") for line in side] for side in (old, new)]
     return [
         replace(

@@ -6,10 +6,10 @@ Not handled. Copies.
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import replace
 
 from pyvcs.merge.tree.detect_renames import detect_renames
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.plumbing.diff import FileDiff
 
 

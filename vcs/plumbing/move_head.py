@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.plumbing.change_files import replaced_files
+from pyvcs.plumbing.merge_local_edits import plan_edit_merge
 from pyvcs.plumbing.update_refs import update_refs
 from pyvcs.refs.operation_log import NO_FILES, FileChanges
 from pyvcs.refs.ref import Position, Refs
@@ -61,8 +63,6 @@ def check_out(
         return
     cache = replica.stat_cache(old.position.commit)
     if merge and after is not None:
-        from pyvcs.plumbing.merge_local_edits import plan_edit_merge
-
         plan = plan_edit_merge(replica, cache, after, known)
     else:
         plan = plan_checkout(replica.store, replica.worktree, cache, after)

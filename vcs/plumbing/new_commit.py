@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 
 from pyvcs.objects.commit import Commit, Identity, Timestamp
 from pyvcs.objects.errors import NothingToCommit
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import Changes, File, apply_changes, entry_at
 from pyvcs.replica import Replica

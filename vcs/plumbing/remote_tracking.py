@@ -8,20 +8,16 @@ assumes that nothing was synced.
 from __future__ import annotations
 
 import errno
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass
+from json import dumps, loads
+from typing import Any
 
+from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.errors import DECODE_ERRORS
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-from pyvcs.objects.quick_stdlib.json import dumps, loads
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping
-    from typing import Any
-
-    from pyvcs.objects.backends.base import Backend
 
 BRANCHES_KEY = "remote-branches"
 SHARED_KEY = "shared"

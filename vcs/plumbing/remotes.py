@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
+
 from pyvcs.objects.errors import Corrupt, NotARepository, NotFound, Refused, Usage
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.plumbing.remote_tracking import forget_remote, note_remote, remembered
 from pyvcs.refs.ref import Refs, check_ref_name
 from pyvcs.replica import Replica

@@ -17,19 +17,17 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Iterable
 from itertools import repeat
 
 from pyvcs.objects.errors import Ambiguous, InvalidObject, RevisionUnknown
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import MAX_TAGS, ObjectStore
+from pyvcs.plumbing.git_ids import commit_by_git_id
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    import re
-    from collections.abc import Iterable
 
 _STEP = r"([~^])(\d{0,9})"
 _STEPS = r"((?:[~^]\d{0,9})*)$"
@@ -61,8 +59,6 @@ def _parted(revision: str) -> tuple[str, list[tuple[str, str]]]:
     """Split a revision into a name, and steps of a sign and digits."""
     if "~" not in revision and "^" not in revision:
         return revision, []
-    import re  # most revisions are just a name
-
     match = re.search(_STEPS, revision)
     assert match is not None  # the pattern also matches an empty string
     return revision[: match.start()], re.findall(_STEP, match[1])
@@ -72,8 +68,6 @@ def _moves_in(name: str) -> re.Match[str] | None:
     """Match `NAME@{N}`, and return the name and N."""
     if not name.endswith("}"):
         return None
-    import re
-
     return re.fullmatch(_MOVES, name)
 
 
@@ -141,8 +135,6 @@ def _named(replica: Replica, refs: Refs, name: str) -> Oid:
         return heads[0]
     oid = replica.store.one_by_prefix(name)
     if oid is None:
-        from pyvcs.plumbing.git_ids import commit_by_git_id
-
         oid = commit_by_git_id(replica, name)
     if oid is None:
         remote = replica.git is not None and "/" in name

@@ -5,24 +5,21 @@ A command does this last, when all objects are in the store.
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterable
+from dataclasses import replace
+
+from pyvcs.history.virtual_base_cache import VirtualBaseCache
+from pyvcs.merge.canonical import ENGINE, canonical_merge, flatten, merged_heads
+from pyvcs.merge.server_merge import server_merge
+from pyvcs.objects import codec
 from pyvcs.objects.errors import Refused
 from pyvcs.objects.kind import Kind
-from pyvcs.objects.quick_stdlib.dataclasses import replace
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.store.store_writer import StoreWriter
-from pyvcs.refs.operation_log import NO_FILES
-from pyvcs.refs.ref import MAX_DELETED
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
-
-    from pyvcs.objects import codec
-    from pyvcs.objects.oid import Oid
-    from pyvcs.objects.store.draft import Draft
-    from pyvcs.refs.operation_log import FileChanges
-    from pyvcs.refs.ref import Ref, Refs
-    from pyvcs.replica import Replica
-
+from pyvcs.refs.operation_log import NO_FILES, FileChanges
+from pyvcs.refs.ref import MAX_DELETED, Ref, Refs
+from pyvcs.replica import Replica
 
 MAX_NAMED = 64
 """Commits of a deleted branch that its deletion lists, at most."""
@@ -68,10 +65,6 @@ def with_ref(replica: Replica, refs: Refs, branch: str, ref: Ref) -> Refs:
 
 
 def _with_server_merge(replica: Replica, ref: Ref) -> Ref:
-    from pyvcs.history.virtual_base_cache import VirtualBaseCache
-    from pyvcs.merge.server_merge import server_merge
-    from pyvcs.objects.store.draft import Draft
-
     draft = Draft(replica.store)
     virtual_bases = VirtualBaseCache(replica.backend, draft)
     merge = server_merge(draft, replica.history, ref.oids, virtual_bases=virtual_bases)
@@ -125,8 +118,6 @@ def _real_heads(replica: Replica, heads: Collection[Oid]) -> tuple[Oid, ...]:
     """Return the heads, flattened."""
     if not any(map(replica.history.graph.is_automatic, heads)):
         return replica.history.heads(set(heads))
-    from pyvcs.merge.canonical import flatten
-
     return flatten(replica.store, replica.history, heads)
 
 
@@ -140,12 +131,6 @@ def _publish_tip(replica: Replica, real: tuple[Oid, ...], before: Oid | None) ->
     if len(real) == 1:
         replica.history.graph.extend(real)
         return real[0]
-    from pyvcs.history.virtual_base_cache import (
-        VirtualBaseCache,  # slow to import, and most branches have one head
-    )
-    from pyvcs.merge.canonical import ENGINE, canonical_merge, merged_heads
-    from pyvcs.objects.store.draft import Draft
-
     store = replica.store
     known = None if before is None else store.commit(before)
     if known is not None and (known.engine, known.parents) == (ENGINE, merged_heads(store, real)):

@@ -6,18 +6,17 @@ Receiving commits only moves refs. The files change only if the owner runs a com
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from contextlib import suppress
+from dataclasses import dataclass
 
+from pyvcs.merge.canonical import MAX_HEADS, flatten
 from pyvcs.objects.errors import ChangedWhileRead, PyvcsError
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from pyvcs.objects.oid import Oid
-    from pyvcs.refs.ref import Refs
-    from pyvcs.replica import Replica
+from pyvcs.objects.oid import Oid
+from pyvcs.plumbing.merge_local_edits import plan_edit_merge
+from pyvcs.plumbing.move_head import apply_checkout, with_head
+from pyvcs.refs.ref import Position, Refs
+from pyvcs.replica import Replica
 
 FOLLOW_KEY = "sync.follow"
 
@@ -80,8 +79,6 @@ def follow_if_allowed(replica: Replica) -> None:
 
 def edits_in_the_way(replica: Replica, refs: Refs) -> tuple[bytes, ...]:
     """Return the edited files that keep the working tree from moving to the tip of its branch."""
-    from pyvcs.plumbing.merge_local_edits import plan_edit_merge
-
     cache = replica.stat_cache(refs.position.commit)
     tip = refs.tips[refs.position.branch or ""]
     return plan_edit_merge(replica, cache, tip).in_the_way
@@ -89,8 +86,6 @@ def edits_in_the_way(replica: Replica, refs: Refs) -> tuple[bytes, ...]:
 
 def heads_since(replica: Replica, heads: Collection[Oid], before: Oid | None) -> tuple[Oid, ...]:
     """Return the heads that people made since a commit, also if a server has merged them."""
-    from pyvcs.merge.canonical import flatten
-
     known = [] if before is None else [before]
     news = replica.history.missing(wants=heads, haves=known)
     authored = [oid for oid in news if not replica.store.commit(oid).is_automatic]
@@ -104,11 +99,6 @@ def _update(replica: Replica, *, merge: bool) -> WorktreeUpdate:
     if branch is None or tip is None or not refs.is_behind:
         return UP_TO_DATE
     # Imported here because every sync calls this function, but few have to update files.
-    from pyvcs.merge.canonical import MAX_HEADS
-    from pyvcs.plumbing.merge_local_edits import plan_edit_merge
-    from pyvcs.plumbing.move_head import apply_checkout, with_head
-    from pyvcs.refs.ref import Position
-
     heads = refs.branch(branch).oids
     if len(heads) > MAX_HEADS or (
         not merge and len(heads_since(replica, heads, refs.position.commit)) > 1

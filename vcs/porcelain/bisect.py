@@ -6,12 +6,12 @@ The state is stored under one key of the repository: docs/formats/bisect.md.
 from __future__ import annotations
 
 from collections.abc import Collection
+from dataclasses import dataclass, replace
 from json import dumps, loads
 
 from pyvcs.history.bisection import choose
 from pyvcs.objects.errors import DECODE_ERRORS, Corrupt, Refused, UnsupportedFormat
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 from pyvcs.plumbing.move_head import move_head
 from pyvcs.porcelain.status import BISECT_KEY
 from pyvcs.porcelain.switch import switch

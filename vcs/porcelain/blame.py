@@ -15,25 +15,25 @@ Not handled. Elements that were moved or copied within a file, except items of J
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Hashable, Iterator, Mapping
+from dataclasses import dataclass
 from heapq import heappop, heappush
 from typing import Generic, TypeAlias, TypeVar
 
 from pyvcs.history.path_history import name_before
+from pyvcs.merge.documents.read_document import read_document
 from pyvcs.merge.file_format import is_binary
+from pyvcs.merge.json.pointer import resolve_pointer
+from pyvcs.merge.json.previous_paths import find_previous_paths, leaf_pointers
+from pyvcs.merge.json.value import Json, Missing, NotJson
 from pyvcs.merge.text.indent_heuristic import diff_text
 from pyvcs.merge.text.lines import split_lines
 from pyvcs.objects.errors import InvalidObject, PathUnknown, Usage
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.objects.store.tree_files import entries_of_many
 from pyvcs.plumbing.commit_files import file_in
 from pyvcs.replica import Replica
 from pyvcs.worktree.path_text import in_quotes
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.merge.json.value import Json, NotJson
 
 K = TypeVar("K", bound=Hashable)
 
@@ -173,10 +173,6 @@ def blame_values(
     A value is set by the commit that last changed it. Raises InvalidObject if the file is not a
     JSON document, PathUnknown if the pointer doesn't exist.
     """
-    from pyvcs.merge.documents.read_document import read_document  # not needed for lines
-    from pyvcs.merge.json.previous_paths import find_previous_paths
-    from pyvcs.merge.json.value import NotJson
-
     document = File(path, file_in(replica, commit, path))
     documents: dict[Oid, Json | NotJson] = {}
 
@@ -210,10 +206,6 @@ def blame_values(
 
 def _places(document: Json, path: bytes, pointer: str) -> dict[str, Json]:
     """Return the pointer, and those of all scalars below it, with their values."""
-    from pyvcs.merge.json.pointer import resolve_pointer
-    from pyvcs.merge.json.previous_paths import leaf_pointers
-    from pyvcs.merge.json.value import Missing
-
     try:
         value = resolve_pointer(document, pointer)
     except ValueError as error:

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from pyvcs.objects.errors import Refused, RevisionUnknown
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.plumbing.revision import resolve_revision
 from pyvcs.plumbing.update_refs import update_refs, with_heads, without_branch
 from pyvcs.refs.ref import Refs, check_ref_name

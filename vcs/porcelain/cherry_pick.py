@@ -9,6 +9,7 @@ and the working tree change only once, after all commits were created.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import dataclass, replace
 
 from pyvcs.conflicts.unresolved import sorted_conflicts
 from pyvcs.merge.tree.merge_trees import merge_trees
@@ -18,7 +19,6 @@ from pyvcs.objects.commit import Commit
 from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.errors import NothingToCommit, Usage
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.tree import Tree
 from pyvcs.plumbing.move_head import move_head

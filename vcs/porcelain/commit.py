@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import replace
+from typing import TypeAlias
 
+from pyvcs.conflicts.unresolved import check_whole_renames, unresolved_in_commit
 from pyvcs.objects.commit import Commit, Identity, Timestamp
 from pyvcs.objects.errors import IdentityUnknown, NothingToCommit, Refused
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.objects.store.tree_files import Changes
 from pyvcs.plumbing.new_commit import CommitInfo, nothing_to_commit, write_commit
+from pyvcs.plumbing.remote_tracking import is_shared
 from pyvcs.plumbing.update_refs import update_refs, with_heads
 from pyvcs.plumbing.worktree_snapshot import WorktreeSnapshot, unknown_path
 from pyvcs.refs.ref import Position, Refs
@@ -18,11 +21,6 @@ from pyvcs.worktree.changes import Change
 from pyvcs.worktree.files import Found, is_selected
 from pyvcs.worktree.path_text import in_quotes
 from pyvcs.worktree.stat_cache import StatCache
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import TypeAlias
-
 
 Contents: TypeAlias = "Mapping[bytes, Found | bytes | None]"
 """What to record, by path: a file of the working tree, other content, or None for a deletion."""
@@ -119,8 +117,6 @@ def amendable(replica: Replica, refs: Refs) -> Commit:
     It must have an author, be a head of its branch, and not have been synced. Another replica that
     has the commit would keep it, and the branch would have both versions.
     """
-    from pyvcs.plumbing.remote_tracking import is_shared
-
     oid = refs.position.commit
     if oid is None:
         raise Refused("there is no commit to amend", hint="create one with `pyvcs commit`")
@@ -188,8 +184,6 @@ def _open_conflicts(
     """Return the conflicts that stay open. Moved ones get new oids."""
     if position.commit is None or not replica.store.commit(position.commit).conflicts:
         return ()
-    from pyvcs.conflicts.unresolved import check_whole_renames, unresolved_in_commit
-
     if len(found) < len(snapshot.changes):
         check_whole_renames(replica, position.commit, snapshot.changes, found)
     return unresolved_in_commit(replica, position, found)

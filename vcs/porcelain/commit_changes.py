@@ -3,7 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
 
+from pyvcs.conflicts.edited_files import Taken
+from pyvcs.conflicts.unresolved import unresolved_after
 from pyvcs.objects.arguments import check_type, path_text
 from pyvcs.objects.commit import Commit, Identity
 from pyvcs.objects.errors import (
@@ -15,7 +19,6 @@ from pyvcs.objects.errors import (
 )
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import entry_at, files_of
@@ -23,12 +26,6 @@ from pyvcs.objects.tree import display
 from pyvcs.plumbing.new_commit import CommitInfo, put_commit
 from pyvcs.plumbing.update_refs import update_refs, with_heads
 from pyvcs.replica import Replica
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
-
-    from pyvcs.conflicts.edited_files import Taken
 
 
 @dataclass(frozen=True, slots=True)
@@ -135,8 +132,6 @@ def _put_edit(
     if parent is not None:
         _check_replaced(store, parent.tree, files)
     if parent is not None and conflicts:
-        from pyvcs.conflicts.unresolved import unresolved_after
-
         unresolved = unresolved_after(replica, parent, edit.changed, edit.resolved, edit.taken)
     info = CommitInfo(
         () if onto is None else (onto,),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter, deque
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass
 from functools import partial
 
 from pyvcs.merge.canonical import ENGINE, canonical_merge, recompute
@@ -18,7 +19,6 @@ from pyvcs.objects.links import links
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BlockCache, split_base
 from pyvcs.objects.packs.pack_reader import PackReader
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.tag import Tag

@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
+
 from pyvcs.objects.kind import Kind
+from pyvcs.objects.links import references
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.objects.store.pack_list import PARTIAL_PREFIX
+from pyvcs.objects.store.repack import merge_packs, packs_out_of_order
 from pyvcs.plumbing.update_refs import reachable_heads
+from pyvcs.porcelain import short_log
 from pyvcs.replica import Replica
+from pyvcs.worktree.replace_files import replaced_oids
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,8 +51,6 @@ def collect(replica: Replica, *, prune: bool = False) -> Collected:
 
 def _merge(replica: Replica, *, prune: bool) -> int:
     """Merge the packs that need it; return how many objects were removed."""
-    from pyvcs.objects.store.repack import merge_packs, packs_out_of_order
-
     store = replica.store
     kept = _reachable(replica) if prune else None
     if kept is None or all(oid in kept for oid, _ in store.oids()):
@@ -62,8 +65,6 @@ def _merge(replica: Replica, *, prune: bool) -> int:
 
 def _renew_graph(replica: Replica) -> None:
     """Rebuild the commit graph. This also invalidates the cache of subjects."""
-    from pyvcs.porcelain import short_log
-
     commits = [oid for oid, kind in replica.store.oids() if kind is Kind.COMMIT]
     replica.history.graph.rebuild(commits)
     replica.backend.delete(short_log.KEY)
@@ -71,9 +72,6 @@ def _renew_graph(replica: Replica) -> None:
 
 def _reachable(replica: Replica) -> set[Oid]:
     """Return all objects that the refs and the operation log reach, including chunks of blobs."""
-    from pyvcs.objects.links import references
-    from pyvcs.worktree.replace_files import replaced_oids
-
     store = replica.store
     replaced = filter(store.has, replaced_oids(store))
     waiting = [*reachable_heads(replica.refs), *_logged(replica), *replaced]

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator
+from dataclasses import dataclass
 
 from pyvcs.merge.file_format import is_binary
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.worktree.files import is_selected
 from pyvcs.worktree.repeated_folders import listed_files

@@ -2,24 +2,23 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
+from dataclasses import dataclass, replace
 from functools import lru_cache
 from itertools import groupby
 
+from pyvcs.history.path_history import PathHistory
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.errors import PyvcsError
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.objects.store.tree_files import Difference, File
+from pyvcs.plumbing.diff import FileDiff, diff_commits
+from pyvcs.plumbing.diff_renames import with_renames
 from pyvcs.replica import Replica
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    import re
-
-    from pyvcs.objects.store.tree_files import Difference, File
-    from pyvcs.plumbing.diff import FileDiff
+from pyvcs.worktree.repeated_folders import checkout_differences
 
 _MAX_COUNTS = 100_000
 """Versions of files in the cache of `changing_count_of`."""
@@ -132,8 +131,6 @@ def _walk_paths(
     allowed: Callable[[Oid], tuple[Oid, ...]] | None,
     passes: Callable[[Oid], bool],
 ) -> Iterator[Step]:
-    from pyvcs.history.path_history import PathHistory
-
     followed = PathHistory(replica.store, replica.history.graph, paths)
     to_follow: dict[Oid, tuple[Oid, ...]] = {}
     for oid in replica.history.latest_first(start, to_follow.pop):  # asked after the yield
@@ -147,9 +144,6 @@ def _walk_paths(
 
 def changed_files(replica: Replica, step: Step) -> list[FileDiff]:
     """Return what a commit changed in its parent; of a merge nothing, as git has it."""
-    from pyvcs.plumbing.diff import diff_commits
-    from pyvcs.plumbing.diff_renames import with_renames
-
     before, *others = replica.history.graph.parents(step.oid) or [None]
     return [] if others else with_renames(diff_commits(replica, before, step.oid, step.names))
 
@@ -160,7 +154,6 @@ def changing_count_of(replica: Replica, steps: Iterable[Step], text: bytes) -> I
     The text is counted once in each version of a file. Renames are looked for only in commits that
     would be shown without them.
     """
-    from pyvcs.worktree.repeated_folders import checkout_differences
 
     @lru_cache(_MAX_COUNTS)
     def count(file: File | None) -> int:

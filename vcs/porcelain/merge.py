@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 from enum import Enum
 
 from pyvcs.conflicts.unresolved import sorted_conflicts
@@ -11,7 +12,6 @@ from pyvcs.merge.virtual_bases import merge_commits
 from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.errors import Usage
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.objects.store.draft import Draft
 from pyvcs.plumbing.move_head import move_head
 from pyvcs.plumbing.new_commit import CommitInfo, new_commit

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
+from dataclasses import dataclass, replace
 
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 from pyvcs.objects.store.tree_files import File, commit_differences
 from pyvcs.plumbing.change_files import change_files, logged_command
 from pyvcs.plumbing.revision import resolve_revision

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
+from dataclasses import dataclass, replace
 
+from pyvcs.conflicts.unresolved import in_order, still_unresolved
 from pyvcs.objects.conflict import Conflict  # types of results can be read
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 from pyvcs.plumbing.worktree_snapshot import WorktreeSnapshot
+from pyvcs.porcelain.log import walk
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import Change
@@ -108,8 +110,6 @@ def _unavailable(
     """Return the files that can't be checked out, with the last commit that changed each."""
     if not refused or position.commit is None:
         return ()
-    from pyvcs.porcelain.log import walk
-
     found: list[Unavailable] = []
     for path, reason in sorted(refused.items()):
         steps = walk(replica, [position.commit], paths=[path]) if len(found) < _MAX_TRACED else ()
@@ -143,7 +143,5 @@ def _conflicts(
     if not known:
         cache.note_conflict_free(position.commit)
         return (), 0
-    from pyvcs.conflicts.unresolved import in_order, still_unresolved
-
     unresolved = still_unresolved(replica, position, found)
     return in_order(unresolved.values()), len(known) - len(unresolved)

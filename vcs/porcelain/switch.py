@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from dataclasses import replace
 
 from pyvcs.objects.errors import PyvcsError, Refused, RevisionUnknown
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.plumbing.move_head import move_head
 from pyvcs.plumbing.revision import resolve_revision
 from pyvcs.plumbing.update_refs import reachable_heads

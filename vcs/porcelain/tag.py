@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import dataclass
 
 from pyvcs.objects.errors import Refused, RevisionUnknown
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.objects.tag import Tag
+from pyvcs.plumbing.revision import resolve_revision
+from pyvcs.plumbing.update_refs import publish_object, update_refs
 from pyvcs.refs.ref import Refs, check_ref_name
 from pyvcs.replica import Replica
 
@@ -68,8 +70,6 @@ def create_tag(
     Raises Refused if the tag exists, unless `force` is set. This replaces the tag on all replicas,
     also if it had several heads.
     """
-    from pyvcs.plumbing.revision import resolve_revision  # `log` imports this module, too
-
     check_ref_name(name)
     with replica.locked("tag"):
         refs = replica.refs
@@ -80,8 +80,6 @@ def create_tag(
             )
         head = resolve_revision(replica, refs, revision)
         if message is not None:
-            from pyvcs.plumbing.update_refs import publish_object
-
             head = publish_object(replica, _annotated(replica, name, head, message))
         _set(replica, refs, name, [head], f"tag {name}")
     return _entry(replica, name, (head,))
@@ -99,8 +97,6 @@ def delete_tag(replica: Replica, name: str) -> tuple[Oid, ...]:
 
 
 def _set(replica: Replica, refs: Refs, name: str, heads: list[Oid], command: str) -> None:
-    from pyvcs.plumbing.update_refs import update_refs
-
     ref = refs.tag(name)
     update_refs(replica, refs, refs.with_tag(name, ref.moved(heads, deleted=ref.heads)), command)
 

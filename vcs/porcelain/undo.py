@@ -8,9 +8,10 @@ To remove changes everywhere, use `revert`.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import TypeAlias
 
 from pyvcs.objects.errors import ObjectMissing, Refused, WouldOverwrite
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 from pyvcs.objects.store.tree_files import File, file_at
 from pyvcs.plumbing.change_files import replaced_files
 from pyvcs.plumbing.move_head import check_out
@@ -20,10 +21,6 @@ from pyvcs.replica import Replica
 from pyvcs.worktree.changes import oid_of_file
 from pyvcs.worktree.path_text import in_quotes
 from pyvcs.worktree.replace_files import Replacement
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import TypeAlias
 
 UNDO, REDO, COMMIT = "undo", "redo", "commit"
 

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
+from dataclasses import dataclass
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.objects.oid import Oid
-    from pyvcs.refs.ref import Refs
+from pyvcs.objects.oid import Oid
+from pyvcs.refs.ref import Refs
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,28 +7,23 @@ reads the log.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from dataclasses import dataclass
+from json import dumps, loads
 from operator import index
+from typing import Any, TypeAlias
 
 from pyvcs.objects.errors import DECODE_ERRORS, Corrupt
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-from pyvcs.objects.quick_stdlib.json import dumps, loads
-from pyvcs.objects.quick_stdlib.typing import Any
+from pyvcs.objects.store.tree_files import File
+from pyvcs.refs.ref import Refs
 from pyvcs.refs.ref_codec import (
     add_checksum,
     decode_position,
     refs_document,
     remove_checksum,
 )
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from typing import TypeAlias
-
-    from pyvcs.objects.store.tree_files import File
-    from pyvcs.refs.ref import Refs
 
 _LOGGED: dict[str, type] = {"branches": dict, "tags": dict, "tips": str}
 

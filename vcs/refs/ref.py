@@ -18,15 +18,13 @@ Source.      An observed-remove set (Bieniusa et al., "An optimized conflict-fre
 
 from __future__ import annotations
 
+from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import dataclass, field, replace
+from typing import TypeAlias
+
 from pyvcs.objects.arguments import check_type
 from pyvcs.objects.errors import Usage
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, field, replace
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Mapping
-    from typing import TypeAlias
 
 MAX_NAME_BYTES = 255
 _FORBIDDEN = set(' ~^:?*[\\"\x7f') | {chr(code) for code in range(32)}

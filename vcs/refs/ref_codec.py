@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from json import dumps, loads
+from typing import Any
+
 from blake3 import blake3
 
 from pyvcs.objects.errors import DECODE_ERRORS, Corrupt, UnsupportedFormat
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.json import dumps, loads
 from pyvcs.refs.ref import MAX_EPOCH, Position, Ref, Refs
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from typing import Any
 
 FORMAT = 1
 

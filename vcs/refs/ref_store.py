@@ -8,13 +8,17 @@ the swap, its line stays behind that length, and the next change overwrites it.
 from __future__ import annotations
 
 from _thread import get_ident
+from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from dataclasses import replace
 from itertools import count
 
+from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.errors import Corrupt, NotARepository, NotFound, StaleRefs
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.refs.operation_log import (
     NO_FILES,
+    FileChanges,
+    Operation,
     apply_state,
     damaged_log,
     decode_operation,
@@ -23,13 +27,6 @@ from pyvcs.refs.operation_log import (
 from pyvcs.refs.ref import Refs
 from pyvcs.refs.ref_codec import decode_refs, encode_refs, refs_document, refs_of_document
 from pyvcs.storage.location import REFS_KEY
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from pyvcs.objects.backends.base import Backend
-    from pyvcs.refs.operation_log import FileChanges, Operation
 
 LOG_KEY = "operations"
 

@@ -6,6 +6,7 @@ never has to merge. The server does, and responds with the edits of others.
 
 from __future__ import annotations
 
+from dataclasses import dataclass
 from itertools import islice
 from typing import Any, TypeVar
 
@@ -25,7 +26,6 @@ from pyvcs.objects.errors import (
     RevisionUnknown,
 )
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.plumbing.diff import FileDiff, diff_commits, json_changes, unified
 from pyvcs.plumbing.revision import resolve_revision
 from pyvcs.porcelain.blame import blame_values

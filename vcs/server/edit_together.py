@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 from functools import partial
 from typing import TypeVar
 
@@ -19,7 +20,6 @@ from pyvcs.merge.json.value import Json
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.errors import PyvcsError, Refused, Usage
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.replica import Replica
 from pyvcs.server.documents import Documents, problem
 

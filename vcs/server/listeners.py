@@ -10,12 +10,9 @@ from __future__ import annotations
 import asyncio
 
 from pyvcs.merge.json.style import dump_json
+from pyvcs.merge.json.value import Json
 from pyvcs.objects.errors import PyvcsError
 from pyvcs.replica import Replica
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.merge.json.value import Json
 
 LOOK_SECONDS = 0.05
 """How often the refs are read while someone listens, as other processes may move them."""

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import asyncio
+from dataclasses import dataclass
 from urllib.parse import parse_qsl, unquote_to_bytes
 
 from pyvcs.merge.json.value import Json, NotJson, parse_json
 from pyvcs.objects.errors import Usage
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.server.request_log import Receive, Scope
 
 MAX_BODY = 32 * 1024 * 1024

@@ -8,6 +8,7 @@ import signal
 import socket
 from collections.abc import Collection
 from contextlib import suppress
+from dataclasses import dataclass
 from threading import Timer
 from types import FrameType
 from typing import Any, ClassVar
@@ -16,7 +17,6 @@ import uvicorn
 from uvicorn.protocols.http.h11_impl import H11Protocol
 
 from pyvcs.objects.errors import Usage
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.server.document_app import DocumentApp
 from pyvcs.server.limits import Limits
 from pyvcs.server.request_log import RequestLog

@@ -14,10 +14,10 @@ import time
 from collections import Counter
 from collections.abc import Collection, Mapping
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
 from ipaddress import ip_address
 
 from pyvcs.objects.errors import ConnectionLost, PyvcsError
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.replica import Replica
 from pyvcs.server.limits import Limits, RateLimit
 from pyvcs.server.request_body import Bodies, in_pieces

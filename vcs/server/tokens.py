@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Callable, Mapping
+from dataclasses import dataclass
 from hmac import compare_digest
 from json import dumps, loads
 from typing import Any
@@ -16,7 +17,6 @@ from blake3 import blake3
 
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.errors import DECODE_ERRORS, Corrupt, NotFound, Refused, UnsupportedFormat, Usage
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.replica import Replica
 from pyvcs.storage.location import TOKENS_KEY
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS, Rights

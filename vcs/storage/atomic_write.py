@@ -4,12 +4,9 @@ from __future__ import annotations
 
 import os
 import stat
+from collections.abc import Collection, Iterator
 from contextlib import contextmanager
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
-    from typing import IO
+from typing import IO
 
 MAX_SINGLE = 16
 """Up to this many files are flushed one by one. For more, flushing everything is faster."""

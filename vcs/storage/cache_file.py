@@ -7,12 +7,9 @@ checksum is verified first. Damaged files, and those of other versions, count as
 from __future__ import annotations
 
 import marshal
+from typing import Any
 
 from blake3 import blake3
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
 
 _HASH_BYTES = 32
 

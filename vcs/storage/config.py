@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 import os
+import subprocess
+import tomllib
+from collections.abc import Iterator, Mapping
+from typing import Any, Literal, TypeAlias
 
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.errors import IdentityUnknown, InvalidConfig, NotFound, Usage
-from pyvcs.objects.quick_stdlib.tomllib import is_bare, is_plain_text, read_plain
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-    from typing import Any, Literal, TypeAlias
+from pyvcs.storage.atomic_write import replace_file
 
 Scope: TypeAlias = "Literal['repository', 'user']"
 Value = str | int | float | bool
@@ -83,11 +82,6 @@ class Config:
         if path is None:
             raise Usage(f"there is no {scope} to keep settings in")
         text = _text(path)
-        if not text and _is_plain(parts, value):
-            # Each clone does this. The TOML library that keeps comments is slow to import.
-            _write(path, f'[{".".join(parts[:-1])}]\n{parts[-1]} = "{value}"\n')
-            self._settings[scope] = _read(path)
-            return
         import tomlkit
 
         try:
@@ -138,8 +132,6 @@ def identity(config: Config, environ: Mapping[str, str]) -> Identity:
 
 def _from_git(environ: Mapping[str, str]) -> dict[str, str]:
     """Return git's user.name and user.email, if git is installed."""
-    import subprocess
-
     command = ["git", "config", "--null", "--get-regexp", r"^user\.(name|email)$"]
     try:
         done = subprocess.run(command, env=dict(environ), capture_output=True, check=False)
@@ -165,11 +157,6 @@ def _is_text(value: Value) -> bool:
     except UnicodeEncodeError:
         return False
     return True
-
-
-def _is_plain(parts: list[str], value: Value | None) -> bool:
-    """Return whether a setting can be written in TOML without quoting or escaping."""
-    return all(map(is_bare, parts)) and isinstance(value, str) and is_plain_text(value)
 
 
 def _flat(tables: Mapping[str, Any]) -> Iterator[tuple[str, Value]]:
@@ -198,11 +185,6 @@ def _text(path: str) -> str:
 
 def _read(path: str) -> Mapping[str, Value]:
     text = _text(path)
-    plain = read_plain(text)
-    if plain is not None:
-        return plain
-    import tomllib
-
     try:
         return dict(_flat(tomllib.loads(text)))
     except ValueError as error:  # also raised for numbers with too many digits
@@ -212,8 +194,6 @@ def _read(path: str) -> Mapping[str, Value]:
 
 
 def _write(path: str, text: str) -> None:
-    from pyvcs.storage.atomic_write import replace_file  # rarely needed
-
     os.makedirs(os.path.dirname(os.path.realpath(path)), exist_ok=True)
     replace_file(path, text.encode(), is_private=SECRET in text)
 

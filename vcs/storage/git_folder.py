@@ -10,9 +10,9 @@ import os
 import re
 from collections.abc import Iterator, Mapping
 from shlex import quote
+from typing import NamedTuple
 
 from pyvcs.objects.errors import Corrupt
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
 
 HEAD, HEADS, TAGS = "HEAD", "refs/heads/", "refs/tags/"
 

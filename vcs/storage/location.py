@@ -4,8 +4,11 @@ from __future__ import annotations
 
 import os
 from contextlib import suppress
+from dataclasses import dataclass
 
-from pyvcs.objects.arguments import path_bytes
+from pyvcs.objects.arguments import FilePath, path_bytes
+from pyvcs.objects.backends.base import Backend, overwrite
+from pyvcs.objects.clock import REPLICA_BYTES, ReplicaId, new_replica_id
 from pyvcs.objects.errors import (
     Corrupt,
     InvalidObject,
@@ -13,13 +16,6 @@ from pyvcs.objects.errors import (
     PathUnknown,
     UnsupportedFormat,
 )
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.objects.arguments import FilePath
-    from pyvcs.objects.backends.base import Backend
-    from pyvcs.objects.clock import ReplicaId
 
 FOLDER = b".pyvcs"
 IN_GIT = os.path.join(b".git", b"pyvcs")
@@ -219,8 +215,6 @@ def replica_of(backend: Backend, identity: str) -> ReplicaId:
     The id names the files of a replica in a plain folder, and its entries in the list of peers.
     Branches and tags don't depend on it, so replicas with the same id lose no commits.
     """
-    from pyvcs.objects.clock import ReplicaId
-
     content = (backend.read(REPLICA_KEY) or b"").decode("utf-8", "surrogateescape")
     name, _, known = content.partition("\n")
     if known.rstrip("\n") == identity:
@@ -234,9 +228,6 @@ def new_replica(backend: Backend, identity: str) -> ReplicaId:
 
     If it can't be written, the id is for this process.
     """
-    from pyvcs.objects.backends.base import overwrite
-    from pyvcs.objects.clock import REPLICA_BYTES, new_replica_id
-
     fresh = new_replica_id(os.urandom(REPLICA_BYTES))
     document = f"{fresh}\n{identity}\n".encode("utf-8", "surrogateescape")
     try:

@@ -10,15 +10,13 @@ from __future__ import annotations
 
 import marshal
 import os
+import signal
 import sys
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from typing import Any, TypeVar
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-    from typing import Any, TypeVar
-
-    Item = TypeVar("Item")
-    Result = TypeVar("Result")
+Item = TypeVar("Item")
+Result = TypeVar("Result")
 
 
 def in_threads(
@@ -59,8 +57,6 @@ def in_two_processes(
     try:
         first = work(items[:half])
     except BaseException:
-        import signal  # slow to import
-
         os.kill(child[0], signal.SIGKILL)
         _wait(*child)
         raise

@@ -12,10 +12,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from contextlib import suppress
+from dataclasses import dataclass, replace
 
 from pyvcs.objects.errors import NotARepository, NotFound, ObjectMissing, ObjectsLacking, StaleRefs
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 from pyvcs.plumbing.remote_tracking import note_shared
 from pyvcs.porcelain.gc import collect
 from pyvcs.refs.ref import Refs

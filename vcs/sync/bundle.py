@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Mapping
 from contextlib import suppress
+from dataclasses import dataclass
 
 from pyvcs.objects.errors import (
     Corrupt,
@@ -15,7 +17,6 @@ from pyvcs.objects.errors import (
 )
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.plumbing.remote_tracking import note_shared
 from pyvcs.plumbing.remotes import Remote, address_of, open_remote, remote_called
 from pyvcs.plumbing.revision import resolve_revision
@@ -28,16 +29,11 @@ from pyvcs.sync.peers.peer_cache import PeerCache
 from pyvcs.sync.report import FetchResult, SyncReport, report_of
 from pyvcs.sync.transfer.blocks_to_send import blocks_to_send
 from pyvcs.sync.transfer.merge_refs import branch_heads, heads_of, unrelated
+from pyvcs.sync.transfer.quarantine import ObjectReceiver
 from pyvcs.sync.transfer.receive import object_receiver, publish
 from pyvcs.sync.transports.bundle import Bundle, BundleHeader, write_bundle
 from pyvcs.sync.transports.folder import Folder
 from pyvcs.worktree.path_text import some_of
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Collection, Mapping
-
-    from pyvcs.sync.transfer.quarantine import ObjectReceiver
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
 
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.errors import ConnectionLost, RemoteProtocolError
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 from pyvcs.plumbing.remote_tracking import note_shared
 from pyvcs.refs.branch_update import branch_updates
 from pyvcs.refs.ref import Position, Refs

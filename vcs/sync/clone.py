@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import os
+import shutil
 from contextlib import suppress
+from dataclasses import replace
+from typing import TypeVar
 
-from pyvcs.objects.arguments import path_bytes
+from pyvcs.objects.arguments import FilePath, path_bytes
 from pyvcs.objects.errors import (
     Corrupt,
     NotARepository,
@@ -13,14 +16,15 @@ from pyvcs.objects.errors import (
     ObjectsLacking,
     Refused,
 )
-from pyvcs.objects.quick_stdlib.dataclasses import replace
-from pyvcs.objects.quick_stdlib.typing import TypeVar
+from pyvcs.plumbing.check_out_clone import check_out_clone
 from pyvcs.plumbing.remote_tracking import lost_branches, lost_there, note_remote, note_shared
 from pyvcs.plumbing.remotes import DEFAULT_REMOTE, add_remote, is_url, open_remote, url_hint
 from pyvcs.plumbing.update_refs import update_refs
+from pyvcs.porcelain.gc import collect
 from pyvcs.refs.ref import Position, check_ref_name
 from pyvcs.replica import Progress, Replica, quiet
 from pyvcs.storage.location import RepositoryLocation, is_plain_folder
+from pyvcs.sync.bundle import check_complete, receive_bundle
 from pyvcs.sync.exchange import exchange
 from pyvcs.sync.report import SyncOptions
 from pyvcs.sync.transfer.copy_packs import PackCopier, can_copy_packs
@@ -31,11 +35,7 @@ from pyvcs.sync.transfer.merge_refs import (
     merge_refs,
     offered_refs,
 )
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.objects.arguments import FilePath
-    from pyvcs.sync.transports.bundle import Bundle
+from pyvcs.sync.transports.bundle import Bundle
 
 _Replica = TypeVar("_Replica", bound=Replica)
 
@@ -66,8 +66,6 @@ def clone(
         with replica.ref_store.one_command():
             _fill(replica, found, token)
     except BaseException:
-        import shutil
-
         shutil.rmtree(target, ignore_errors=True)
         if existed:
             os.makedirs(target, exist_ok=True)
@@ -82,8 +80,6 @@ def _find_source(source: str) -> str | Bundle:
     try:
         return RepositoryLocation.at(source).name
     except NotARepository as error:
-        from pyvcs.sync.transports.bundle import Bundle
-
         if Bundle.is_at(source):
             return Bundle.open(source)
         error.hint = url_hint(source) or (
@@ -99,14 +95,10 @@ def _fill(replica: Replica, source: str | Bundle, token: str | None) -> None:
         add_remote(replica, DEFAULT_REMOTE, source)
         branch = _receive(replica, source, token)
     else:
-        from pyvcs.sync.bundle import check_complete, receive_bundle
-
         check_complete(source)
         receive_bundle(replica, source)
     choose_branch(replica, branch)
     if replica.has_worktree:
-        from pyvcs.plumbing.check_out_clone import check_out_clone
-
         check_out_clone(replica)
     replica.complete()
 
@@ -156,8 +148,6 @@ def _copy_packs(here: Replica, there: Replica) -> None:
         with suppress(OSError, Corrupt):  # it may be read-only or damaged
             note_shared(there, commits_of(here.store, theirs))
     if copier.has_more_than(wants):
-        from pyvcs.porcelain.gc import collect
-
         collect(here, prune=True)
 
 

@@ -6,7 +6,11 @@ from pyvcs.plumbing.remotes import address_of, has_met, is_url, open_remote
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.storage.location import is_bucket, is_plain_folder
+from pyvcs.sync.client import Client
+from pyvcs.sync.folder_sync import exchange_with_folder
 from pyvcs.sync.report import FetchResult, SyncOptions
+from pyvcs.sync.transports.local import LocalTransport
+from pyvcs.sync.transports.open_url import open_transport
 
 
 def exchange(
@@ -24,21 +28,13 @@ def exchange(
     if isinstance(remote, str):
         url = address_of(here, remote)
         if is_plain_folder(url):
-            from pyvcs.sync.folder_sync import exchange_with_folder
-
             return exchange_with_folder(here, url, options, notes)
         if is_bucket(url):
             return _exchange_with_bucket(here, url, options, notes)
         if is_url(url):
-            from pyvcs.sync.client import Client
-            from pyvcs.sync.transports.open_url import open_transport
-
             with open_transport(here, url, token=token) as transport:
                 return Client(here, transport, options).run()
         remote = open_remote(here, remote)
-    from pyvcs.sync.client import Client
-    from pyvcs.sync.transports.local import LocalTransport
-
     return Client(here, LocalTransport(remote), options, thin=False).run()
 
 

@@ -14,6 +14,7 @@ from __future__ import annotations
 import errno
 from collections.abc import Collection, Iterable
 from contextlib import suppress
+from dataclasses import replace
 
 from pyvcs.objects.errors import (
     Corrupt,
@@ -25,7 +26,6 @@ from pyvcs.objects.errors import (
     UnsupportedFormat,
 )
 from pyvcs.objects.kind import Kind
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.plumbing.remote_tracking import note_shared
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica

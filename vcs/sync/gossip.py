@@ -18,10 +18,10 @@ Not handled. Addresses that came from other peers are only used if they match a 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
 from typing import Protocol
 
 from pyvcs.objects.errors import PyvcsError
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
 from pyvcs.plumbing.remotes import remotes
 from pyvcs.replica import Replica
 from pyvcs.sync.peers.address_pattern import AddressPattern

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
+from dataclasses import replace
+from tempfile import TemporaryDirectory
 
 from pyvcs.objects.codec import oid_of
 from pyvcs.objects.commit import Commit
@@ -20,7 +22,6 @@ from pyvcs.objects.packs.block import (
 )
 from pyvcs.objects.packs.pack import PackWriter
 from pyvcs.objects.packs.pack_reader import decode_chunk_list
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import pack_key
 from pyvcs.objects.store.store_writer import StoreWriter
@@ -29,10 +30,14 @@ from pyvcs.plumbing.remotes import address_of, is_url, open_remote
 from pyvcs.plumbing.update_refs import reachable_heads, update_refs, with_heads
 from pyvcs.refs.ref import Position, Ref, Refs
 from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
 from pyvcs.sync.protocol.blocks import records
 from pyvcs.sync.transfer.blocks_to_send import blocks_from
 from pyvcs.sync.transfer.reachable_objects import incomplete
 from pyvcs.sync.transfer.receive import object_receiver
+from pyvcs.sync.transports.bundle import Bundle
+from pyvcs.sync.transports.folder import Folder
+from pyvcs.sync.transports.open_url import token_for
 from pyvcs.worktree.changes import oid_of_file, store_file
 from pyvcs.worktree.stat_cache import StatCache
 
@@ -281,18 +286,10 @@ def open_source(
     if not isinstance(source, str):
         yield source
         return
-    from pyvcs.sync.transports.bundle import Bundle
-    from pyvcs.sync.transports.folder import Folder
-
     url = address_of(replica, source)
     if not is_url(url) and not Bundle.is_at(url) and Folder.at(url) is None:
         yield open_remote(replica, source)
         return
-    from tempfile import TemporaryDirectory
-
-    from pyvcs.sync.clone import clone
-    from pyvcs.sync.transports.open_url import token_for
-
     shown = token_for(replica, url, token)
     with TemporaryDirectory(prefix="pyvcs-") as folder:
         yield clone(Replica, url, folder, bare=True, token=shown, progress=replica.progress)

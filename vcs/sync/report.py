@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
+from dataclasses import dataclass
 
+from pyvcs.conflicts.unresolved import sorted_conflicts
+from pyvcs.merge.canonical import canonical_merge
 from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import tree_and_conflicts
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
+from pyvcs.objects.store.draft import Draft
 from pyvcs.plumbing.remote_tracking import lost_there
 from pyvcs.plumbing.update_worktree import UP_TO_DATE, WorktreeUpdate
 from pyvcs.refs.branch_update import BranchUpdate
@@ -101,9 +104,6 @@ def _tip(here: Replica, ref: Ref) -> Oid | None:
     """Return the tip of a branch that is stored elsewhere, or None if it is unknown."""
     if not ref.heads or not all(map(here.store.has, ref.heads)):
         return None
-    from pyvcs.merge.canonical import canonical_merge
-    from pyvcs.objects.store.draft import Draft
-
     return canonical_merge(Draft(here.store), here.history, ref.oids)
 
 
@@ -117,6 +117,4 @@ def _conflicts(replica: Replica, tips: Collection[Oid | None]) -> tuple[Conflict
     oids = sorted({oid for commit in commits for oid in tree_and_conflicts(commit)[1]})
     if not oids:
         return ()
-    from pyvcs.conflicts.unresolved import sorted_conflicts
-
     return sorted_conflicts(replica.store, oids)

@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import nullcontext, suppress
 from functools import cached_property
 
+from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.errors import ConnectionLost, ObjectsLacking, PyvcsError, Refused
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BLOCK, MAX_BLOCK_BYTES
@@ -55,6 +56,7 @@ from pyvcs.sync.transfer.merge_refs import commits_here, has_news, offered_refs
 from pyvcs.sync.transfer.quarantine import ObjectReceiver
 from pyvcs.sync.transfer.receive import PublishQueue, Push, object_receiver
 from pyvcs.sync.transfer.send import hello, objects_and_refs
+from pyvcs.sync.transfer.visible_store import VisibleStore
 
 _LARGE_BLOCK = allocate_lock()
 """Held while a large block is decompressed: a few bytes can become 64 MiB in each thread."""
@@ -109,8 +111,6 @@ class Server:
         replica = self._replica
         if self._rights.sees_all:
             return replica.store
-        from pyvcs.sync.transfer.visible_store import VisibleStore
-
         heads = heads_in(self._rights.seen(named_refs(offered_refs(replica))))
         return VisibleStore(replica.store, replica.history, heads)
 
@@ -118,8 +118,6 @@ class Server:
         """Return a receiver that uses only visible objects, and no partial packs of others."""
         if self._rights.sees_all:
             return object_receiver(self._replica)
-        from pyvcs.objects.backends.memory import MemoryBackend
-
         none = PartialPacks(MemoryBackend())
         return ObjectReceiver(self._store, progress=self._replica.progress, partial=none)
 

@@ -11,6 +11,7 @@ from pyvcs.plumbing.update_worktree import UP_TO_DATE, update_worktree
 from pyvcs.replica import Replica
 from pyvcs.storage.location import is_bucket, is_plain_folder
 from pyvcs.sync.exchange import exchange
+from pyvcs.sync.repair import copy_missing, open_source
 from pyvcs.sync.report import SyncOptions, SyncReport, report_of
 
 
@@ -58,8 +59,6 @@ def _lacks_objects(here: Replica) -> bool:
 
 
 def _restore_missing(here: Replica, remote: str | Replica, token: str | None) -> list[str]:
-    from pyvcs.sync.repair import copy_missing, open_source
-
     count = 0
     with suppress(NotARepository), open_source(here, remote, token) as source:
         count = copy_missing(here, source)

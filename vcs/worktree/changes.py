@@ -2,23 +2,19 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
 from enum import Enum
 from operator import attrgetter
 
+from pyvcs.objects.codec import BlobHash, encode, oid_of
 from pyvcs.objects.errors import ChangedWhileRead
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-from pyvcs.worktree.files import Found, changed_while_read
+from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.worktree.files import Found, Worktree, changed_while_read
 from pyvcs.worktree.ignore import Ignore, global_excludes
-from pyvcs.worktree.stat_cache import UNKNOWN, Cached
+from pyvcs.worktree.stat_cache import UNKNOWN, Cached, StatCache
 from pyvcs.worktree.stat_scan import compare
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.objects.store.store_writer import StoreWriter
-    from pyvcs.worktree.files import Worktree
-    from pyvcs.worktree.stat_cache import StatCache
 
 _PIECE = 64 * 1024
 
@@ -94,8 +90,6 @@ def _compare(
 
 def oid_of_file(worktree: Worktree, found: Found) -> Oid:
     """Return the oid of a file's content."""
-    from pyvcs.objects.codec import BlobHash, encode, oid_of  # `status` rarely reads files
-
     size = found.stat.size
     if size < _PIECE:
         return oid_of(encode(worktree.content(found)))

@@ -11,11 +11,12 @@ import stat
 from collections.abc import Collection
 from io import FileIO
 from operator import attrgetter
+from shutil import rmtree
+from typing import NamedTuple
 
 from pyvcs.objects.backends.directory import read_exactly
 from pyvcs.objects.errors import ChangedWhileRead, PathUnknown
 from pyvcs.objects.kind import Mode
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
 from pyvcs.objects.tree import is_own_folder
 from pyvcs.storage.location import FOLDER
 from pyvcs.worktree.path_text import in_quotes
@@ -114,8 +115,6 @@ class Worktree:
 
     def _try(self, path: bytes) -> None:
         """Create directories with these names elsewhere, to find out if they are allowed."""
-        from shutil import rmtree
-
         aside = os.path.join(self.aside, b"tmp-" + os.urandom(8).hex().encode())
         try:
             os.makedirs(os.path.join(aside, path))

@@ -11,6 +11,7 @@ from __future__ import annotations
 import os
 from collections.abc import Callable
 
+from pyvcs.merge.rules.gitignore_pattern import parse_line
 from pyvcs.objects.tree import is_own_folder
 
 IGNORE_FILES = (b".gitignore", b".pyvcsignore")
@@ -101,8 +102,6 @@ class _Rules:
     """The lines of the ignore files of one folder."""
 
     def __init__(self, lines: list[bytes]) -> None:
-        from pyvcs.merge.rules.gitignore_pattern import parse_line
-
         self._patterns = [found for line in reversed(lines) if (found := parse_line(line))]
 
     def verdict(self, below: bytes, name: bytes, *, is_dir: bool) -> bool | None:

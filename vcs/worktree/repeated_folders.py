@@ -10,11 +10,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 from itertools import islice
+from typing import NamedTuple
 
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import FOLDER, tree_entries
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import Difference, File, commit_differences, entry_at, files_of
 from pyvcs.objects.tree import MAX_DEPTH

@@ -11,35 +11,31 @@ Invariant.   The content of an old file is in the store before it is replaced. E
 from __future__ import annotations
 
 import os
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from stat import S_ISDIR
+from typing import NamedTuple, Self, TypeAlias
 
+from pyvcs.merge.tree.side import MAX_MERGE_BYTES
 from pyvcs.objects.backends.directory import write_all
 from pyvcs.objects.errors import ChangedWhileRead, WouldOverwrite
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
 from pyvcs.objects.store.draft import Draft
+from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.objects.store.tree_files import File
 from pyvcs.storage.atomic_write import flush_files
 from pyvcs.storage.cache_file import checked, with_checksum
 from pyvcs.storage.location import REPLACED_KEY
 from pyvcs.worktree.changes import oid_of_file
-from pyvcs.worktree.files import IMPOSSIBLE, found_at
+from pyvcs.worktree.files import IMPOSSIBLE, Found, Worktree, found_at
+from pyvcs.worktree.merge_edit import merge_edit
 from pyvcs.worktree.open_folders import OpenFolders
 from pyvcs.worktree.path_text import in_quotes
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
-    from typing import Self, TypeAlias
-
-    from pyvcs.objects.store.object_store import ObjectStore
-    from pyvcs.objects.store.tree_files import File
-    from pyvcs.worktree.files import Found, Worktree
-
-    _Plain: TypeAlias = tuple[str, bytes]
-    _Row: TypeAlias = tuple[bytes, _Plain | None, _Plain | None]
+_Plain: TypeAlias = tuple[str, bytes]
+_Row: TypeAlias = tuple[bytes, _Plain | None, _Plain | None]
 
 _MAGIC = b"pyvcsRF\x01"
 
@@ -145,9 +141,6 @@ def _merged(
     store: ObjectStore, worktree: Worktree, found: Found, base: File, theirs: File
 ) -> Replacement | None:
     """Merge an edited file, and save it and the result; return None if there is a conflict."""
-    from pyvcs.merge.tree.side import MAX_MERGE_BYTES
-    from pyvcs.worktree.merge_edit import merge_edit
-
     if found.stat.size > MAX_MERGE_BYTES or not (store.has(base[1]) and store.has(theirs[1])):
         return None
     draft = Draft(store)

@@ -8,22 +8,18 @@ rebuilt.
 from __future__ import annotations
 
 import time
+from collections.abc import Iterator, Mapping
+from typing import NamedTuple
 
+from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
+from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.objects.store.tree_files import File
 from pyvcs.storage.cache_file import checked, with_checksum
 from pyvcs.worktree.files import FileStat
-from pyvcs.worktree.stat_scan import pack, unpack
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from pyvcs.objects.backends.base import Backend
-    from pyvcs.objects.store.object_store import ObjectReader
-    from pyvcs.objects.store.tree_files import File
-    from pyvcs.worktree.stat_scan import Row
+from pyvcs.worktree.repeated_folders import checkout_differences
+from pyvcs.worktree.stat_scan import Row, pack, unpack
 
 KEY, MAGIC = "stat-cache", b"pyvcsSC\x06"
 UNKNOWN = FileStat(-1, -1, -1, -1)
@@ -89,8 +85,6 @@ class StatCache:
         """Return the cache for another commit, with the stats of files that are the same there."""
         cache = StatCache(commit)
         if commit is not None:
-            from pyvcs.worktree.repeated_folders import checkout_differences
-
             found, cache.left_out = checkout_differences(objects, None, commit)
             for path, _, file in found:
                 assert file is not None

@@ -12,7 +12,9 @@ from __future__ import annotations
 
 import marshal
 import os
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from stat import S_ISDIR
+from typing import TypeAlias
 
 from pyvcs.storage.location import FOLDER
 from pyvcs.worktree.files import (
@@ -25,12 +27,6 @@ from pyvcs.worktree.files import (
     join,
     stat_numbers,
 )
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
-    from typing import TypeAlias
-
 
 Row: TypeAlias = "tuple[bytes, bytes, int, int, int, int]"
 """A file: a letter for its mode, its oid in the commit, and the numbers of its stat

@@ -14,16 +14,13 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable
+from typing import TypeVar
 
 from pyvcs.merge.json.equality import canonical_text
 from pyvcs.merge.json.value import Json, all_values
 from pyvcs.merge.text.kept_edits import keeps_edits
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import TypeVar
-
-    T = TypeVar("T")
+T = TypeVar("T")
 
 
 _NUMBER = re.compile(r"\0[0-9]+\Z")

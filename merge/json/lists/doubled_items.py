@@ -15,22 +15,17 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
+from typing import TypeAlias, TypeGuard
 
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.item_ids import ID_FIELDS, identity_of
 from pyvcs.merge.json.pointer import join_pointer
-from pyvcs.merge.json.value import ABSENT, all_values
+from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values
+from pyvcs.merge.json.value_merge import Place, ValueMerge
+from pyvcs.merge.json.value_rules import Path
 from pyvcs.merge.result import ConflictKind
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import TypeAlias, TypeGuard
-
-    from pyvcs.merge.json.value import Json, SideValue
-    from pyvcs.merge.json.value_merge import Place, ValueMerge
-    from pyvcs.merge.json.value_rules import Path
-
-    Places: TypeAlias = dict[Hashable, Place]
+Places: TypeAlias = dict[Hashable, Place]
 
 
 def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -> None:

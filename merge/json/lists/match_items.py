@@ -16,20 +16,16 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Hashable, Iterator, Sequence
+from dataclasses import dataclass
 from itertools import filterfalse
+from typing import TypeAlias
 
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.item_ids import Ids, item_ids
 from pyvcs.merge.json.lists.similar_items import SimilarItems
+from pyvcs.merge.json.value import Json
+from pyvcs.merge.json.value_rules import MergeKey
 from pyvcs.merge.sequence.matching import interned, matched_runs
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import TypeAlias
-
-    from pyvcs.merge.json.value import Json
-    from pyvcs.merge.json.value_rules import MergeKey
 
 Gap: TypeAlias = "tuple[list[int], list[int]]"
 """Indices of items without a match, into `before` and into `after`."""

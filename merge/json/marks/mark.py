@@ -11,16 +11,12 @@ The value itself stays plain JSON, and shows one side of each conflict. There ar
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Iterator, Sequence
+from typing import Any, NamedTuple, TypeAlias
 
 from pyvcs.merge.json.equality import canonical_text, equal_values
 from pyvcs.merge.json.pointer import is_index, join_pointer, resolve_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.result import ConflictKind
-from pyvcs.objects.quick_stdlib.typing import Any, NamedTuple
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import TypeAlias
 
 
 class Side(NamedTuple):

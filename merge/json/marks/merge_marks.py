@@ -13,6 +13,7 @@ Source.      Our own.
 from __future__ import annotations
 
 from collections.abc import Hashable, Sequence
+from typing import NamedTuple
 
 from pyvcs.merge.json.equality import identical_values
 from pyvcs.merge.json.marks.mark import (
@@ -31,7 +32,6 @@ from pyvcs.merge.json.value_merge import Triple, ValueMerge
 from pyvcs.merge.json.value_rules import Path
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.sides import join_labels, merge_sides
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
 
 
 class _Alternative(NamedTuple):

@@ -10,9 +10,10 @@ both sides are equal, they are the result, except for counters, where equal chan
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from importlib import import_module
 from types import MappingProxyType
+from typing import TYPE_CHECKING
 
-TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import TypeAlias
 
@@ -26,8 +27,6 @@ def merger(home: str) -> Merger:
     module, _, name = home.partition(".")
 
     def merge(base: SideValue, ours: Json, theirs: Json) -> SideValue:
-        from importlib import import_module
-
         merge_values: Merger = getattr(import_module(f"{__name__}.{module}"), name)
         return merge_values(base, ours, theirs)
 

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from packs import put_all
 from replicas import Team
 
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack import PackWriter
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.objects.store.pack_list import pack_key
 from pyvcs.objects.tree import Tree, TreeEntry
 from pyvcs.repository import Repository

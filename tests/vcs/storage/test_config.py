@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import shutil
 import subprocess
-import sys
 import tempfile
 from pathlib import Path
 
@@ -205,15 +204,6 @@ def test_git_is_asked_for_what_nothing_else_says(
     assert identity(config, environ) == Identity("Gitta Ü", "gitta@example.org")
     config.set("user.name", "Ada")
     assert identity(config, environ) == Identity("Ada", "gitta@example.org")
-
-
-def test_no_process_is_started_when_the_settings_say_it(tmp_path: Path) -> None:
-    program = (
-        "import sys; from pyvcs.storage.config import Config, identity; "
-        "identity(Config({}), {'PYVCS_AUTHOR_NAME': 'A', 'PYVCS_AUTHOR_EMAIL': 'a@b'}); "
-        "sys.exit('subprocess' in sys.modules or 'tomlkit' in sys.modules)"
-    )
-    assert subprocess.run([sys.executable, "-c", program], check=False).returncode == 0
 
 
 @pytest.mark.skipif(os.name == "nt", reason="permissions of POSIX")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import random
 import shutil
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -16,7 +17,6 @@ from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.errors import Corrupt, InvalidObject
 from pyvcs.objects.graph import commit_graph_format
 from pyvcs.objects.graph.commit_graph import KEY
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.porcelain.branch import create_branch
 from pyvcs.porcelain.gc import collect
 from pyvcs.refs.ref_codec import encode_refs

@@ -146,15 +146,6 @@ assert found == [False] * 6 + [True] * 2, found
     subprocess.run([sys.executable, "-c", program], check=True, timeout=60)
 
 
-def test_patterns_are_not_loaded_without_an_ignore_file() -> None:
-    program = (
-        "import sys; from pyvcs.worktree.ignore import Ignore; "
-        "Ignore(lambda path: None).is_ignored(b'a/b', is_dir=False); "
-        "sys.exit('pyvcs.merge.rules.gitignore_pattern' in sys.modules)"
-    )
-    assert subprocess.run([sys.executable, "-c", program], check=False).returncode == 0
-
-
 def test_a_comment_and_an_impossible_line_have_no_pattern() -> None:
     assert [parse_line(line) for line in (b"", b"# a", b"!", b"/", b"[a", b"a\\")] == [None] * 6
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -11,7 +12,6 @@ from terminal import Terminal
 
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.kind import Mode
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.tree import Tree, TreeEntry
 from pyvcs.plumbing.diff import diff_commits

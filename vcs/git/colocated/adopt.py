@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import os
+from dataclasses import replace
+from typing import TypeVar
 
 from pyvcs.git.colocated.agreed_refs import NOTHING, save_agreed
 from pyvcs.git.colocated.keep_in_step import exchange_refs
 from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.errors import Refused
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.objects.tree import display
 from pyvcs.plumbing.worktree_snapshot import WorktreeSnapshot
 from pyvcs.refs.ref_store import LOG_KEY
@@ -18,11 +19,7 @@ from pyvcs.storage.git_folder import GitFolder
 from pyvcs.storage.location import FOLDER, IN_GIT, is_repository
 from pyvcs.worktree.path_text import some_of
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import TypeVar
-
-    AnyReplica = TypeVar("AnyReplica", bound=Replica)
+AnyReplica = TypeVar("AnyReplica", bound=Replica)
 
 _HOOKS = ("pre-commit", "prepare-commit-msg", "commit-msg", "post-commit")
 

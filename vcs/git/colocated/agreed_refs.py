@@ -5,19 +5,17 @@ Every command reads them, so this module has few imports. The format is in docs/
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from json import dumps, loads
+from typing import NamedTuple
+
+from pyvcs.objects.backends.base import overwrite
 from pyvcs.objects.errors import DECODE_ERRORS
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.json import loads
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
 from pyvcs.refs.ref_codec import add_checksum, remove_checksum
+from pyvcs.replica import Replica
 from pyvcs.storage.git_folder import GitRefs
 from pyvcs.storage.location import GIT_REFS_KEY
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyvcs.replica import Replica
 
 
 class AgreedRefs(NamedTuple):
@@ -46,10 +44,6 @@ def read_agreed(replica: Replica) -> AgreedRefs:
 
 def save_agreed(replica: Replica, agreed: AgreedRefs) -> None:
     """Replace the agreed refs."""
-    from json import dumps
-
-    from pyvcs.objects.backends.base import overwrite
-
     document = {
         "operation": agreed.operation,
         "branch": agreed.git.branch,

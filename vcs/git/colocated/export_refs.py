@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from pyvcs.git.colocated.agreed_refs import AgreedRefs
+from pyvcs.git.export_commits import exporting
 from pyvcs.git.git_objects import Sha
 from pyvcs.git.refs_for_git import refs_for_git, remove_clashes
 from pyvcs.git.run_git import GitRepository
@@ -63,8 +64,6 @@ def _export_objects(
     """Export the commits and tags that refs point to; return their hashes."""
     if not refs:
         return {}
-    from pyvcs.git.export_commits import exporting
-
     haves = {oid for name, oid in agreed.oids.items() if not name.startswith(TAGS)}
     with exporting(replica, git) as run:
         return run.refs(refs, haves)

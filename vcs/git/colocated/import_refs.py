@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+
+from pyvcs.git.colocated.agreed_refs import AgreedRefs
 from pyvcs.git.git_objects import Sha
 from pyvcs.git.import_commits import importing
 from pyvcs.git.import_history import with_ref
@@ -14,12 +17,6 @@ from pyvcs.porcelain.undo import COMMIT
 from pyvcs.refs.ref import Position, check_ref_name
 from pyvcs.replica import Replica
 from pyvcs.storage.git_folder import HEAD, HEADS, TAGS, GitRefs
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from pyvcs.git.colocated.agreed_refs import AgreedRefs
 
 
 def import_refs(

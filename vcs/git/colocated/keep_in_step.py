@@ -11,6 +11,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from pyvcs.git.colocated.agreed_refs import AgreedRefs, read_agreed, save_agreed
+from pyvcs.git.colocated.export_refs import export_refs
+from pyvcs.git.colocated.import_refs import import_refs
 from pyvcs.git.run_git import GitRepository
 from pyvcs.replica import Replica
 
@@ -38,12 +40,8 @@ def exchange_refs(replica: Replica, agreed: AgreedRefs) -> tuple[AgreedRefs, Seq
     notes: Sequence[str] = ()
     there = folder.refs()
     if there != agreed.git:
-        from pyvcs.git.colocated.import_refs import import_refs
-
         oids = import_refs(replica, git, agreed, there, action=folder.last_action())
         agreed = AgreedRefs(agreed.operation, there, oids)
     if replica.refs.operation != agreed.operation and folder.unfinished() is None:
-        from pyvcs.git.colocated.export_refs import export_refs
-
         agreed, notes = export_refs(replica, git, agreed, folder.branches_elsewhere())
     return agreed, notes

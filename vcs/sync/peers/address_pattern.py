@@ -6,15 +6,12 @@ even on its own machine and network.
 
 from __future__ import annotations
 
+from dataclasses import dataclass
 from fnmatch import fnmatchcase
+from typing import Self
 from urllib.parse import urlsplit
 
 from pyvcs.objects.errors import InvalidConfig
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Self
 
 _PORTS = {"http": 80, "https": 443}
 

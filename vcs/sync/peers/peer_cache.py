@@ -6,22 +6,20 @@ and unchanged refs need not be sent. A lost or outdated cache only costs a round
 
 from __future__ import annotations
 
+from collections.abc import Collection
+from dataclasses import dataclass, field
+from json import dumps, loads
+from typing import Any
+
 from blake3 import blake3
 
+from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.clock import Clock, ReplicaId
 from pyvcs.objects.errors import DECODE_ERRORS
 from pyvcs.objects.graph.commit_graph import CommitGraph
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, field
-from pyvcs.objects.quick_stdlib.json import dumps, loads
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Collection
-    from typing import Any
-
-    from pyvcs.objects.backends.base import Backend
-    from pyvcs.sync.protocol.peer_list import Digest
+from pyvcs.sync.protocol.peer_list import Digest
+from pyvcs.sync.protocol.ref_digest import BUCKET_DIGEST_BYTES
 
 PREFIX = "peer-cache/"
 PEERS_KEY = "peers"
@@ -45,8 +43,6 @@ class PeerCache:
     @classmethod
     def load(cls, backend: Backend, address: str) -> PeerCache | None:
         """Return the cache for the peer at an address, or None if there is no valid one."""
-        from pyvcs.sync.protocol.ref_digest import BUCKET_DIGEST_BYTES
-
         content = backend.read(_key(address))
         if content is None:
             return None

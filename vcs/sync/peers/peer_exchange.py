@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 
 from pyvcs.objects.errors import NotFound
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.plumbing.remotes import check_no_secret
 from pyvcs.replica import Replica
 from pyvcs.sync.peers.peer_cache import PeerCache

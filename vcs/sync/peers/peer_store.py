@@ -2,18 +2,17 @@
 
 from __future__ import annotations
 
+import json
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, replace
+from json import loads
+from typing import Any
+
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.clock import Stamp
 from pyvcs.objects.errors import DECODE_ERRORS, Corrupt, InvalidObject, UnsupportedFormat
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, replace
-from pyvcs.objects.quick_stdlib.json import loads
 from pyvcs.sync.peers.peer_cache import PEERS_KEY
 from pyvcs.sync.protocol.peer_list import MAX_NAME, Peer, Peers, check_room
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-    from typing import Any
 
 RECORDS_KEY = "peer-records"
 FORMAT = 1
@@ -164,6 +163,4 @@ def _decode_records(content: bytes | None) -> dict[str, PeerRecord]:
 
 
 def _spelled(document: Mapping[str, Any]) -> bytes:
-    import json  # most replicas have no peers
-
     return json.dumps(document, sort_keys=True, indent=1).encode() + b"\n"

@@ -15,6 +15,9 @@ from __future__ import annotations
 
 import re
 import struct
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import TypeAlias
 
 from pyvcs.objects.errors import RemoteProtocolError
 from pyvcs.objects.kind import Kind
@@ -26,12 +29,6 @@ from pyvcs.objects.packs.block import (
     StoredBlock,
     block_lengths,
 )
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from typing import TypeAlias
 
 SHORT_OID_BYTES = 8
 """Length of short oids. If two oids share one, the sync fails, but objects are never confused."""

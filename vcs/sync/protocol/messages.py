@@ -6,12 +6,14 @@ is compared with a limit, or with the bytes received, before memory is allocated
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
 from enum import IntEnum
+from typing import TypeAlias
 
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.errors import RemoteProtocolError
 from pyvcs.objects.oid import OID_BYTES, Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.refs.branch_update import BranchUpdate
 from pyvcs.sync.protocol.blocks import SHORT_OID_BYTES, ShortOid
 from pyvcs.sync.protocol.frames import FieldReader, FieldWriter
@@ -24,11 +26,6 @@ from pyvcs.sync.protocol.ref_digest import (
     RefDigest,
 )
 from pyvcs.sync.protocol.ref_states import read_ref_states, write_ref_states
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-    from typing import TypeAlias
 
 VERSION = 1
 """The newest version of the protocol that this program supports."""

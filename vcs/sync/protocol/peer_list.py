@@ -18,10 +18,10 @@ Source.      The LWW element set of Shapiro, Preguiça, Baquero, Zawirski, "A co
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
 
 from pyvcs.objects.clock import ZERO, Clock, ReplicaId, Stamp, tick
 from pyvcs.objects.errors import InvalidObject, Refused, Usage
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, field
 
 MAX_PEERS = 10_000
 """The most addresses in a list, including removed ones."""

@@ -7,10 +7,10 @@ than the digest in the request. So only news is sent, in one round trip.
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import dataclass, field
 
 from pyvcs.objects.clock import Clock, ReplicaId, Stamp
 from pyvcs.objects.errors import InvalidObject, RemoteProtocolError
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass, field
 from pyvcs.sync.protocol.frames import MAX_BODY, FieldReader, FieldWriter
 from pyvcs.sync.protocol.peer_list import MAX_PEERS, Digest, Peer, Peers
 

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import dataclass
+from fnmatch import fnmatchcase
 
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.sync.protocol.ref_digest import TAG, NamedRef
 
 EVERYTHING = ("*",)
@@ -53,7 +54,5 @@ READ_ONLY = Rights(move=())
 def _matches(named: NamedRef, patterns: Sequence[str]) -> bool:
     if "*" in patterns:
         return True
-    from fnmatch import fnmatchcase  # only a server with restricted clients needs it
-
     name = f"tag:{named.name}" if named.sort == TAG else named.name
     return any(fnmatchcase(name, pattern) for pattern in patterns)

@@ -19,13 +19,13 @@ Not handled. Two states of one bucket with the same 8 bytes of hash. The root st
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable
+from dataclasses import dataclass
+from json import dumps
+from typing import NamedTuple
 
 from blake3 import blake3
 
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-from pyvcs.objects.quick_stdlib.json import dumps
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
 from pyvcs.refs.ref import Position, Ref, Refs
 from pyvcs.refs.ref_codec import encode_ref
 

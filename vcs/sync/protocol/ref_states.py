@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from itertools import chain, islice
 
 from pyvcs.objects.errors import InvalidObject, RemoteProtocolError, Usage
 from pyvcs.objects.oid import OID_BYTES, Oid
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.refs.ref import MAX_DELETED, Ref, check_ref_name
 from pyvcs.sync.protocol.frames import FieldReader, FieldWriter
 from pyvcs.sync.protocol.ref_digest import BRANCH, TAG, NamedRef

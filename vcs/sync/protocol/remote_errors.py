@@ -4,10 +4,7 @@ from __future__ import annotations
 
 from pyvcs.objects import errors
 from pyvcs.objects.errors import PyvcsError, RemoteProtocolError
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.sync.protocol.messages import Failure
+from pyvcs.sync.protocol.messages import Failure
 
 _KINDS: dict[str, type[PyvcsError]] = {
     kind.__name__: kind
@@ -33,8 +30,6 @@ _HINTS = {"Corrupt": "run `pyvcs fsck` there", "NotARepository": "is the address
 
 def failure_of(error: PyvcsError | OSError) -> Failure:
     """Return the message for an error. For a system error it has only the text, not the path."""
-    from pyvcs.sync.protocol.messages import Failure  # slow to import, and errors are rare
-
     if isinstance(error, OSError):
         return Failure("System", error.strerror or type(error).__name__, _SYSTEM_HINT)
     kind = next((each.__name__ for each in type(error).__mro__ if each.__name__ in _KINDS), "")

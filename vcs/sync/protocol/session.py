@@ -35,12 +35,13 @@ True
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from dataclasses import dataclass
 from enum import Enum
 from types import MappingProxyType
+from typing import TypeAlias, TypeVar
 
 from pyvcs.objects.errors import InvalidObject, RemoteProtocolError, UnsupportedFormat
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
-from pyvcs.objects.quick_stdlib.typing import TypeVar
 from pyvcs.sync.protocol.blocks import MAX_BLOCK
 from pyvcs.sync.protocol.frames import FrameReader, frame
 from pyvcs.sync.protocol.messages import (
@@ -61,11 +62,6 @@ from pyvcs.sync.protocol.messages import (
     encode_message,
 )
 from pyvcs.sync.protocol.peer_message import KnownPeers
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from typing import TypeAlias
 
 _Error = TypeVar("_Error", bound=Exception)
 

@@ -15,6 +15,8 @@ from pyvcs.objects.packs.pack_index import PackEntry
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.sync.protocol.blocks import ShortOid
 from pyvcs.sync.transfer.block_writer import BlockWriter
+from pyvcs.sync.transfer.full_history import FullHistory
+from pyvcs.sync.transfer.missing_objects import MissingObjects
 from pyvcs.sync.transfer.reachable_objects import reachable_objects
 
 
@@ -37,16 +39,12 @@ def blocks_to_send(
         store.refresh()  # another process has just published them
     objects: Iterator[tuple[Oid, PackEntry, bytes, Oid | None]] | None = None
     if thin and not common and not held and store.fits_in_memory:
-        from pyvcs.sync.transfer.full_history import FullHistory
-
         full = FullHistory(store, history, wants)
         for count, block in enumerate(full.blocks()):
             progress("sending blocks", count)
             yield block
         objects = ((*found, None) for found in full.rest())
     if objects is None:
-        from pyvcs.sync.transfer.missing_objects import MissingObjects
-
         missing = MissingObjects(store, history, common, held, thin=thin)
         objects = ((oid, *missing.record(oid), base) for oid, base in missing.objects(wants))
     yield from _in_blocks(store, objects, progress, quick=not thin)

@@ -13,8 +13,10 @@ Not handled. Garbage is copied too. A gc of the copy removes it.
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterable, Iterator
 from contextlib import ExitStack
 from functools import lru_cache
+from typing import Any, NamedTuple, Self
 
 from pyvcs.objects import codec
 from pyvcs.objects.backends.base import BackendWriter
@@ -30,17 +32,11 @@ from pyvcs.objects.packs.block import (
 )
 from pyvcs.objects.packs.pack_index import CHUNK_LIST, CODES, PLAIN_BLOB
 from pyvcs.objects.packs.pack_reader import MAGIC, PackReader
-from pyvcs.objects.quick_stdlib.typing import NamedTuple
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.untrusted_objects import decode_untrusted
 from pyvcs.replica import BYTES, Replica
 from pyvcs.storage.parallel import in_two_processes
 from pyvcs.sync.transfer.chunk_lists import check_oid, join_chunks, missing
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator
-    from typing import Any, Self
 
 MAX_PACKS = 8
 """Each pack is flushed to the disk separately, so many packs are better sent as one."""

@@ -13,6 +13,8 @@ Source.      git sends the deltas of its packs unchanged, but selects objects on
 from __future__ import annotations
 
 from bisect import bisect_left
+from collections.abc import Collection, Iterable, Iterator
+from typing import TypeAlias
 
 from pyvcs.history.commit_history import CommitHistory
 from pyvcs.objects.kind import Kind
@@ -33,12 +35,6 @@ from pyvcs.objects.partial_decode import FOLDER, tree_and_conflicts, tree_entrie
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.sync.protocol.blocks import Bases, thin_block
 from pyvcs.sync.transfer.merge_refs import commits_here
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator
-    from typing import TypeAlias
-
 
 Given: TypeAlias = "tuple[Oid, PackEntry, bytes]"
 

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
+from dataclasses import replace
 
 from pyvcs.objects.errors import InvalidObject, Refused, Usage
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.plumbing.update_refs import merge_branch, with_ref
 from pyvcs.refs.ref import Ref, Refs, check_ref_name

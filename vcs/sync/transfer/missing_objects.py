@@ -23,7 +23,7 @@ from pyvcs.objects.links import links
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack_index import PackEntry
 from pyvcs.objects.packs.pack_reader import decode_chunk_list
-from pyvcs.objects.partial_decode import FOLDER, tree_and_conflicts, tree_entries
+from pyvcs.objects.partial_decode import FOLDER, Row, tree_and_conflicts, tree_entries
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.sync.protocol.blocks import ShortOid, short
 from pyvcs.sync.transfer.merge_refs import commits_here
@@ -34,9 +34,6 @@ LARGE = 4096
 THIN_COMMITS = 4096
 """With more missing commits than this, no bases are used: speed then matters more than size."""
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from pyvcs.objects.partial_decode import Row
 
 _MAX_OUTLINES, _MAX_OUTLINE_ENTRIES, _MAX_RECORD_BYTES = 4096, 100_000, 4 * 1024 * 1024
 """Limits of the caches of commits, of tree entries, and of records."""

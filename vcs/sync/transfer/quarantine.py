@@ -19,6 +19,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 from types import TracebackType
+from typing import Self, TypeAlias
 
 from pyvcs.objects import codec
 from pyvcs.objects.commit import CommitFacts
@@ -47,10 +48,6 @@ from pyvcs.sync.protocol.blocks import (
     split_block,
 )
 from pyvcs.sync.transfer.chunk_lists import join_chunks, missing
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Self, TypeAlias
 
 Progress = Callable[[str, int], None]
 

@@ -6,25 +6,23 @@ trees, so `missing_objects` is faster for two repositories with many commits.
 
 from __future__ import annotations
 
+from collections.abc import Callable, Collection, Iterator
+from dataclasses import replace
+from typing import TypeVar
+
 from pyvcs.objects import codec
 from pyvcs.objects.errors import Corrupt, NotFound, PyvcsError
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack_index import PackEntry
 from pyvcs.objects.packs.pack_reader import decode_chunk_list
-from pyvcs.objects.quick_stdlib.dataclasses import replace
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.untrusted_objects import decode_untrusted
 from pyvcs.refs.ref import Ref, Refs
 from pyvcs.sync.transfer.chunk_lists import check_oid
 from pyvcs.sync.transfer.merge_refs import heads_of
 
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator
-    from typing import TypeVar
-
-    T = TypeVar("T")
+T = TypeVar("T")
 
 
 def reachable_objects(

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from _thread import allocate_lock  # `threading` is slow to import
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 
+from pyvcs.objects.commit import CommitFacts
 from pyvcs.objects.oid import Oid
 from pyvcs.plumbing.remote_tracking import note_shared
 from pyvcs.plumbing.update_refs import update_refs
@@ -20,19 +22,11 @@ from pyvcs.sync.transfer.merge_refs import (
     heads_of,
     merge_refs,
 )
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping, Sequence
-
-    from pyvcs.objects.commit import CommitFacts
-    from pyvcs.sync.transfer.quarantine import ObjectReceiver
+from pyvcs.sync.transfer.quarantine import ObjectReceiver
 
 
 def object_receiver(receiver: Replica) -> ObjectReceiver:
     """Return a context that checks arriving objects; `publish` makes them visible."""
-    from pyvcs.sync.transfer.quarantine import ObjectReceiver
-
     return ObjectReceiver(receiver.store, progress=receiver.progress)
 
 

@@ -7,8 +7,7 @@ the session knows what the bytes mean, and how many are allowed.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-
-from pyvcs.objects.quick_stdlib.typing import Protocol
+from typing import Protocol
 
 MEDIA_TYPE = "application/x-pyvcs-sync"
 """The content type of requests and responses over HTTP."""

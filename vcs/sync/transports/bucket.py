@@ -9,16 +9,20 @@ from __future__ import annotations
 import os
 import random
 import time
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from io import BytesIO
 from itertools import chain, islice
+from typing import TypeAlias
 
 from blake3 import blake3
 
 from pyvcs.objects.backends.object_storage import ObjectStorage
 from pyvcs.objects.backends.open_storage import open_storage
 from pyvcs.objects.backends.probe_storage import probe_storage
+from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.errors import Corrupt, NotARepository
-from pyvcs.objects.quick_stdlib.dataclasses import replace
+from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.storage.parallel import in_threads
 from pyvcs.sync.transports.bucket_index import (
@@ -34,14 +38,6 @@ from pyvcs.sync.transports.bucket_index import (
     operation_without,
 )
 from pyvcs.sync.transports.bucket_pieces import MARK, PIECE_BYTES, blocks_in, cut
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
-    from typing import TypeAlias
-
-    from pyvcs.objects.clock import ReplicaId
-    from pyvcs.objects.oid import Oid
 
 Block: TypeAlias = "bytes | Sequence[Oid]"
 """A block, or the oids in one that stays in the bucket."""

@@ -5,19 +5,16 @@ Format: docs/formats/bucket.md. `Bucket.replace` writes it, if nobody else did i
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
 
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.errors import DECODE_ERRORS, InvalidObject
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.refs.ref import Refs
 from pyvcs.refs.ref_codec import decode_branches_and_tags, decode_count, encode_branches_and_tags
 from pyvcs.sync.transports.heads_file import checked_document, document_with_check
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-    from typing import Any
 
 FORMAT = 1
 

@@ -7,21 +7,17 @@ earlier ones. Format: docs/formats/bucket.md.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
 from itertools import chain, groupby
+from typing import BinaryIO
 
 from pyvcs.objects import codec
 from pyvcs.objects.kind import Kind
+from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import AFTER, BLOCK, block_lengths, open_block
 from pyvcs.objects.packs.pack_index import PackEntry, PackIndex, encode_index
 from pyvcs.sync.protocol.blocks import records, split_block
 from pyvcs.sync.transports.bucket_index import SMALL_BYTES
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from typing import BinaryIO
-
-    from pyvcs.objects.oid import Oid
 
 PIECE_BYTES = 8 * 1024 * 1024
 """A piece ends after the block with which it has this size."""

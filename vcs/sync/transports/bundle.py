@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
+from dataclasses import dataclass
+from typing import BinaryIO
 
 from pyvcs.objects.errors import (
     DECODE_ERRORS,
@@ -15,17 +18,11 @@ from pyvcs.objects.errors import (
     WouldOverwrite,
 )
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.refs.ref import Refs
 from pyvcs.refs.ref_codec import decode_branches_and_tags, encode_branches_and_tags
 from pyvcs.storage.atomic_write import replacing_file
 from pyvcs.sync.transports.bucket_pieces import blocks_in
 from pyvcs.sync.transports.heads_file import MAX_BYTES, checked_document, document_with_check
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from typing import BinaryIO
 
 FORMAT = 1
 MAGIC = b"pyvcs bundle, format 1\n"

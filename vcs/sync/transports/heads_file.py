@@ -5,19 +5,16 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
 
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.codec import encode, oid_of
 from pyvcs.objects.errors import DECODE_ERRORS, Corrupt, InvalidObject, UnsupportedFormat
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.quick_stdlib.dataclasses import dataclass
 from pyvcs.refs.ref import Refs
 from pyvcs.refs.ref_codec import decode_branches_and_tags, decode_count, encode_branches_and_tags
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from typing import Any
 
 FORMAT = 1
 _PART = re.compile(r"([0-9a-f]{32})-[0-9a-f]{16}", re.ASCII)

@@ -7,7 +7,9 @@ certificates. The token is sent in the header `Authorization`, and never appears
 from __future__ import annotations
 
 import ssl
+from collections.abc import Iterable, Iterator
 from types import TracebackType
+from typing import Self
 from urllib.parse import urlsplit
 
 import httpx
@@ -22,11 +24,6 @@ from pyvcs.objects.errors import (
 )
 from pyvcs.plumbing.remotes import check_no_secret
 from pyvcs.sync.transports.base import MEDIA_TYPE, SILENT_SECONDS
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from typing import Self
 
 _CONNECT_SECONDS = 20.0
 _SENTENCE_BYTES = 500

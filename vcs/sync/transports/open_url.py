@@ -9,6 +9,7 @@ from pyvcs.plumbing.remotes import remotes
 from pyvcs.replica import Replica
 from pyvcs.sync.peers.peer_store import PeerStore
 from pyvcs.sync.transports.base import SILENT_SECONDS, Transport
+from pyvcs.sync.transports.ssh import ssh_transport
 
 GROUP_SECRET_KEY = "gossip.token"
 _SSH = "ssh://"
@@ -21,8 +22,6 @@ def open_transport(
 ) -> AbstractContextManager[Transport]:
     """Return a context with the transport to a URL. A server receives the token of `token_for`."""
     if url.startswith(_SSH):
-        from pyvcs.sync.transports.ssh import ssh_transport
-
         return ssh_transport(url, here.environ, seconds=_patience(here))
     if is_http(url):
         from pyvcs.sync.transports.http import HttpTransport

@@ -5,8 +5,10 @@ from __future__ import annotations
 import os
 import select
 import subprocess
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from types import TracebackType
+from typing import Self
 
 from pyvcs.objects.backends.directory import write_all
 from pyvcs.objects.errors import ConnectionLost
@@ -15,11 +17,6 @@ from pyvcs.sync.protocol.permissions import ALL_RIGHTS, Rights
 from pyvcs.sync.protocol.session import State
 from pyvcs.sync.server import Server
 from pyvcs.sync.transports.base import SILENT_SECONDS
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
-    from typing import Self
 
 _READ_BYTES = 256 * 1024
 _SECONDS_TO_END = 5.0

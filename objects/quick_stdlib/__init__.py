@@ -1,1 +1,0 @@
-"""Fast replacements for slow modules of the standard library, with the same names."""
