@@ -109,6 +109,7 @@ check: .venv-check/.installed
 	  { echo "not formatted: .venv-check/bin/ruff format $(LINTED)"; exit 1; }
 	@.venv-check/bin/mypy $(PRODUCT) tests examples browser docs/reference.py
 	@.venv-check/bin/mypy benchmarks
+	@report=$$(.venv-check/bin/lint-imports --no-cache) || { echo "$$report"; exit 1; }
 	@.venv-check/bin/pytest -q tests/house --ignore=tests/house/test_wheel.py
 
 clean:

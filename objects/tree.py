@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from itertools import groupby, islice, pairwise
 from operator import ge, itemgetter
 from typing import NamedTuple
-from unicodedata import normalize, ucd_3_2_0
+from unicodedata import ucd_3_2_0
 
 from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Mode
@@ -64,6 +64,8 @@ def folded(name: bytes) -> str:
 
 
 def _fold(text: str) -> str:
+    from unicodedata import normalize  # here only: tests/house/test_unicode_tables.py
+
     return normalize("NFC", normalize("NFC", text).casefold())
 
 
