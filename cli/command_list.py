@@ -2,12 +2,6 @@
 
 from __future__ import annotations
 
-import sys
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from pyvcs.cli.parser.command import Command
-
 SECTIONS = {
     "Every day": {
         "init": "Create a repository, here or in DIRECTORY",
@@ -80,6 +74,30 @@ SECTIONS = {
 
 COMMANDS = {name: line for lines in SECTIONS.values() for name, line in lines.items()}
 
+_FILES = {
+    "bisect": "bisect",
+    "bundle": "bundle",
+    "commit": "commit",
+    "conflicts": "conflicts resolve",
+    "create": "init clone",
+    "diff": "diff show",
+    "git": "git",
+    "help": "help completion demo",
+    "history": "log blame grep",
+    "maintenance": "config fsck gc",
+    "merge": "merge cherry-pick revert",
+    "merge_file": "merge-file",
+    "refs": "switch branch tag",
+    "remote": "remote peers",
+    "scripting": "cat archive describe rev-parse heads merge-base",
+    "serve": "serve token",
+    "sync": "sync",
+    "undo": "undo redo op",
+    "worktree": "status restore mv rm",
+}
+MODULES = {name: module for module, names in _FILES.items() for name in names.split()}
+"""The module in `commands/` that defines each command."""
+
 TOPICS = {
     "config": "settings, and environment variables",
     "conflicts": "changes that can't be merged",
@@ -120,12 +138,3 @@ def overview() -> str:
         lines = [f"  {name:<{width}}  {about}\n" for name, about in entries.items()]
         text += f"\n{title}:\n{''.join(lines)}"
     return text.rstrip("\n")
-
-
-def load(name: str) -> Command:
-    """Import a command: `merge-base` is `merge_base` in the module of this name."""
-    attribute = name.replace("-", "_")
-    module = f"pyvcs.cli.commands.{attribute}"
-    __import__(module)  # importlib is slower to import than most commands
-    command: Command = getattr(sys.modules[module], attribute)
-    return command

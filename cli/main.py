@@ -3,35 +3,17 @@
 from __future__ import annotations
 
 import errno
-import gc
 import os
 import sys
 from collections.abc import Sequence
 from typing import NoReturn
 
-_GC_THRESHOLD = 100_000
-"""New objects before Python's garbage collector runs. With the default of 700, it would run about
-sixty times while modules are imported, and find nothing."""
-
 _MEMORY = "close other programs, or raise the limit (`ulimit -v`), and try again"
 
 
 def main(arguments: Sequence[str] | None = None) -> NoReturn:
-    """Run pyvcs with these arguments (by default those of the process), and exit.
-
-    Skips Python's slow cleanup at exit.
-    """
-    gc.set_threshold(_GC_THRESHOLD)
-    code = run(arguments)
-    from pyvcs.cli.terminal.output import flush
-
-    threading = sys.modules.get("threading")
-    if threading is not None and threading.active_count() > 1:
-        sys.exit(code)
-    try:
-        flush()
-    finally:
-        os._exit(code)  # also if the reader of the output is gone
+    """Run pyvcs with these arguments (by default those of the process), and exit."""
+    sys.exit(run(arguments))
 
 
 def run(arguments: Sequence[str] | None = None) -> int:
@@ -50,14 +32,15 @@ def run(arguments: Sequence[str] | None = None) -> int:
 def _run(words: Sequence[str]) -> int:
     """Run pyvcs, and print errors, except interrupts."""
     from pyvcs.cli import exit_codes
+    from pyvcs.cli.root import invoke
     from pyvcs.cli.terminal.output import discard, flush, prepare
     from pyvcs.objects.errors import PyvcsError
 
     try:
         prepare()
-        result = _invoke(words)
+        code = invoke(words)
         flush()
-        return result if isinstance(result, int) else exit_codes.DONE
+        return code
     except PyvcsError as error:
         return _fail(error.message, error.hint, exit_codes.code_of(error))
     except BrokenPipeError:
@@ -84,33 +67,6 @@ def _run(words: Sequence[str]) -> int:
             raise
         message = f"pyvcs crashed: {type(error).__name__}: {error}"
         return _fail(message, "set PYVCS_TRACEBACK=1 to see where", exit_codes.INTERNAL)
-
-
-def _invoke(words: Sequence[str]) -> object:
-    """Run a command line: simple ones directly, all others with click."""
-    from pyvcs.cli.command_list import COMMANDS, load, overview
-    from pyvcs.cli.terminal.output import write
-
-    if "_PYVCS_COMPLETE" in os.environ:
-        from pyvcs.cli.parser.shell_completion import answer
-
-        answer(os.environ["_PYVCS_COMPLETE"])
-        return None
-    if words in (["--help"], ["-h"]):
-        write(overview())
-        return None
-    folder, rest = os.curdir, list(words)
-    if len(rest) > 1 and rest[0] == "-C" and os.path.isdir(rest[1]):
-        folder, rest = rest[1], rest[2:]
-    if rest and rest[0] in COMMANDS:
-        command = load(rest.pop(0))
-        while rest and rest[0] in command.subcommands:
-            command = command.subcommands[rest.pop(0)]
-        if command.is_runnable and (typed := command.read(rest)) is not None:
-            return command.run(typed, folder)
-    from pyvcs.cli.parser.click_commands import run_with_click
-
-    return run_with_click(words)
 
 
 def _fail(message: str, hint: str, code: int) -> int:

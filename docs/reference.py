@@ -15,7 +15,7 @@ from pathlib import Path
 import click
 
 from pyvcs.cli.command_list import COMMANDS, SECTIONS
-from pyvcs.cli.parser.click_commands import PYVCS
+from pyvcs.cli.root import root
 
 PAGE = Path(__file__).with_name("cli.md")
 
@@ -36,15 +36,16 @@ OUR_DOCUMENT = re.compile(r"\bdocs/([\w./-]+\.md)")
 
 def every_command() -> dict[str, click.Command]:
     """Return all visible commands by the name that people type: `commit`, `bisect start`."""
-    root = click.Context(PYVCS, info_name="pyvcs")
+    context = click.Context(root, info_name="pyvcs")
     found: dict[str, click.Command] = {}
     for name in COMMANDS:
-        command = PYVCS.get_command(root, name)
+        command = root.get_command(context, name)
         assert command is not None
         found[name] = command
         if isinstance(command, click.Group):
-            below = command.commands.items()
-            found |= {f"{name} {sub}": part for sub, part in below if not part.hidden}
+            names = [*getattr(command, "modules", ()), *command.commands]
+            below = {f"{name} {sub}": command.get_command(context, sub) for sub in names}
+            found |= {path: part for path, part in below.items() if part and not part.hidden}
     return found
 
 

@@ -5,10 +5,13 @@ from __future__ import annotations
 import os
 import subprocess
 
+import click
+
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import oid_shape
 from pyvcs.cli.format.text import counted
-from pyvcs.cli.parser.command import argument, command, option
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.groups import Group
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import flush, info, write, write_json
 from pyvcs.objects.errors import Refused, Usage
@@ -19,9 +22,23 @@ _SKIP = 125
 _CANNOT_RUN = (126, 127)
 
 
-@command("bisect start")
-@argument("bad", required=False, completes="revisions")
-@argument("good", nargs=-1, completes="revisions")
+@click.group("bisect", cls=Group)
+def bisect() -> None:
+    """Find the commit that broke something, by binary search.
+
+    Name a bad commit and a good one. Then test the commit that is checked out, and mark it as
+    `good`, `bad` or `skip`, until one is left; or let `run` do that. `reset` takes you back.
+
+    \b
+    Example:
+      pyvcs bisect start main v1.0 && pyvcs bisect run make test
+    """
+
+
+@bisect.command("start")
+@click.argument("bad", required=False, shell_complete=complete("revisions"))
+@click.argument("good", nargs=-1, shell_complete=complete("revisions"))
+@click.pass_obj
 def start(session: Session, bad: str | None, good: tuple[str, ...]) -> int:
     """Start, with a BAD commit and GOOD ones if you know them.
 
@@ -35,35 +52,44 @@ def start(session: Session, bad: str | None, good: tuple[str, ...]) -> int:
     return _report(session, progress)
 
 
-@command("bisect good")
-@argument("revisions", nargs=-1, metavar="[REVISION...]", completes="revisions")
+@bisect.command("good")
+@click.argument(
+    "revisions", nargs=-1, metavar="[REVISION...]", shell_complete=complete("revisions")
+)
+@click.pass_obj
 def good(session: Session, revisions: tuple[str, ...]) -> int:
     """Mark commits as good (by default the one checked out)."""
     return _mark(session, "good", revisions)
 
 
-@command("bisect bad")
-@argument("revision", default="HEAD", completes="revisions")
+@bisect.command("bad")
+@click.argument("revision", default="HEAD", shell_complete=complete("revisions"))
+@click.pass_obj
 def bad(session: Session, revision: str) -> int:
     """Mark a commit as bad (by default the one checked out)."""
     return _mark(session, "bad", (revision,))
 
 
-@command("bisect skip")
-@argument("revisions", nargs=-1, metavar="[REVISION...]", completes="revisions")
+@bisect.command("skip")
+@click.argument(
+    "revisions", nargs=-1, metavar="[REVISION...]", shell_complete=complete("revisions")
+)
+@click.pass_obj
 def skip(session: Session, revisions: tuple[str, ...]) -> int:
     """Skip commits that can't be tested (by default this one)."""
     return _mark(session, "skip", revisions)
 
 
-@command("bisect status")
-@option("--json", "as_json", is_flag=True, help="Print the state of the search as JSON.")
+@bisect.command("status")
+@click.option("--json", "as_json", is_flag=True, help="Print the state of the search as JSON.")
+@click.pass_obj
 def status(session: Session, as_json: bool) -> int:
     """Show how many commits are left, and what to test next."""
     return _report(session, progress_of(session.repository), as_json=as_json)
 
 
-@command("bisect reset")
+@bisect.command("reset")
+@click.pass_obj
 def reset(session: Session) -> None:
     """End the search, and go back to where you started."""
     position = reset_bisection(session.repository)
@@ -73,8 +99,11 @@ def reset(session: Session) -> None:
         write(f"Detached at {position.commit.short()}")
 
 
-@command("bisect run", forwards_options=True)
-@argument("words", nargs=-1, required=True, metavar="CMD...")
+@bisect.command(
+    "run", context_settings={"ignore_unknown_options": True, "allow_interspersed_args": False}
+)
+@click.argument("words", nargs=-1, required=True, metavar="CMD...")
+@click.pass_obj
 def run(session: Session, words: tuple[str, ...]) -> int:
     """Run a command on each commit until the bad one is found.
 
@@ -95,19 +124,6 @@ def run(session: Session, words: tuple[str, ...]) -> int:
         info(f"{progress.next.short()} is {verdict}" + ("ped" if verdict == "skip" else ""))
         progress = mark(repository, verdict, [progress.next])
     return _report(session, progress)
-
-
-@command("bisect", [start, good, bad, skip, status, reset, run])
-def bisect() -> None:
-    """Find the commit that broke something, by binary search.
-
-    Name a bad commit and a good one. Then test the commit that is checked out, and mark it as
-    `good`, `bad` or `skip`, until one is left; or let `run` do that. `reset` takes you back.
-
-    \b
-    Example:
-      pyvcs bisect start main v1.0 && pyvcs bisect run make test
-    """
 
 
 def _verdict(folder: str, words: tuple[str, ...]) -> str:

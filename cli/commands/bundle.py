@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+import click
+
 from pyvcs.cli.commands.sync import finish, print_received, print_update, received_shape
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import Shape, conflict_shape
 from pyvcs.cli.format.text import counted
-from pyvcs.cli.parser.command import argument, command, option
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.groups import Group
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.objects.errors import NotARepository, Usage
@@ -18,17 +21,33 @@ from pyvcs.sync.bundle import verify_bundle
 from pyvcs.sync.transports.bundle import Bundle, BundleHeader
 
 
-@command("bundle create")
-@argument("file", completes="paths")
-@argument("names", nargs=-1, metavar="[BRANCH-OR-TAG]...", completes="revisions")
-@option(
+@click.group("bundle", cls=Group)
+def bundle() -> None:
+    """Carry commits in a file.
+
+    `pyvcs clone FILE` creates a new replica from a bundle.
+
+    \b
+    Example:
+      pyvcs bundle create ../friday.bundle main --since v1.0
+      pyvcs -C ../laptop bundle apply ../friday.bundle
+    """
+
+
+@bundle.command("create")
+@click.argument("file", shell_complete=complete("paths"))
+@click.argument(
+    "names", nargs=-1, metavar="[BRANCH-OR-TAG]...", shell_complete=complete("revisions")
+)
+@click.option(
     "--since",
     multiple=True,
     metavar="REV|REMOTE",
     help="Leave out the history of a commit or remote (can be repeated).",
-    completes="revisions",
+    shell_complete=complete("revisions"),
 )
-@option("--json", "as_json", is_flag=True, help="Print the contents as JSON.")
+@click.option("--json", "as_json", is_flag=True, help="Print the contents as JSON.")
+@click.pass_obj
 def create(
     session: Session, file: str, names: tuple[str, ...], since: tuple[str, ...], as_json: bool
 ) -> None:
@@ -55,16 +74,17 @@ def create(
         say(line)
 
 
-@command("bundle apply")
-@argument("file", completes="paths")
-@option("--no-merge", is_flag=True, help="Don't merge concurrent heads.")
-@option(
+@bundle.command("apply")
+@click.argument("file", shell_complete=complete("paths"))
+@click.option("--no-merge", is_flag=True, help="Don't merge concurrent heads.")
+@click.option(
     "--allow-unrelated-histories",
     "allow_unrelated",
     is_flag=True,
     help="Apply even if there is no common commit.",
 )
-@option("--json", "as_json", is_flag=True, help="Print the changes as JSON.")
+@click.option("--json", "as_json", is_flag=True, help="Print the changes as JSON.")
+@click.pass_obj
 def apply(session: Session, file: str, no_merge: bool, allow_unrelated: bool, as_json: bool) -> int:
     """Merge what is in a bundle, as a sync would.
 
@@ -85,9 +105,10 @@ def apply(session: Session, file: str, no_merge: bool, allow_unrelated: bool, as
     return finish(session, report)
 
 
-@command("bundle verify")
-@argument("file", completes="paths")
-@option("--json", "as_json", is_flag=True, help="Print missing commits as JSON.")
+@bundle.command("verify")
+@click.argument("file", shell_complete=complete("paths"))
+@click.option("--json", "as_json", is_flag=True, help="Print missing commits as JSON.")
+@click.pass_obj
 def verify(session: Session, file: str, as_json: bool) -> int:
     """Check a bundle, and whether it can be applied here.
 
@@ -111,9 +132,10 @@ def verify(session: Session, file: str, as_json: bool) -> int:
     return CONFLICTS if missing else DONE
 
 
-@command("bundle list-heads")
-@argument("file", completes="paths")
-@option("--json", "as_json", is_flag=True, help="Print the contents as JSON.")
+@bundle.command("list-heads")
+@click.argument("file", shell_complete=complete("paths"))
+@click.option("--json", "as_json", is_flag=True, help="Print the contents as JSON.")
+@click.pass_obj
 def list_heads(session: Session, file: str, as_json: bool) -> None:
     """List the branches and tags in a bundle."""
     path = session.beside(file)
@@ -127,19 +149,6 @@ def list_heads(session: Session, file: str, as_json: bool) -> None:
             write(f"{sort} {name} {heads}")
     for line in _needed(header):
         write(line)
-
-
-@command("bundle", [create, apply, verify, list_heads])
-def bundle() -> None:
-    """Carry commits in a file.
-
-    `pyvcs clone FILE` creates a new replica from a bundle.
-
-    \b
-    Example:
-      pyvcs bundle create ../friday.bundle main --since v1.0
-      pyvcs -C ../laptop bundle apply ../friday.bundle
-    """
 
 
 def _needed(header: BundleHeader) -> list[str]:

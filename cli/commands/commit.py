@@ -5,13 +5,19 @@ from __future__ import annotations
 import os
 from collections.abc import Mapping
 
+import click
+
 from pyvcs.cli.choose_changes import choose_changes
 from pyvcs.cli.commit_message import given_message, keep_message, last_message, written_message
 from pyvcs.cli.format.json import commit_shape
 from pyvcs.cli.format.text import counted, orphaned_line, skipped_lines, waiting_line
 from pyvcs.cli.hooks import ask_hook, checked_message, tell_hook
-from pyvcs.cli.parser.command import argument, command, option, quiet_option
+from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.dates import parse_time
+from pyvcs.cli.parser.parameters import (
+    git_defaults,
+    quiet_option,
+)
 from pyvcs.cli.review_changes import review_changes, summary
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
@@ -28,8 +34,8 @@ from pyvcs.repository import Repository
 from pyvcs.worktree.changes import Change
 
 
-@command("commit")
-@option(
+@click.command("commit")
+@click.option(
     "-m",
     "--message",
     "messages",
@@ -37,23 +43,25 @@ from pyvcs.worktree.changes import Change
     metavar="MSG",
     help="The message (can be repeated, for more paragraphs). Without it, an editor opens.",
 )
-@option(
+@click.option(
     "-F",
     "--file",
     metavar="FILE",
     help="Read the message from FILE (- for stdin).",
-    completes="paths",
+    shell_complete=complete("paths"),
 )
-@option("--amend", is_flag=True, help="Replace the last commit.")
-@option("--no-edit", is_flag=True, help="With --amend: keep the message.")
-@option("--author", metavar="'NAME <EMAIL>'", help="The author, if not you.")
-@option("--date", metavar="TIME", help="The date of the changes, if not now.")
-@option("-p", "--patch", is_flag=True, help="Ask about each change: lines, or JSON values.")
-@option("-v", "--verbose", is_flag=True, help="Show the changes in the editor.")
-@option("-n", "--no-verify", is_flag=True, help="Skip the pre-commit and commit-msg hooks.")
+@click.option("--amend", is_flag=True, help="Replace the last commit.")
+@click.option("--no-edit", is_flag=True, help="With --amend: keep the message.")
+@click.option("--author", metavar="'NAME <EMAIL>'", help="The author, if not you.")
+@click.option("--date", metavar="TIME", help="The date of the changes, if not now.")
+@click.option("-p", "--patch", is_flag=True, help="Ask about each change: lines, or JSON values.")
+@click.option("-v", "--verbose", is_flag=True, help="Show the changes in the editor.")
+@click.option("-n", "--no-verify", is_flag=True, help="Skip the pre-commit and commit-msg hooks.")
 @quiet_option
-@option("--json", "as_json", is_flag=True, help="Print the commit as JSON.")
-@argument("paths", nargs=-1, metavar="[PATH]...", completes="changed paths")
+@click.option("--json", "as_json", is_flag=True, help="Print the commit as JSON.")
+@click.argument("paths", nargs=-1, metavar="[PATH]...", shell_complete=complete("changed", "paths"))
+@git_defaults("--all", "-a")
+@click.pass_obj
 def commit(
     session: Session,
     messages: tuple[str, ...],

@@ -1,25 +1,46 @@
-"""`pyvcs conflicts`."""
+"""`pyvcs conflicts` and `resolve`."""
 
 from __future__ import annotations
 
+import os
+import subprocess
+import tempfile
 from functools import partial
 
-from pyvcs.cli.format.conflict import advice, open_conflict_shape, side_lines
+import click
+
+from pyvcs.cli.accept_suggestions import accept_suggested
+from pyvcs.cli.exit_codes import CONFLICTS, DONE
+from pyvcs.cli.format.conflict import advice, open_conflict_shape, side_line, side_lines
+from pyvcs.cli.format.json import conflict_shape
 from pyvcs.cli.format.suggestion import suggestion_line, suggestion_shape
 from pyvcs.cli.format.text import conflict_line
-from pyvcs.cli.parser.command import argument, command, option
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.parameters import (
+    number,
+)
 from pyvcs.cli.session import Session
-from pyvcs.cli.terminal.output import write, write_json
-from pyvcs.conflicts.open_conflict import open_conflicts
+from pyvcs.cli.terminal.output import info, write, write_json
+from pyvcs.conflicts.answers import text_with_side, value_with_side
+from pyvcs.conflicts.edited_files import has_markers
+from pyvcs.conflicts.open_conflict import Answer, OpenConflict, open_conflicts
 from pyvcs.conflicts.suggested import suggestions_for
+from pyvcs.merge.json.style import dump_json
+from pyvcs.merge.json.value import ABSENT, NotJson
+from pyvcs.merge.result import ConflictKind
+from pyvcs.objects.conflict import ConflictSide
+from pyvcs.objects.errors import Refused, Usage
 from pyvcs.objects.store.tree_files import content_at
+from pyvcs.porcelain.resolve import conflicts_at
 from pyvcs.repository import Repository
 from pyvcs.worktree.files import is_selected
+from pyvcs.worktree.path_text import path_text
 
 
-@command("conflicts")
-@argument("paths", nargs=-1, metavar="[PATH]...", completes="conflicted")
-@option("--json", "as_json", is_flag=True, help="Print the conflicts as JSON.")
+@click.command("conflicts")
+@click.argument("paths", nargs=-1, metavar="[PATH]...", shell_complete=complete("conflicted"))
+@click.option("--json", "as_json", is_flag=True, help="Print the conflicts as JSON.")
+@click.pass_obj
 def conflicts(session: Session, paths: tuple[str, ...], as_json: bool) -> None:
     """List the conflicts in the working tree.
 
@@ -61,3 +82,190 @@ def _read(repository: Repository, path: bytes) -> bytes | None:
         return repository.worktree.read(path)
     tip = repository.refs.tips[repository.refs.position.branch or ""]
     return content_at(repository.store, repository.store.commit(tip).tree, path)
+
+
+@click.command("resolve")
+@click.argument("paths", nargs=-1, metavar="PATH...", shell_complete=complete("conflicted"))
+@click.option("--ours", is_flag=True, help="Take our side.")
+@click.option("--theirs", is_flag=True, help="Take their side.")
+@click.option("--side", metavar="N", type=number(1), help="Take side N of three or more.")
+@click.option("--base", is_flag=True, help="Take the base: the state before both changes.")
+@click.option(
+    "--both", is_flag=True, help="Take the lines or list items of both sides, ours first."
+)
+@click.option("--suggested", is_flag=True, help="Accept the suggestions; also in a merge of git.")
+@click.option("--pointer", metavar="P", help="Only this place in a document, like /version.")
+@click.option("--value", metavar="JSON", help="Set this value at the pointer.")
+@click.option("--tool", metavar="CMD", help="Run a merge tool on $BASE $OURS $THEIRS $MERGED.")
+@click.option("--json", "as_json", is_flag=True, help="Print the resolved conflicts as JSON.")
+@click.pass_obj
+def resolve(
+    session: Session,
+    paths: tuple[str, ...],
+    ours: bool,
+    theirs: bool,
+    side: int | None,
+    base: bool,
+    both: bool,
+    suggested: bool,
+    pointer: str | None,
+    value: str | None,
+    tool: str | None,
+    as_json: bool,
+) -> int:
+    """Mark conflicts as resolved, or take one side.
+
+    `pyvcs conflicts` shows all sides. Taking a side changes only the part in conflict, not the
+    rest of the file. In a conflict of order, it only reorders the items. Your next commit records
+    the resolution. The exit code is 1 if a conflict stays open, such as one with three sides after
+    --theirs.
+
+    With --suggested, PATH is optional. This also works while git is in the middle of a merge,
+    rebase or cherry-pick: files without conflicts are staged, and files that you have edited stay
+    as they are.
+
+    \b
+    Example:
+      pyvcs resolve package.json --pointer /version --theirs
+    """
+    from pyvcs.porcelain.resolve import resolve
+
+    flags: dict[Answer, bool] = {"ours": ours, "theirs": theirs, "base": base, "both": both}
+    sides = [name for name, taken in flags.items() if taken] + ([side] if side else [])
+    if len(sides) + (value is not None) + (tool is not None) + suggested > 1:
+        raise Usage(
+            "use only one of --ours, --theirs, --side, --base, --both, --suggested, --value, --tool"
+        )
+    if value is not None and pointer is None:
+        raise Usage("--value needs a --pointer", hint="`pyvcs conflicts` shows it, after `at`")
+    if suggested:
+        return accept_suggested(session, paths, pointer, as_json=as_json)
+    if not paths:
+        raise Usage("name a PATH, or `.` for all", hint="`pyvcs conflicts` lists the conflicts")
+    take = sides[0] if sides else None
+    if tool is None:
+        content = None if value is None else value.encode("utf-8", "surrogateescape")
+        asked = session.paths(paths)
+        done = resolve(session.repository, *asked, pointer=pointer, take=take, value=content)
+    else:
+        with session.repository.ref_store.one_command():
+            done = _with_tool(session, paths, pointer, tool)
+    _print(session, done, take, as_json=as_json)
+    return DONE if take is None else _tell_open(session, paths, pointer)
+
+
+def _tell_open(session: Session, paths: tuple[str, ...], pointer: str | None) -> int:
+    """Name the conflicts that an answer has left open, and return the exit code."""
+    asked = session.paths(paths)
+    left = [
+        item.conflict
+        for item in open_conflicts(session.repository)
+        if is_selected(item.conflict.path, asked) and pointer in (None, item.conflict.pointer)
+    ]
+    for conflict in left:
+        info(f"Still open, with {len(conflict.sides)} sides: {conflict_line(conflict)}")
+    if left:
+        info("hint: `pyvcs conflicts` numbers the sides; take one with `pyvcs resolve --side N`")
+    return CONFLICTS if left else DONE
+
+
+def _with_tool(
+    session: Session, paths: tuple[str, ...], pointer: str | None, tool: str
+) -> list[OpenConflict]:
+    """Run a merge tool on each conflict, and resolve it with the result."""
+    from pyvcs.porcelain.resolve import resolve, resolve_with_content
+
+    repository = session.repository
+    found = [conflicts_at(repository, path, pointer) for path in session.paths(paths)]
+    items = [item for conflicts in found for item in conflicts]
+    if many := [item.conflict for item in items if item.others]:
+        raise Refused(
+            f"a merge tool takes two sides, but there are more in {conflict_line(many[0])}",
+            hint="take one with `pyvcs resolve --side N`, or edit the file",
+        )
+    for item in items:
+        made = _run_tool(repository, item, tool)
+        place, at = item.conflict.path, item.conflict.pointer
+        if at is None:
+            resolve_with_content(repository, place, made)
+        else:
+            resolve(repository, place, pointer=at, value=made)
+    return items
+
+
+def _run_tool(repository: Repository, item: OpenConflict, tool: str) -> bytes:
+    """Run a merge tool on the sides of a conflict, and return the resolved file or value.
+
+    The command runs in a shell. The variables BASE, OURS, THEIRS and MERGED are paths of files; in
+    a document, they contain only the value in conflict. Raises Refused if its exit code is not 0,
+    or if it was closed without resolving anything.
+    """
+    name = os.fsdecode(item.conflict.path.rpartition(b"/")[2])
+    suffix = os.path.splitext(name)[1] if item.conflict.pointer is None else ".json"
+    sides = {"BASE": item.conflict.base, "OURS": item.ours, "THEIRS": item.theirs}
+    contents = {name: _content(repository, item, side) for name, side in sides.items()}
+    contents["MERGED"] = _shown(repository, item)
+    with tempfile.TemporaryDirectory(prefix="pyvcs-") as folder:
+        files = {name: os.path.join(folder, name.lower() + suffix) for name in contents}
+        for side, content in contents.items():
+            with open(files[side], "wb") as file:
+                file.write(content)
+        code = subprocess.run(tool, shell=True, env=os.environ | files, check=False).returncode
+        if code:
+            raise Refused(
+                f"the merge tool exited with {code}: {name} is unchanged",
+                hint="a merge tool must exit with 0 after it resolved MERGED",
+            )
+        with open(files["MERGED"], "rb") as file:
+            made = file.read()
+        if made == contents["MERGED"] and has_markers(item.conflict, made):
+            raise Refused(
+                f"the merge tool changed nothing: {name} still has its conflict markers",
+                hint="save the result in MERGED, or take a side with `pyvcs resolve PATH --ours`",
+            )
+        return made
+
+
+def _content(repository: Repository, item: OpenConflict, side: ConflictSide) -> bytes:
+    """Return the content of a side. A value is JSON on one line; an order is its whole list."""
+    if side.oid is None:
+        return b""
+    if item.conflict.pointer is None:
+        shown = _shown(repository, item)
+        take: Answer = "ours" if side is item.ours else "theirs" if side is item.theirs else "base"
+        edited = text_with_side(repository, shown, item, take)  # with the edits made since
+        return repository.store.blob(side.oid) if edited == shown else edited
+    try:
+        value = value_with_side(repository, item, side)
+    except NotJson as error:
+        place = conflict_line(item.conflict)
+        raise Refused(f"{place}: {error}", hint="run `pyvcs resolve` without a side") from None
+    return b"" if value is ABSENT else dump_json(value) + b"\n"
+
+
+def _shown(repository: Repository, item: OpenConflict) -> bytes:
+    """Return the current content of the working tree: the file, or our side of a value."""
+    if item.conflict.pointer is None:
+        return repository.worktree.read(item.conflict.path) or b""
+    return _content(repository, item, item.ours)
+
+
+def _print(
+    session: Session, done: list[OpenConflict], take: Answer | None, *, as_json: bool
+) -> None:
+    if as_json:
+        write_json([{"oid": str(item.oid), **conflict_shape(item.conflict)} for item in done])
+        return
+    repository = session.repository
+    for item in done:
+        write(f"resolved {conflict_line(item.conflict)}")
+        if take is not None and take != "both" and (side := item.side(take)):
+            name = f"side {take}" if isinstance(take, int) else take
+            what = "the order of " * (item.conflict.kind == ConflictKind.ORDER)
+            info(f"  took {what}{name}: {side_line(repository, item, side)}")
+        path = item.conflict.path
+        content = repository.worktree.read(path) or b""
+        if any(has_markers(each.conflict, content) for each in done if each.conflict.path == path):
+            info(f"note: {path_text(path)} still contains conflict markers")
+    if done:
+        info("hint: `pyvcs commit` records it")

@@ -1,57 +1,43 @@
-"""`pyvcs git`, and its subcommands `export` and `push`."""
+"""`pyvcs git`, and its subcommands for the merge driver."""
 
 from __future__ import annotations
 
-from pyvcs.cli.commands.git_driver import driver, install_driver, uninstall_driver
-from pyvcs.cli.commands.git_import import chosen_branches, import_, pull
-from pyvcs.cli.commands.git_replay import replay
-from pyvcs.cli.format.text import counted
-from pyvcs.cli.parser.command import argument, command
+import os
+from typing import TYPE_CHECKING
+
+import click
+
+from pyvcs.cli.exit_codes import DONE
+from pyvcs.cli.format.text import refresh_hints, some_paths
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.groups import LazyGroup
+from pyvcs.cli.parser.parameters import (
+    number,
+)
 from pyvcs.cli.session import Session
-from pyvcs.cli.terminal.output import write, write_notes
+from pyvcs.cli.terminal.output import info, write
+from pyvcs.objects.errors import Usage
+from pyvcs.worktree.path_text import some_of
+
+if TYPE_CHECKING:
+    from pyvcs.git.merge_driver import MergedForGit
 
 
-@command("git export")
-@argument("directory", completes="folders")
-@chosen_branches
-def export(session: Session, directory: str, branches: tuple[str, ...]) -> None:
-    """Export branches and tags to a git repository.
+MAX_SUGGESTIONS = 10
+"""Suggestions that the driver prints for one file."""
 
-    DIRECTORY is created if necessary. Imported commits get their original git ids back. A
-    branch with several heads is exported as one merge commit, the same from every replica.
-    Export again to add new commits.
-    """
-    from pyvcs.git.export_history import export_git
-    from pyvcs.git.run_git import GitRepository
-
-    target = GitRepository.init(session.beside(directory))
-    exported = export_git(session.repository, target, branches=branches)
-    write(f"exported {counted(exported.commits, 'commit')}, {counted(len(exported.refs), 'ref')}")
-    write_notes(exported.notes)
+_where = click.option(
+    "--global",
+    "is_global",
+    is_flag=True,
+    help="For all your repositories, not only for this one.",
+)
 
 
-@command("git push")
-@argument("url")
-@chosen_branches
-def push(session: Session, url: str, branches: tuple[str, ...]) -> None:
-    """Push branches and tags to a git server.
-
-    If the server has commits that you don't have, pull first.
-    """
-    from pyvcs.git.export_history import export_git
-    from pyvcs.git.mirror import mirror_of, pushed
-
-    repository = session.repository
-    git = mirror_of(repository)
-    exported = export_git(repository, git, branches=branches)
-    pushed(git, session.git_source(url), exported.refs)
-    write(f"pushed {counted(len(exported.refs), 'ref')}")
-    write_notes(exported.notes)
-
-
-@command(
+@click.group(
     "git",
-    [import_, export, pull, push, replay, install_driver, uninstall_driver, driver],
+    cls=LazyGroup,
+    modules=dict.fromkeys(("import", "export", "pull", "push", "replay"), "git_history"),
 )
 def git() -> None:
     """Import and export git repositories, or merge for git.
@@ -60,3 +46,167 @@ def git() -> None:
     Example:
       pyvcs git import ../project project
     """
+
+
+@git.command("install-driver")
+@_where
+@click.option(
+    "--private",
+    "is_private",
+    is_flag=True,
+    help="Write to .git/info/attributes, not .gitattributes.",
+)
+@click.option(
+    "--pattern",
+    "--patterns",
+    "patterns",
+    multiple=True,
+    metavar="PATTERN",
+    help="Files to merge with pyvcs (can be repeated).",
+)
+@click.pass_obj
+def install_driver(
+    session: Session, is_global: bool, is_private: bool, patterns: tuple[str, ...]
+) -> None:
+    """Let git merge JSON, notebooks and lock files with pyvcs.
+
+    Changes git's configuration and .gitattributes (with --global, your own attributes file), so
+    that merge, rebase, cherry-pick and stash pop use pyvcs. Your own lines are kept, and take
+    precedence. Merge rules are read from .pyvcs.toml in the repository. Unless you have set git's
+    merge.accept, it becomes `changelog`: changelogs keep the entries of both sides.
+
+    \b
+    Example:
+      pyvcs git install-driver --pattern '*.json' --pattern '*.ipynb'
+    """
+    from pyvcs.git.install_merge_driver import install
+
+    if is_global and is_private:
+        raise Usage("use either --private (one repository) or --global (all)")
+    done = install(session.folder, is_global=is_global, is_private=is_private, patterns=patterns)
+    merged = some_paths([os.fsencode(pattern) for pattern in done.patterns], limit=3)
+    write(f"git merges {merged} with pyvcs; see {done.path}")
+    if "higher-version" not in done.accepted:
+        add = f"git config {'--global ' * is_global}--add merge.accept higher-version"
+        info(f"hint: to take the higher of two raised versions without asking, run `{add}`")
+    if done.overridden:
+        paths = some_paths([os.fsencode(path) for path in done.overridden])
+        info(f"hint: your own attributes choose another merge driver for {paths}")
+    if done.to_commit:
+        info("hint: commit .gitattributes to share the patterns with your team")
+
+
+@git.command("uninstall-driver")
+@_where
+@click.pass_obj
+def uninstall_driver(session: Session, is_global: bool) -> None:
+    """Undo what install-driver did."""
+    from pyvcs.git.install_merge_driver import uninstall
+
+    stays = uninstall(session.folder, is_global=is_global)
+    write("git no longer uses pyvcs to merge")
+    if stays:
+        info(
+            "hint: .gitattributes still names the driver: without it, git merges these files itself"
+        )
+
+
+@git.command("driver", hidden=True)
+@click.argument("base", shell_complete=complete("paths"))
+@click.argument("ours", shell_complete=complete("paths"))
+@click.argument("theirs", shell_complete=complete("paths"))
+@click.option("--path", required=True, help="The path of the file in the repository (%P).")
+@click.option(
+    "--marker-size",
+    type=number(1, 1000),
+    default=7,
+    show_default=True,
+    help="The length of conflict markers (%L).",
+)
+@click.option(
+    "--labels",
+    nargs=3,
+    default=("base", "ours", "theirs"),
+    show_default=True,
+    help="Labels of the conflict markers.",
+)
+@click.pass_obj
+def driver(
+    session: Session,
+    base: str,
+    ours: str,
+    theirs: str,
+    path: str,
+    marker_size: int,
+    labels: tuple[str, str, str],
+) -> int:
+    """Merge three files for git, and write the result to OURS.
+
+    Exits with 0 if the result is clean, and with 10 if there are conflicts. If anything else goes
+    wrong, OURS is unchanged, and the command that install-driver configured runs git's own merge.
+
+    \b
+    Example:
+      pyvcs git driver %O %A %B --path %P --marker-size %L
+    """
+    from pyvcs.git.merge_driver import IN_CONFLICT, merge_for_git
+    from pyvcs.storage.atomic_write import replace_file
+
+    versions = [_read(session.beside(each)) for each in (base, ours, theirs)]
+    done = merge_for_git(versions, path=path, marker_size=marker_size, labels=labels)
+    if done.content is not None:
+        replace_file(session.beside(ours), done.content)
+    for error in done.errors:
+        info(f"pyvcs: {error}")
+    if done.merged.settled:
+        rules = " and ".join(sorted({each.rule for each in done.merged.settled}))
+        places = [each.pointer or "the top" for each in done.merged.settled]
+        info(f"pyvcs: resolved {path} by {rules} at {some_of(places, limit=3)}")
+    if done.merged.note:
+        info(f"pyvcs: {path}: {done.merged.note}")
+    conflicts, name = done.merged.conflicts, os.fsencode(path)
+    if conflicts:
+        places = [each.pointer or "the top" for each in conflicts if each.pointer is not None]
+        where = f" at {some_of(places, limit=3)}" if places else ""
+        info(f"pyvcs: conflict in {path}{where}")
+    if conflicts or done.accepted:
+        _tell_checks(name, done)
+        _tell_suggestions(path, done)
+    for hint in refresh_hints([name], [name] if conflicts else []):
+        info(hint)
+    return IN_CONFLICT if conflicts else DONE
+
+
+def _tell_checks(path: bytes, done: MergedForGit) -> None:
+    """Print the checks that failed, even if a suggestion corrected the file."""
+    from pyvcs.cli.format.suggestion import check_hints, check_lines
+
+    for line in check_lines(path, [*done.accepted, *done.merged.conflicts]):
+        info(f"pyvcs: failed check: {line}")
+    for hint in check_hints(path, done.merged.conflicts):
+        info(f"{hint}, then `git add` it")
+
+
+def _tell_suggestions(path: str, done: MergedForGit) -> None:
+    """Print each suggestion that was accepted, and the first few of the others."""
+    from pyvcs.cli.format.suggestion import accepted_line, place_text, suggestion_line
+
+    name = os.fsencode(path)
+    for each in done.accepted:
+        assert each.suggestion is not None
+        info(f"pyvcs: {accepted_line(name, each.pointer, each.suggestion)}")
+    lines = [
+        f"pyvcs: {place_text(name, each.pointer)}: suggested {suggestion_line(each.suggestion)}"
+        for each in done.merged.conflicts
+        if each.suggestion
+    ]
+    for line in lines[:MAX_SUGGESTIONS]:
+        info(line)
+    if lines:
+        which = "it" if len(lines) == 1 else f"all {len(lines)}"
+        info(f"hint: `pyvcs resolve --suggested` accepts {which}")
+
+
+def _read(path: str) -> bytes:
+    with open(path, "rb") as file:
+        return file.read()

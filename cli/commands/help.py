@@ -1,21 +1,31 @@
-"""`pyvcs help`."""
+"""`pyvcs help`, `completion` and `demo`."""
 
 from __future__ import annotations
 
+import os
+import shlex
+import subprocess
+import sys
+import tempfile
 from importlib.resources import files
+from pathlib import Path
+
+import click
 
 from pyvcs.cli.command_list import COMMANDS, TOPICS, overview
 from pyvcs.cli.parser import git_hints
-from pyvcs.cli.parser.command import argument, command
-from pyvcs.cli.parser.usage_errors import unknown_command
+from pyvcs.cli.parser.completion import SHELLS, complete, script
+from pyvcs.cli.parser.groups import unknown_command
+from pyvcs.cli.root import invoke, root
 from pyvcs.cli.session import Session
-from pyvcs.cli.terminal.output import write
+from pyvcs.cli.terminal.output import flush, write
+from pyvcs.objects.errors import Refused
 from pyvcs.storage.config import KNOWN_KEYS
 
 
-@command("help")
-@argument("words", nargs=-1, metavar="[COMMAND|TOPIC]", completes="help")
-def help(_session: Session, words: tuple[str, ...]) -> object:  # noqa: A001 - as it is typed
+@click.command("help")
+@click.argument("words", nargs=-1, metavar="[COMMAND|TOPIC]", shell_complete=complete("help"))
+def help(words: tuple[str, ...]) -> object:  # noqa: A001 - as it is typed
     """Explain a command, a topic, or a git command.
 
     \b
@@ -26,11 +36,9 @@ def help(_session: Session, words: tuple[str, ...]) -> object:  # noqa: A001 - a
     if text is not None:
         write(text)
         return None
-    from pyvcs.cli.parser.click_commands import run_with_click
-
     if words[0] not in COMMANDS:
         raise unknown_command(words[0], [*COMMANDS, *TOPICS])
-    return run_with_click([*words, "--help"])
+    return invoke([*words, "--help"])
 
 
 def topic_text(name: str) -> str | None:
@@ -51,3 +59,171 @@ def _options(name: str) -> str:
 
 def _settings() -> str:
     return "\n".join(f"  {key:<20} {meaning}" for key, meaning in KNOWN_KEYS.items())
+
+
+@click.command("completion")
+@click.argument("shell", type=click.Choice(SHELLS))
+def completion(shell: str) -> None:
+    """Print a script that completes commands in your shell.
+
+    It completes commands, options, revisions, paths and remotes. For bash, add this line to
+    ~/.bashrc: eval "$(pyvcs completion bash)". For zsh, add this to ~/.zshrc, after `autoload
+    -Uz compinit && compinit`: eval "$(pyvcs completion zsh)". For fish, write the script to a
+    file.
+
+    \b
+    Example:
+      pyvcs completion fish > ~/.config/fish/completions/pyvcs.fish
+    """
+    write(script(root, shell).strip("\n"))
+
+
+DOCUMENTS = ("en.json", "harbours.json", "notes.txt", "package.json", "tides.ipynb")
+_DESCRIPTION = "High and low water for small harbours"
+
+
+@click.command("demo")
+@click.argument("directory", required=False, shell_complete=complete("paths"))
+@click.pass_obj
+def demo(session: Session, directory: str | None) -> None:
+    """Show two replicas edit, merge and converge.
+
+    Runs every command that it shows, in DIRECTORY, which must be new or empty. Without
+    DIRECTORY, it works in a temporary folder.
+
+    \b
+    Example:
+      pyvcs demo /tmp/tides
+    """
+    if directory is None:
+        with tempfile.TemporaryDirectory(prefix="pyvcs-demo-") as folder:
+            demonstrate(Path(folder))
+        return
+    path = Path(session.folder, directory).resolve()
+    if path.exists() and (not path.is_dir() or os.listdir(path)):
+        raise Refused(f"{path} exists and is not empty", hint="name a new folder")
+    path.mkdir(parents=True, exist_ok=True)
+    demonstrate(path)
+    write(f"\nLook around in {path}")
+
+
+class Person:
+    """A person with a replica."""
+
+    def __init__(self, name: str, folder: Path) -> None:
+        self.name = name
+        self.folder = folder
+
+    def runs(self, *arguments: str, expect: int = 0, at: Path | None = None) -> str:
+        """Run a command as this person, show it with its output, and return the output.
+
+        Raises Refused if its exit code is not the expected one.
+        """
+        write(f"{self.name.lower()}$ pyvcs {' '.join(map(shlex.quote, arguments))}")
+        flush()
+        done = subprocess.run(
+            [sys.executable, "-m", "pyvcs", *arguments],
+            cwd=at or self.folder,
+            env={
+                **os.environ,
+                "PYVCS_AUTHOR_NAME": self.name,
+                "PYVCS_AUTHOR_EMAIL": f"{self.name.lower()}@example.org",
+                "PYTHONIOENCODING": "utf-8",
+            },
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            encoding="utf-8",
+            check=False,
+        )
+        for line in done.stdout.splitlines():
+            write(f"  {line}")
+        if done.returncode != expect:
+            raise Refused(f"`pyvcs {arguments[0]}` exited with {done.returncode}, not {expect}")
+        return done.stdout
+
+    def takes(self, version: str) -> None:
+        """Write one version of the documents into the working tree."""
+        source = files("pyvcs.cli") / "demo" / version
+        for name in DOCUMENTS:
+            (self.folder / name).write_bytes((source / name).read_bytes())
+
+    def describes(self, description: str) -> None:
+        """Edit the description in the package manifest."""
+        path = self.folder / "package.json"
+        text = path.read_text(encoding="utf-8")
+        path.write_text(text.replace(_DESCRIPTION, description), encoding="utf-8")
+        write(f'  ({self.name} sets the description in package.json to "{description}")')
+
+
+def demonstrate(folder: Path) -> None:
+    """Run the whole demonstration in an empty folder. Raises Refused if anything goes wrong."""
+    alice, bob = Person("Alice", folder / "alice"), Person("Bob", folder / "bob")
+    _begin(folder, alice, bob)
+    _edit_at_once(alice, bob)
+    _conflict(alice, bob)
+    _finish(alice, bob)
+
+
+def _begin(folder: Path, alice: Person, bob: Person) -> None:
+    _chapter("Alice starts a repository with five documents; Bob clones it.")
+    alice.runs("init", "alice", at=folder)
+    alice.takes("start")
+    alice.runs("commit", "-m", "a tide table for small harbours")
+    bob.runs("clone", "alice", "bob", at=folder)
+
+
+def _edit_at_once(alice: Person, bob: Person) -> None:
+    _chapter("Both edit all five documents at the same time, and commit.")
+    for person in (alice, bob):
+        person.takes(person.name.lower())
+        person.runs("diff", "--name-status")
+        person.runs("commit", "-m", f"{person.name}'s changes on Monday")
+    _chapter("They sync. Neighbouring keys, moved records, notebook cells: no conflicts.")
+    bob.runs("sync")
+    _same_tip(alice, bob)
+    _chapter("Only Alice changes her files: she looks at the new commits, and merges them.")
+    alice.runs("status")
+    alice.runs("merge")
+    bob.runs("cat", "main:harbours.json")
+    bob.runs("log", "--oneline")
+
+
+def _conflict(alice: Person, bob: Person) -> None:
+    _chapter("A real conflict: both change the description of the package.")
+    alice.describes("Tides for small harbours")
+    alice.runs("commit", "-m", "say tides")
+    bob.describes("High and low water, and the sun")
+    bob.runs("commit", "-m", "name the sun")
+    bob.runs("sync", expect=1)
+    _same_tip(alice, bob)
+    bob.runs("conflicts")
+    _chapter("Bob resolves it. The resolution is a commit, and Alice gets it with a sync.")
+    both = '"Tides and the sun for small harbours"'
+    bob.runs("resolve", "package.json", "--pointer", "/description", "--value", both)
+    bob.runs("commit", "-m", "say both")
+    alice.runs("sync", str(os.path.join(os.pardir, "bob")))
+    _same_tip(alice, bob)
+    if alice.runs("conflicts").strip():
+        raise Refused("the conflict is still open")
+
+
+def _finish(alice: Person, bob: Person) -> None:
+    _chapter("Both repositories are undamaged, and have the same documents, byte for byte.")
+    for person in (alice, bob):
+        person.runs("fsck")
+    for name in DOCUMENTS:
+        if (alice.folder / name).read_bytes() != (bob.folder / name).read_bytes():
+            raise Refused(f"{name} is not the same on both replicas")
+    write("  (compared: " + ", ".join(DOCUMENTS) + ")")
+
+
+def _same_tip(alice: Person, bob: Person) -> None:
+    tips = {person.runs("rev-parse", "main") for person in (alice, bob)}
+    if len(tips) != 1:
+        raise Refused("the two replicas have different tips")
+    write("  -> the same tip on both replicas")
+
+
+def _chapter(title: str) -> None:
+    write()
+    write(f"== {title}")

@@ -1,15 +1,25 @@
-"""`pyvcs merge`."""
+"""`pyvcs merge`, `cherry-pick` and `revert`: apply the changes of other commits."""
 
 from __future__ import annotations
 
+from collections.abc import Callable, Collection
 from dataclasses import replace
+from functools import partial
+
+import click
 
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
-from pyvcs.cli.format.json import merge_shape
+from pyvcs.cli.format.json import Shape, conflict_shape, merge_shape, oid_shape
 from pyvcs.cli.format.suggestion import accepted_line
-from pyvcs.cli.format.text import conflict_lines, refresh_hints
+from pyvcs.cli.format.text import conflict_line, conflict_lines, refresh_hints
 from pyvcs.cli.hooks import telling_of_moves
-from pyvcs.cli.parser.command import argument, command, option, quiet_option
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.parameters import (
+    git_defaults,
+    number,
+    quiet_option,
+)
+from pyvcs.cli.parser.revisions_and_paths import commits_of
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json, write_warning
 from pyvcs.cli.warn_of_checks import warn_of_checks
@@ -17,9 +27,12 @@ from pyvcs.conflicts.unresolved import sorted_conflicts
 from pyvcs.merge.file_format import is_lock_file
 from pyvcs.merge.suggestions.names import SETTING, accepted_names
 from pyvcs.objects.errors import IdentityUnknown
+from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import merged_files
 from pyvcs.porcelain.accept import commit_accepted
+from pyvcs.porcelain.cherry_pick import Picked, Picking
 from pyvcs.porcelain.merge import MergeKind, MergeOutcome
+from pyvcs.repository import Repository
 
 _WORDS = {
     "up-to-date": "Already up to date",
@@ -29,11 +42,15 @@ _WORDS = {
 }
 
 
-@command("merge")
-@argument("others", metavar="[OTHER]...", nargs=-1, completes="revisions")
-@option("-m", "--message", metavar="MSG", help="Create a merge commit with this message.")
+@click.command("merge")
+@click.argument("others", metavar="[OTHER]...", nargs=-1, shell_complete=complete("revisions"))
+@click.option("-m", "--message", metavar="MSG", help="Create a merge commit with this message.")
 @quiet_option
-@option("--json", "as_json", is_flag=True, help="Print the new tip and the conflicts as JSON.")
+@click.option(
+    "--json", "as_json", is_flag=True, help="Print the new tip and the conflicts as JSON."
+)
+@git_defaults("--ff", "--no-edit")
+@click.pass_obj
 def merge(session: Session, others: tuple[str, ...], message: str | None, as_json: bool) -> int:
     """Merge branches or commits into the current branch.
 
@@ -98,3 +115,122 @@ def _tell_lock_files(session: Session, outcome: MergeOutcome, told: list[bytes])
         lock_files = sorted({*merged_files(store, tip.tree, sides, is_lock_file)} - {*told})
         for line in refresh_hints(lock_files, {each.path for each in outcome.conflicts}):
             info(line)
+
+
+parent_option = click.option(
+    "-m",
+    "--parent",
+    type=number(1),
+    metavar="N",
+    help="For a merge: compare it with parent N.",
+)
+
+
+@click.command("cherry-pick")
+@click.argument(
+    "revisions", nargs=-1, required=True, metavar="REV...", shell_complete=complete("revisions")
+)
+@parent_option
+@click.option("--json", "as_json", is_flag=True, help="Print the new commits as JSON.")
+@git_defaults("--no-edit")
+@click.pass_obj
+def cherry_pick(
+    session: Session, revisions: tuple[str, ...], parent: int | None, as_json: bool
+) -> int:
+    """Copy commits to the current branch.
+
+    Each REV becomes a new commit with the same message and author. A range A..B is applied
+    oldest first; commits whose changes are already here are skipped. If there is a conflict, it
+    is recorded in the new commit, the commits after it are not applied, and the exit code is 1.
+    `pyvcs undo` undoes everything.
+
+    \b
+    Example:
+      pyvcs cherry-pick topic~2 topic
+      pyvcs cherry-pick main..topic
+    """
+    from pyvcs.porcelain.cherry_pick import cherry_pick
+
+    sources = commits_of(session, revisions, newest_first=False)
+    return report(
+        session, "cherry-pick", partial(cherry_pick, sources=sources, parent=parent), as_json
+    )
+
+
+def report(
+    session: Session, name: str, pick: Callable[[Repository], Picking], as_json: bool
+) -> int:
+    """Run the command `name`, print the new commits, and return the exit code."""
+    picking = pick(session.repository)
+    if as_json:
+        write_json([_picked_shape(each) for each in picking.made])
+    else:
+        _print_picked(session, picking.made)
+    store = session.repository.store
+    for oid in picking.skipped:
+        info(f"skipped {oid.short()} {store.commit(oid).subject}: its changes are already here")
+    conflicts = picking.made[-1].conflicts
+    steps = ["resolve the conflicts and commit"] if conflicts else []
+    if picking.left:
+        steps.append(f"continue with `pyvcs {name} {' '.join(map(Oid.short, picking.left))}`")
+    if steps:
+        info(f"hint: {', then '.join(steps)}")
+    return CONFLICTS if conflicts else DONE
+
+
+def _print_picked(session: Session, made: tuple[Picked, ...]) -> None:
+    branch = session.repository.refs.position.branch or "detached"
+    for each in made:
+        subject = session.repository.store.commit(each.oid).subject
+        write(f"[{branch} {each.oid.short()}] {subject}")
+        for conflict in each.conflicts:
+            write(f"Conflict: {conflict_line(conflict)}")
+
+
+def _picked_shape(picked: Picked) -> Shape:
+    return {
+        "id": str(picked.oid),
+        "source": oid_shape(picked.source),
+        "conflicts": [conflict_shape(conflict) for conflict in picked.conflicts],
+    }
+
+
+@click.command("revert")
+@click.argument(
+    "revisions", nargs=-1, required=True, metavar="REV...", shell_complete=complete("revisions")
+)
+@parent_option
+@click.option("--json", "as_json", is_flag=True, help="Print the new commits as JSON.")
+@git_defaults("--no-edit")
+@click.pass_obj
+def revert(session: Session, revisions: tuple[str, ...], parent: int | None, as_json: bool) -> int:
+    """Undo the changes of earlier commits, in new commits.
+
+    A range A..B is reverted newest first; commits whose changes are already gone are skipped.
+    If there is a conflict, it is recorded in the new commit, the commits after it are not
+    reverted, and the exit code is 1. `pyvcs undo` undoes everything.
+
+    \b
+    Example:
+      pyvcs revert HEAD~1
+      pyvcs revert v1..HEAD
+    """
+    from pyvcs.porcelain.cherry_pick import revert
+
+    sources = commits_of(session, revisions, newest_first=True)
+    code = report(session, "revert", partial(revert, sources=sources, parent=parent), as_json)
+    if _is_on_other_branch(session.repository, sources):
+        info(
+            "hint: merging the same branch again won't bring these changes back;"
+            " for that, revert the new commit first"
+        )
+    return code
+
+
+def _is_on_other_branch(repository: Repository, sources: Collection[Oid]) -> bool:
+    """Return whether a later merge could be expected to bring back a reverted commit."""
+    if any(len(repository.store.commit(oid).parents) > 1 for oid in sources):
+        return True
+    refs, is_ancestor = repository.refs, repository.history.is_ancestor
+    others = [tip for name, tip in refs.tips.items() if name != refs.position.branch]
+    return any(is_ancestor(oid, tip) for oid in sources for tip in others)

@@ -7,11 +7,15 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Literal
 
+import click
+
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import Shape
 from pyvcs.cli.format.suggestion import check_hints, reason_text, suggestion_line, suggestion_shape
 from pyvcs.cli.format.text import refresh_hints
-from pyvcs.cli.parser.command import argument, command, option
+from pyvcs.cli.parser.parameters import (
+    git_defaults,
+)
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write_bytes, write_json
 from pyvcs.objects.errors import InvalidConfig, InvalidObject, Usage
@@ -23,40 +27,44 @@ if TYPE_CHECKING:
     from pyvcs.merge.text.conflict_markers import Labels, Style
 
 
-@command("merge-file")
-@argument("base")
-@argument("ours")
-@argument("theirs")
-@option("-o", "--output", metavar="OUT", help="Write the result to OUT (- for stdout).")
-@option(
+@click.command("merge-file")
+@click.argument("base")
+@click.argument("ours")
+@click.argument("theirs")
+@click.option("-o", "--output", metavar="OUT", help="Write the result to OUT (- for stdout).")
+@click.option(
     "--type",
     "kind",
-    choices=("auto", "json", "text"),
+    type=click.Choice(("auto", "json", "text")),
     default="auto",
+    show_default=True,
     help="The file format; auto looks at names and content.",
 )
-@option(
+@click.option(
     "--key",
     "keys",
     metavar="POINTER=FIELD",
     multiple=True,
     help="Match the items of a JSON list by FIELD. In POINTER, * is any step, ** any number.",
 )
-@option("--rules", metavar="FILE", help="Use the merge rules of this .pyvcs.toml.")
-@option(
+@click.option("--rules", metavar="FILE", help="Use the merge rules of this .pyvcs.toml.")
+@click.option(
     "--style",
-    choices=("merge", "diff3", "zdiff3"),
+    type=click.Choice(("merge", "diff3", "zdiff3")),
     default="diff3",
+    show_default=True,
     help="The style of conflict markers.",
 )
-@option(
+@click.option(
     "-L",
     "--labels",
     metavar="LABEL",
     multiple=True,
     help="Labels of BASE, OURS and THEIRS in conflict markers (up to three times).",
 )
-@option("--json", "as_json", is_flag=True, help="Print result and conflicts as JSON.")
+@click.option("--json", "as_json", is_flag=True, help="Print result and conflicts as JSON.")
+@git_defaults("--stdout", "-p")
+@click.pass_obj
 def merge_file(
     session: Session,
     base: str,

@@ -1,18 +1,54 @@
-"""`pyvcs remote`."""
+"""`pyvcs remote` and `peers`: the replicas to sync with."""
 
 from __future__ import annotations
 
-from pyvcs.cli.parser.command import argument, command, option
+from dataclasses import replace
+
+import click
+
+from pyvcs.cli.format.attention import attention_lines
+from pyvcs.cli.format.text import counted, when_text
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.groups import Group
+from pyvcs.cli.parser.parameters import (
+    git_defaults,
+)
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write, write_json
 from pyvcs.plumbing.remotes import add_remote, remotes, remove_remote
 from pyvcs.storage.location import is_bucket
+from pyvcs.sync.peers.peer_exchange import add_peer, commits_behind, remove_peer
+from pyvcs.sync.peers.peer_store import PeerRecord, PeerStore, record_fields
 
 
-@command("remote add")
-@argument("name")
-@argument("url", metavar="URL-OR-PATH", completes="folders")
-def add(session: Session, name: str, url: str) -> None:
+@click.group("remote", cls=Group, invoke_without_command=True)
+@click.option("--json", "as_json", is_flag=True, help="Print the remotes as JSON.")
+@git_defaults("--verbose", "-v")
+@click.pass_obj
+def remote(session: Session, as_json: bool) -> None:
+    """List, add or remove remotes.
+
+    To change an address, use `pyvcs config remote.NAME.url URL`.
+
+    \b
+    Example:
+      pyvcs remote
+    """
+    if click.get_current_context().invoked_subcommand:
+        return
+    found = remotes(session.repository)
+    if as_json:
+        write_json([{"name": remote.name, "url": remote.url} for remote in found])
+        return
+    for remote in found:
+        write(f"{remote.name}\t{remote.url}")
+
+
+@remote.command("add")
+@click.argument("name")
+@click.argument("url", metavar="URL-OR-PATH", shell_complete=complete("folders"))
+@click.pass_obj
+def remote_add(session: Session, name: str, url: str) -> None:
     """Add a remote.
 
     A relative path starts at the root of this repository. For object storage (s3://BUCKET/PREFIX,
@@ -29,27 +65,85 @@ def add(session: Session, name: str, url: str) -> None:
     add_remote(session.repository, name, url)
 
 
-@command("remote remove")
-@argument("name", completes="remotes")
-def remove(session: Session, name: str) -> None:
+@remote.command("remove")
+@click.argument("name", shell_complete=complete("remotes"))
+@click.pass_obj
+def remote_remove(session: Session, name: str) -> None:
     """Remove a remote."""
     remove_remote(session.repository, name)
 
 
-@command("remote", [add, remove])
-@option("--json", "as_json", is_flag=True, help="Print the remotes as JSON.")
-def remote(session: Session, as_json: bool) -> None:
-    """List, add or remove remotes.
+@click.group("peers", cls=Group, invoke_without_command=True)
+@click.option("--json", "as_json", is_flag=True, help="Print the peers as JSON.")
+@click.pass_obj
+def peers(session: Session, as_json: bool) -> None:
+    """List, add or remove the replicas to stay in sync with.
 
-    To change an address, use `pyvcs config remote.NAME.url URL`.
+    The list is shared: every sync passes it on. `serve --peer` and `sync --watch` sync with the
+    peers that you added here, and with those that the setting gossip.learn allows. For each
+    peer, you see the last successful sync, how many commits it was missing then (behind), and how
+    many new ones it had for you (ahead). Below, you see what is left to do: open conflicts, and
+    files that could not be updated.
 
     \b
     Example:
-      pyvcs remote
+      pyvcs peers
     """
-    found = remotes(session.repository)
-    if as_json:
-        write_json([{"name": remote.name, "url": remote.url} for remote in found])
+    if click.get_current_context().invoked_subcommand:
         return
-    for remote in found:
-        write(f"{remote.name}\t{remote.url}")
+    repository = session.repository
+    store = PeerStore(repository.backend)
+    peers, records = store.read().live(), store.records()
+    for address, record in records.items():
+        behind = commits_behind(repository, address)
+        records[address] = record if behind is None else replace(record, behind=behind)
+    if as_json:
+        write_json(
+            [
+                {
+                    "address": peer.address,
+                    "name": peer.name,
+                    **record_fields(records.get(peer.address, PeerRecord())),
+                }
+                for peer in peers
+            ]
+        )
+        return
+    for peer in peers:
+        write(_peer_line(peer.name, peer.address, records.get(peer.address)))
+    for line in attention_lines(repository):
+        write(line)
+
+
+@peers.command("add")
+@click.argument("url")
+@click.option("--name", default="", help="A name for the peer.")
+@click.pass_obj
+def peers_add(session: Session, url: str, name: str) -> None:
+    """Add a peer.
+
+    \b
+    Example:
+      pyvcs peers add https://harbour.example:8080/ --name harbour
+    """
+    add_peer(session.repository, url, name)
+
+
+@peers.command("remove")
+@click.argument("url")
+@click.pass_obj
+def peers_remove(session: Session, url: str) -> None:
+    """Remove a peer, here and on every replica that syncs."""
+    remove_peer(session.repository, url)
+
+
+def _peer_line(name: str, address: str, record: PeerRecord | None) -> str:
+    words = [name or "-", address]
+    if record is None or record.seen_ms is None:
+        words.append("never seen")
+    else:
+        words.append(f"seen {when_text(record.seen_ms)}")
+        words.append(f"behind {record.behind}, ahead {record.ahead}")
+    if record is not None and record.error:
+        words.append(f"failed {counted(record.failures, 'time')}: {record.error}")
+    return "\t".join(words)

@@ -2,11 +2,18 @@
 
 from __future__ import annotations
 
+import click
+
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import Shape, conflict_shape, oid_shape, path_shape
 from pyvcs.cli.format.text import conflict_line, counted, some_paths
 from pyvcs.cli.hooks import around_sync
-from pyvcs.cli.parser.command import argument, command, option, quiet_option, seconds
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.parameters import (
+    git_defaults,
+    quiet_option,
+    seconds,
+)
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json, write_notes, write_warning
 from pyvcs.cli.warn_of_checks import warn_of_checks
@@ -17,29 +24,39 @@ from pyvcs.refs.branch_update import BranchUpdate
 from pyvcs.sync.report import FetchResult, SyncReport
 
 
-@command("sync")
-@argument("remote", required=False, metavar="[REMOTE-OR-PATH]", completes="remotes folders")
-@option("--pull", is_flag=True, help="Only receive.")
-@option("--push", is_flag=True, help="Only send.")
-@option(
+@click.command("sync")
+@click.argument(
+    "remote",
+    required=False,
+    metavar="[REMOTE-OR-PATH]",
+    shell_complete=complete("remotes", "folders"),
+)
+@click.option("--pull", is_flag=True, help="Only receive.")
+@click.option("--push", is_flag=True, help="Only send.")
+@click.option(
     "--allow-unrelated-histories",
     "allow_unrelated",
     is_flag=True,
     help="Sync even if there is no common commit.",
 )
-@option("--no-merge", is_flag=True, help="Don't merge concurrent heads; list them.")
-@option("--repack", is_flag=True, help="Combine what a plain folder or a bucket contains.")
-@option("--watch", is_flag=True, help="Keep syncing with REMOTE or all peers, until Ctrl-C.")
-@option(
+@click.option("--no-merge", is_flag=True, help="Don't merge concurrent heads; list them.")
+@click.option("--repack", is_flag=True, help="Combine what a plain folder or a bucket contains.")
+@click.option("--watch", is_flag=True, help="Keep syncing with REMOTE or all peers, until Ctrl-C.")
+@click.option(
     "--every",
     type=seconds,
     default=5.0,
+    show_default=True,
     help="With --watch: average pause in seconds.",
 )
-@option("--commit", "commits", is_flag=True, help="With --watch: commit edits that have settled.")
-@option("--no-verify", is_flag=True, help="Skip the pre-sync hook.")
+@click.option(
+    "--commit", "commits", is_flag=True, help="With --watch: commit edits that have settled."
+)
+@click.option("--no-verify", is_flag=True, help="Skip the pre-sync hook.")
 @quiet_option
-@option("--json", "as_json", is_flag=True, help="Print the changes on both sides as JSON.")
+@click.option("--json", "as_json", is_flag=True, help="Print the changes on both sides as JSON.")
+@git_defaults("--all", "--tags")
+@click.pass_obj
 def sync(
     session: Session,
     remote: str | None,

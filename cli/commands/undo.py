@@ -1,16 +1,27 @@
-"""`pyvcs undo`."""
+"""`pyvcs undo`, `redo` and `op`: the operation log."""
 
 from __future__ import annotations
 
+from itertools import islice
+
+import click
+
+from pyvcs.cli.format.json import operation_shape
 from pyvcs.cli.format.text import when_text
-from pyvcs.cli.parser.command import command
+from pyvcs.cli.parser.groups import Group
+from pyvcs.cli.parser.parameters import (
+    CommandWithCount,
+    number,
+)
 from pyvcs.cli.session import Session
-from pyvcs.cli.terminal.output import info, write
+from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.porcelain.undo import Undone
+from pyvcs.refs.operation_log import Operation
 from pyvcs.repository import Repository
 
 
-@command("undo")
+@click.command("undo")
+@click.pass_obj
 def undo(session: Session) -> None:
     """Undo the last command that changed branches, tags or files.
 
@@ -38,3 +49,61 @@ def print_undone(repository: Repository, undone: Undone, verb: str) -> None:
     where = "no commit" if tip is None else tip.short()
     if repository.has_worktree:
         write(f"Now on {'no branch' if position.branch is None else position.branch} at {where}")
+
+
+@click.command("redo")
+@click.pass_obj
+def redo(session: Session) -> None:
+    """Redo what the last `pyvcs undo` undid.
+
+    You can't redo after another command has changed something.
+
+    \b
+    Example:
+      pyvcs undo && pyvcs redo
+    """
+    undone = session.repository.redo()
+    print_undone(session.repository, undone, "Redid")
+
+
+@click.group("op", cls=Group)
+def op() -> None:
+    """List past operations, or go back to one.
+
+    \b
+    Example:
+      pyvcs op log -n 5
+    """
+
+
+@op.command("log", cls=CommandWithCount)
+@click.option("-n", "--max-count", type=number(0), metavar="N", help="Show at most N operations.")
+@click.option("--json", "as_json", is_flag=True, help="Print one JSON object per line.")
+@click.pass_obj
+def log(session: Session, max_count: int | None, as_json: bool) -> None:
+    """List operations: number, time, command, and what changed."""
+    for operation in islice(session.repository.ref_store.operations(), max_count):
+        if as_json:
+            write_json(operation_shape(operation), line=True)
+            continue
+        write(f"{operation.number}  {when_text(operation.milliseconds)}  {operation.command}")
+        for line in _moves(operation):
+            write(f"      {line}")
+
+
+@op.command("restore")
+@click.argument("number", type=number(0))
+@click.pass_obj
+def restore(session: Session, number: int) -> None:
+    """Restore branches, tags and files as they were after NUMBER."""
+    undone = session.repository.restore_operation(number)
+    print_undone(session.repository, undone, "Restored")
+
+
+def _moves(operation: Operation) -> list[str]:
+    """Return a line like `main 480a34a1 -> 93c1b2e4` for each branch whose tip changed."""
+    before, after = (state.get("tips", {}) for state in (operation.before, operation.after))
+    return [
+        f"{name} {(before.get(name) or 'nothing')[:8]} -> {(after.get(name) or 'nothing')[:8]}"
+        for name in sorted({*before, *after})
+    ]

@@ -5,7 +5,8 @@ from __future__ import annotations
 import os
 import sys
 
-from pyvcs.cli.parser.command import option
+import click
+
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import OWN_ESCAPE
 
@@ -65,9 +66,10 @@ def paint_for(session: Session, when: str = "auto") -> Paint:
     return Paint(is_on=on, for_people=sys.stdout.isatty())
 
 
-color_option = option(
+color_option = click.option(
     "--color",
-    choices=("auto", "always", "never"),
+    type=click.Choice(("auto", "always", "never")),
     default="auto",
+    show_default=True,
     help="When to use colour (auto: on a terminal, unless NO_COLOR is set).",
 )

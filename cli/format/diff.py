@@ -6,12 +6,13 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from typing import Any, TypeVar
 
+import click
+
 from pyvcs.cli.format.colour import Paint, color_option
 from pyvcs.cli.format.diffstat import stat_lines, stat_shape
 from pyvcs.cli.format.hunks import painted
 from pyvcs.cli.format.json import Shape, file_shape, path_shape
 from pyvcs.cli.format.json_changes import change_lines
-from pyvcs.cli.parser.command import option
 from pyvcs.cli.terminal.output import clean, write_pieces
 from pyvcs.plumbing.diff import FileDiff, count_lines, headers, json_changes, unified
 from pyvcs.worktree.path_text import quoted_path
@@ -42,12 +43,18 @@ class Form:
 def form_options(command: Command) -> Command:
     """Add the options of a Form, and `--color`, to a command."""
     for asked in (
-        option("--text", is_flag=True, help="Compare line by line, also JSON and binary files."),
-        option("-w", "--ignore-all-space", is_flag=True, help="Ignore white space in text."),
-        option("--word-diff", is_flag=True, help="Mark the words that changed: [-old-]{+new+}."),
-        option("--name-only", is_flag=True, help="Only list the paths."),
-        option("--name-status", is_flag=True, help="Only list the paths, with the kind of change."),
-        option("--stat", is_flag=True, help="Count the changed lines of each file."),
+        click.option(
+            "--text", is_flag=True, help="Compare line by line, also JSON and binary files."
+        ),
+        click.option("-w", "--ignore-all-space", is_flag=True, help="Ignore white space in text."),
+        click.option(
+            "--word-diff", is_flag=True, help="Mark the words that changed: [-old-]{+new+}."
+        ),
+        click.option("--name-only", is_flag=True, help="Only list the paths."),
+        click.option(
+            "--name-status", is_flag=True, help="Only list the paths, with the kind of change."
+        ),
+        click.option("--stat", is_flag=True, help="Count the changed lines of each file."),
     ):
         command = asked(command)
     return color_option(command)

@@ -6,6 +6,8 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from itertools import zip_longest
 from typing import Any, TypeVar
 
+import click
+
 from pyvcs.cli.format.colour import Paint
 from pyvcs.cli.format.diff import Form, file_lines
 from pyvcs.cli.format.diffstat import stat_shape
@@ -13,7 +15,6 @@ from pyvcs.cli.format.json import commit_shape
 from pyvcs.cli.format.log_format import formatter
 from pyvcs.cli.format.log_graph import GraphDrawing
 from pyvcs.cli.format.text import commit_lines, counted, names_text
-from pyvcs.cli.parser.command import option
 from pyvcs.cli.terminal.output import clean, write, write_json, write_pieces
 from pyvcs.objects.oid import Oid
 from pyvcs.plumbing.diff import count_lines
@@ -33,12 +34,14 @@ _AT_ONCE = 500
 
 def commit_options(command: Command) -> Command:
     """Add the options `oneline` and `template` of a LogPrinter to a command."""
-    template = option(
+    template = click.option(
         *("--format", "--pretty", "template"),
         metavar="FORMAT",
         help="Print commits in this FORMAT, with git's placeholders: '%h %an: %s'.",
     )
-    oneline = option("--oneline", is_flag=True, help="One line per commit: short id and subject.")
+    oneline = click.option(
+        "--oneline", is_flag=True, help="One line per commit: short id and subject."
+    )
     return oneline(template(command))
 
 

@@ -1,41 +1,99 @@
 """Complete words in a shell, by what they name.
 
-A parameter declares for example `completes="revisions paths"`; the first kind with a match counts.
-The functions get the session and the typed beginning, and return names. Errors, for example outside
-a repository, give none.
+A parameter declares for example `shell_complete=complete("revisions", "paths")`. The functions for
+these kinds get the session and the typed beginning, and return names. Errors, for example
+outside a repository, give none.
 """
 
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Callable, Iterable
 from contextlib import suppress
+from functools import partial
 from typing import TYPE_CHECKING
+
+import click
+from click.shell_completion import BashComplete, CompletionItem, ShellComplete, get_completion_class
 
 from pyvcs.cli.command_list import COMMANDS, TOPICS
 from pyvcs.cli.session import Session
+from pyvcs.cli.terminal.output import write
 from pyvcs.objects.errors import PyvcsError
 from pyvcs.worktree.path_text import from_here
 
 if TYPE_CHECKING:
-    import click
-    from click.shell_completion import CompletionItem
-
     from pyvcs.objects.conflict import Conflict
     from pyvcs.repository import Repository
     from pyvcs.worktree.changes import Change
 
 _BY_THE_SHELL = {"paths": "file", "folders": "dir"}
 
+SHELLS = ("bash", "zsh", "fish")
+VARIABLE = "_PYVCS_COMPLETE"
+"""Environment variable with the request of a shell, such as `bash_complete`."""
+
+
+_SPECIAL = re.compile(r"^~|[^\w@%+=:,./~^-]")
+"""Characters that bash would interpret. zsh and fish escape them by themselves."""
+
+
+def _escaped(found: re.Match[str]) -> str:
+    return f"\\{found[0]}"
+
+
+class _Bash(BashComplete):
+    """Bash splits `main:soup.json` into three words, and replaces only the last one."""
+
+    replaced = ""
+
+    def get_completion_args(self) -> tuple[list[str], str]:
+        args, beginning = super().get_completion_args()
+        words = [*args, beginning]
+        while len(words) > 1 and (words[-1].startswith(":") or words[-2] == ":"):
+            words[-2:] = ["".join(words[-2:])]
+        self.replaced = words[-1][: words[-1].rfind(":") + 1]
+        return words[:-1], words[-1]
+
+    def format_completion(self, item: CompletionItem[str]) -> str:
+        value = item.value.removeprefix(self.replaced)
+        return f"{item.type},{_SPECIAL.sub(_escaped, value) if item.type == 'plain' else value}"
+
+
+def script(root: click.Command, shell: str) -> str:
+    """Return the completion script for a shell."""
+    return _completion(root, shell).source()
+
+
+def answer(root: click.Command, question: str) -> None:
+    """Print the completions. `question` is the value of VARIABLE, such as `bash_complete`."""
+    shell, _, what = question.partition("_")
+    if shell not in SHELLS or what != "complete" or "COMP_WORDS" not in os.environ:
+        return
+    at = os.environ.get("COMP_CWORD", "")  # fish sends the word itself
+    if shell == "fish" or at.isdecimal():
+        write(_completion(root, shell).complete())
+
+
+def _completion(root: click.Command, shell: str) -> ShellComplete:
+    kind = _Bash if shell == "bash" else get_completion_class(shell)
+    assert kind is not None
+    return kind(root, {}, "pyvcs", VARIABLE)
+
 
 def complete(
-    kinds: str, ctx: click.Context, _param: click.Parameter, beginning: str
-) -> list[CompletionItem[str]]:
-    """Return what may follow, in the form that click expects."""
-    from click.shell_completion import CompletionItem
+    *kinds: str,
+) -> Callable[[click.Context, click.Parameter, str], list[CompletionItem[str]]]:
+    """Return a function for `shell_complete`. The first kind of names with a match counts."""
+    return partial(_complete, kinds)
 
+
+def _complete(
+    kinds: Iterable[str], ctx: click.Context, _param: click.Parameter, beginning: str
+) -> list[CompletionItem[str]]:
     session = Session(ctx.find_root().params.get("folder") or ".")
-    for kind in kinds.split():
+    for kind in kinds:
         if kind in _BY_THE_SHELL:
             return [CompletionItem(beginning, type=_BY_THE_SHELL[kind])]
         if kind == "revisions" and ctx.params.get("after") is not None:

@@ -190,25 +190,3 @@ OPTIONS = {
     for option in options.split()
 }
 """Options of git that the command of the same name doesn't have here, or `pyvcs` itself."""
-
-DEFAULTS = {
-    "branch": "--all -a",
-    "cherry-pick": "--no-edit",
-    "commit": "--all -a",
-    "config": "--local",
-    "describe": "--tags",
-    "diff": "--find-renames --patch -M -p -u",
-    "fsck": "--full --strict",
-    "gc": "--aggressive --auto --force",
-    "grep": "--extended-regexp --line-number --perl-regexp -E -P -n",
-    "log": "--abbrev-commit --decorate --find-renames --follow --no-patch -E -M -s",
-    "merge": "--ff --no-edit",
-    "merge-file": "--stdout -p",
-    "remote": "--verbose -v",
-    "restore": "--worktree -W",
-    "revert": "--no-edit",
-    "rev-parse": "--verify",
-    "show": "--find-renames --patch -M -p -u",
-    "sync": "--all --tags",
-}
-"""Options of git for what the command does anyway. They are accepted, and not in the help."""

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import click
 import pytest
 from command_lines import calls, usage_problem
-from house import ROOT
 from reference import every_command, examples
+from terminal import Terminal
 
 import pyvcs
 from pyvcs.cli import exit_codes
-from pyvcs.cli.command_list import COMMANDS, load
+from pyvcs.cli.command_list import COMMANDS
 from pyvcs.cli.main import run
 
 ALL = every_command()
@@ -53,11 +55,6 @@ def test_every_command_and_option_says_what_it_is() -> None:
             assert not is_option or parameter.help, (name, parameter.name)
 
 
-def test_every_command_module_has_a_section() -> None:
-    modules = {path.stem.replace("_", "-") for path in (ROOT / "cli" / "commands").glob("*.py")}
-    assert modules - {"--init--", "git-driver", "git-import", "git-replay"} == {*COMMANDS}
-
-
 @pytest.mark.parametrize("words", [[], ["op"], ["git"], ["bisect"]], ids=str)
 def test_without_a_command_the_help_is_shown(
     words: list[str], capsys: pytest.CaptureFixture[str]
@@ -75,4 +72,13 @@ def test_the_version_is_that_of_the_package(capsys: pytest.CaptureFixture[str]) 
 
 
 def test_the_list_of_commands_has_the_first_line_of_their_help() -> None:
-    assert {name: load(name).summary for name in COMMANDS} == COMMANDS
+    assert {name: ALL[name].short_help for name in COMMANDS} == COMMANDS
+
+
+@pytest.mark.parametrize("folder", [[], ["-C", "."], ["-C", "../work"]])
+def test_a_misuse_says_where_the_usage_is(tmp_path: Path, folder: list[str]) -> None:
+    terminal = Terminal.init(tmp_path / "work")
+    done = terminal.run(*folder, "commit", "-m", "x", "-F", "y", check=False)
+    assert done.code == 2
+    assert "`pyvcs commit --help` explains the command" in done.err
+    assert "use either -m or -F" in done.err

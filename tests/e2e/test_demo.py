@@ -7,7 +7,7 @@ import re
 import pytest
 from terminal import Done, Terminal
 
-from pyvcs.cli.commands.demo import DOCUMENTS
+from pyvcs.cli.commands.help import DOCUMENTS
 
 
 @pytest.fixture(scope="module")

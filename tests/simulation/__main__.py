@@ -28,7 +28,7 @@ def main() -> int:
     add("--shrink", action="store_true", help="the same, with only the steps that a fault needs")
     add("--keep", type=os.path.abspath, metavar="FOLDER", help="leave the replicas there")
     options = parser.parse_args()
-    gc.set_threshold(100_000)  # as the command line does
+    gc.set_threshold(100_000)  # collect less often: the steps make many short-lived objects
     runs = []
     for run in _runs(options.seeds, options):
         runs.append(run)

@@ -13,13 +13,13 @@ from house import ROOT
 from terminal import Terminal
 
 from pyvcs.cli import exit_codes
-from pyvcs.cli.command_list import COMMANDS, TOPICS, load
+from pyvcs.cli.command_list import COMMANDS, TOPICS
 from pyvcs.cli.commands.help import topic_text
 from pyvcs.cli.hooks import HOOKS
-from pyvcs.cli.parser.click_commands import PYVCS
 from pyvcs.cli.parser.git_hints import COMMANDS as GIT_COMMANDS
-from pyvcs.cli.parser.git_hints import DEFAULTS
+from reference import every_command
 from pyvcs.cli.parser.git_hints import OPTIONS as GIT_OPTIONS
+from pyvcs.cli.root import root
 from pyvcs.storage.config import KNOWN_KEYS
 
 
@@ -97,7 +97,7 @@ def test_an_option_of_git_is_answered_with_what_to_type(terminal: Terminal) -> N
         assert done.code == 2
         assert done.err == f"error: there is no option {option}\nhint: {hint}\n"
         check_calls(hint)
-        command = PYVCS if is_global else PYVCS.get_command(click.Context(PYVCS), name)
+        command = root if is_global else root.get_command(click.Context(root), name)
         assert command is not None
         options = {each for parameter in command.params for each in parameter.opts}
         assert {*re.findall(r"`(--?[a-z-]+)", hint)} <= options, hint
@@ -108,12 +108,13 @@ def test_what_git_must_be_told_and_pyvcs_does_anyway_is_accepted(terminal: Termi
     terminal.write("a", "1\n")
     terminal.run("commit", "-am", "first")
     terminal.write("a", "2\n")
+    commands = every_command()
     for name in ("branch", "describe", "diff", "fsck", "log", "remote", "show", "sync"):
-        typed = [name, *DEFAULTS[name].split()]
-        assert terminal.run(*typed, check=False) == terminal.run(name, check=False)
-    for name, options in DEFAULTS.items():
-        own = {spelling for each in load(name).parameters for spelling in each.names}
-        assert own.isdisjoint(options.split()), name
+        hidden = [each.opts[0] for each in commands[name].params if getattr(each, "hidden", False)]
+        assert terminal.run(name, *hidden, check=False) == terminal.run(name, check=False)
+    for name, command in commands.items():
+        spellings = [spelling for each in command.params for spelling in each.opts]
+        assert len(spellings) == len({*spellings}), name
 
 
 def test_what_is_close_is_offered(terminal: Terminal) -> None:

@@ -15,8 +15,8 @@ import click
 import pytest
 from terminal import Terminal
 
-from pyvcs.cli.command_list import COMMANDS, load
-from pyvcs.cli.parser.click_commands import PYVCS
+from pyvcs.cli.command_list import COMMANDS
+from pyvcs.cli.root import root
 
 PROGRAMS = os.fspath(Path(sys.executable).parent)
 
@@ -124,7 +124,7 @@ def test_paths_that_changed_come_first_where_they_are_meant(terminal: Terminal) 
 
 def test_other_shells_and_other_questions(terminal: Terminal) -> None:
     words = asked(terminal, "swi", shell="zsh")
-    assert words == ["plain", "switch", *load("switch").summary.split()]
+    assert words == ["plain", "switch", *COMMANDS["switch"].split()]
     terminal.environ["_PYVCS_COMPLETE"] = "bash_source"
     assert terminal.run("x").out == ""
 
@@ -136,7 +136,7 @@ def test_every_parameter_that_means_something_here_has_choices(
     monkeypatch.chdir(terminal.folder)
     told = {"revision", "revisions", "paths", "arguments", "branch", "branches", "remote"}
     for name in COMMANDS:
-        command = PYVCS.get_command(click.Context(PYVCS), name)
+        command = root.get_command(click.Context(root), name)
         assert command is not None
         parts = command.commands.values() if isinstance(command, click.Group) else [command]
         for part in parts:

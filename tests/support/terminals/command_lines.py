@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 
 import click
 
-from pyvcs.cli.parser.click_commands import PYVCS
+from pyvcs.cli.root import root
 from pyvcs.objects.errors import Usage
 
 _BETWEEN_COMMANDS = {"&&", "||", "|", ";", "&"}
@@ -30,8 +30,8 @@ def calls(line: str) -> Iterator[list[str]]:
 
 def usage_problem(words: Sequence[str]) -> str | None:
     """Why pyvcs does not take these arguments, or None. Nothing is run."""
-    command: click.Command = PYVCS
-    context, rest = click.Context(PYVCS, info_name="pyvcs"), list(words)
+    command: click.Command = root
+    context, rest = click.Context(root, info_name="pyvcs"), list(words)
     try:
         while isinstance(command, click.Group):
             _, rest, _ = command.make_parser(context).parse_args(rest)

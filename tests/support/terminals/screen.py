@@ -11,7 +11,9 @@ from typing import NoReturn
 
 from terminal import Done, Terminal, plain_call
 
-from pyvcs.cli.command_list import COMMANDS, load
+import click
+from pyvcs.cli.command_list import COMMANDS
+from pyvcs.cli.root import root
 from pyvcs.cli.main import main
 
 EXIT_BROKEN = 99
@@ -38,7 +40,7 @@ class Screen(Terminal):
         words = plain_call(command)
         if words is not None:
             for name in COMMANDS:
-                load(name)
+                root.get_command(click.Context(root), name)
         process, ours = pty.fork()
         if process == 0:
             self._become(command, words)

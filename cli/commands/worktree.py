@@ -1,9 +1,11 @@
-"""`pyvcs status`."""
+"""`pyvcs status`, `restore`, `mv` and `rm`: the files of the working tree."""
 
 from __future__ import annotations
 
 import os
 from collections.abc import Collection, Iterator
+
+import click
 
 from pyvcs.cli.format.colour import Paint, paint_for
 from pyvcs.cli.format.json import status_shape
@@ -11,16 +13,23 @@ from pyvcs.cli.format.status_porcelain import porcelain_lines, porcelain_path
 from pyvcs.cli.format.text import (
     conflict_lines,
     counted,
+    kept_note,
     orphaned_line,
     skipped_lines,
     waiting_line,
 )
-from pyvcs.cli.parser.command import argument, command, option
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.parameters import (
+    git_defaults,
+    quiet_option,
+)
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write, write_json, write_pieces
 from pyvcs.merge.canonical import MAX_HEADS
 from pyvcs.plumbing.remote_tracking import Standing, standings
 from pyvcs.plumbing.remotes import DEFAULT_REMOTE
+from pyvcs.porcelain.mv import move
+from pyvcs.porcelain.rm import remove
 from pyvcs.porcelain.status import Status
 from pyvcs.worktree.changes import Change
 from pyvcs.worktree.path_text import path_text
@@ -29,15 +38,20 @@ _MAX_UNAVAILABLE = 10
 """Files to list that can't be checked out."""
 
 
-@command("status")
-@argument("paths", nargs=-1, metavar="[PATH]...", completes="paths")
-@option("-s", "--short", is_flag=True, help="Print one line per path, like git.")
-@option(
+@click.command("status")
+@click.argument("paths", nargs=-1, metavar="[PATH]...", shell_complete=complete("paths"))
+@click.option("-s", "--short", is_flag=True, help="Print one line per path, like git.")
+@click.option(
     "--porcelain", is_flag=True, help="Print one line per path, in a stable format for scripts."
 )
-@option("-b", "--branch", is_flag=True, help="With --short or --porcelain: print the branch first.")
-@option("-z", "nul", is_flag=True, help="With --porcelain: end lines with NUL, and quote nothing.")
-@option("--json", "as_json", is_flag=True, help="Print everything as JSON.")
+@click.option(
+    "-b", "--branch", is_flag=True, help="With --short or --porcelain: print the branch first."
+)
+@click.option(
+    "-z", "nul", is_flag=True, help="With --porcelain: end lines with NUL, and quote nothing."
+)
+@click.option("--json", "as_json", is_flag=True, help="Print everything as JSON.")
+@click.pass_obj
 def status(
     session: Session,
     paths: tuple[str, ...],
@@ -163,3 +177,80 @@ def _change_lines(
         yield title
     for change in changes:
         yield f"  {paint(style, change.kind.value)} {path_text(change.path)}"
+
+
+@click.command("restore")
+@click.argument(
+    "paths", nargs=-1, required=True, metavar="PATH...", shell_complete=complete("changed", "paths")
+)
+@click.option(
+    "-s",
+    "--source",
+    "--from",
+    "revision",
+    metavar="REV",
+    help="The commit to take them from (default: HEAD).",
+    shell_complete=complete("revisions"),
+)
+@quiet_option
+@git_defaults("--worktree", "-W")
+@click.pass_obj
+def restore(session: Session, paths: tuple[str, ...], revision: str | None) -> None:
+    """Restore files from a commit (by default HEAD).
+
+    Uncommitted edits are saved first, and you are told how to get them back. New files are only
+    removed (and saved) if you name them.
+
+    \b
+    Example:
+      pyvcs restore --source HEAD~1 settings.json
+    """
+    from pyvcs.porcelain.restore import restore
+
+    done = restore(session.repository, session.paths(paths), revision=revision or "HEAD")
+    for file in done:
+        word = "removed" if file.removed else "restored"
+        write(f"{word} {path_text(file.path)}{kept_note(file.kept)}")
+
+
+@click.command("mv")
+@click.argument(
+    "sources", nargs=-1, required=True, metavar="PATH...", shell_complete=complete("paths")
+)
+@click.argument("target", metavar="TARGET", shell_complete=complete("paths"))
+@click.pass_obj
+def mv(session: Session, sources: tuple[str, ...], target: str) -> None:
+    """Move or rename files and folders.
+
+    TARGET is an existing folder, or a new path; no file is overwritten. You can also move files
+    with any other tool: a commit recognizes renames. `pyvcs undo` moves them back.
+
+    \b
+    Example:
+      pyvcs mv menu.json menus/spring.json
+    """
+    for old, new in move(session.repository, session.paths(sources), session.path(target)):
+        write(f"moved {path_text(old)} to {path_text(new)}")
+
+
+@click.command("rm")
+@click.argument(
+    "paths", nargs=-1, required=True, metavar="PATH...", shell_complete=complete("paths")
+)
+@click.option("-r", "recursive", is_flag=True, help="Remove folders, too.")
+@click.option("-f", "--force", is_flag=True, help="Remove edited files, too; the edits are saved.")
+@quiet_option
+@click.pass_obj
+def rm(session: Session, paths: tuple[str, ...], recursive: bool, force: bool) -> None:
+    """Remove files from the working tree.
+
+    Files with uncommitted edits are kept, unless you use --force. You can also delete files
+    with any other tool: the next commit records it. `pyvcs undo` brings them back.
+
+    \b
+    Example:
+      pyvcs rm old.json
+    """
+    done = remove(session.repository, session.paths(paths), recursive=recursive, force=force)
+    for file in done:
+        write(f"removed {path_text(file.path)}{kept_note(file.kept)}")

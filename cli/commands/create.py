@@ -1,0 +1,91 @@
+"""`pyvcs init` and `clone`: create a repository."""
+
+from __future__ import annotations
+
+import os
+
+import click
+
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.parameters import (
+    quiet_option,
+)
+from pyvcs.cli.session import Session
+from pyvcs.cli.terminal.output import info, write
+from pyvcs.plumbing.remote_tracking import lost_branches, lost_there
+from pyvcs.plumbing.remotes import DEFAULT_REMOTE, is_url
+from pyvcs.repository import Repository
+from pyvcs.storage.config import Config
+
+
+@click.command("init")
+@click.argument("directory", required=False, shell_complete=complete("folders"))
+@click.option("--bare", is_flag=True, help="Don't create a working tree.")
+@click.option("--folder", is_flag=True, help="Create a plain folder to sync through.")
+@click.option(
+    "-b", "--initial-branch", metavar="NAME", help="The name of the first branch (default: main)."
+)
+@quiet_option
+@click.pass_obj
+def init(
+    session: Session,
+    directory: str | None,
+    bare: bool,
+    folder: bool,
+    initial_branch: str | None,
+) -> None:
+    """Create a repository, here or in DIRECTORY.
+
+    With --folder, create a plain folder that replicas can `pyvcs sync` through. Any tool may
+    copy it: put it on a USB stick, on a network disk, or in Syncthing or Dropbox.
+
+    \b
+    Example:
+      pyvcs init notes
+    """
+    path = os.path.normpath(session.beside(directory or os.curdir))
+    if folder:
+        from pyvcs.sync.transports.folder import Folder
+
+        write(f"Created a folder to sync through in {Folder.make(path).root}")
+        return
+    branch = initial_branch or str(Config.load(None, os.environ).get("init.branch") or "main")
+    repository = Repository.init(path, branch=branch, bare=bare)
+    assert repository.location is not None
+    write(f"Created an empty repository in {os.fsdecode(repository.location.folder)}")
+
+
+@click.command("clone")
+@click.argument("source", shell_complete=complete("folders"))
+@click.argument("directory", required=False, shell_complete=complete("folders"))
+@click.option("--bare", is_flag=True, help="Don't create a working tree.")
+@quiet_option
+@click.pass_obj
+def clone(session: Session, source: str, directory: str | None, bare: bool) -> None:
+    """Copy a repository, with its full history and all branches.
+
+    SOURCE is a repository, a place in object storage, a plain folder or a bundle. The clone has
+    SOURCE as its remote `origin`, unless it is a bundle.
+
+    \b
+    Example:
+      pyvcs clone ../notes my-notes
+    """
+    source = source if is_url(source) else session.beside(source)
+    place = source.partition("?")[0] if is_url(source) else source
+    target = directory or os.path.basename(os.path.abspath(place))
+    path = session.beside(target)
+    session.catch_up(source)
+    repository = Repository.clone(
+        source,
+        path,
+        bare=bare,
+        token=session.token,
+        progress=session.progress,
+        may_fork=True,
+    )
+    assert repository.location is not None
+    folder = os.fsdecode(repository.location.root or repository.location.folder)
+    if lost := lost_branches(repository, DEFAULT_REMOTE):
+        info(f"warning: {lost_there(lost)}")
+    write(f"Cloned into {folder}")

@@ -1,0 +1,341 @@
+"""`pyvcs git import`, `pull`, `export`, `push` and `replay`: the history of git repositories."""
+
+from __future__ import annotations
+
+import os
+import shutil
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import replace
+from typing import Literal
+
+import click
+
+from pyvcs.cli.format.text import counted, some_paths
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.parameters import (
+    number,
+)
+from pyvcs.cli.session import Session
+from pyvcs.cli.terminal.output import info, write, write_json, write_notes
+from pyvcs.git.colocated.adopt import adopt, init_in_git
+from pyvcs.git.import_history import Imported, import_git
+from pyvcs.git.mirror import fetched, opened
+from pyvcs.git.replay_history import Replays, replay_git
+from pyvcs.git.replay_merge import Replayed, Verdict
+from pyvcs.git.run_git import worktree_of
+from pyvcs.objects.errors import NotARepository, PyvcsError, Refused
+from pyvcs.plumbing.check_out_clone import check_out_clone
+from pyvcs.plumbing.update_worktree import update_worktree
+from pyvcs.repository import Repository
+from pyvcs.storage.location import FOLDER
+from pyvcs.worktree.path_text import quoted_path
+
+chosen_branches = click.option(
+    "--branch",
+    "branches",
+    multiple=True,
+    metavar="NAME",
+    help="Only this branch (can be repeated).",
+    shell_complete=complete("branches"),
+)
+
+allow_unrelated_histories = click.option(
+    "--allow-unrelated-histories",
+    "allow_unrelated",
+    is_flag=True,
+    help="Import even if there is no common commit.",
+)
+
+
+@click.command("import")
+@click.argument("source")
+@click.argument("directory", required=False, shell_complete=complete("folders"))
+@chosen_branches
+@allow_unrelated_histories
+@click.pass_obj
+def import_(
+    session: Session,
+    source: str,
+    directory: str | None,
+    branches: tuple[str, ...],
+    allow_unrelated: bool,
+) -> None:
+    """Import a git repository, with its full history.
+
+    SOURCE is a folder, or a URL that git understands. DIRECTORY is the repository to import
+    into (by default the current one), and is created if necessary. In a git repository,
+    `pyvcs git import .` lets you use both in the same folder: each sees what the other does.
+    Your files stay as they are.
+
+    Import again to get new commits. Commits get the same ids on every machine, so people who
+    import the same history can sync. You can also use git's commit ids. See
+    docs/formats/git.md for details.
+
+    \b
+    Example:
+      pyvcs git import ../project project
+    """
+    place = session.git_source(source)
+    with (
+        opened(place) as git,  # before creating a folder, in case the name is wrong
+        _import_target(session, place, directory) as (repository, state),
+        repository.ref_store.one_command(),
+    ):
+        imported = import_git(repository, git, branches=branches, allow_unrelated=allow_unrelated)
+        if state == "adopted":
+            imported = replace(imported, notes=(*imported.notes, *adopt(repository)))
+        else:
+            _follow(repository, is_new=state == "new")
+    _report(imported)
+
+
+@click.command("pull")
+@click.argument("url")
+@chosen_branches
+@allow_unrelated_histories
+@click.pass_obj
+def pull(session: Session, url: str, branches: tuple[str, ...], allow_unrelated: bool) -> None:
+    """Fetch from a git server, and merge."""
+    repository = session.repository
+    git = fetched(repository, session.git_source(url))
+    with repository.ref_store.one_command():
+        imported = import_git(repository, git, branches=branches, allow_unrelated=allow_unrelated)
+        _follow(repository, is_new=False)
+    _report(imported)
+
+
+@contextmanager
+def _import_target(
+    session: Session, source: str, directory: str | None
+) -> Iterator[tuple[Repository, Literal["old", "new", "adopted"]]]:
+    """Yield the repository to import into, and how it was found.
+
+    Without a directory, use the git working tree that the command runs in, or else the current
+    repository. The kind is "new" for a new repository, "adopted" if it is in git's working tree. If
+    the import fails before it stores anything, a new repository is removed again.
+    """
+    top = worktree_of(source)
+    if directory is not None:
+        folder = session.beside(directory)
+    elif top is not None and _is_inside(session.folder, top):
+        folder = top
+    else:
+        yield session.repository, "old"
+        return
+    is_adopted = top is not None and os.path.realpath(folder) == os.path.realpath(top)
+    known = _opened(session, folder)
+    if known is not None and not (is_adopted and _is_unfinished(known)):
+        yield known, "old"
+        return
+    there = os.path.isdir(folder)
+    if there and {*os.listdir(folder)} - {os.fsdecode(FOLDER)} and not is_adopted:
+        raise Refused(f"{folder} is not empty", hint="import into a new folder")
+    made = init_in_git(Repository, folder) if is_adopted else Repository.init(folder)
+    repository = session.with_progress(made)
+    try:
+        yield repository, "adopted" if is_adopted else "new"
+    except PyvcsError:
+        is_useless = (is_adopted and known is None) or not repository.store.packs
+        if repository.location is not None and is_useless:
+            shutil.rmtree(repository.location.folder if there else folder)
+        raise
+
+
+def _opened(session: Session, folder: str) -> Repository | None:
+    with suppress(NotARepository):
+        return session.use(Repository.open(folder, search=False))
+    return None
+
+
+def _is_unfinished(repository: Repository) -> bool:
+    """Return whether a repository is empty, or an import into it was interrupted."""
+    location = repository.location
+    return not repository.refs.tips or (location is not None and location.is_half_imported)
+
+
+def _is_inside(folder: str, top: str) -> bool:
+    top = os.path.realpath(top)
+    return os.path.commonpath([os.path.realpath(folder), top]) == top
+
+
+def _follow(repository: Repository, *, is_new: bool) -> None:
+    if is_new:
+        check_out_clone(repository)
+        return
+    in_the_way = update_worktree(repository).in_the_way
+    if in_the_way:
+        info(f"hint: your files were not updated, because of edits in {some_paths(in_the_way)}")
+
+
+def _report(imported: Imported) -> None:
+    commits = counted(imported.commits, "commit")
+    branches, tags = len(imported.branches), len(imported.tags)
+    write(f"imported {commits}, {counted(branches, 'branch')}, {counted(tags, 'tag')}")
+    write_notes(imported.notes)
+
+
+@click.command("export")
+@click.argument("directory", shell_complete=complete("folders"))
+@chosen_branches
+@click.pass_obj
+def export(session: Session, directory: str, branches: tuple[str, ...]) -> None:
+    """Export branches and tags to a git repository.
+
+    DIRECTORY is created if necessary. Imported commits get their original git ids back. A
+    branch with several heads is exported as one merge commit, the same from every replica.
+    Export again to add new commits.
+    """
+    from pyvcs.git.export_history import export_git
+    from pyvcs.git.run_git import GitRepository
+
+    target = GitRepository.init(session.beside(directory))
+    exported = export_git(session.repository, target, branches=branches)
+    write(f"exported {counted(exported.commits, 'commit')}, {counted(len(exported.refs), 'ref')}")
+    write_notes(exported.notes)
+
+
+@click.command("push")
+@click.argument("url")
+@chosen_branches
+@click.pass_obj
+def push(session: Session, url: str, branches: tuple[str, ...]) -> None:
+    """Push branches and tags to a git server.
+
+    If the server has commits that you don't have, pull first.
+    """
+    from pyvcs.git.export_history import export_git
+    from pyvcs.git.mirror import mirror_of, pushed
+
+    repository = session.repository
+    git = mirror_of(repository)
+    exported = export_git(repository, git, branches=branches)
+    pushed(git, session.git_source(url), exported.refs)
+    write(f"pushed {counted(len(exported.refs), 'ref')}")
+    write_notes(exported.notes)
+
+
+_SHOWN = 10
+"""Merges to list for each verdict; `--json` lists all."""
+
+
+@click.command("replay")
+@click.argument("source")
+@click.option("--limit", type=number(1), help="Only the newest N merges.")
+@click.option(
+    "--text", "is_text_only", is_flag=True, help="Merge all files as text, including JSON."
+)
+@click.option(
+    "--jobs", type=number(1, 256), help="Number of processes (default: one per processor)."
+)
+@click.option("--json", "as_json", is_flag=True, help="Print the full report as JSON.")
+@click.pass_obj
+def replay(
+    session: Session,
+    source: str,
+    limit: int | None,
+    is_text_only: bool,
+    jobs: int | None,
+    as_json: bool,
+) -> None:
+    """Repeat the merges of a git history, and compare with git.
+
+    SOURCE is a folder, or a URL that git understands; it is only read. Every merge of two
+    parents is repeated with `git merge-tree` (git 2.38 or later) and with pyvcs, and both
+    results are compared with the commit. So you see how many conflicts pyvcs would have avoided.
+
+    \b
+    Example:
+      pyvcs git replay ../project --limit 500
+    """
+    with opened(session.git_source(source)) as git:
+        found = replay_git(
+            git,
+            limit=limit,
+            is_text_only=is_text_only,
+            jobs=jobs or os.cpu_count() or 1,
+            progress=session.progress,
+        )
+    if as_json:
+        write_json(_document(found, is_text_only=is_text_only))
+        return
+    for line in _report_replay(found):
+        write(line)
+
+
+def _document(found: Replays, *, is_text_only: bool) -> dict[str, object]:
+    return {
+        "git": found.version,
+        "rules": "text" if is_text_only else "json",
+        "counts": {verdict.value: found.counts[verdict] for verdict in Verdict},
+        "as_committed": {verdict.value: found.as_committed[verdict] for verdict in Verdict},
+        "time": {"pyvcs": found.ours._asdict(), "git": found.git._asdict()},
+        "merges": [_merge(one) for one in found.notable],
+    }
+
+
+def _merge(one: Replayed) -> dict[str, object]:
+    return {
+        "commit": one.commit,
+        "verdict": one.verdict.value,
+        "as_committed": one.is_as_committed,
+        "paths": [os.fsdecode(path) for path in one.paths],
+        "conflicts": [
+            {"kind": kind, "path": os.fsdecode(path), "pointer": pointer}
+            for kind, path, pointer in one.conflicts
+        ],
+        "time": {"pyvcs": one.ours._asdict(), "git": one.git._asdict()},
+        "why": one.why or None,
+    }
+
+
+def _report_replay(found: Replays) -> Iterator[str]:
+    """Yield the report as text."""
+    words = {
+        Verdict.EQUAL: "clean with both, same result",
+        Verdict.DIFFERENT: "clean with both, different results",
+        Verdict.ONLY_PYVCS: "conflict with git, clean with pyvcs",
+        Verdict.ONLY_GIT: "clean with git, conflict with pyvcs",
+        Verdict.NEITHER: "conflict with both",
+        Verdict.NOT_JUDGED: "not compared",
+    }
+    if not found.counts.total():
+        yield "this history has no merges to compare"
+        return
+    yield f"{counted(found.counts.total(), 'merge')}, repeated with git {found.version} and pyvcs:"
+    for verdict, said in words.items():
+        if found.counts[verdict]:
+            yield f"{found.counts[verdict]:8,}  {said}{_committed(found, verdict)}"
+    yield from _gain(found)
+    for verdict in (Verdict.ONLY_PYVCS, Verdict.ONLY_GIT, Verdict.DIFFERENT, Verdict.NOT_JUDGED):
+        listed = [one for one in found.notable if one.verdict is verdict]
+        if listed:
+            yield f"\n{words[verdict]}:"
+            yield from map(_line, listed[:_SHOWN])
+            if len(listed) > _SHOWN:
+                yield f"  and {len(listed) - _SHOWN:,} more (see --json)"
+
+
+def _committed(found: Replays, verdict: Verdict) -> str:
+    same = found.as_committed[verdict]
+    return f", {same:,} of them exactly as committed" if same else ""
+
+
+def _gain(found: Replays) -> Iterator[str]:
+    """Yield the summary: how many conflicts pyvcs avoids, and the time of a merge."""
+    if not found.judged:
+        return
+    both, fewer = found.counts[Verdict.NEITHER], found.counts[Verdict.ONLY_PYVCS]
+    left = both + fewer
+    if left:
+        share = f"{fewer:,} ({100 * fewer / left:.1f} %)"
+        yield f"conflicts with git: {left:,}; of those, pyvcs merges cleanly: {share}"
+    here, there = (1000 * spent.wall / found.judged for spent in (found.ours, found.git))
+    yield f"mean time of a merge: {here:.1f} ms with pyvcs, {there:.1f} ms with git"
+
+
+def _line(one: Replayed) -> str:
+    paths = one.paths or tuple(dict.fromkeys(path for _, path, _ in one.conflicts))
+    shown = " ".join(map(quoted_path, paths[:3])) + (" ..." if len(paths) > 3 else "")
+    told = "" if one.is_as_committed is not True else "  (as committed)"
+    return f"  {one.commit[:12]}  {one.why or shown}{told}"

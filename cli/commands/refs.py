@@ -1,0 +1,324 @@
+"""`pyvcs branch`, `switch` and `tag`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from fnmatch import fnmatchcase
+
+import click
+
+from pyvcs.cli.format.json import Shape
+from pyvcs.cli.format.text import counted
+from pyvcs.cli.hooks import telling_of_moves
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.parameters import (
+    git_defaults,
+    quiet_option,
+)
+from pyvcs.cli.session import Session
+from pyvcs.cli.terminal.output import info, write, write_json
+from pyvcs.objects.errors import Corrupt, ObjectMissing, Usage, WouldOverwrite
+from pyvcs.objects.oid import Oid
+from pyvcs.plumbing.revision import previous_branch
+from pyvcs.porcelain.branch import create_branch, delete_branch, rename_branch
+from pyvcs.porcelain.tag import TagEntry, create_tag, delete_tag, tags
+from pyvcs.repository import Repository
+
+
+@click.command("branch")
+@click.argument(
+    "names", nargs=-1, metavar="[NAME] [START]", shell_complete=complete("branches", "revisions")
+)
+@click.option("-d", "--delete", is_flag=True, help="Delete one or more branches.")
+@click.option("-m", "--move", is_flag=True, help="Rename the branch; arguments: [OLD] NEW.")
+@click.option("-v", "--verbose", is_flag=True, help="Show the subject of each tip.")
+@click.option(
+    "--merged/--no-merged",
+    default=None,
+    help="List the branches that are merged into NAME (or HEAD), or those that are not.",
+)
+@click.option(
+    "--contains",
+    metavar="REV",
+    shell_complete=complete("revisions"),
+    help="List the branches with REV.",
+)
+@click.option("--show-current", is_flag=True, help="Print the name of the current branch.")
+@quiet_option
+@click.option("--json", "as_json", is_flag=True, help="Print the branches as JSON.")
+@git_defaults("--all", "-a")
+@click.pass_obj
+def branch(
+    session: Session,
+    names: tuple[str, ...],
+    delete: bool,
+    move: bool,
+    verbose: bool,
+    merged: bool | None,
+    contains: str | None,
+    show_current: bool,
+    as_json: bool,
+) -> None:
+    """List, create, rename or delete branches.
+
+    NAME is created at START (HEAD by default). Deletions and renames are synced. If someone
+    commits to a branch before they receive its deletion, the branch comes back with only these
+    commits.
+
+    \b
+    Example:
+      pyvcs branch topic main~2
+      pyvcs branch --move topic done
+    """
+    repository = session.repository
+    if delete and not move:
+        _delete_branches(repository, names, as_json)
+        return
+    if len(names) > 2:
+        raise Usage("give only a NAME and a START")
+    name, start = (*names, None, None)[:2]
+    if move:
+        _rename_branch(repository, name, start, delete, as_json)
+    elif merged is not None:
+        is_ancestor, target = repository.history.is_ancestor, repository.resolve(name or "HEAD")
+        _list_branches(repository, verbose, as_json, lambda tip: is_ancestor(tip, target) is merged)
+    elif contains is not None:
+        is_ancestor, commit = repository.history.is_ancestor, repository.resolve(contains)
+        _list_branches(repository, verbose, as_json, lambda tip: is_ancestor(commit, tip))
+    elif show_current:
+        write(repository.refs.position.branch or "")
+    elif name is not None:
+        _create_branch(repository, name, start or "HEAD", as_json)
+    else:
+        _list_branches(repository, verbose, as_json)
+
+
+def _create_branch(repository: Repository, name: str, start: str, as_json: bool) -> None:
+    tip = create_branch(repository, name, start)
+    if as_json:
+        write_json({"name": name, "tip": str(tip), "deleted": False})
+    else:
+        write(f"Created branch {name} at {tip.short()}")
+
+
+def _delete_branches(repository: Repository, names: Sequence[str], as_json: bool) -> None:
+    if not names:
+        raise Usage("name the branch to delete")
+    for name in names:
+        tip = delete_branch(repository, name)
+        if as_json:
+            write_json({"name": name, "tip": str(tip), "deleted": True})
+        else:
+            write(f"Deleted branch {name} (it was {tip.short()})")
+
+
+def _rename_branch(
+    repository: Repository, name: str | None, start: str | None, delete: bool, as_json: bool
+) -> None:
+    if name is None or delete:
+        raise Usage("--move takes [OLD] NEW, and no --delete")
+    old, new = (name, start) if start else (repository.refs.position.branch, name)
+    if old is None:
+        raise Usage("you are not on a branch; name the one to rename")
+    tip = rename_branch(repository, old, new)
+    if as_json:
+        write_json({"name": new, "tip": None if tip is None else str(tip), "before": old})
+    else:
+        write(f"Renamed branch {old} to {new}")
+
+
+def _list_branches(
+    repository: Repository,
+    verbose: bool,
+    as_json: bool,
+    is_shown: Callable[[Oid], bool] = lambda _tip: True,
+) -> None:
+    refs = repository.refs
+    current = refs.position.branch
+    names = [name for name in refs.live_branches() if is_shown(refs.tips[name])]
+    if as_json:
+        write_json(
+            [
+                {
+                    "name": name,
+                    "tip": str(refs.tips[name]),
+                    "heads": [str(oid) for oid in refs.branch(name).oids],
+                    "current": name == current,
+                }
+                for name in names
+            ]
+        )
+        return
+    for name in names:
+        heads = len(refs.branch(name).oids)
+        siblings = f" ({heads} heads)" if heads > 1 else ""
+        subject = f" {_subject(repository, refs.tips[name])}" if verbose else ""
+        mark = "*" if name == current else " "
+        write(f"{mark} {name} {refs.tips[name].short()}{siblings}{subject}")
+
+
+def _subject(repository: Repository, tip: Oid) -> str:
+    """Return the subject of a commit. If it is damaged, the other branches are still listed."""
+    try:
+        return repository.store.commit(tip).subject
+    except (Corrupt, ObjectMissing) as error:
+        return f"(error: {error.message})"
+
+
+@click.command("switch")
+@click.argument("name", required=False, shell_complete=complete("branches"))
+@click.argument("start", required=False, shell_complete=complete("revisions"))
+@click.option("-c", "--create", is_flag=True, help="Create the branch NAME at START.")
+@click.option("-C", "--force-create", is_flag=True, help="Like -c, but replace NAME if it exists.")
+@click.option("-d", "--detach", is_flag=True, help="Check out the commit NAME, without a branch.")
+@click.option("-m", "--merge", is_flag=True, help="Merge your edits, if there is no conflict.")
+@quiet_option
+@click.pass_obj
+def switch(
+    session: Session,
+    name: str | None,
+    start: str | None,
+    create: bool,
+    force_create: bool,
+    detach: bool,
+    merge: bool,
+) -> None:
+    """Switch to another branch, and update your files.
+
+    `-` is the branch that you were on before. Without NAME, update your files to the tip of the
+    current branch, if a sync has moved it. Uncommitted edits are kept. If the switch would have
+    to change files that you edited, it fails; with --merge, it merges your edits if there is no
+    conflict.
+
+    \b
+    Example:
+      pyvcs switch --create topic
+    """
+    from pyvcs.porcelain.switch import commits_left_behind, switch
+
+    repository = session.repository
+    create = create or force_create
+    start = start or "HEAD"
+    name = previous_branch(repository) if name in ("-", "@{-1}") else name
+    if (create and detach) or (start != "HEAD" and not create):
+        raise Usage("use START only with --create, and --create without --detach")
+    left = repository.refs.position
+    name = left.branch if name is None else name
+    if name is None:
+        raise Usage("you are not on a branch; name one")
+    try:
+        with telling_of_moves(session, "post-checkout"):
+            oid = switch(
+                repository,
+                name,
+                create=create,
+                force=force_create,
+                detach=detach,
+                start=start,
+                merge=merge,
+            )
+    except WouldOverwrite as error:
+        if merge:
+            error.hint = f"they conflict with {name}; {error.hint}"
+        else:
+            error.hint = f"{error.hint}; or use --merge to take your edits along"
+        raise
+    if detach:
+        assert oid is not None
+        write(f"Detached at {oid.short()}")
+    else:
+        write(f"On branch {name}" + ("" if oid is None else f" at {oid.short()}"))
+    if left.commit is not None and (count := commits_left_behind(repository, left)):
+        info(
+            f"hint: you leave {counted(count, 'commit')} on no branch;"
+            f" `pyvcs branch NAME {left.commit.short()}` keeps it"
+        )
+
+
+@click.command("tag")
+@click.argument(
+    "names", nargs=-1, metavar="[NAME] [REVISION]", shell_complete=complete("tags", "revisions")
+)
+@click.option("-m", "--message", metavar="MSG", help="Create an annotated tag with this message.")
+@click.option("-f", "--force", is_flag=True, help="Replace the tag if it exists.")
+@click.option("-d", "--delete", is_flag=True, help="Delete one or more tags.")
+@click.option(
+    "-l",
+    "--list",
+    "only_list",
+    is_flag=True,
+    help="List all tags, or those that match NAME (v1.*).",
+)
+@click.option("-a", "--annotate", is_flag=True, help="Create an annotated tag; needs -m.")
+@click.option("--json", "as_json", is_flag=True, help="Print the tags as JSON.")
+@click.pass_obj
+def tag(
+    session: Session,
+    names: tuple[str, ...],
+    message: str | None,
+    force: bool,
+    delete: bool,
+    only_list: bool,
+    annotate: bool,
+    as_json: bool,
+) -> None:
+    """List, create or delete tags.
+
+    NAME is created at REVISION (HEAD by default). Tags are synced. If two people set the same
+    tag to different commits, both are listed, and you can't use the tag until someone sets it
+    with --force.
+
+    \b
+    Example:
+      pyvcs tag v1.0 main~2
+    """
+    if delete and (not names or message or force):
+        raise Usage("--delete takes names, and nothing else")
+    if len(names) > 2 and not delete:
+        raise Usage("give only a NAME and a REVISION")
+    name, revision = (*names, None, None)[:2]
+    if only_list and (revision or message or force):
+        raise Usage("--list takes a pattern of names, and nothing else")
+    if name is None and (message or force):
+        raise Usage("give the tag a NAME")
+    if annotate and message is None:
+        raise Usage("give the tag a message with -m")
+    repository = session.repository
+    if name is None or only_list:
+        _list_tags([tag for tag in tags(repository) if fnmatchcase(tag.name, name or "*")], as_json)
+    elif delete:
+        for each in names:
+            _delete_tags(repository, each, as_json)
+    else:
+        made = create_tag(repository, name, revision or "HEAD", message=message, force=force)
+        if as_json:
+            write_json(_tag_shape(made))
+        else:
+            write(f"Tagged {made.targets[0].short()} as {name}")
+
+
+def _delete_tags(repository: Repository, name: str, as_json: bool) -> None:
+    heads = delete_tag(repository, name)
+    if as_json:
+        write_json({"name": name, "heads": [str(oid) for oid in heads], "deleted": True})
+    else:
+        write(f"Deleted tag {name} (it was {', '.join(oid.short() for oid in heads)})")
+
+
+def _list_tags(found: list[TagEntry], as_json: bool) -> None:
+    if as_json:
+        write_json([_tag_shape(tag) for tag in found])
+        return
+    for tag in found:
+        commits = ", ".join(oid.short() for oid in dict.fromkeys(tag.targets))
+        note = "" if tag.is_settled else f" (choose one: pyvcs tag --force {tag.name} COMMIT)"
+        write(f"{tag.name} {commits}{note}")
+
+
+def _tag_shape(tag: TagEntry) -> Shape:
+    return {
+        "name": tag.name,
+        "heads": [str(oid) for oid in tag.heads],
+        "targets": [str(oid) for oid in tag.targets],
+        "message": tag.message,
+    }
