@@ -10,6 +10,7 @@ import click
 import pytest
 from command_lines import usage_problem
 from house import ROOT
+from reference import every_command
 from terminal import Terminal
 
 from pyvcs.cli import exit_codes
@@ -17,7 +18,6 @@ from pyvcs.cli.command_list import COMMANDS, TOPICS
 from pyvcs.cli.commands.help import topic_text
 from pyvcs.cli.hooks import HOOKS
 from pyvcs.cli.parser.git_hints import COMMANDS as GIT_COMMANDS
-from reference import every_command
 from pyvcs.cli.parser.git_hints import OPTIONS as GIT_OPTIONS
 from pyvcs.cli.root import root
 from pyvcs.storage.config import KNOWN_KEYS

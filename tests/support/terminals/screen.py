@@ -9,12 +9,12 @@ import sys
 from pathlib import Path
 from typing import NoReturn
 
+import click
 from terminal import Done, Terminal, plain_call
 
-import click
 from pyvcs.cli.command_list import COMMANDS
-from pyvcs.cli.root import root
 from pyvcs.cli.main import main
+from pyvcs.cli.root import root
 
 EXIT_BROKEN = 99
 
