@@ -7,7 +7,6 @@ from collections.abc import Mapping
 
 import click
 
-from pyvcs.cli.choose_changes import choose_changes
 from pyvcs.cli.commit_message import given_message, keep_message, last_message, written_message
 from pyvcs.cli.format.json import commit_shape
 from pyvcs.cli.format.text import counted, orphaned_line, skipped_lines, waiting_line
@@ -18,7 +17,7 @@ from pyvcs.cli.parser.parameters import (
     git_defaults,
     quiet_option,
 )
-from pyvcs.cli.review_changes import review_changes, summary
+from pyvcs.cli.review_changes import choose_changes, review_changes, summary
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.merge.json.value import NotJson, parse_json

@@ -9,7 +9,6 @@ from functools import partial
 
 import click
 
-from pyvcs.cli.accept_suggestions import accept_suggested
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.conflict import advice, open_conflict_shape, side_line, side_lines
 from pyvcs.cli.format.json import conflict_shape
@@ -20,6 +19,7 @@ from pyvcs.cli.parser.parameters import (
     number,
 )
 from pyvcs.cli.session import Session
+from pyvcs.cli.suggestions import accept_suggested
 from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.conflicts.answers import text_with_side, value_with_side
 from pyvcs.conflicts.edited_files import has_markers

@@ -11,7 +11,7 @@ from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.colour import paint_for
 from pyvcs.cli.format.diff import Form, file_diff_shape, form_options, print_files
 from pyvcs.cli.format.json import Shape, commit_shape, conflict_shape
-from pyvcs.cli.format.log_printer import LogPrinter, commit_options
+from pyvcs.cli.format.log import LogPrinter, commit_options
 from pyvcs.cli.format.text import conflict_lines, time_text
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import (

@@ -16,7 +16,7 @@ from pyvcs.cli.format.colour import Paint, color_option, paint_for
 from pyvcs.cli.format.diff import Form, form_options
 from pyvcs.cli.format.json import Shape, identity_shape, path_shape, time_shape
 from pyvcs.cli.format.json_changes import value_text
-from pyvcs.cli.format.log_printer import LogPrinter, commit_options
+from pyvcs.cli.format.log import LogPrinter, commit_options
 from pyvcs.cli.format.text import left_out_lines
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.dates import parse_time

@@ -21,8 +21,8 @@ from pyvcs.cli.parser.parameters import (
 )
 from pyvcs.cli.parser.revisions_and_paths import commits_of
 from pyvcs.cli.session import Session
+from pyvcs.cli.suggestions import warn_of_checks
 from pyvcs.cli.terminal.output import info, write, write_json, write_warning
-from pyvcs.cli.warn_of_checks import warn_of_checks
 from pyvcs.conflicts.unresolved import sorted_conflicts
 from pyvcs.merge.file_format import is_lock_file
 from pyvcs.merge.suggestions.names import SETTING, accepted_names

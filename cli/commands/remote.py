@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import click
 
-from pyvcs.cli.format.attention import attention_lines
+from pyvcs.cli.format.status import attention_lines
 from pyvcs.cli.format.text import counted, when_text
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.groups import Group

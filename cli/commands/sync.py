@@ -15,8 +15,8 @@ from pyvcs.cli.parser.parameters import (
     seconds,
 )
 from pyvcs.cli.session import Session
+from pyvcs.cli.suggestions import warn_of_checks
 from pyvcs.cli.terminal.output import info, write, write_json, write_notes, write_warning
-from pyvcs.cli.warn_of_checks import warn_of_checks
 from pyvcs.objects.errors import NotARepository, Usage
 from pyvcs.plumbing.remotes import DEFAULT_REMOTE, remote_called, remotes
 from pyvcs.plumbing.update_worktree import heads_since

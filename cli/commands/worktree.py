@@ -9,7 +9,7 @@ import click
 
 from pyvcs.cli.format.colour import Paint, paint_for
 from pyvcs.cli.format.json import status_shape
-from pyvcs.cli.format.status_porcelain import porcelain_lines, porcelain_path
+from pyvcs.cli.format.status import porcelain_lines, porcelain_path
 from pyvcs.cli.format.text import (
     conflict_lines,
     counted,

@@ -1,12 +1,13 @@
-"""Unified diffs in colour, with changed words highlighted, and diffs of words."""
+"""Unified diffs in colour, and the words that changed between removed and added lines."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+import re
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 
 from pyvcs.cli.format.colour import Paint
-from pyvcs.cli.format.word_diff import changed_words, marked_words
+from pyvcs.merge.sequence.diff import diff
 
 
 def painted(
@@ -54,3 +55,94 @@ def _painted_change(lines: list[bytes], paint: Paint, by_word: bool) -> Iterator
 def _bare(line: bytes) -> bytes:
     """Return a line of a hunk without its sign, and without the note about a missing newline."""
     return line[1:].partition(b"\n\\ ")[0]
+
+
+_WORD = re.compile(rb"[\w\x80-\xff]+|[ \t]+|.", re.DOTALL)
+
+_GIT_WORD = re.compile(rb"\S+")
+
+_MIN_COMMON = 0.3
+"""Lines with a smaller share of common bytes are treated as unrelated."""
+
+_MAX_WORDS = 5_000
+
+Pieces = list[tuple[bytes, bool]]
+"""A line in pieces, each with a flag that says whether it changed."""
+
+
+def changed_words(
+    removed: Sequence[bytes], added: Sequence[bytes]
+) -> tuple[list[Pieces], list[Pieces]] | None:
+    """Return the removed and the added lines in pieces, or None if they are too different.
+
+    >>> changed_words([b"some cat"], [b"some dog"])
+    ([[(b'some ', False), (b'cat', True)]], [[(b'some ', False), (b'dog', True)]])
+    """
+    old, new = (_WORD.findall(b"".join(lines)) for lines in (removed, added))
+    if not old or not new or len(old) + len(new) > _MAX_WORDS:
+        return None
+    hunks = diff(old, new)
+    gone = {n for hunk in hunks for n in _span(hunk.base_start, hunk.removed)}
+    come = {n for hunk in hunks for n in _span(hunk.other_start, hunk.added)}
+    kept = sum(len(word) for n, word in enumerate(old) if n not in gone and not word.isspace())
+    longer = max(sum(len(word) for word in side if not word.isspace()) for side in (old, new))
+    if kept < _MIN_COMMON * longer:
+        return None
+    return list(_lines(old, gone)), list(_lines(new, come))
+
+
+def marked_words(removed: bytes, added: bytes, paint: Paint) -> bytes:
+    """Return the added text with marks around changed words, like `git diff --word-diff`.
+
+    Changes of white space are ignored; the result has the white space of the added text.
+
+    >>> from pyvcs.cli.format.colour import Paint
+    >>> marked_words(b"some  cat\\n", b"some dog\\n", Paint(is_on=False))
+    b'some [-cat-]{+dog+}\\n'
+    """
+    if not added:
+        return _marked(removed, "removed", paint)
+    olds, news = (list(_GIT_WORD.finditer(text)) for text in (removed, added))
+    pieces, end = [], 0
+    for hunk in diff([word[0] for word in olds], [word[0] for word in news]):
+        old = _part(olds, hunk.base_start, len(hunk.removed))
+        new = _part(news, hunk.other_start, len(hunk.added))
+        pieces += [added[end : new.start], _marked(removed[old], "removed", paint)]
+        pieces.append(_marked(added[new], "added", paint))
+        end = new.stop
+    return b"".join(pieces) + added[end:]
+
+
+def _part(words: Sequence[re.Match[bytes]], start: int, count: int) -> slice:
+    """Return the position of some words in their text, or the end of the previous word."""
+    if count:
+        return slice(words[start].start(), words[start + count - 1].end())
+    end = words[start - 1].end() if start else 0
+    return slice(end, end)
+
+
+def _marked(text: bytes, style: str, paint: Paint) -> bytes:
+    """Put marks around each line of a text."""
+    before, after = (b"[-", b"-]") if style == "removed" else (b"{+", b"+}")
+    lines = text.split(b"\n")
+    return b"\n".join(paint.bytes(style, before + line + after) if line else b"" for line in lines)
+
+
+def _span(start: int, words: Sequence[bytes]) -> range:
+    return range(start, start + len(words))
+
+
+def _lines(words: Sequence[bytes], changed: set[int]) -> Iterator[Pieces]:
+    """Join the words to lines again, in pieces that are either changed or not."""
+    line: Pieces = []
+    for n, word in enumerate(words):
+        is_changed = n in changed and word != b"\n"
+        if line and line[-1][1] == is_changed:
+            line[-1] = (line[-1][0] + word, is_changed)
+        else:
+            line.append((word, is_changed))
+        if word == b"\n":
+            yield line
+            line = []
+    if line:
+        yield line

@@ -1,13 +1,21 @@
-"""Sync in the background, and stop soon when the command ends."""
+"""Sync in the background, and log to stderr: each line has its time and level."""
 
 from __future__ import annotations
 
+import logging
 import threading
+import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 
+from pyvcs.cli.format.status import attention_lines
+from pyvcs.cli.format.text import counted
+from pyvcs.cli.terminal.output import info
 from pyvcs.objects.errors import PyvcsError
+from pyvcs.refs.ref import Refs
+from pyvcs.sync.gossip import Meeting
 from pyvcs.sync.open_replica import open_replica
+from pyvcs.sync.report import SyncReport
 
 _PATIENCE_SECONDS = 2.0
 
@@ -30,3 +38,90 @@ def in_background(work: Callable[[threading.Event], None], folder: str) -> Itera
         if thread.is_alive():
             with suppress(PyvcsError), open_replica(folder).locked("stop"):
                 pass
+
+
+_log = logging.getLogger(__name__)
+
+
+class _Formatter(logging.Formatter):
+    """Formats a record as `2026-12-23T15:47:09Z INFO message`. Only tracebacks have more lines."""
+
+    def __init__(self) -> None:
+        super().__init__("%(asctime)s %(levelname)s %(message)s", "%Y-%m-%dT%H:%M:%SZ")
+        self.converter = time.gmtime
+
+    def formatMessage(self, record: logging.LogRecord) -> str:  # noqa: N802 - theirs
+        return super().formatMessage(record).replace("\n", "\\n")
+
+
+class _Lines(logging.Handler):
+    def emit(self, record: logging.LogRecord) -> None:
+        info(self.format(record))
+
+
+def start_log() -> None:
+    """Start printing log messages of pyvcs, and warnings of libraries."""
+    lines = _Lines()
+    lines.setFormatter(_Formatter())
+    logging.basicConfig(handlers=[lines], level=logging.WARNING, force=True)
+    logging.getLogger("pyvcs").setLevel(logging.INFO)
+
+
+class AttentionLog:
+    """Logs open conflicts, and files that are behind their branch, when they appear and disappear.
+
+    It waits for a second poll, because a sync moves the refs first and updates the files
+    afterwards.
+    """
+
+    def __init__(self, folder: str) -> None:
+        self._folder = folder
+        self._refs: Refs | None = None
+        self._seen: list[str] = []
+        self._logged: list[str] = []
+
+    def poll(self) -> None:
+        """Log what has changed since the last call."""
+        try:
+            replica = open_replica(self._folder)
+            refs = replica.refs
+            lines = self._seen if refs == self._refs else attention_lines(replica)
+        except (PyvcsError, OSError) as error:
+            refs, lines = None, [str(error)]
+        over = [line for line in self._logged if line not in lines]
+        new = [line for line in lines if line in self._seen and line not in self._logged]
+        for line in over:
+            _log.info(f"settled: {line}")
+        for line in new:
+            _log.warning(line)
+        self._logged = [line for line in self._logged if line not in over] + new
+        self._refs, self._seen = refs, lines
+
+
+class PeerLog:
+    """Logs syncs with peers, and everything that needs a person's attention."""
+
+    def __init__(self, folder: str) -> None:
+        self._failed: set[str] = set()
+        self._attention = AttentionLog(folder)
+
+    def write(self, meeting: Meeting | None) -> None:
+        """Log one sync if it did anything. `meeting` is None if no peer was due."""
+        if meeting is not None:
+            self._write(meeting.address, meeting.report, meeting.error)
+        self._attention.poll()
+
+    def _write(self, address: str, report: SyncReport | None, error: str) -> None:
+        if report is None:
+            self._failed.add(address)
+            _log.warning(error if address in error else f"{address}: {error}")
+            return
+        if address in self._failed:
+            self._failed.remove(address)
+            _log.info(f"{address}: in contact again")
+        pulled, pushed = report.pulled, report.pushed
+        if pulled.moved or pushed.moved:
+            _log.info(
+                f"{address}: pulled {counted(pulled.commits, 'commit')},"
+                f" pushed {counted(pushed.commits, 'commit')}"
+            )

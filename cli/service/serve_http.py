@@ -8,8 +8,7 @@ import threading
 from collections.abc import Collection, Iterable
 from functools import partial
 
-from pyvcs.cli.service.background import in_background
-from pyvcs.cli.service.log import PeerLog, start_log
+from pyvcs.cli.service.background import PeerLog, in_background, start_log
 from pyvcs.cli.terminal.output import flush, info, write
 from pyvcs.server.document_app import DocumentApp
 from pyvcs.server.limits import Limits

@@ -1,7 +1,8 @@
-"""`pyvcs sync --watch`: keep syncing with peers until a signal arrives, and log the results."""
+"""`pyvcs sync --watch`: keep syncing with peers until a signal arrives, and commit edits."""
 
 from __future__ import annotations
 
+import logging
 import os
 import random
 import signal
@@ -9,16 +10,20 @@ import threading
 from functools import partial
 
 from pyvcs.cli.exit_codes import DONE
-from pyvcs.cli.hooks import around_sync
-from pyvcs.cli.service.background import in_background
-from pyvcs.cli.service.log import PeerLog, start_log
-from pyvcs.cli.service.quiet_edits import QuietEdits
+from pyvcs.cli.format.text import some_paths
+from pyvcs.cli.hooks import around_sync, ask_hook, checked_message, tell_hook
+from pyvcs.cli.review_changes import warnings_of
+from pyvcs.cli.service.background import PeerLog, in_background, start_log
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info
+from pyvcs.objects.errors import NothingToCommit, PyvcsError, Refused
+from pyvcs.plumbing.worktree_snapshot import WorktreeSnapshot
+from pyvcs.porcelain.commit import commit_worktree
 from pyvcs.replica import Replica
 from pyvcs.sync.gossip import Gossip, patterns_of
 from pyvcs.sync.report import SyncReport
 from pyvcs.sync.sync import sync
+from pyvcs.worktree.changes import Change
 
 
 def watch_peers(
@@ -32,11 +37,11 @@ def watch_peers(
     location = session.repository.location
     assert location is not None
     folder = os.fsdecode(location.root or location.name)
-    quiet = QuietEdits(folder, verify=verify) if commits else None
+    committer = AutoCommitter(folder, verify=verify) if commits else None
 
     def open_replica() -> Replica:
-        if quiet is not None:
-            quiet.look()
+        if committer is not None:
+            committer.poll()
         session.keep_in_step()
         return Replica.open(folder, search=False)
 
@@ -61,3 +66,50 @@ def watch_peers(
     with in_background(partial(gossip.run, tell=PeerLog(folder).write), folder):
         is_over.wait()
     return DONE
+
+
+_log = logging.getLogger(__name__)
+
+
+class AutoCommitter:
+    """Commits changes that were stable for one polling interval (debounce).
+
+    No one confirms the commit. So it refuses files that people often add by mistake.
+    """
+
+    def __init__(self, folder: str, *, verify: bool) -> None:
+        self._folder = folder
+        self._verify = verify
+        self._seen: list[Change] = []
+        self._problem = ""
+
+    def poll(self) -> None:
+        """Commit the edits if they have not changed since the last call."""
+        session = Session(self._folder)
+        problem = ""
+        try:
+            repository = session.repository
+            commit = repository.refs.position.commit
+            found = list(WorktreeSnapshot(repository, commit).changes.values())
+            if found and found == self._seen:
+                self._commit(session, found)
+            self._seen = found
+        except NothingToCommit:
+            pass  # someone else has just committed them
+        except (PyvcsError, OSError) as error:
+            problem = f"your edits are not committed: {error}"
+        if problem and problem != self._problem:
+            _log.warning(problem)
+        self._problem = problem
+
+    def _commit(self, session: Session, found: list[Change]) -> None:
+        if warnings := warnings_of(found):
+            raise Refused(f"{warnings[0]}; list it in .gitignore, or commit it yourself")
+        if self._verify:
+            ask_hook(session, "pre-commit")
+        message = f"Edit {some_paths([change.path for change in found], limit=3)}"
+        oid = commit_worktree(
+            session.repository, checked_message(session, message) if self._verify else message
+        )
+        _log.info(f"committed {oid.short()} {message}")
+        tell_hook(session, "post-commit", str(oid))

@@ -15,8 +15,7 @@ from hypothesis import strategies as st
 from terminal import Terminal
 
 from pyvcs.cli.format.colour import Paint
-from pyvcs.cli.format.hunks import painted
-from pyvcs.cli.format.word_diff import changed_words
+from pyvcs.cli.format.hunks import changed_words, painted
 from pyvcs.merge.json.equality import equal_values
 from pyvcs.merge.json.json_diff import compare_json
 from pyvcs.merge.json.json_patch import patch_json

@@ -1,4 +1,4 @@
-"""`pyvcs resolve --suggested`, in a repository of pyvcs or of git."""
+"""Accept suggestions (`resolve --suggested`), and warn of the checks that a merge fails."""
 
 from __future__ import annotations
 
@@ -8,16 +8,25 @@ from typing import NamedTuple
 
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import Shape
-from pyvcs.cli.format.suggestion import accepted_line, place_text, reason_text, suggestion_shape
+from pyvcs.cli.format.suggestion import (
+    accepted_line,
+    check_hints,
+    check_lines,
+    place_text,
+    reason_text,
+    suggestion_shape,
+)
 from pyvcs.cli.format.text import refresh_hints
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
+from pyvcs.conflicts.check_merge import check_merge
 from pyvcs.conflicts.open_conflict import open_conflicts
 from pyvcs.conflicts.suggested import suggestions_for
 from pyvcs.git.resolve_in_git import ResolvedInGit, resolve_in_git, unmerged_files
 from pyvcs.git.run_git import worktree_of
 from pyvcs.merge.result import Suggestion
 from pyvcs.objects.errors import NotARepository, NotFound, Usage
+from pyvcs.objects.oid import Oid
 from pyvcs.porcelain.accept import accept
 from pyvcs.porcelain.resolve import conflicts_at
 from pyvcs.worktree.path_text import show_paths_from
@@ -135,3 +144,30 @@ def _shape(outcome: Outcome) -> Shape:
         "accepted": suggestion_shape(outcome.accepted),
         "open": outcome.why_open or None,
     }
+
+
+def warn_of_checks(
+    session: Session,
+    merge: Oid,
+    *,
+    result: Oid | None = None,
+    schemas: bool = False,
+    branch: str | None = None,
+) -> list[bytes]:
+    """Print the warnings for a commit, if it is a merge. Return the paths of the files.
+
+    `branch` is named if it is not the current one. The other arguments are those of `check_merge`.
+    """
+    repository = session.repository
+    if len(repository.store.commit(merge).parents) < 2:
+        return []  # the usual case, which needs none of the imports
+    where = "" if branch in (None, repository.refs.position.branch) else f" (on {branch})"
+    found = check_merge(repository, merge, result=result, schemas=schemas)
+    for path, failed in found.items():
+        for line in check_lines(path, failed):
+            info(f"warning: failed check{where}: {line}")
+        for hint in check_hints(path, failed):
+            info(f"{hint}, then `pyvcs commit`")
+        for hint in refresh_hints([path], [path]):
+            info(hint)
+    return [*found]
