@@ -14,7 +14,7 @@ import js
 from pyodide.ffi import JsException, to_js
 
 from pyvcs import Oid, Repository
-from pyvcs.merge.json.style import dump_json
+from pyvcs.merge.json.value import dump_json
 from pyvcs.objects.errors import ConnectionLost, LibraryMissing, PyvcsError, Refused
 from pyvcs.plumbing.remote_tracking import shared, unshared
 from pyvcs.server.document_app import DocumentApp

@@ -13,9 +13,7 @@ if TYPE_CHECKING:
     from pyvcs.merge.json.json_diff import diff_json
     from pyvcs.merge.json.json_patch import Operation, PatchError, patch_json
     from pyvcs.merge.json.merge_json import MergedJson
-    from pyvcs.merge.json.number import Number
-    from pyvcs.merge.json.style import dump_json
-    from pyvcs.merge.json.value import ABSENT, NotJson, parse_json
+    from pyvcs.merge.json.value import ABSENT, NotJson, Number, dump_json, parse_json
     from pyvcs.merge.json.value_merge import JsonConflict, SettledByRule
     from pyvcs.merge.json.value_rules import FileRules, InvalidRules
     from pyvcs.merge.merged_file import FileConflict, MergedFile
@@ -25,10 +23,9 @@ if TYPE_CHECKING:
     from pyvcs.merge.sequence.diff import Hunk, diff, patch
     from pyvcs.merge.sequence.diff3 import diff3
     from pyvcs.merge.suggestions.library import merge_file, merge_json, merge_json_text, merge_text
-    from pyvcs.merge.text.conflict_markers import Labels
+    from pyvcs.merge.text.conflict_markers import ConflictText, Labels, PlainText, parse_conflicts
     from pyvcs.merge.text.indent_heuristic import diff_text
     from pyvcs.merge.text.merge_text import LineConflict, MergedText
-    from pyvcs.merge.text.parse_conflicts import ConflictText, PlainText, parse_conflicts
 
 __all__ = [
     "ABSENT",
@@ -77,7 +74,7 @@ _HOMES = {
     "Chunk": "result",
     "ChunkKind": "result",
     "ConflictKind": "result",
-    "ConflictText": "text.parse_conflicts",
+    "ConflictText": "text.conflict_markers",
     "FileConflict": "merged_file",
     "FileRules": "json.value_rules",
     "Hunk": "sequence.diff",
@@ -91,10 +88,10 @@ _HOMES = {
     "MergedJsonText": "documents.merge_document",
     "MergedText": "text.merge_text",
     "NotJson": "json.value",
-    "Number": "json.number",
+    "Number": "json.value",
     "Operation": "json.json_patch",
     "PatchError": "json.json_patch",
-    "PlainText": "text.parse_conflicts",
+    "PlainText": "text.conflict_markers",
     "Rules": "rules.rules",
     "SettledByRule": "json.value_merge",
     "Suggestion": "result",
@@ -102,12 +99,12 @@ _HOMES = {
     "diff3": "sequence.diff3",
     "diff_json": "json.json_diff",
     "diff_text": "text.indent_heuristic",
-    "dump_json": "json.style",
+    "dump_json": "json.value",
     "merge_file": "suggestions.library",
     "merge_json": "suggestions.library",
     "merge_json_text": "suggestions.library",
     "merge_text": "suggestions.library",
-    "parse_conflicts": "text.parse_conflicts",
+    "parse_conflicts": "text.conflict_markers",
     "parse_json": "json.value",
     "patch": "sequence.diff",
     "patch_json": "json.json_patch",

@@ -6,9 +6,8 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from typing import Literal, NamedTuple, TypeAlias
 
-from pyvcs.merge.json.marks.mark import Marks
-from pyvcs.merge.json.style import dump_json
-from pyvcs.merge.json.value import ABSENT, SideValue
+from pyvcs.merge.json.marks import Marks
+from pyvcs.merge.json.value import ABSENT, SideValue, dump_json
 from pyvcs.merge.json.value_merge import JsonConflict, SettledByRule
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.result import ConflictKind, Suggestion

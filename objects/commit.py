@@ -1,4 +1,4 @@
-"""Commits, and types for people and times."""
+"""Commits and annotated tags, and types for people and times."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from pyvcs.objects.arguments import check_type
 from pyvcs.objects.clock import Clock, ReplicaId
 from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.fields import check_extra, check_text
+from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 
 MAX_OFFSET_MINUTES = 24 * 60 - 1
@@ -29,6 +30,8 @@ _OWN_FIELDS = frozenset(
     )
 )
 _NOT_IN_A_NAME = frozenset("<>\n\0")
+
+_TAG_FIELDS = frozenset(("object", "kind", "tag", "tagger", "signature"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -172,3 +175,27 @@ def subject_of(message: str) -> str:
     """
     lines = message.replace("\r\n", "\n").lstrip("\n")
     return lines.partition("\n\n")[0].replace("\n", " ").rstrip(" ")
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Tag:
+    """An annotated tag. `target_kind` is the kind of the object that it refers to.
+
+    `extra` and `signature` are like those of a commit. The name can't contain line breaks or NUL.
+    """
+
+    target: Oid
+    target_kind: Kind
+    name: str
+    tagger: Identity
+    tagged: Timestamp
+    message: str
+    extra: tuple[tuple[str, bytes], ...] = ()
+    signature: bytes = b""
+
+    def __post_init__(self) -> None:
+        if not self.name or "\n" in self.name or "\0" in self.name:
+            raise InvalidObject(f"{self.name!r} is not a valid name for a tag")
+        check_text(self.name, "the name of a tag")
+        check_text(self.message, "the message of a tag")
+        check_extra(self.extra, _TAG_FIELDS)

@@ -25,8 +25,7 @@ from pyvcs.conflicts.answers import text_with_side, value_with_side
 from pyvcs.conflicts.edited_files import has_markers
 from pyvcs.conflicts.open_conflict import Answer, OpenConflict, open_conflicts
 from pyvcs.conflicts.suggested import suggestions_for
-from pyvcs.merge.json.style import dump_json
-from pyvcs.merge.json.value import ABSENT, NotJson
+from pyvcs.merge.json.value import ABSENT, NotJson, dump_json
 from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.conflict import ConflictSide
 from pyvcs.objects.errors import Refused, Usage

@@ -134,8 +134,7 @@ def _name(paths: tuple[str | None, ...]) -> bytes:
 
 
 def _rules(session: Session, path: str | None, keys: tuple[str, ...], name: bytes) -> FileRules:
-    from pyvcs.merge.rules.rules import BUILTIN
-    from pyvcs.merge.rules.rules_for_path import rules_for_path
+    from pyvcs.merge.rules.rules import BUILTIN, rules_for_path
 
     pairs = [(pointer, field) for pointer, _, field in (key.rpartition("=") for key in keys)]
     if not all(field for _, field in pairs) or not all("=" in key for key in keys):

@@ -7,8 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from pyvcs.cli.format.colour import Paint
 from pyvcs.cli.format.hunks import painted
 from pyvcs.merge.json.json_diff import JsonChange
-from pyvcs.merge.json.style import JsonStyle
-from pyvcs.merge.json.value import ABSENT, Json, Missing, SideValue, dump_json
+from pyvcs.merge.json.value import ABSENT, Json, JsonStyle, Missing, SideValue, dump_json
 from pyvcs.merge.text.lines import split_lines
 from pyvcs.plumbing.diff import unified_lines
 

@@ -10,7 +10,7 @@ from contextlib import suppress
 from io import TextIOWrapper
 from typing import Any
 
-from pyvcs.merge.json.style import JsonStyle, dump_json
+from pyvcs.merge.json.value import JsonStyle, dump_json
 
 OWN_ESCAPE = "\ud800"
 """The escape character in our own colour codes, until they are written.

@@ -11,14 +11,26 @@ from operator import attrgetter
 from typing import Literal
 
 from pyvcs.merge.documents.node import CannotWrite, InvalidDocument, Node, stream_of
-from pyvcs.merge.documents.value_writer import FormatValue
-from pyvcs.merge.documents.write_document import edited_parts, replace_parts, write_document
+from pyvcs.merge.documents.write_document import (
+    FormatValue,
+    edited_parts,
+    replace_parts,
+    write_document,
+)
+from pyvcs.merge.json.check_line_merge import keeps_edits
 from pyvcs.merge.json.equality import identical_values
-from pyvcs.merge.json.number import Json
-from pyvcs.merge.json.style import USUAL, JsonStyle
-from pyvcs.merge.json.value import ABSENT, NotJson, OverLimit, SideValue, check_depth, dump_document
-from pyvcs.merge.text.encoding import decode_text, encode_merged, merge_setting
-from pyvcs.merge.text.kept_edits import keeps_edits
+from pyvcs.merge.json.value import (
+    ABSENT,
+    USUAL,
+    Json,
+    JsonStyle,
+    NotJson,
+    OverLimit,
+    SideValue,
+    check_depth,
+    dump_document,
+)
+from pyvcs.merge.text.lines import decode_text, encode_merged, merge_setting
 
 _TAGGED = re.compile(r"(:? *)(?:[!&][^ \n]* +)+")
 

@@ -18,19 +18,51 @@ from typing import Any, Final
 
 from pyvcs.merge.documents.document import Document, DocumentFormat
 from pyvcs.merge.documents.node import Content, Member, Node
-from pyvcs.merge.documents.value_writer import FormatValue
-from pyvcs.merge.json.formats.escape_json import escape_json, unescape_json
-from pyvcs.merge.json.formats.jsonc import comments_in, without_comments
-from pyvcs.merge.json.number import Json
-from pyvcs.merge.json.style import COMPACT, JsonStyle, style_of
+from pyvcs.merge.documents.write_document import FormatValue
 from pyvcs.merge.json.value import (
     ABSENT,
+    COMPACT,
+    Json,
+    JsonDocument,
+    JsonStyle,
     NotJson,
     SideValue,
     check_size,
     decode_json,
     dump_document,
+    parse_json,
     parse_value,
+    style_of,
+)
+
+# Compiled when the first document with comments is read, because most have none. Unclosed strings
+# and comments match up to their end, so that the search never goes back. The text between two
+# comments, or two such commas, is a single match, because documents may have a million strings.
+_STRING = r'"[^"\\\n]*+(?:\\.[^"\\\n]*+)*+"?+'
+_BLANKS = r"[ \t\r\n]*+"
+_COMMENTS = rf'(?:[^"/]++|{_STRING}|/(?![/*]))++' + r"|(//[^\n]*+|/\*(?s:.*?)(?:\*/|\Z))"
+_COMMAS = rf'(?:[^",\[{{]++|{_STRING}|[\[{{](?:{_BLANKS},)?+|,(?!{_BLANKS}[\]}}]))++|(,)'
+
+_SCALAR = (
+    rb"(?:true|false|null|-?(?:0|[1-9][0-9]*+)(?:\.[0-9]++)?+(?:[eE][-+]?[0-9]++)?+)(?![-+.$\w])"
+)
+_NAME = rb"[^{}<>\"\\\x00-\x1f]*+"
+_WORD = rb"'[^'\"\\\x00-\x1f]*+'|\$\{%b\}|\{\{%b\}\}|<%b>|[-+.$\w]++" % (_NAME, _NAME, _NAME)
+# Unclosed strings match, too, so that the search never goes back.
+_TOKEN = re.compile(
+    rb'(?P<text>"[^"\\]*+(?:\\(?s:.)[^"\\]*+)*+"?+)(?P<colon>[ \t\r\n]*+:)?+'
+    rb"|//[^\n]*+|/\*(?s:.*?)(?:\*/|\Z)|" + _SCALAR + rb"|(?P<word>" + _WORD + rb")"
+    rb"|(?P<bracket>[{}])"
+)
+_UNUSUAL = re.compile(
+    rb'\\(?:["\\/bfnrt]|u(?![dD][89a-fA-F])[0-9a-fA-F]{4})'
+    rb"|[\xc2-\xdf][\x80-\xbf]|(?!\xe0[\x80-\x9f]|\xed[\xa0-\xbf])[\xe0-\xef][\x80-\xbf]{2}"
+    rb"|(?!\xf0[\x80-\x8f]|\xf4[\x90-\xbf])[\xf0-\xf4][\x80-\xbf]{3}|[\\\x00-\x1f\x80-\xff]"
+)
+"""Valid escapes and UTF-8 characters, or else a single byte that JSON can't have in strings."""
+_MARK = rb"\u0000"
+_ESCAPED = re.compile(
+    rb'"\\u0000(?! |[1-9][0-9]*+")([^"\\]++)"|\\u0000[0-9]+(")|\\u0000 ([0-9a-f]{2})'
 )
 
 _SPACE = " \t\r\n"
@@ -39,6 +71,88 @@ _BEFORE_ITEM = re.compile(r"[ \t\r\n,]*+()")
 _BEFORE_VALUE = re.compile(r'[ \t\r\n,]*+("(?:[^"\\]|\\.)*+"[ \t\r\n]*+:[ \t\r\n]*+)')
 # Compiled when the first document with comments merges, because most have none.
 _COMMENTS_ON_LINE = r",?+(?:[ \t]*+/\*(?:[^*\n]|\*(?!/))*+\*/)*+[ \t]*+(?://[^\n]*+|(?<=/)(?=\n))|"
+
+
+def comments_in(text: str) -> list[str]:
+    """Return the comments of a document. Raises NotJson if one is not closed."""
+    comments = [found[1] for found in re.finditer(_COMMENTS, text) if found[1]]
+    if any(comment[1] == "*" and not comment.endswith("*/", 2) for comment in comments):
+        raise NotJson("a comment is not closed")
+    return comments
+
+
+def without_comments(text: str) -> str:
+    """Return JSONC as strict JSON of the same length. Raises NotJson if a comment is not closed.
+
+    Comments and trailing commas are replaced by blanks of the same length. The rest is strict JSON,
+    in which every value has the same position.
+    """
+    comments_in(text)
+    return _blanked(_COMMAS, _blanked(_COMMENTS, text))
+
+
+def _blanked(pattern: str, text: str) -> str:
+    """Replace what the group of a pattern matches by blanks, except line breaks."""
+    return re.sub(
+        pattern, lambda found: re.sub(r"[^\r\n]", " ", found[0]) if found[1] else found[0], text
+    )
+
+
+def parse_jsonc(content: bytes) -> JsonDocument:
+    """Parse JSONC. Raises NotJson if it is invalid."""
+    return parse_json(without_comments(decode_json(content)).encode())
+
+
+def escape_json(content: bytes) -> bytes:
+    """Return a document that is valid JSON. Other syntax errors stay in it.
+
+    Raises NotJson if the document already contains the escape character.
+
+    A key that repeats an earlier one gets a number, as by `numbered`. Words such as NaN, 007,
+    'this' or a key without quotes become strings, and so do the placeholders of templates, such as
+    ${PORT} or {{ port }}. In strings, control characters, invalid escapes and bytes that aren't
+    UTF-8 are escaped. Everything else keeps its bytes.
+
+    >>> escape_json(b'{"a": 1, "a": NaN}')
+    b'{"a": 1, "a\\\\u00002": "\\\\u0000NaN"}'
+    >>> unescape_json(escape_json(b'{"a": 1, "a": NaN}'))
+    b'{"a": 1, "a": NaN}'
+    """
+    if _MARK in content:
+        raise NotJson("the document has a null character")
+    objects: list[Counter[bytes]] = [Counter()]
+
+    def escaped(found: re.Match[bytes]) -> bytes:
+        if found["bracket"] == b"{":
+            objects.append(Counter())
+        elif found["bracket"] and len(objects) > 1:
+            objects.pop()
+        elif found["word"]:
+            return b'"%s%s"' % (_MARK, found["word"])
+        elif found["text"]:
+            text, colon = _UNUSUAL.sub(_spelled_out, found["text"]), found["colon"] or b""
+            objects[-1][text] += bool(colon)
+            if objects[-1][text] > 1 and colon:
+                return b'%s%s%d"%s' % (text[:-1], _MARK, objects[-1][text], colon)
+            return text + colon
+        return found[0]
+
+    return _TOKEN.sub(escaped, content)
+
+
+def _spelled_out(found: re.Match[bytes]) -> bytes:
+    """Escape a single byte; keep valid escapes and characters."""
+    return found[0] if len(found[0]) > 1 else b"%s %02x" % (_MARK, found[0][0])
+
+
+def unescape_json(content: bytes) -> bytes:
+    """Return the original document."""
+
+    def unescaped(found: re.Match[bytes]) -> bytes:
+        word, quote, other = found.groups()
+        return word or quote or bytes.fromhex(other.decode())
+
+    return _ESCAPED.sub(unescaped, content)
 
 
 def _nothing(_spelling: str) -> None:

@@ -8,8 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from typing import NamedTuple, TypeAlias
 
-from pyvcs.merge.json.number import Json
-from pyvcs.merge.json.value import NotJson
+from pyvcs.merge.json.value import Json, NotJson
 
 
 class InvalidDocument(NotJson):

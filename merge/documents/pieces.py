@@ -14,8 +14,7 @@ from dataclasses import dataclass
 from pyvcs.merge.documents.node import CannotWrite, Member, Node, column_of
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.match_items import match_lists
-from pyvcs.merge.json.number import Json
-from pyvcs.merge.json.value import check_size
+from pyvcs.merge.json.value import Json, check_size
 
 # Compiled when the first document with comments merges, because most have none.
 _COMMENT = r"(?:(?:#|//)[^\n]*|/\*(?:[^*]|\*(?!/))*+\*/[ \t]*)"

@@ -17,9 +17,9 @@ import re
 from collections import Counter
 
 from pyvcs.merge.documents.document import node_format
+from pyvcs.merge.documents.duplicate_keys import numbered
 from pyvcs.merge.documents.node import InvalidDocument, Member, Node, table
-from pyvcs.merge.json.formats.duplicate_keys import numbered
-from pyvcs.merge.json.number import Json
+from pyvcs.merge.json.value import Json
 
 _BLANK = re.compile(r"(?:[ \t]*(?:[#;!][^\n]*)?\n)*(?:[ \t]*[#;!][^\n]*\Z|[ \t]+\Z)?")
 _HEADER = re.compile(r"(\[[^\]\n]+\])[^\n]*")

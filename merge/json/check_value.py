@@ -6,9 +6,8 @@ from collections.abc import Iterator
 from math import isfinite
 from typing import cast
 
-from pyvcs.merge.json.number import Json, Number
 from pyvcs.merge.json.pointer import join_pointer
-from pyvcs.merge.json.value import MAX_BITS, MAX_DEPTH
+from pyvcs.merge.json.value import MAX_BITS, MAX_DEPTH, Json, Number
 
 _VALID = {str, bool, type(None), Number}
 """Types whose values are all valid."""

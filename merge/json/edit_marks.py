@@ -17,11 +17,9 @@ from typing import TypeAlias, TypeVar
 
 from pyvcs.merge.json.equality import ValueKeys, equal_values, identical_values
 from pyvcs.merge.json.json_diff import renamed_members
-from pyvcs.merge.json.lists.item_ids import identity_of
-from pyvcs.merge.json.lists.match_items import match_lists
+from pyvcs.merge.json.lists.match_items import identity_of, match_lists
 from pyvcs.merge.json.lists.positions import is_positional
-from pyvcs.merge.json.marks.mark import Choice, Mark, shown_at, take
-from pyvcs.merge.json.marks.orders import is_open, renumbered
+from pyvcs.merge.json.marks import Choice, Mark, is_open, renumbered, shown_at, take
 from pyvcs.merge.json.merge_json import JsonMerge
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.json.value_rules import NO_RULES, FileRules, Path
@@ -37,7 +35,7 @@ def follow(
 ) -> dict[Name, Mark]:
     """Return the marks that an edit leaves open, with their paths in the edited value.
 
-    >>> from pyvcs.merge.json.marks.mark import Side
+    >>> from pyvcs.merge.json.marks import Side
     >>> from pyvcs.merge.result import ConflictKind
     >>> mark = Mark(("1",), ConflictKind.VALUE, Side("o", ""), (Side("a", "Ada"), Side("b", "Bob")))
     >>> follow({7: mark}, before=["x", "b"], after=["b"])[7].path

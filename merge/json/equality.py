@@ -14,8 +14,7 @@ from math import isfinite
 from operator import is_
 from typing import Any
 
-from pyvcs.merge.json.number import Json, Number, decimal
-from pyvcs.merge.json.value import SideValue
+from pyvcs.merge.json.value import Json, Number, SideValue, decimal
 
 _written: Callable[[Any, int], bytes] = marshal.dumps
 _PLAIN = 2

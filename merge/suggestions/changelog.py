@@ -30,7 +30,7 @@ from pyvcs.merge.suggestions.parse_changelog import (
     split_ends,
     version_of,
 )
-from pyvcs.merge.text.line_endings import MIXED, merge_line_endings, with_line_ending
+from pyvcs.merge.text.lines import MIXED, merge_line_endings, with_line_ending
 
 _ISSUE = re.compile(rb"#([0-9]{1,9})\b")
 

@@ -22,8 +22,8 @@ from referencing.exceptions import Unresolvable
 
 from pyvcs.merge.documents.read_document import first_valid, formats_of
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.number import Number
 from pyvcs.merge.json.pointer import join_pointer
+from pyvcs.merge.json.value import Number
 
 MIN_STEPS, STEPS_PER_BYTE = 20_000, 2
 """A step is one keyword at one value, or about as much work."""

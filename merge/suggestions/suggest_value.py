@@ -12,9 +12,14 @@ from pyvcs.merge.json.pointer import resolve_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.json.value_merge import JsonConflict
 from pyvcs.merge.result import ConflictKind, Suggestion
-from pyvcs.merge.suggestions.manifests import Versions, is_dependency, versions_at
 from pyvcs.merge.suggestions.suggest_text import BY_WORDS
-from pyvcs.merge.suggestions.versions import is_raised, supersedes
+from pyvcs.merge.suggestions.versions import (
+    Versions,
+    is_dependency,
+    is_raised,
+    supersedes,
+    versions_at,
+)
 from pyvcs.merge.text.merge_words import merge_words
 
 _SAVE_TIME = re.compile(

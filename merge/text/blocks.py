@@ -20,11 +20,18 @@ from pyvcs.merge.result import Chunk, Merged
 from pyvcs.merge.sequence.diff3 import diff3_as_git
 from pyvcs.merge.sequence.matching import matched_runs
 from pyvcs.merge.sides import merge_sides
-from pyvcs.merge.text.conflict_markers import Labels, Style, Text, as_block
-from pyvcs.merge.text.line_endings import CRLF, LF, line_ending, with_line_ending
-from pyvcs.merge.text.lines import split_lines
+from pyvcs.merge.text.conflict_markers import (
+    Block,
+    Labels,
+    Side,
+    Style,
+    Text,
+    as_block,
+    commits_in,
+    find_conflicts,
+)
+from pyvcs.merge.text.lines import CRLF, LF, line_ending, split_lines, with_line_ending
 from pyvcs.merge.text.merge_text import Resolve, merge_lines
-from pyvcs.merge.text.parse_conflicts import Block, Side, commits_in, find_conflicts
 
 Lines = tuple[bytes, ...]
 

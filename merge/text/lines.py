@@ -1,9 +1,21 @@
-"""Split text into lines."""
+"""Lines, line endings and encodings of a text, and how those of three versions merge.
+
+Documents merge as text with LF. The merged one gets back the encoding, the byte order mark and the
+line endings of its versions. If one side changed any of these, it gets the new ones.
+"""
 
 from __future__ import annotations
 
+from codecs import BOM_UTF8
 from collections.abc import Sequence
 from io import BytesIO
+from typing import TypeVar
+
+from pyvcs.merge.sequence.matching import matched_runs
+
+LF, CRLF, MIXED = b"\n", b"\r\n", b""
+
+T = TypeVar("T")
 
 
 def split_lines(content: bytes) -> list[bytes]:
@@ -19,3 +31,104 @@ def end_lines(lines: Sequence[bytes], newline: bytes) -> list[bytes]:
     """Return the lines with a newline after each one but the last."""
     ended = (line if line.endswith(b"\n") else line + newline for line in lines[:-1])
     return [*ended, *lines[-1:]]
+
+
+def line_ending(content: bytes) -> bytes | None:
+    r"""Return the line ending of a text: LF, CRLF or MIXED, or None if it has none.
+
+    >>> line_ending(b"a\r\nb"), line_ending(b"a\nb\r\n"), line_ending(b"a")
+    (b'\r\n', b'', None)
+    """
+    both, with_cr = content.count(LF), content.count(CRLF)
+    if not both:
+        return None
+    return CRLF if with_cr == both else MIXED if with_cr else LF
+
+
+def merge_line_endings(*, base: bytes, ours: bytes, theirs: bytes) -> bytes:
+    r"""Return the line ending of a merged text, or MIXED if each line keeps its own.
+
+    If one side converted the whole text, the merged one has the new ending. If both sides added the
+    text, the one with CRLF counts as converted.
+
+    >>> merge_line_endings(base=b"a\nb\n", ours=b"a\r\nb\r\n", theirs=b"a\nB\n")
+    b'\r\n'
+    """
+    before, *after = map(line_ending, (base or LF, ours, theirs))
+    converted = {end for end in after if end and end != before}
+    found = converted or {before, *after} - {None}
+    return found.pop() or MIXED if len(found) == 1 else MIXED
+
+
+def with_line_ending(content: bytes, ending: bytes) -> bytes:
+    """Return a text in which all lines have the same ending, LF or CRLF."""
+    content = content.replace(CRLF, LF)
+    return content if ending == LF else content.replace(LF, ending)
+
+
+def decode_text(content: bytes) -> str:
+    r"""Return a text without its byte order mark, with LF as line ending.
+
+    A text without any UTF-8 counts as Latin-1. Raises UnicodeDecodeError if it has both, because a
+    merge would encode one of them twice.
+
+    >>> decode_text(b"caf\xe9\r\n"), decode_text("café\n".encode())
+    ('café\n', 'café\n')
+    """
+    return content.decode(_codec(content)).replace("\r\n", "\n")
+
+
+def encode_merged(text: str, *, base: bytes, ours: bytes, theirs: bytes) -> bytes:
+    r"""Return a merged text, encoded like its versions.
+
+    If a version has mixed line endings, each line keeps its own. Raises UnicodeEncodeError if the
+    encoding lacks a character.
+
+    >>> old = b"a\r\nb\n"
+    >>> encode_merged("A\nB\n", base=old, ours=b"A\r\nb\n", theirs=b"a\r\nB\n")
+    b'A\r\nB\n'
+    """
+    versions = base, ours, theirs
+    content = text.removeprefix("\ufeff").encode(merge_setting(*map(_codec, versions)))
+    newline = merge_line_endings(base=base, ours=ours, theirs=theirs)
+    if newline != MIXED:
+        return with_line_ending(content, newline)
+    lines = split_lines(content)
+    merged: list[bytes] = []
+    ending = LF  # a new line ends like the one above it
+    for line, *found in zip(lines, *(_endings_in(each, lines) for each in versions), strict=True):
+        ending = merge_setting(*found) or found[0] or ending
+        merged.append(line.replace(LF, ending))
+    return b"".join(merged)
+
+
+def _codec(content: bytes) -> str:
+    try:
+        content.decode()
+    except UnicodeDecodeError:
+        if not content.decode(errors="ignore").isascii():
+            raise
+        return "latin-1"
+    return "utf-8-sig" if content.startswith(BOM_UTF8) else "utf-8"
+
+
+def merge_setting(base: T, ours: T, theirs: T) -> T:
+    """Return the setting of the side that changed it; if both did, the one that sorts last."""
+    return ours if theirs == base else theirs if ours == base else max(ours, theirs, key=repr)
+
+
+def _endings_in(version: bytes, lines: list[bytes]) -> list[bytes]:
+    """Return the ending of each line in a version, or b"" if it isn't there.
+
+    An edited line has the ending of the line that it replaces.
+    """
+    endings = [b""] * len(lines)
+    own = [line_ending(line) or b"" for line in split_lines(version)]
+    runs = matched_runs(lines, split_lines(with_line_ending(version, LF)))
+    i = j = 0
+    for n, at, length in (*runs, (len(lines), len(own), 0)):
+        edited = min(n - i, at - j)
+        endings[i : i + edited] = own[j : j + edited]
+        i, j = n + length, at + length
+        endings[n:i] = own[at:j]
+    return endings

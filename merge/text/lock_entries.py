@@ -21,8 +21,7 @@ from typing import TypeAlias
 
 from pyvcs.merge.result import Chunk, ChunkKind, Merged
 from pyvcs.merge.sequence.diff3 import diff3, diff3_as_git
-from pyvcs.merge.text.line_endings import LF, line_ending
-from pyvcs.merge.text.lines import split_lines
+from pyvcs.merge.text.lines import LF, line_ending, split_lines
 from pyvcs.merge.text.merge_text import resolve_conflicts
 
 # An entry includes the blank line above it.

@@ -9,23 +9,23 @@ from typing import TypeAlias
 
 from pyvcs.merge.result import Chunk, ChunkKind, ConflictKind, Merged, Suggestion
 from pyvcs.merge.sequence.diff3 import diff3_as_git
+from pyvcs.merge.sequence.matching import matched_runs
 from pyvcs.merge.text.conflict_markers import MARKER_LENGTH, STYLES, Labels, Style, render
-from pyvcs.merge.text.line_endings import (
+from pyvcs.merge.text.lines import (
     LF,
     MIXED,
+    end_lines,
     line_ending,
     merge_line_endings,
+    split_lines,
     with_line_ending,
 )
-from pyvcs.merge.text.lines import end_lines, split_lines
-from pyvcs.merge.text.split_conflicts import split_conflict
 from pyvcs.objects.arguments import check_bytes, check_choice, check_type
-
-__all__ = ["Labels", "LineConflict", "MergedText", "merge_text"]
-
 
 Resolve: TypeAlias = "Callable[[list[bytes], list[bytes], list[bytes]], list[bytes] | None]"
 """Takes base, ours and theirs of a conflict. Returns the merged lines, or None."""
+
+_BLANKS_AND_BRACKETS = b" \t\r\n()[]{},;"
 
 
 @dataclass(frozen=True, slots=True)
@@ -144,3 +144,28 @@ def _conflicts(chunks: Sequence[Chunk[bytes]]) -> tuple[LineConflict, ...]:
             conflicts.append(LineConflict(b, o, t, chunk.base, chunk.ours, chunk.theirs))
         b, o, t = b + len(chunk.base), o + len(chunk.ours), t + len(chunk.theirs)
     return tuple(conflicts)
+
+
+def split_conflict(chunk: Chunk[bytes]) -> Iterator[Chunk[bytes]]:
+    """Split a chunk in conflict at lines that both sides share, and yield the parts in order.
+
+    Blank lines and brackets don't split a conflict, because unrelated paragraphs would get mixed.
+    The lines of the base stay with the first conflict.
+
+    >>> whole = Chunk.unstable((), (b"# June\\n", b"sun\\n"), (b"# June\\n", b"rain\\n"))
+    >>> [part.ours for part in split_conflict(whole)]
+    [(b'# June\\n',), (b'sun\\n',)]
+    """
+    base, ours, theirs = chunk.base, chunk.ours, chunk.theirs
+    i = j = 0
+    for x, y, length in (*matched_runs(ours, theirs), (len(ours), len(theirs), 0)):
+        shared = ours[x : x + length]
+        is_inside = x + y > 0 and (x + length, y + length) != (len(ours), len(theirs))
+        if is_inside and not any(line.strip(_BLANKS_AND_BRACKETS) for line in shared):
+            continue
+        if i < x or j < y:
+            yield Chunk(ChunkKind.CONFLICT, base, ours[i:x], theirs[j:y])
+            base = ()
+        if shared:
+            yield Chunk(ChunkKind.BOTH, (), shared, shared)
+        i, j = x + length, y + length

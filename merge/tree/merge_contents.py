@@ -17,16 +17,14 @@ from typing import NamedTuple
 
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.merge.driver import as_text, merge_versions
-from pyvcs.merge.json.marks import mark
-from pyvcs.merge.json.style import dump_json
-from pyvcs.merge.json.value import NotJson
+from pyvcs.merge.json import marks
+from pyvcs.merge.json.value import NotJson, dump_json
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.merged_file import FileVersion, MergedVersion
 from pyvcs.merge.result import TEXT_KINDS, WHOLE_FILE_KINDS, ConflictKind, MergeFailed
 from pyvcs.merge.sides import join_labels, marker_label, merge_sides
 from pyvcs.merge.text.blocks import base_lines, read_blocks, spelled_out
-from pyvcs.merge.text.conflict_markers import Labels, Text
-from pyvcs.merge.text.parse_conflicts import commits_in, has_markers
+from pyvcs.merge.text.conflict_markers import Labels, Text, commits_in, has_markers
 from pyvcs.merge.tree.side import MAX_MERGE_BYTES, Objects, marker_commits
 from pyvcs.merge.tree.stored_marks import load_marks, store_mark
 from pyvcs.objects.conflict import Conflict, ConflictSide
@@ -229,6 +227,6 @@ class _Merge:
     def _as_json(self, version: FileVersion) -> Iterator[tuple[Sequence[bytes], str]]:
         """Yield the sides of a document as JSON, if its own format can't be written."""
         value = read_document(self._path, version.anchor or version.content)
-        for side in mark.spelled_out(mark.Side(value, ""), version.marks):
+        for side in marks.spelled_out(marks.Side(value, ""), version.marks):
             if side.value != value:
                 yield [dump_json(side.value)], side.label

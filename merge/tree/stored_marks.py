@@ -6,10 +6,9 @@ from collections.abc import Hashable, Mapping
 from contextlib import suppress
 from typing import TypeVar
 
-from pyvcs.merge.json.marks.mark import Mark, Side, fits
+from pyvcs.merge.json.marks import Mark, Side, fits
 from pyvcs.merge.json.pointer import join_pointer, split_pointer
-from pyvcs.merge.json.style import dump_json
-from pyvcs.merge.json.value import ABSENT, MAX_BYTES, Json, parse_value
+from pyvcs.merge.json.value import ABSENT, MAX_BYTES, Json, dump_json, parse_value
 from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.kind import Mode

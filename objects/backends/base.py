@@ -1,4 +1,4 @@
-"""The interface of a backend: bytes by key.
+"""The interface of a backend: bytes by key, and which keys are valid.
 
 A key is a relative path of lower-case ASCII words, joined by `/` (`objects/ab12.pack`, `refs`). Any
 other key raises ValueError; `keys.is_key` is the exact rule. A key is never the folder of another
@@ -21,6 +21,9 @@ from mmap import mmap
 from typing import Protocol, TypeAlias
 
 View: TypeAlias = bytes | mmap
+
+_LETTERS = frozenset("abcdefghijklmnopqrstuvwxyz0123456789._-")
+_RESERVED = (".", "tmp-", "lock-")
 
 
 class BackendWriter(Protocol):
@@ -102,3 +105,27 @@ def overwrite(backend: Backend, key: str, new: bytes) -> None:
     old = backend.read(key)
     if old != new:
         backend.swap(key, expected=old, new=new)
+
+
+def is_key(text: str) -> bool:
+    """Return whether the text is a key: words of `a-z 0-9 . _ -`, joined by single slashes.
+
+    Words can't start with a dot, `tmp-` or `lock-`, because backends use such names themselves.
+
+    >>> is_key("objects/ab12.pack"), is_key("../refs"), is_key("tmp-1f")
+    (True, False, False)
+    """
+    return all(
+        word and _LETTERS.issuperset(word) and not word.startswith(_RESERVED)
+        for word in text.split("/")
+    )
+
+
+def check_key(key: str) -> str:
+    """Return the key if it is valid; otherwise raise ValueError."""
+    if not is_key(key):
+        raise ValueError(
+            f"{key!r} is not a key: use words of a-z 0-9 . _ - joined by /, which don't start with "
+            "a dot, tmp- or lock-"
+        )
+    return key

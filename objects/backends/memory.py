@@ -6,8 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from threading import Lock
 
-from pyvcs.objects.backends.base import BackendWriter
-from pyvcs.objects.backends.keys import check_key
+from pyvcs.objects.backends.base import BackendWriter, check_key
 from pyvcs.objects.errors import ObjectMissing
 
 

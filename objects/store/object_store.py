@@ -7,15 +7,14 @@ from typing import Protocol, TypeVar
 
 from pyvcs.objects import codec
 from pyvcs.objects.backends.base import Backend
-from pyvcs.objects.commit import Commit
+from pyvcs.objects.commit import Commit, Tag
 from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.errors import Corrupt, InvalidObject, ObjectMissing
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.packs.pack import PackReader, decode_chunk_list
 from pyvcs.objects.packs.pack_index import PackEntry
-from pyvcs.objects.packs.pack_reader import PackReader, decode_chunk_list
 from pyvcs.objects.store.pack_list import PackList
-from pyvcs.objects.tag import Tag
 from pyvcs.objects.tree import Tree
 
 _Value = TypeVar("_Value", Tree, Commit, Tag, Conflict)

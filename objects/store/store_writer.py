@@ -3,20 +3,24 @@
 from __future__ import annotations
 
 import io
+from collections.abc import Iterator
 from types import TracebackType
-from typing import Self
+from typing import Protocol, Self
 
 from pyvcs.objects import codec
 from pyvcs.objects.errors import ChangedWhileRead, InvalidObject
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.packs.chunking import MAX_CHUNK, Readable, chunks
 from pyvcs.objects.packs.pack import PackWriter, encode_chunk_list
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import pack_key
 
 MAX_OBJECT_BYTES = 64 * 1024 * 1024
 """Limit for trees, commits, tags and conflicts, which are read into memory. Blobs may be larger."""
+
+MIN_CHUNK, AVERAGE_CHUNK, MAX_CHUNK = 64 * 1024, 128 * 1024, 512 * 1024
+"""Sizes of chunks in bytes. All blobs larger than MAX_CHUNK are stored in chunks, and no others. So
+a chunk is never stored in chunks itself."""
 
 
 class StoreWriter:
@@ -131,3 +135,29 @@ def _check_size(read: int, expected: int) -> None:
             f"a file changed while reading it: expected {expected} bytes, got {read}",
             hint="try again when the other program is done",
         )
+
+
+class Readable(Protocol):
+    """An open file, or another stream of bytes."""
+
+    def read(self, size: int, /) -> bytes:
+        """Return up to `size` bytes, or b"" at the end."""
+
+
+def chunks(stream: Readable) -> Iterator[bytes]:
+    """Yield the chunks of `stream`. Memory: a few times MAX_CHUNK, whatever its length.
+
+    The position of a cut depends on the bytes around it, not on its offset (FastCDC, Xia et al.,
+    USENIX ATC 2016, in the version of 2020). So one byte inserted in the middle moves no other cut.
+    Chunks only matter for storage: the oid of a blob is the hash of its whole content, and two
+    replicas may cut it differently.
+
+    pyfastcdc makes the cuts. It is compiled, has wheels for Linux (x86 and ARM), macOS and Windows,
+    and its pure-Python fallback makes the same cuts. fastcdc 1.7 is as fast, but has no wheel for
+    ARM Linux.
+    """
+    from pyfastcdc import FastCDC
+
+    cutter = FastCDC(AVERAGE_CHUNK, min_size=MIN_CHUNK, max_size=MAX_CHUNK)
+    for chunk in cutter.cut_stream(stream):
+        yield bytes(chunk.data)

@@ -12,9 +12,9 @@ from functools import cache, lru_cache
 from typing import TypeAlias
 
 from pyvcs.objects import codec
+from pyvcs.objects.codec import links
 from pyvcs.objects.commit import Commit, CommitFacts
 from pyvcs.objects.kind import Kind
-from pyvcs.objects.links import links
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.objects.partial_decode import FOLDER, entries_from
 from pyvcs.objects.tree import are_plain

@@ -14,8 +14,7 @@ from pyvcs.merge.documents.json_text import JSON
 from pyvcs.merge.documents.merge_document import merge_json_text
 from pyvcs.merge.json.equality import identical_values
 from pyvcs.merge.json.merge_json import merge_json
-from pyvcs.merge.json.style import JsonStyle, dump_json
-from pyvcs.merge.json.value import NotJson, parse_json
+from pyvcs.merge.json.value import JsonStyle, NotJson, dump_json, parse_json
 from pyvcs.merge.text.merge_text import merge_text
 
 STYLES = (

@@ -14,8 +14,7 @@ from pyvcs.merge.documents.merge_document import merge_json_text
 from pyvcs.merge.json.equality import equal_values, identical_values
 from pyvcs.merge.json.merge_json import merge_json
 from pyvcs.merge.json.pointer import resolve_pointer
-from pyvcs.merge.json.style import JsonStyle, dump_json
-from pyvcs.merge.json.value import Json, parse_json
+from pyvcs.merge.json.value import Json, JsonStyle, dump_json, parse_json
 from pyvcs.merge.json.value_merge import JsonConflict
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.text.merge_text import merge_text

@@ -10,17 +10,15 @@ from pyvcs.merge.result import Chunk
 from pyvcs.merge.sequence.diff3 import diff3
 from pyvcs.merge.text.conflict_markers import (
     STYLES,
+    ConflictText,
     Labels,
+    PlainText,
     Style,
+    find_conflicts,
+    parse_conflicts,
     render,
 )
 from pyvcs.merge.text.merge_text import merge_text
-from pyvcs.merge.text.parse_conflicts import (
-    ConflictText,
-    PlainText,
-    find_conflicts,
-    parse_conflicts,
-)
 
 LABELS = Labels(base="b", ours="o", theirs="t")
 QUOTES = [b"<<<<<<< o\n", b"||||||| b\n", b"=======\n", b">>>>>>> t\n", b"<<<<<<<< o\n", b"=\n"]

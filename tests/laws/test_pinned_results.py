@@ -10,7 +10,7 @@ import pytest
 from pins import ADVICE, FAMILIES, PATH, Pins, hash_of, read_pins, write_pins
 
 from pyvcs.merge.canonical import ENGINE
-from pyvcs.merge.json.types import MERGERS
+from pyvcs.merge.json.mergers import MERGERS
 from pyvcs.merge.json.value_rules import DRIVERS
 
 PINNED = read_pins(PATH)

@@ -18,10 +18,8 @@ from lost_edits import lost_edits, lost_lines
 from pyvcs.merge.documents.document import replace_value
 from pyvcs.merge.documents.json_text import JSON
 from pyvcs.merge.documents.merge_document import merge_json_text
-from pyvcs.merge.json.style import dump_json
-from pyvcs.merge.json.value import NotJson, parse_json
-from pyvcs.merge.rules.rules import BUILTIN
-from pyvcs.merge.rules.rules_for_path import rules_for_path
+from pyvcs.merge.json.value import NotJson, dump_json, parse_json
+from pyvcs.merge.rules.rules import BUILTIN, rules_for_path
 from pyvcs.merge.text.lines import split_lines
 from pyvcs.merge.text.merge_text import merge_text
 

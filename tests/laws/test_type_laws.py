@@ -10,9 +10,7 @@ from hypothesis import strategies as st
 
 from pyvcs.merge.json.equality import equal_values
 from pyvcs.merge.json.merge_json import merge_json
-from pyvcs.merge.json.types import MERGERS, Merger
-from pyvcs.merge.json.types.numbers import merge_run_count
-from pyvcs.merge.json.types.one_side import register_by
+from pyvcs.merge.json.mergers import MERGERS, Merger, merge_run_count, register_by
 from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.json.value_rules import NEVER_TRIVIAL, FileRules, PointerPattern, ValueRule
 

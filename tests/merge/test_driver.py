@@ -10,7 +10,7 @@ from pyvcs.merge.json.value import NotJson
 from pyvcs.merge.json.value_rules import NO_RULES, FileRules
 from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.result import ConflictKind
-from pyvcs.merge.text.merge_text import Labels
+from pyvcs.merge.text.conflict_markers import Labels
 
 LABELS = Labels(base="b", ours="o", theirs="t")
 

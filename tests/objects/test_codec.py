@@ -22,12 +22,11 @@ from pyvcs.objects.codec import (
     oid_of,
     split,
 )
-from pyvcs.objects.commit import MAX_ENGINE, Commit, Identity, Timestamp
+from pyvcs.objects.commit import MAX_ENGINE, Commit, Identity, Tag, Timestamp
 from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.tag import Tag
 from pyvcs.objects.tree import Tree, TreeEntry
 
 ADA = Identity("Ada", "ada@example.org")

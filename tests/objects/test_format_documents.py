@@ -13,11 +13,11 @@ from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.clock import MAX_COUNTER, MAX_MILLISECONDS
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.packs import block, chunking, pack
+from pyvcs.objects.packs import block, pack
 from pyvcs.objects.packs.block import BlockCache
+from pyvcs.objects.packs.pack import PackReader
 from pyvcs.objects.packs.pack_index import CODES, FOOTER, pack_name
-from pyvcs.objects.packs.pack_reader import PackReader
-from pyvcs.objects.store import path_order, store_writer
+from pyvcs.objects.store import repack, store_writer
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import pack_key
 
@@ -93,14 +93,14 @@ def test_a_page_names_its_version(name: str) -> None:
         ("objects.md", f"| {commit.MAX_ENGINE:,} |"),
         ("objects.md", f"| 2^{(MAX_MILLISECONDS + 1).bit_length() - 1} - 1 |"),
         ("objects.md", f"| 2^{(MAX_COUNTER + 1).bit_length() - 1} - 1 |"),
-        ("pack.md", f"A blob of more than {chunking.MAX_CHUNK >> 10} KiB"),
+        ("pack.md", f"A blob of more than {store_writer.MAX_CHUNK >> 10} KiB"),
         ("pack.md", f"larger than {block.MAX_BLOCK_BYTES >> 20} MiB"),
         ("pack.md", f"than {block.BLOCK_BYTES >> 10} KiB;"),
-        ("pack.md", f"from {chunking.MIN_CHUNK >> 10} to {chunking.MAX_CHUNK >> 10} KiB"),
-        ("pack.md", f"about {chunking.AVERAGE_CHUNK >> 10} KiB on average"),
+        ("pack.md", f"from {store_writer.MIN_CHUNK >> 10} to {store_writer.MAX_CHUNK >> 10} KiB"),
+        ("pack.md", f"about {store_writer.AVERAGE_CHUNK >> 10} KiB on average"),
         ("pack.md", f"| footer | {FOOTER.size} |"),
         ("pack.md", f"at most {block.MAX_STEPS} blocks with a base"),
-        ("pack.md", f"every {path_order.PARTS}th part has no base"),
+        ("pack.md", f"every {repack.PARTS}th part has no base"),
     ],
 )
 def test_a_limit_on_a_page_is_that_of_the_program(name: str, words: str) -> None:

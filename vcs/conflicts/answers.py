@@ -7,15 +7,13 @@ from contextlib import suppress
 
 from pyvcs.conflicts.open_conflict import Answer, OpenConflict, checked_out, our_side
 from pyvcs.merge.json.edit_marks import answer
-from pyvcs.merge.json.marks.mark import Mark, Side, shown_at, value_of
-from pyvcs.merge.json.style import dump_json
-from pyvcs.merge.json.value import ABSENT, NotJson, SideValue
+from pyvcs.merge.json.marks import Mark, Side, shown_at, value_of
+from pyvcs.merge.json.value import ABSENT, NotJson, SideValue, dump_json
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.sides import marker_label
-from pyvcs.merge.text import parse_conflicts
+from pyvcs.merge.text import conflict_markers
 from pyvcs.merge.text.blocks import read_blocks
-from pyvcs.merge.text.conflict_markers import write_blocks
-from pyvcs.merge.text.parse_conflicts import Block, commits_in
+from pyvcs.merge.text.conflict_markers import Block, commits_in, write_blocks
 from pyvcs.merge.tree.side import marker_commits
 from pyvcs.merge.tree.stored_marks import load_marks
 from pyvcs.objects.conflict import ConflictSide
@@ -89,7 +87,7 @@ def _answered(
 ) -> bytes | Block:
     others = [*block.sides]
     ours = others.pop(our_side(replica, [_commits(replica, s.label) for s in others], before))
-    chosen: Sequence[parse_conflicts.Side | None]
+    chosen: Sequence[conflict_markers.Side | None]
     if isinstance(take, int):
         wanted = item.side(take)
         chosen = [block.side_of(marker_label(wanted.label)) if wanted else None]

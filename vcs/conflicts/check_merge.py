@@ -6,9 +6,8 @@ from functools import partial
 
 from pyvcs.merge.json.value_rules import NO_RULES, FileRules, InvalidRules
 from pyvcs.merge.merged_file import FileConflict
-from pyvcs.merge.rules.rules import BUILTIN, Rules
+from pyvcs.merge.rules.rules import BUILTIN, Rules, rules_for_path
 from pyvcs.merge.rules.rules_file import read_rules
-from pyvcs.merge.rules.rules_for_path import rules_for_path
 from pyvcs.merge.suggestions.checks import failed_checks, has_checks
 from pyvcs.merge.tree.active_rules import MAX_BYTES, RULES_PATH
 from pyvcs.merge.virtual_bases import side_of

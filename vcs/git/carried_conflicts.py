@@ -18,11 +18,11 @@ from collections.abc import Callable, Iterator, Sequence
 from pyvcs.git.git_commits import CONFLICTS
 from pyvcs.history.commit_history import CommitHistory
 from pyvcs.objects import codec
+from pyvcs.objects.codec import links
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Mode
-from pyvcs.objects.links import links
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import entry_at

@@ -22,13 +22,12 @@ from pyvcs.git.git_objects import (
 from pyvcs.git.git_pack import PackStream
 from pyvcs.git.git_trees import GIT_MODES, MAX_ROWS, Oddity, TreePair, is_link, remember
 from pyvcs.git.run_git import GitReader, GitRepository
-from pyvcs.objects.commit import Commit
+from pyvcs.objects.commit import Commit, Tag
 from pyvcs.objects.errors import Corrupt, InvalidObject
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import tree_entries
 from pyvcs.objects.store.tree_files import entry_at
-from pyvcs.objects.tag import Tag
 from pyvcs.objects.tree import MAX_DEPTH, TreeEntry
 from pyvcs.plumbing.git_ids import read_exported, save_exported
 from pyvcs.replica import Replica

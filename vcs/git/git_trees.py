@@ -24,9 +24,8 @@ from pyvcs.git.run_git import GitReader
 from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.packs.chunking import MAX_CHUNK
 from pyvcs.objects.store.object_store import ObjectReader
-from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.objects.store.store_writer import MAX_CHUNK, StoreWriter
 from pyvcs.objects.tree import MAX_DEPTH, Tree, TreeEntry, are_plain, check_name, folded
 
 _Key = TypeVar("_Key")

@@ -15,12 +15,11 @@ from pyvcs.git.git_objects import GitCommit, Sha, message_of, read_commit, read_
 from pyvcs.git.git_trees import TreeImport, TreePair
 from pyvcs.git.run_git import GitReader, GitRepository
 from pyvcs.objects.clock import Clock
-from pyvcs.objects.commit import Commit, CommitFacts
+from pyvcs.objects.commit import Commit, CommitFacts, Tag
 from pyvcs.objects.errors import InvalidObject, ObjectMissing, Usage
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
-from pyvcs.objects.tag import Tag
 from pyvcs.plumbing.git_ids import read_exported, save_exported
 from pyvcs.refs.ref import check_ref_name
 from pyvcs.replica import Replica

@@ -16,8 +16,7 @@ from pyvcs.merge.driver import merge_file
 from pyvcs.merge.file_format import format_of
 from pyvcs.merge.json.value_rules import FileRules, InvalidRules
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind
-from pyvcs.merge.rules.rules import BUILTIN
-from pyvcs.merge.rules.rules_for_path import rules_for_path
+from pyvcs.merge.rules.rules import BUILTIN, rules_for_path
 from pyvcs.merge.suggestions.checks import with_checks
 from pyvcs.merge.suggestions.names import is_changelog
 from pyvcs.objects.errors import InvalidConfig

@@ -16,9 +16,9 @@ from pyvcs.merge.tree.merge_trees import MergedTree
 from pyvcs.merge.virtual_bases import VirtualBases
 from pyvcs.objects import codec
 from pyvcs.objects.backends.base import Backend, overwrite
-from pyvcs.objects.links import references
+from pyvcs.objects.codec import references
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.packs.compression import compressed, decompressed
+from pyvcs.objects.packs.block import compressed, decompressed
 from pyvcs.objects.store.draft import Draft
 from pyvcs.storage.cache_file import checked, with_checksum
 

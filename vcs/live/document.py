@@ -21,7 +21,7 @@ from pyvcs.live.live_values import LiveDict, LiveList, plain
 from pyvcs.live.value_history import ValueChange, value_history
 from pyvcs.merge.json.json_diff import compare_json
 from pyvcs.merge.json.json_patch import Operation, patch_in_place
-from pyvcs.merge.json.style import dump_json
+from pyvcs.merge.json.value import dump_json
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.errors import ConnectionLost, InvalidObject, NotFound, PathUnknown, Usage
 from pyvcs.objects.oid import Oid

@@ -8,7 +8,7 @@ from heapq import heappop, heappush
 
 from pyvcs.history.path_history import name_before
 from pyvcs.live.document_version import read_version
-from pyvcs.merge.json.previous_paths import find_previous_paths
+from pyvcs.merge.json.json_diff import find_previous_paths
 from pyvcs.merge.json.value import Json
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.errors import InvalidObject, PathUnknown

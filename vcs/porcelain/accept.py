@@ -7,8 +7,7 @@ from contextlib import suppress
 
 from pyvcs.conflicts.open_conflict import OpenConflict, open_conflicts
 from pyvcs.conflicts.suggested import suggestions_for
-from pyvcs.merge.json.style import dump_json
-from pyvcs.merge.json.value import ABSENT
+from pyvcs.merge.json.value import ABSENT, dump_json
 from pyvcs.merge.result import ConflictKind, Suggestion
 from pyvcs.merge.suggestions.names import NAMES
 from pyvcs.merge.suggestions.suggest_file import position

@@ -22,8 +22,8 @@ from typing import Generic, TypeAlias, TypeVar
 from pyvcs.history.path_history import name_before
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.merge.file_format import is_binary
+from pyvcs.merge.json.json_diff import find_previous_paths, leaf_pointers
 from pyvcs.merge.json.pointer import resolve_pointer
-from pyvcs.merge.json.previous_paths import find_previous_paths, leaf_pointers
 from pyvcs.merge.json.value import Json, Missing, NotJson
 from pyvcs.merge.text.indent_heuristic import diff_text
 from pyvcs.merge.text.lines import split_lines

@@ -10,18 +10,16 @@ from functools import partial
 from pyvcs.merge.canonical import ENGINE, canonical_merge, recompute
 from pyvcs.merge.server_merge import engine_of, server_merge
 from pyvcs.merge.virtual_bases import VirtualBases
-from pyvcs.objects.codec import Object
-from pyvcs.objects.commit import Commit
+from pyvcs.objects.codec import Object, links
+from pyvcs.objects.commit import Commit, Tag
 from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.errors import Corrupt, ObjectMissing, PyvcsError
 from pyvcs.objects.kind import Kind
-from pyvcs.objects.links import links
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BlockCache, split_base
-from pyvcs.objects.packs.pack_reader import PackReader
+from pyvcs.objects.packs.pack import PackReader
 from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.tag import Tag
 from pyvcs.objects.tree import Tree, display
 from pyvcs.plumbing.update_refs import reachable_heads
 from pyvcs.refs.ref import Position, Refs

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from pyvcs.objects.codec import references
 from pyvcs.objects.kind import Kind
-from pyvcs.objects.links import references
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.pack_list import PARTIAL_PREFIX
 from pyvcs.objects.store.repack import merge_packs, packs_out_of_order

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
+from pyvcs.objects.commit import Tag
 from pyvcs.objects.errors import Refused, RevisionUnknown
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.tag import Tag
 from pyvcs.plumbing.revision import resolve_revision
 from pyvcs.plumbing.update_refs import publish_object, update_refs
 from pyvcs.refs.ref import Refs, check_ref_name

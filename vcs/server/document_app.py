@@ -12,8 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from pyvcs.live.document_version import DocumentReader
-from pyvcs.merge.json.style import dump_json
-from pyvcs.merge.json.value import Json
+from pyvcs.merge.json.value import Json, dump_json
 from pyvcs.objects.errors import (
     InvalidObject,
     LibraryMissing,

@@ -15,8 +15,7 @@ from pyvcs.conflicts.take_side import taken_side
 from pyvcs.live.document_version import DocumentReader
 from pyvcs.live.edit_document import DocumentEdit, edit_documents, find_request
 from pyvcs.merge.json.json_patch import Operation
-from pyvcs.merge.json.style import dump_json
-from pyvcs.merge.json.value import Json
+from pyvcs.merge.json.value import Json, dump_json
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.errors import PyvcsError, Refused, Usage
 from pyvcs.objects.oid import Oid

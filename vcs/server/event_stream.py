@@ -10,8 +10,7 @@ from functools import lru_cache
 from typing import Any
 
 from pyvcs.live.document_version import DocumentReader
-from pyvcs.merge.json.style import dump_json
-from pyvcs.merge.json.value import Json
+from pyvcs.merge.json.value import Json, dump_json
 from pyvcs.objects.errors import PyvcsError, Usage
 from pyvcs.server.documents import Documents, problem
 from pyvcs.server.listeners import LOOK_SECONDS, Listener, Listeners

@@ -9,8 +9,7 @@ from __future__ import annotations
 
 import asyncio
 
-from pyvcs.merge.json.style import dump_json
-from pyvcs.merge.json.value import Json
+from pyvcs.merge.json.value import Json, dump_json
 from pyvcs.objects.errors import PyvcsError
 from pyvcs.replica import Replica
 

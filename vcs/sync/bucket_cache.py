@@ -16,8 +16,8 @@ from io import BytesIO
 
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.errors import ObjectMissing
+from pyvcs.objects.packs.pack import MAGIC
 from pyvcs.objects.packs.pack_index import PackIndex
-from pyvcs.objects.packs.pack_reader import MAGIC
 from pyvcs.objects.store.pack_list import PACK_SUFFIX, STORAGE_PREFIX, pack_key
 from pyvcs.sync.transports.bucket import Block, Bucket
 from pyvcs.sync.transports.bucket_index import BucketIndex, Part, Piece

@@ -20,8 +20,7 @@ from pyvcs.objects.packs.block import (
     block_lengths,
     read_block,
 )
-from pyvcs.objects.packs.pack import PackWriter
-from pyvcs.objects.packs.pack_reader import decode_chunk_list
+from pyvcs.objects.packs.pack import PackWriter, decode_chunk_list
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import pack_key
 from pyvcs.objects.store.store_writer import StoreWriter

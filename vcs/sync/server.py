@@ -16,7 +16,7 @@ from pyvcs.objects.errors import ConnectionLost, ObjectsLacking, PyvcsError, Ref
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BLOCK, MAX_BLOCK_BYTES
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.partial_packs import PartialPacks
+from pyvcs.objects.store.pack_list import PartialPacks
 from pyvcs.plumbing.remote_tracking import note_shared
 from pyvcs.refs.ref import Ref
 from pyvcs.replica import Replica

@@ -14,21 +14,52 @@ Not handled. Items that got another identity, and were also moved or edited.
 
 from __future__ import annotations
 
+import re
 from collections import Counter
-from collections.abc import Hashable, Iterator, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from itertools import filterfalse
+from functools import cached_property
+from itertools import chain, filterfalse, islice, repeat
 from typing import TypeAlias
 
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.lists.item_ids import Ids, item_ids
-from pyvcs.merge.json.lists.similar_items import SimilarItems
-from pyvcs.merge.json.value import Json
+from pyvcs.merge.json.pointer import split_pointer
+from pyvcs.merge.json.value import Json, Number
 from pyvcs.merge.json.value_rules import MergeKey
 from pyvcs.merge.sequence.matching import interned, matched_runs
 
 Gap: TypeAlias = "tuple[list[int], list[int]]"
 """Indices of items without a match, into `before` and into `after`."""
+
+Ids: TypeAlias = "Sequence[Hashable | None]"
+"""The identity of each item in a version, or None if it has none."""
+
+ID_FIELDS = ("id", "key", "name", "@id", "uuid")
+"""Fields that may identify the items of a list; the first one that does is used."""
+
+_ID_TYPES = {str, int, float, Number}
+
+MAX_PAIRS = 10_000
+"""The most pairs of items to compare."""
+
+MAX_PARTS = 1_000
+"""The most parts of one item. Further ones are ignored."""
+
+MAX_COMPARED = 1_000_000
+"""The most parts to look up for all pairs. If there are more, nothing matches."""
+
+MAX_LENGTH = 10_000
+"""The most characters of one string. Further ones are ignored."""
+
+MAX_COUNTED = 5_000
+"""The most parts of a list that are counted for the weights."""
+
+_UNIT = 1_000_000
+"""The weight of a part that only one item has. Weights are integers, to avoid rounding errors."""
+
+_WORD = re.compile(r"[^\x00-/:-@\[-^`{-\xbf\u2000-\u206f\u3000-\u303f\uff00-\uff0f]+|\S", re.ASCII)
+"""A word or a sign. Uses blocks of Unicode, because the meaning of `\\w` depends on the version of
+Python."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -173,3 +204,138 @@ def _other_members(item: Json, name: Hashable, keys: ValueKeys) -> Hashable:
     field = next((key for key in item if name is not None and keys.of(item[key]) == name), None)
     rest = {key: value for key, value in item.items() if key != field}
     return keys.of(rest) if rest else None
+
+
+def item_ids(
+    versions: Sequence[Sequence[Json]], keys: ValueKeys, merge_key: MergeKey | None = None
+) -> list[Ids]:
+    """Return the identities of the items of each version.
+
+    An identity is the value in the first field that is different in all items of a version. In a
+    rule, the field may be a pointer into the items, or several fields that identify them together.
+
+    >>> item_ids([[{"name": "a"}, 5], [{"name": "b"}]], ValueKeys())
+    [['a', None], ['b']]
+    """
+    if callable(merge_key):
+        return merge_key(versions)
+    if any(dict in set(map(type, items)) for items in versions):
+        for field in ID_FIELDS if merge_key is None else (merge_key, *ID_FIELDS):
+            found = [_column(items, field, keys) for items in versions]
+            ids = [[each for each in column if each is not None] for column in found]
+            if any(ids) and all(len(set(column)) == len(column) for column in ids):
+                return found
+    return [[None] * len(items) for items in versions]
+
+
+def identity_of(value: Json, keys: ValueKeys) -> Hashable:
+    """Return the first field that may identify an object, with its key; None if it has none."""
+    if isinstance(value, dict):
+        for field in ID_FIELDS:
+            if isinstance(value.get(field), (str, int)):
+                return field, keys.of(value[field])
+    return None
+
+
+def _column(items: Sequence[Json], field: str | tuple[str, ...], keys: ValueKeys) -> Ids:
+    """Return what each item has in a field: a string or a number, or None."""
+    if isinstance(field, tuple):
+        columns = [_column(items, each, keys) for each in field]
+        return [None if None in row else row for row in zip(*columns, strict=True)]
+    if field.startswith("/"):
+        *steps, field = split_pointer(field)
+        for step in steps:
+            items = [item.get(step) if isinstance(item, dict) else None for item in items]
+    values = [item.get(field) if isinstance(item, dict) else None for item in items]
+    return [keys.of(value) if type(value) in _ID_TYPES else None for value in values]
+
+
+class SimilarItems:
+    """Compares the items of two versions of a list.
+
+    Idea.        An item is a set of parts: its numbers and the words of its strings, each with the
+                 keys above it. A part that many items have says little, so it has a lower weight.
+                 Two items match if they have more than half in common, by weight, and neither has
+                 this with any other item. They match `surely` if neither has even a quarter in
+                 common with another one. Only then may they merge inside: an edit might otherwise
+                 change the wrong item.
+    Invariant.   No item matches two others.
+    Cost.        At most MAX_PAIRS comparisons of MAX_COMPARED parts; of more, nothing matches.
+    Source.      Weights by Spärck Jones, A Statistical Interpretation of Term Specificity, 1972;
+                 the rest is git's similarity index.
+    Not handled. Items of which more than half was changed.
+    """
+
+    def __init__(self, before: Sequence[Json], after: Sequence[Json], keys: ValueKeys) -> None:
+        self._versions = before, after
+        self._keys = keys
+
+    @cached_property
+    def _times(self) -> Counter[Hashable]:
+        """How many items of a version have a part: the higher count of the two versions."""
+        before, after = (
+            Counter(islice(chain.from_iterable(map(self._parts, items)), MAX_COUNTED))
+            for items in self._versions
+        )
+        return before | after
+
+    def match(
+        self, old: Sequence[int], new: Sequence[int], *, surely: bool = False
+    ) -> dict[int, int]:
+        """Match some items; return their indices in `before`, by indices in `after`.
+
+        With `surely`, neither may have more than a quarter in common with another item.
+        """
+        pairs = self._compare(old, new)
+        rivals = [(n, m) for n, m, common, total in pairs if (8 if surely else 4) * common > total]
+        times, other_times = Counter(n for n, _ in rivals), Counter(m for _, m in rivals)
+        return {
+            m: n
+            for n, m, common, total in pairs
+            if 4 * common > total and times[n] == other_times[m] == 1
+        }
+
+    def rivals(self, old: Sequence[int], new: Sequence[int]) -> list[tuple[int, int]]:
+        """Return the pairs of an old and a new item that have more than a quarter in common."""
+        return [(n, m) for n, m, common, total in self._compare(old, new) if 8 * common > total]
+
+    def _compare(self, old: Sequence[int], new: Sequence[int]) -> list[tuple[int, int, int, int]]:
+        """Return pairs of indices, with the weight of their common parts and that of both items."""
+        if not 0 < len(old) * len(new) <= MAX_PAIRS:
+            return []
+        before, after = (
+            [(n, self._parts(items[n]).keys()) for n in indices]
+            for items, indices in zip(self._versions, (old, new), strict=True)
+        )
+        if len(new) * sum(len(parts) for _, parts in before) > MAX_COMPARED:
+            return []
+        if all(was.isdisjoint(now) for _, was in before for _, now in after):
+            return []  # before weights are computed, which takes a while
+        weights = {m: self._weight(parts) for m, parts in after}
+        return [
+            (n, m, self._weight(was & now), weight + weights[m])
+            for n, was in before
+            for weight in [self._weight(was)]
+            for m, now in after
+        ]
+
+    def _weight(self, parts: Iterable[Hashable]) -> int:
+        return sum(_UNIT // (self._times[part] or 1) for part in parts)
+
+    def _parts(self, item: Json) -> dict[Hashable, None]:
+        """Return the parts of an item in order, without duplicates."""
+        return dict.fromkeys(islice(parts_of(item, (), self._keys), MAX_PARTS))
+
+
+def parts_of(value: Json, path: tuple[str, ...], keys: ValueKeys) -> Iterator[Hashable]:
+    """Yield the words and other scalars in a value, with the keys above them."""
+    if value and isinstance(value, dict):
+        for key, item in value.items():
+            yield from parts_of(item, (*path, key), keys)
+    elif value and isinstance(value, list):
+        for item in value:
+            yield from parts_of(item, path, keys)
+    elif isinstance(value, str):
+        yield from zip(repeat(path), _WORD.findall(value[:MAX_LENGTH]))
+    else:
+        yield path, keys.of(value)

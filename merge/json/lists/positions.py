@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from pyvcs.merge.json.equality import ValueKeys, canonical_text, equal_values
-from pyvcs.merge.json.number import Json
+from pyvcs.merge.json.value import Json
 
 
 def is_positional(versions: Sequence[list[Json]], keys: ValueKeys) -> bool:

@@ -12,8 +12,8 @@ from mirrored import merge_texts
 
 from pyvcs.merge.documents.read_document import document_with, read_document
 from pyvcs.merge.driver import merge_file
-from pyvcs.merge.json.number import Json, Number
 from pyvcs.merge.json.read_value_rule import rules_of_mapping
+from pyvcs.merge.json.value import Json, Number
 from pyvcs.objects.errors import LibraryMissing
 
 WORKFLOW = """\

@@ -4,12 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from pyvcs.merge.documents import value_writer
+import pyvcs.merge.documents.write_document as writer
 from pyvcs.merge.documents.read_document import formats_of, parse_document
 from pyvcs.merge.documents.write_document import write_document
 from pyvcs.merge.driver import merge_file
-from pyvcs.merge.json.number import Number
-from pyvcs.merge.json.value import NotJson
+from pyvcs.merge.json.value import NotJson, Number
 
 YAML = """\
 # A comment at the top
@@ -67,8 +66,8 @@ def test_a_text_is_the_sum_of_its_pieces(
     node = document.node(document.style)
     format_value, _ = document.format.formatting(document.style)
     # never copy values as a whole
-    monkeypatch.setattr(value_writer, "_changed_place", lambda _value, _places: None)
-    monkeypatch.setattr(value_writer._Container, "_unchanged", lambda _self, _n, _item: None)
+    monkeypatch.setattr(writer, "_changed_place", lambda _value, _places: None)
+    monkeypatch.setattr(writer._Container, "_unchanged", lambda _self, _n, _item: None)
     written = write_document(
         node.value, base=node, ours=node, theirs=node, format_value=format_value
     )

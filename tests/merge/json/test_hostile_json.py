@@ -11,8 +11,7 @@ from counted_work import at_most_steps
 
 from pyvcs.merge.json.check_value import check_json
 from pyvcs.merge.json.merge_json import merge_json
-from pyvcs.merge.json.number import Number
-from pyvcs.merge.json.value import MAX_BYTES, MAX_DEPTH, Json, NotJson, parse_json
+from pyvcs.merge.json.value import MAX_BYTES, MAX_DEPTH, Json, NotJson, Number, parse_json
 
 Sides = tuple[Json, Json, Json]
 

@@ -7,13 +7,14 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pyvcs.merge.json.equality import ValueKeys, canonical_text, equal_values, identical_values
-from pyvcs.merge.json.number import Number, decimal
 from pyvcs.merge.json.value import (
     ABSENT,
     MAX_BYTES,
     MAX_DEPTH,
     Json,
     NotJson,
+    Number,
+    decimal,
     dump_json,
     parse_json,
 )

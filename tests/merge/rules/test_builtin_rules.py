@@ -12,10 +12,8 @@ import pytest
 from mirrored import clean_value, merge_texts, merge_values
 
 from pyvcs.merge.driver import merge_file
-from pyvcs.merge.rules.builtin_rules import NAMES, builtin_rules
-from pyvcs.merge.rules.rules import BUILTIN
+from pyvcs.merge.rules.rules import BUILTIN, NAMES, builtin_rules, rules_for_path
 from pyvcs.merge.rules.rules_file import read_rules
-from pyvcs.merge.rules.rules_for_path import rules_for_path
 
 RULES = {
     "manifests": b"package.json",

@@ -10,13 +10,12 @@ from format_pages import format_example, format_page
 
 from pyvcs.merge.driver import merge_file
 from pyvcs.merge.json.merge_json import merge_json
-from pyvcs.merge.json.types import MERGERS
+from pyvcs.merge.json.mergers import MERGERS
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.value_rules import FileRules, InvalidRules, PointerPattern, ValueRule
 from pyvcs.merge.merged_file import MergedFile
-from pyvcs.merge.rules.rules import Rules
+from pyvcs.merge.rules.rules import Rules, rules_for_path
 from pyvcs.merge.rules.rules_file import read_rules
-from pyvcs.merge.rules.rules_for_path import rules_for_path
 from pyvcs.merge.text.conflict_markers import Labels
 
 DOCUMENT = format_page("rules.md")

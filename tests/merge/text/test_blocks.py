@@ -5,10 +5,9 @@ from __future__ import annotations
 import pytest
 
 from pyvcs.merge.text.blocks import blocks_of, merge_blocks, read_blocks, spelled_out, with_blocks
-from pyvcs.merge.text.conflict_markers import Labels, Text, write_blocks
+from pyvcs.merge.text.conflict_markers import Block, Labels, Side, Text, write_blocks
 from pyvcs.merge.text.lines import split_lines
 from pyvcs.merge.text.merge_words import resolve_by_words
-from pyvcs.merge.text.parse_conflicts import Block, Side
 
 
 def version(sides: str, top: bytes = b"top\n") -> Text:

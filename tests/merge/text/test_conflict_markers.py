@@ -8,13 +8,15 @@ from hypothesis import strategies as st
 
 from pyvcs.merge.sequence.diff3 import diff3
 from pyvcs.merge.text.conflict_markers import (
+    ConflictText,
     Labels,
+    PlainText,
     Style,
     marker_length,
+    parse_conflicts,
     render,
 )
 from pyvcs.merge.text.lines import split_lines
-from pyvcs.merge.text.parse_conflicts import ConflictText, PlainText, parse_conflicts
 
 LABELS = Labels(base="old", ours="left", theirs="right")
 

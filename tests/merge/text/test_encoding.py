@@ -6,7 +6,7 @@ import pytest
 
 from pyvcs.merge.documents.read_document import document_with, read_document
 from pyvcs.merge.driver import merge_file
-from pyvcs.merge.text.encoding import decode_text, encode_merged
+from pyvcs.merge.text.lines import decode_text, encode_merged
 
 # Both sides edit neighbouring lines, so that these files merge by value, not by line.
 MIXED = {

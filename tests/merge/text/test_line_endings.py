@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pyvcs.merge.text.line_endings import CRLF, LF, MIXED, merge_line_endings
+from pyvcs.merge.text.lines import CRLF, LF, MIXED, merge_line_endings
 from pyvcs.merge.text.merge_text import merge_text
 
 BASE = b"a\nb\nc\nd\n"

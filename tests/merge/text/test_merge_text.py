@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from pyvcs.merge.text.merge_text import Labels, LineConflict, merge_text
+from pyvcs.merge.text.conflict_markers import Labels
+from pyvcs.merge.text.merge_text import LineConflict, merge_text
 
 
 def test_a_conflict_tells_its_lines_and_where_they_start() -> None:

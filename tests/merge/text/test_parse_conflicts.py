@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pyvcs.merge.text.parse_conflicts import ConflictText, Piece, PlainText, parse_conflicts
+from pyvcs.merge.text.conflict_markers import ConflictText, Piece, PlainText, parse_conflicts
 
 
 @pytest.mark.parametrize(

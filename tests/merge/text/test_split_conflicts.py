@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from pyvcs.merge.text.conflict_markers import ConflictText, parse_conflicts
 from pyvcs.merge.text.merge_text import merge_text
-from pyvcs.merge.text.parse_conflicts import ConflictText, parse_conflicts
 
 RECIPE = "Bread\n\nflour 500 g\nwater 300 g\nsalt 10 g\n\nbake 40 min\n"
 

@@ -13,11 +13,17 @@ from pyvcs.objects.codec import encode, oid_of
 from pyvcs.objects.errors import Corrupt
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.packs.block import AFTER, MAX_STEPS, Base, block_after, encode_block, split_base
-from pyvcs.objects.packs.compression import compressed
-from pyvcs.objects.packs.pack import PackWriter
+from pyvcs.objects.packs.block import (
+    AFTER,
+    MAX_STEPS,
+    Base,
+    block_after,
+    compressed,
+    encode_block,
+    split_base,
+)
+from pyvcs.objects.packs.pack import MAGIC, PackWriter
 from pyvcs.objects.packs.pack_index import PLAIN_BLOB, PackEntry, encode_index
-from pyvcs.objects.packs.pack_reader import MAGIC
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import pack_key
 

@@ -10,7 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pyvcs.objects.errors import Corrupt
-from pyvcs.objects.packs.compression import compressed, decompressed
+from pyvcs.objects.packs.block import compressed, decompressed
 
 if sys.version_info >= (3, 14):
     from compression import zstd
@@ -41,7 +41,7 @@ def test_a_frame_that_reads_on_is_that_of_the_library_too(before: bytes, new: by
 def test_without_memory_for_it_the_error_says_so() -> None:
     script = """
 import resource, sys
-from pyvcs.objects.packs.compression import compressed
+from pyvcs.objects.packs.block import compressed
 data = bytes(3_000_000)
 used = int(open("/proc/self/statm").read().split()[0]) * resource.getpagesize()
 resource.setrlimit(resource.RLIMIT_AS, (used + 4_000_000,) * 2)  # for the result, and little else

@@ -16,11 +16,9 @@ from pyvcs.objects.codec import encode, oid_of
 from pyvcs.objects.errors import Corrupt, InvalidObject, ObjectMissing
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.packs.block import BLOCK, BLOCK_TAG, MAX_BLOCK_BYTES
-from pyvcs.objects.packs.compression import compressed, decompressed
-from pyvcs.objects.packs.pack import PackWriter, encode_chunk_list
+from pyvcs.objects.packs.block import BLOCK, BLOCK_TAG, MAX_BLOCK_BYTES, compressed, decompressed
+from pyvcs.objects.packs.pack import MAGIC, PackWriter, decode_chunk_list, encode_chunk_list
 from pyvcs.objects.packs.pack_index import PackEntry, encode_index
-from pyvcs.objects.packs.pack_reader import MAGIC, decode_chunk_list
 from pyvcs.objects.tree import Tree
 
 HELLO = oid_of(encode(b"hello"))
@@ -159,7 +157,7 @@ def test_a_frame_of_another_length_is_refused(length: int) -> None:
 
 BOMB = """
 import sys
-from pyvcs.objects.packs.compression import compressed, decompressed
+from pyvcs.objects.packs.block import compressed, decompressed
 from pyvcs.objects.errors import Corrupt
 bomb = sys.stdin.buffer.read()
 before = peak_kib()

@@ -19,9 +19,8 @@ from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs import pack
 from pyvcs.objects.packs.block import BLOCK_BYTES, CACHE_BYTES, BlockCache, encode_block
-from pyvcs.objects.packs.pack import PackWriter
+from pyvcs.objects.packs.pack import MAGIC, PackReader, PackWriter
 from pyvcs.objects.packs.pack_index import PackEntry, PackIndex, encode_index
-from pyvcs.objects.packs.pack_reader import MAGIC, PackReader
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.tree import Tree, TreeEntry
 

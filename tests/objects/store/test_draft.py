@@ -11,17 +11,15 @@ from packs import put_all
 
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.clock import Clock
-from pyvcs.objects.codec import Object, encode, oid_of
-from pyvcs.objects.commit import Commit, Identity, Timestamp
+from pyvcs.objects.codec import Object, encode, oid_of, references
+from pyvcs.objects.commit import Commit, Identity, Tag, Timestamp
 from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.errors import InvalidObject, ObjectMissing
 from pyvcs.objects.kind import Kind, Mode
-from pyvcs.objects.links import references
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.store_writer import StoreWriter
-from pyvcs.objects.tag import Tag
 from pyvcs.objects.tree import Tree, TreeEntry
 
 ADA = Identity("Ada", "ada@example.org")

@@ -19,7 +19,7 @@ from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.codec import Object, encode, kind_of, oid_of
-from pyvcs.objects.commit import Identity, Timestamp
+from pyvcs.objects.commit import Identity, Tag, Timestamp
 from pyvcs.objects.errors import Ambiguous, Corrupt, InvalidObject, ObjectMissing
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
@@ -28,7 +28,6 @@ from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import MIN_PREFIX_DIGITS, pack_key
 from pyvcs.objects.store.repack import merge_packs
 from pyvcs.objects.store.store_writer import MAX_OBJECT_BYTES, StoreWriter
-from pyvcs.objects.tag import Tag
 from pyvcs.objects.tree import Tree, TreeEntry
 
 BLOB = oid_of(encode(b"hello"))

@@ -9,9 +9,8 @@ from pyvcs.objects.codec import encode, oid_of
 from pyvcs.objects.errors import Corrupt
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.packs.pack import PackWriter, encode_chunk_list
+from pyvcs.objects.packs.pack import MAGIC, PackWriter, encode_chunk_list
 from pyvcs.objects.packs.pack_index import PackEntry, encode_index
-from pyvcs.objects.packs.pack_reader import MAGIC
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import pack_key
 

@@ -10,8 +10,8 @@ from packs import pack_bytes, put_all, put_nested
 from replicas import Team, assert_whole
 
 from pyvcs.objects.backends.memory import MemoryBackend
+from pyvcs.objects.codec import references
 from pyvcs.objects.kind import Kind
-from pyvcs.objects.links import references
 from pyvcs.objects.packs.block import AFTER, BLOCK_BYTES, BlockCache
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.repack import merge_packs, packs_out_of_order

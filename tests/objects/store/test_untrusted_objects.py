@@ -12,10 +12,10 @@ from replicas import Team
 
 from pyvcs.objects import codec
 from pyvcs.objects.clock import Clock
+from pyvcs.objects.codec import links
 from pyvcs.objects.commit import Commit, CommitFacts, Identity, Timestamp
 from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Kind
-from pyvcs.objects.links import links
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import tree_and_conflicts, tree_entries
 from pyvcs.objects.store.untrusted_objects import decode_untrusted

@@ -6,11 +6,10 @@ from hypothesis import strategies as st
 
 from pyvcs.objects.clock import MAX_COUNTER, MAX_MILLISECONDS, Clock, ReplicaId
 from pyvcs.objects.codec import Object
-from pyvcs.objects.commit import MAX_ENGINE, MAX_OFFSET_MINUTES, Commit, Identity, Timestamp
+from pyvcs.objects.commit import MAX_ENGINE, MAX_OFFSET_MINUTES, Commit, Identity, Tag, Timestamp
 from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import OID_BYTES, Oid
-from pyvcs.objects.tag import Tag
 from pyvcs.objects.tree import Tree, TreeEntry, folded, is_own_folder
 
 texts = st.text(st.characters(codec="utf-8"), max_size=20)

@@ -15,9 +15,8 @@ from pyvcs.objects.codec import Object, encode, kind_of, oid_of
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BLOCK, BLOCK_TAG
-from pyvcs.objects.packs.pack import PackWriter
+from pyvcs.objects.packs.pack import MAGIC, PackWriter
 from pyvcs.objects.packs.pack_index import FOOTER, PackEntry, encode_index
-from pyvcs.objects.packs.pack_reader import MAGIC
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import pack_key
 from pyvcs.objects.store.store_writer import StoreWriter

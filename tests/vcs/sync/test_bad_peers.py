@@ -20,10 +20,8 @@ from pyvcs.objects.commit import Commit
 from pyvcs.objects.errors import PyvcsError
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.packs.block import BLOCK, BLOCK_TAG, encode_block
-from pyvcs.objects.packs.compression import compressed
-from pyvcs.objects.packs.pack import encode_chunk_list
-from pyvcs.objects.packs.pack_reader import CHUNK_ENTRY
+from pyvcs.objects.packs.block import BLOCK, BLOCK_TAG, compressed, encode_block
+from pyvcs.objects.packs.pack import CHUNK_ENTRY, encode_chunk_list
 from pyvcs.objects.tree import Tree, TreeEntry
 from pyvcs.porcelain.gc import collect
 from pyvcs.refs.ref import Ref

@@ -17,8 +17,7 @@ from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.packs.block import encode_block
-from pyvcs.objects.packs.compression import compressed
+from pyvcs.objects.packs.block import compressed, encode_block
 from pyvcs.objects.tree import Tree, TreeEntry
 from pyvcs.refs.ref import Ref
 from pyvcs.repository import Repository

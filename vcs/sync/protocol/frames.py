@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from struct import Struct
 
 from pyvcs.objects.errors import Corrupt, RemoteProtocolError
-from pyvcs.objects.packs.compression import compressed, decompressed
+from pyvcs.objects.packs.block import compressed, decompressed
 
 _U8, _U16, _U32 = Struct("<B"), Struct("<H"), Struct("<I")
 

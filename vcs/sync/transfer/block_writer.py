@@ -6,8 +6,7 @@ from collections.abc import Callable, Iterator
 
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.packs.block import BLOCK_BYTES, encode_block
-from pyvcs.objects.packs.compression import compressed
+from pyvcs.objects.packs.block import BLOCK_BYTES, compressed, encode_block
 from pyvcs.objects.packs.pack import chunk_list_head
 from pyvcs.sync.protocol.blocks import (
     MAX_BASES,

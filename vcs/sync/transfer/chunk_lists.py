@@ -7,8 +7,8 @@ from collections.abc import Callable
 from pyvcs.objects import codec
 from pyvcs.objects.errors import Corrupt, InvalidObject, ObjectsLacking
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.packs.chunking import MAX_CHUNK
-from pyvcs.objects.packs.pack_reader import decode_chunk_list
+from pyvcs.objects.packs.pack import decode_chunk_list
+from pyvcs.objects.store.store_writer import MAX_CHUNK
 
 
 def join_chunks(

@@ -30,8 +30,8 @@ from pyvcs.objects.packs.block import (
     StoredBlock,
     read_block,
 )
+from pyvcs.objects.packs.pack import MAGIC, PackReader
 from pyvcs.objects.packs.pack_index import CHUNK_LIST, CODES, PLAIN_BLOB
-from pyvcs.objects.packs.pack_reader import MAGIC, PackReader
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.untrusted_objects import decode_untrusted
 from pyvcs.replica import BYTES, Replica

@@ -17,8 +17,8 @@ from collections.abc import Collection, Iterable, Iterator
 from typing import TypeAlias
 
 from pyvcs.history.commit_history import CommitHistory
+from pyvcs.objects.codec import links
 from pyvcs.objects.kind import Kind
-from pyvcs.objects.links import links
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import (
     BLOCK_BYTES,
@@ -28,9 +28,8 @@ from pyvcs.objects.packs.block import (
     encode_block,
     split_base,
 )
-from pyvcs.objects.packs.pack import chunk_list_head
+from pyvcs.objects.packs.pack import PackReader, chunk_list_head, decode_chunk_list
 from pyvcs.objects.packs.pack_index import CHUNK_LIST, PackEntry
-from pyvcs.objects.packs.pack_reader import PackReader, decode_chunk_list
 from pyvcs.objects.partial_decode import FOLDER, tree_and_conflicts, tree_entries
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.sync.protocol.blocks import Bases, thin_block

@@ -18,11 +18,11 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 
 from pyvcs.history.commit_history import CommitHistory
+from pyvcs.objects.codec import links
 from pyvcs.objects.kind import Kind
-from pyvcs.objects.links import links
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.packs.pack import decode_chunk_list
 from pyvcs.objects.packs.pack_index import PackEntry
-from pyvcs.objects.packs.pack_reader import decode_chunk_list
 from pyvcs.objects.partial_decode import FOLDER, Row, tree_and_conflicts, tree_entries
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.sync.protocol.blocks import ShortOid, short

@@ -34,11 +34,9 @@ from pyvcs.objects.errors import (
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import StoredBlock, encode_block, open_block
-from pyvcs.objects.packs.pack import PackWriter, Record
-from pyvcs.objects.packs.pack_reader import decode_chunk_list
+from pyvcs.objects.packs.pack import PackWriter, Record, decode_chunk_list
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.pack_list import PARTIAL_PREFIX, pack_key
-from pyvcs.objects.store.partial_packs import PartialPacks
+from pyvcs.objects.store.pack_list import PARTIAL_PREFIX, PartialPacks, pack_key
 from pyvcs.objects.store.store_writer import MAX_OBJECT_BYTES
 from pyvcs.objects.store.untrusted_objects import decode_untrusted
 from pyvcs.sync.protocol.blocks import (

@@ -14,8 +14,8 @@ from pyvcs.objects import codec
 from pyvcs.objects.errors import Corrupt, NotFound, PyvcsError
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.packs.pack import decode_chunk_list
 from pyvcs.objects.packs.pack_index import PackEntry
-from pyvcs.objects.packs.pack_reader import decode_chunk_list
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.untrusted_objects import decode_untrusted
 from pyvcs.refs.ref import Ref, Refs

@@ -13,8 +13,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from pyvcs.history.commit_history import CommitHistory
+from pyvcs.objects.codec import links
 from pyvcs.objects.kind import Kind
-from pyvcs.objects.links import links
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 

@@ -8,7 +8,7 @@ import pytest
 from mirrored import merged_both_ways
 
 from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.lists.item_ids import item_ids
+from pyvcs.merge.json.lists.match_items import item_ids
 from pyvcs.merge.json.merge_json import merge_json
 from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.json.value_merge import JsonConflict

@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pyvcs.objects.errors import RemoteProtocolError
-from pyvcs.objects.packs.compression import compressed
+from pyvcs.objects.packs.block import compressed
 from pyvcs.sync.protocol.frames import COMPRESSED, HEAD, MAX_BODY, FrameReader, frame
 
 BODIES = st.binary(max_size=40) | st.builds(

@@ -9,8 +9,8 @@ import pytest
 
 from pyvcs.objects import codec
 from pyvcs.objects.packs.block import encode_block
+from pyvcs.objects.packs.pack import MAGIC
 from pyvcs.objects.packs.pack_index import PackIndex
-from pyvcs.objects.packs.pack_reader import MAGIC
 from pyvcs.objects.tree import Tree
 from pyvcs.sync.protocol.blocks import Bases, thin_block
 from pyvcs.sync.transports import bucket_pieces

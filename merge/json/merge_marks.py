@@ -16,7 +16,7 @@ from collections.abc import Hashable, Sequence
 from typing import NamedTuple
 
 from pyvcs.merge.json.equality import identical_values
-from pyvcs.merge.json.marks.mark import (
+from pyvcs.merge.json.marks import (
     Mark,
     Marks,
     MarkTriple,
@@ -26,8 +26,7 @@ from pyvcs.merge.json.marks.mark import (
     keys_of,
     spelled_out,
 )
-from pyvcs.merge.json.style import dump_json
-from pyvcs.merge.json.value import ABSENT, SideValue
+from pyvcs.merge.json.value import ABSENT, SideValue, dump_json
 from pyvcs.merge.json.value_merge import Triple, ValueMerge
 from pyvcs.merge.json.value_rules import Path
 from pyvcs.merge.result import ConflictKind

@@ -1,4 +1,4 @@
-"""Decide whether a clean merge by lines stands, where the merge by value has conflicts.
+"""Check that a clean merge by lines has the edits of both sides, where the values conflict.
 
 Idea.        Lines see what values don't: that a key was only renamed, or which of several similar
              records was edited. But they may also put an edit into a lookalike, or add an item
@@ -19,16 +19,15 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from itertools import chain
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, TypeVar
 
 from pyvcs.merge.json.equality import ValueKeys, equal_values
-from pyvcs.merge.json.lists.item_ids import ID_FIELDS
-from pyvcs.merge.json.lists.match_items import match_lists
+from pyvcs.merge.json.lists.match_items import ID_FIELDS, match_lists, parts_of
 from pyvcs.merge.json.lists.positions import edits_overlap, is_positional, repeats_a_scalar
-from pyvcs.merge.json.lists.similar_items import parts_of
-from pyvcs.merge.json.number import Json
+from pyvcs.merge.json.value import Json
 from pyvcs.merge.sequence.diff3 import diff3
-from pyvcs.merge.text.kept_edits import keeps_edits
+
+Mark = TypeVar("Mark")
 
 
 class _Name(NamedTuple):
@@ -162,3 +161,27 @@ def _add_up(values: Sequence[Json], keys: ValueKeys) -> bool:
         Counter(parts_of(each, (), keys) if each != [] else ()) for each in values
     )
     return keeps_edits(base=base, ours=ours, theirs=theirs, result=result)
+
+
+def keeps_edits(
+    *, base: Counter[Mark], ours: Counter[Mark], theirs: Counter[Mark], result: Counter[Mark]
+) -> bool:
+    """Whether the result contains everything that a side added, and nothing that a side removed.
+
+    If both made the same change, the result may contain it once or twice.
+
+    >>> keeps_edits(base=Counter("a"), ours=Counter("ab"), theirs=Counter(""), result=Counter("b"))
+    True
+    """
+    return all(
+        _adds_up(ours[mark] - base[mark], theirs[mark] - base[mark], result[mark] - base[mark])
+        for mark in {*base, *ours, *theirs, *result}
+    )
+
+
+def _adds_up(ours: int, theirs: int, result: int) -> bool:
+    if ours * theirs <= 0:
+        return result == ours + theirs
+    return abs(result) in range(max(abs(ours), abs(theirs)), abs(ours + theirs) + 1) and (
+        (result > 0) == (ours > 0)
+    )

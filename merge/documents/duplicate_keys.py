@@ -16,9 +16,9 @@ from collections import Counter
 from collections.abc import Collection, Iterable
 from typing import TypeVar
 
+from pyvcs.merge.json.check_line_merge import keeps_edits
 from pyvcs.merge.json.equality import canonical_text
 from pyvcs.merge.json.value import Json, all_values
-from pyvcs.merge.text.kept_edits import keeps_edits
 
 T = TypeVar("T")
 

@@ -20,10 +20,15 @@ from pyvcs.objects.codec import encode, oid_of
 from pyvcs.objects.errors import ChangedWhileRead
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BLOCK
-from pyvcs.objects.packs.chunking import AVERAGE_CHUNK, MAX_CHUNK, MIN_CHUNK, chunks
 from pyvcs.objects.packs.pack import encode_chunk_list
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.objects.store.store_writer import (
+    AVERAGE_CHUNK,
+    MAX_CHUNK,
+    MIN_CHUNK,
+    StoreWriter,
+    chunks,
+)
 
 MIB = 1 << 20
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from pyvcs.merge.documents.duplicate_keys import numbered
+from pyvcs.merge.documents.json_text import escape_json, unescape_json
 from pyvcs.merge.driver import merge_file
-from pyvcs.merge.json.formats.duplicate_keys import numbered
-from pyvcs.merge.json.formats.escape_json import escape_json, unescape_json
 from pyvcs.merge.json.value import NotJson
 from pyvcs.merge.merged_file import MergedFile
 

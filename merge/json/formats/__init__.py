@@ -1,1 +1,0 @@
-"""JSON documents as text: JSON, JSON with comments, JSON Lines."""
