@@ -7,7 +7,17 @@ from typing import Any
 
 from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.oid import Oid
-from simulation.contents import MARKER, Files, all_values, is_document, parse, tokens, value_at
+from simulation.contents import (
+    MARKER,
+    TOKEN,
+    Files,
+    all_values,
+    is_document,
+    parse,
+    tokens,
+    value_at,
+    without_base,
+)
 from simulation.versions import Version
 
 
@@ -19,6 +29,8 @@ class Model:
     """Tokens that somebody asked to remove. No other token may disappear."""
     copied: set[str] = field(default_factory=set)
     """Tokens that somebody asked to have again. No other token may be twice in a file."""
+    moved: set[str] = field(default_factory=set)
+    """Tokens that somebody moved. If one is in conflict at its old place, an answer may copy it."""
     homes: dict[str, tuple[str, str]] = field(default_factory=dict)
     """For each value in a record: the id of the record, and the key."""
     synced: dict[tuple[str, Oid], set[str]] = field(default_factory=dict)
@@ -29,6 +41,7 @@ class Model:
     def note_edit(self, path: str, old: str, new: str) -> None:
         """Note that somebody changed the text of a file."""
         self.removed |= tokens(old) - tokens(new)
+        self.moved |= _moved(old, new)
         for token, home in homes_in(parse(path, new) if is_document(path) else None).items():
             self.homes.setdefault(token, home)
 
@@ -41,6 +54,16 @@ class Model:
         """Note that a replica may no longer have what it has synced."""
         for names in self.synced.values():
             names.discard(name)
+
+
+def _moved(old: str, new: str) -> set[str]:
+    """Return the tokens that an edit moved, or that it kept once from two sides of a conflict."""
+    old = without_base(old)
+    kept = tokens(old) & tokens(new)
+    before, after = ([x for x in TOKEN.findall(text) if x in kept] for text in (old, new))
+    once = [*dict.fromkeys(before)]
+    twice = {token for token in once if before.count(token) > 1}
+    return twice.union(*(pair for pair in zip(once, after, strict=False) if pair[0] != pair[1]))
 
 
 def homes_in(document: Any) -> dict[str, tuple[str, str]]:

@@ -36,7 +36,9 @@ class Version:
         return self.shown | self.in_sides(
             each
             for each in self.conflicts
-            if each.kind != "contents" or not MARKER.search(self.text(each.path.decode()))
+            if each.kind != "contents"
+            or each.sides[0].mode is Mode.SYMLINK
+            or not MARKER.search(self.text(each.path.decode()))
         )
 
     def held_in(self, path: str) -> Tokens:

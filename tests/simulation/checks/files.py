@@ -54,6 +54,8 @@ def check_conflicts(world: World, version: Version) -> None:
             conflict.pointer,
             version.in_sides([conflict]),
         )
+        if conflict.kind != "order":
+            world.model.copied |= sides & world.model.moved
         if conflict.kind == "unmerged":
             world.fault("crash", f"the merge of {path} failed")
         if not pointer or (document := parse(path, version.text(path))) is None:
