@@ -10,7 +10,7 @@ from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 
-ENGINE = 4
+ENGINE = 5
 """Version of the merge engine. It goes up whenever any merge would have a different result.
 
 `tests/laws/test_pinned_results.py` enforces this."""

@@ -128,15 +128,8 @@ def _fold(
         ours = Side.of(objects, merged.tree, merged.conflicts, label)
         if at > 1:
             ours = replace(ours, heads=partial(_heads, objects, history, commits[:at], step, base))
-        merged = merge_trees(
-            objects,
-            base=base,
-            ours=ours,
-            theirs=side_of(objects, commits[at]),
-            rules=rules,
-            # As in git, new files follow a renamed folder only in the merge itself, not in bases.
-            follow_folders=not is_virtual,
-        )
+        theirs = side_of(objects, commits[at])
+        merged = merge_trees(objects, base=base, ours=ours, theirs=theirs, rules=rules)
         if is_virtual:
             virtual_bases.note(commits[: at + 1], merged)
     return merged

@@ -22,7 +22,7 @@ from pyvcs.cli.session import Session
 from pyvcs.cli.suggestions import accept_suggested
 from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.conflicts.answers import text_with_side, value_with_side
-from pyvcs.conflicts.edited_files import has_markers
+from pyvcs.conflicts.moved_files import has_markers
 from pyvcs.conflicts.open_conflict import Answer, OpenConflict, open_conflicts
 from pyvcs.conflicts.suggested import suggestions_for
 from pyvcs.merge.json.value import ABSENT, NotJson, dump_json

@@ -4,9 +4,10 @@ Idea.        If one side renamed a file, move the versions of the base and of th
              new path as well. Then merge path by path, as if no file had been renamed. If the new
              path is taken, or both sides chose different names, merge the three versions of the
              file first, and use the result as one side of the merge at that path. New files move
-             along if the other side renamed their folder.
-Invariant.   Each file of a side is at exactly one path. Only files that one side renamed, or whose
-             folder it renamed, move.
+             along if the other side renamed their folder. While a file has two names, edits by
+             someone who knows only one of them go to both.
+Invariant.   Each file of a side is at exactly one path, or at each name that is in conflict. Only
+             files that one side renamed, or whose folder it renamed, move.
 Cost.        Opens folders that both sides changed. Searches for renames only if one side deleted a
              file that the other one changed, or a folder that the other one added files to.
 Source.      git merge-ort.c (`process_renames`, `collect_renames`), case by case.
@@ -15,7 +16,7 @@ Source.      git merge-ort.c (`process_renames`, `collect_renames`), case by cas
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 from pyvcs.merge.result import ConflictKind
@@ -27,9 +28,10 @@ from pyvcs.merge.tree.directory_cache import (
     folders_above,
     is_folder,
 )
+from pyvcs.merge.tree.path_conflicts import shown_paths
 from pyvcs.merge.tree.renamed_folders import following_files
 from pyvcs.merge.tree.renames_of_side import renames_of_side
-from pyvcs.merge.tree.side import NONE, Objects, Side
+from pyvcs.merge.tree.side import Objects, Side
 from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.tree import TreeEntry, is_too_deep
 
@@ -59,6 +61,8 @@ class Versions(NamedTuple):
 _Side = Version | Versions | None
 Roots = tuple[Entries, Entries, Entries]
 Paths = tuple[bytes | None, bytes | None, bytes | None]
+Renames = Mapping[bytes, bytes]
+"""New paths by old path."""
 PathSets = tuple[set[bytes], set[bytes]]
 """Paths of ours and of theirs."""
 
@@ -80,36 +84,32 @@ class RenamePlan:
     between paths.
     """
 
-    placed: Mapping[bytes, Versions] = field(default_factory=dict)
-    names: Mapping[bytes, set[bytes]] = field(default_factory=dict)
-    moved: Sequence[Mapping[bytes, bytes]] = ({}, {}, {})
-    conflicts: Sequence[Conflict] = ()
-
-
-NO_RENAMES = RenamePlan()
+    placed: Mapping[bytes, Versions]
+    names: Mapping[bytes, set[bytes]]
+    moved: Sequence[Mapping[bytes, bytes]]
+    conflicts: Sequence[Conflict]
 
 
 def plan_renames(
-    objects: Objects,
-    folders: DirectoryCache,
-    sides: tuple[Side, Side, Side],
-    *,
-    follow_folders: bool,
+    objects: Objects, folders: DirectoryCache, sides: tuple[Side, Side, Side]
 ) -> RenamePlan:
-    """Return the plan for merging (base, ours, theirs).
-
-    With `follow_folders`, new files move along if the other side renamed their folder.
-    """
+    """Return the plan for merging (base, ours, theirs)."""
     base, ours, theirs = (entries_of(side.tree) for side in sides)
     roots = base, ours, theirs
-    deleted, gone = _relevant_deletions(folders, sides, roots, follow_folders=follow_folders)
-    _add_conflicted(folders, sides, roots, deleted)
-    if not any(deleted):
-        return NO_RENAMES
+    deleted, gone = _relevant_deletions(folders, sides, roots)
+    about = [side.conflicts_about(objects) for side in sides]
+    _add_conflicted(folders, sides, about, roots, deleted)
     planner = _RenamePlanner(folders, sides, roots)
     renames = [
         renames_of_side(objects, folders, base, side, matters) if matters else {}
         for side, matters in zip(sides[1:], deleted, strict=True)
+    ]
+    second_names = [
+        (side, name, *origin)
+        for side in (OURS, THEIRS)
+        for names in _names_of_one_file(about[side])
+        if (origin := planner.origin(side, names, renames[side - 1], renames[2 - side]))
+        for name in names
     ]
     if any(gone):
         for side, moves in enumerate(following_files(folders, roots, gone, renames)):
@@ -117,17 +117,29 @@ def plan_renames(
             renames[side] = {old: moves.get(new, new) for old, new in renames[side].items()}
     for old in sorted(deleted[0] | deleted[1]):
         planner.rename(old, renames[0].get(old), renames[1].get(old))
+    for each in second_names:
+        planner.merge_into_name(*each)
     return planner.plan()
 
 
+def _names_of_one_file(conflicts: Sequence[Conflict]) -> list[list[bytes]]:
+    """Return the sorted names of each file that has several, because it was renamed differently."""
+    groups: dict[bytes, frozenset[bytes]] = {}
+    for names in map(shown_paths, conflicts):
+        if len(names) > 1:
+            group = frozenset(names).union(*(groups.get(name, ()) for name in names))
+            groups |= dict.fromkeys(group, group)
+    return sorted(map(sorted, set(groups.values())))
+
+
 def _relevant_deletions(
-    folders: DirectoryCache, sides: tuple[Side, Side, Side], roots: Roots, *, follow_folders: bool
+    folders: DirectoryCache, sides: tuple[Side, Side, Side], roots: Roots
 ) -> tuple[PathSets, PathSets]:
     """Return the files that ours and theirs deleted although the other side changed them.
 
-    If such a file was in fact renamed, the change belongs to its new path. With `follow_folders`,
-    also return the folders that a side deleted although the other side added files to them; all
-    their files count as changed, because they show whether the folder was renamed.
+    If such a file was in fact renamed, the change belongs to its new path. Also return the folders
+    that a side deleted although the other side added files to them; all their files count as
+    changed, because they show whether the folder was renamed.
     """
     found: PathSets = set(), set()
     gone: PathSets = set(), set()
@@ -138,8 +150,7 @@ def _relevant_deletions(
             continue
         for side, here, there in ((0, ours, theirs), (1, theirs, ours)):
             if (
-                follow_folders
-                and prefix
+                prefix
                 and not any(file_of(base[name]) and name in here for name in base)
                 and _has_new_file(base, there)
                 and _has_deleted(folders, sides[1 + side], prefix[:-1], here)
@@ -179,20 +190,20 @@ def _has_deleted(folders: DirectoryCache, side: Side, folder: bytes, entries: En
 def _add_conflicted(
     folders: DirectoryCache,
     sides: tuple[Side, Side, Side],
+    about: Sequence[Sequence[Conflict]],
     roots: Roots,
     deleted: PathSets,
 ) -> None:
     """Add files with a conflict that a side has or resolved, because that is a change, too."""
-    base, *changed = (side.conflicts for side in sides)
-    for side in (OURS, THEIRS):
-        other = changed[2 - side]
-        for path in {*base, *other}:
-            if (
-                base.get(path, NONE) != other.get(path, NONE)
-                and folders.file_at(roots[BASE], path)
-                and not folders.file_at(roots[side], path)
-            ):
-                deleted[side - 1].add(path)
+    for side, other in ((OURS, THEIRS), (THEIRS, OURS)):
+        inside = sides[BASE].inside.items() ^ sides[other].inside.items()
+        changed = {path for path, _ in inside}
+        changed.update(*map(shown_paths, {*about[BASE]} ^ {*about[other]}))
+        deleted[side - 1].update(
+            path
+            for path in changed
+            if folders.file_at(roots[BASE], path) and not folders.file_at(roots[side], path)
+        )
 
 
 class _RenamePlanner:
@@ -236,6 +247,30 @@ class _RenamePlanner:
             self._renamed_by_one(old, ours, OURS)
         elif theirs is not None:
             self._renamed_by_one(old, theirs, THEIRS)
+
+    def origin(
+        self, side: int, names: Sequence[bytes], own: Renames, others: Renames
+    ) -> tuple[Version, Version] | None:
+        """Return the file that has these names on a side, as the base and the other side have it.
+
+        `own` and `others` are the renames of the two sides.
+        """
+        olds = sorted(old for old, new in own.items() if new in names)
+        for old in (*olds, *names):
+            path = others.get(old, old)
+            base = self.folders.file_at(self.roots[BASE], old)
+            other = self.folders.file_at(self.roots[3 - side], path)
+            if base and other:
+                return Version(old, base), Version(path, other)
+        return None
+
+    def merge_into_name(self, side: int, name: bytes, base: Version, other: Version) -> None:
+        """Merge the edits of the other side into a name of the file that only this side has."""
+        place = self.at(self.moved[side].get(name, name))
+        own = place[side]
+        is_only_here = place[BASE] is None and place[3 - side] is None
+        if is_only_here and isinstance(own, Version) and _is_file(own) == _is_file(other):
+            place[side] = _in_order(side, base=base, own=own, other=other)
 
     def _renamed_by_one(self, old: bytes, new: bytes, side: int) -> None:
         other = 3 - side

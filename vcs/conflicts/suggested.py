@@ -7,7 +7,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from pyvcs.conflicts.answers import side_text
-from pyvcs.conflicts.edited_files import has_markers
+from pyvcs.conflicts.moved_files import has_markers
 from pyvcs.conflicts.open_conflict import OpenConflict
 from pyvcs.merge.json.value import NotJson
 from pyvcs.merge.merged_file import FileConflict

@@ -6,8 +6,9 @@ from collections.abc import Collection, Hashable, Iterable, Mapping
 from functools import cache, partial
 from itertools import combinations
 
-from pyvcs.conflicts.edited_files import EditedFiles, Taken, shown_paths
+from pyvcs.conflicts.edited_files import EditedFiles, Taken
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind
+from pyvcs.merge.tree.path_conflicts import shown_paths
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.errors import Refused

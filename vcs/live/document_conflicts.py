@@ -6,7 +6,6 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from pyvcs.conflicts.answers import text_with_side, value_with_side
-from pyvcs.conflicts.edited_files import shown_paths
 from pyvcs.conflicts.open_conflict import OpenConflict, conflicts_of
 from pyvcs.conflicts.origins import changing_commits, origin
 from pyvcs.conflicts.suggested import suggestions_for
@@ -16,6 +15,7 @@ from pyvcs.merge.json.json_patch import Operation
 from pyvcs.merge.json.pointer import resolve_pointer
 from pyvcs.merge.json.value import ABSENT, Json, NotJson, SideValue
 from pyvcs.merge.result import TEXT_KINDS, WHOLE_FILE_KINDS, ConflictKind, Suggestion
+from pyvcs.merge.tree.path_conflicts import shown_paths
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.oid import Oid

@@ -10,8 +10,8 @@ import pytest
 from people import Files, commit, files_in, merged_branches, write
 from terminal import Terminal
 
-from pyvcs.conflicts.edited_files import shown_paths
 from pyvcs.conflicts.open_conflict import SideName, open_conflicts
+from pyvcs.merge.tree.path_conflicts import shown_paths
 from pyvcs.objects.errors import Refused
 from pyvcs.porcelain.resolve import resolve
 from pyvcs.porcelain.undo import undo
@@ -251,3 +251,29 @@ def test_a_file_that_still_has_the_markers_is_in_conflict_however_it_was_rewritt
     assert kinds(repository) == [("contents", "b")]
     repository.commit("renamed and rewritten")
     assert kinds(repository) == [("contents", "b")]
+
+
+@pytest.mark.parametrize("first", ["a", "b"])
+def test_a_conflict_follows_files_that_move_in_a_chain(tmp_path: Path, first: str) -> None:
+    base: Files = {"a": TEXT, "b": OTHER}
+    repository = merged_branches(tmp_path, base, {"a": TEXT + "ours\n"}, {"a": TEXT + "theirs\n"})
+    (second,) = base.keys() - {first}
+    (tmp_path / first).rename(tmp_path / "c")
+    (tmp_path / second).rename(tmp_path / first)
+    assert kinds(repository) == [("contents", "c" if first == "a" else "b")]
+
+
+def test_a_conflict_does_not_move_to_a_backup(tmp_path: Path) -> None:
+    sides: list[Files] = [{"a.json": f'{{"n": {n}, "m": 0}}'} for n in range(3)]
+    repository = merged_branches(tmp_path, *sides)
+    merged = (tmp_path / "a.json").read_text()
+    write(tmp_path, {"old.json": merged, "a.json": merged.replace('"m": 0', '"m": 1')})
+    assert kinds(repository) == [("value", "a.json")]
+
+
+def test_a_kept_file_stays_where_it_was_moved_since(tmp_path: Path) -> None:
+    repository = merged_branches(tmp_path, {"a": TEXT}, {"a": None, "b": TEXT}, {"a": None})
+    commit(repository, {"b": None, "c": TEXT})
+    commit(repository, {"b": OTHER})
+    resolve(repository, b"c", take="ours")
+    assert files_in(tmp_path) == {"keep": b"x\n", "b": OTHER.encode(), "c": TEXT.encode()}
