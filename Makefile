@@ -48,7 +48,7 @@ test-browser: browser .venv/.installed-test
 
 # A fresh clone installs the newest release of every library: this tests the other end.
 USERS_OF_LIBRARIES = cli/test_help.py cli/parser merge/rules merge/json/test_json_patch.py \
-  objects/backends objects/packs vcs/server vcs/storage vcs/sync/transports
+  objects/backends objects/packs vcs/server vcs/state vcs/sync/transports
 oldest: .venv-oldest/.installed
 	@.venv-oldest/bin/pytest -q -n $(JOBS) $(addprefix tests/,$(USERS_OF_LIBRARIES))
 

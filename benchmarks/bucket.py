@@ -99,7 +99,7 @@ def measure(counter: Counter, root: Path, old: int, address: str) -> None:
     for done in range(0, old, AT_A_TIME):
         history.grow(min(AT_A_TIME, old - done))
     ours = history.ours
-    prepare_bucket(ours, address)
+    prepare_bucket(ours._replica, address)
     first = Row(counter, old, "first push")
     first.run(lambda: ours.sync(address))
     first.print()
@@ -135,7 +135,7 @@ def read_one_file(counter: Counter, root: Path, old: int, address: str, path: st
 def measure_files(counter: Counter, root: Path, address: str) -> None:
     """Compare a sync of new large files with a plain upload of as many bytes."""
     ours = Repository.init(os.fspath(root / "files"), bare=True)
-    prepare_bucket(ours, address)
+    prepare_bucket(ours._replica, address)
     rng = random.Random(1)
     sync, plain = (Row(counter, 0, f"{way} {FILE_MIB * 4} MiB") for way in ("push", "upload"))
     for run in range(5):

@@ -14,7 +14,7 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.tree import Tree, TreeEntry
-from pyvcs.plumbing.update_refs import update_refs, with_heads
+from pyvcs.operations.heads import update_refs, with_heads
 from pyvcs.repository import Repository
 
 START = 1_600_000_000
@@ -66,12 +66,17 @@ class History:
         self._add(self._edits.count, [self._edits.next() for _ in range(commits)])
 
     def _add(self, first: int, rounds: list[dict[int, bytes]]) -> None:
-        with StoreWriter(self.ours.store) as writer:
+        with StoreWriter(self.ours._replica.store) as writer:
             for number, changed in enumerate(rounds, first):
                 self._commit(writer, number, changed)
             writer.publish()
-        refs = self.ours.refs
-        update_refs(self.ours, refs, with_heads(self.ours, refs, "main", self._tip), "grow")
+        refs = self.ours._replica.refs
+        update_refs(
+            self.ours._replica,
+            refs,
+            with_heads(self.ours._replica, refs, "main", self._tip),
+            "grow",
+        )
 
     def _commit(self, writer: StoreWriter, number: int, changed: dict[int, bytes]) -> None:
         for file, content in changed.items():

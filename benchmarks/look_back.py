@@ -93,7 +93,7 @@ def clone_bytes(root: Path, name: str) -> None:
         assert server.stdout is not None
         here = Repository.init(os.fspath(root / "clone"), bare=True)
         with HttpTransport(server.stdout.readline().strip(), None) as transport:
-            client = Client(here, transport, SyncOptions(push=False))
+            client = Client(here._replica, transport, SyncOptions(push=False))
             client.run()
         server.terminate()
     git = root / "git-clone"

@@ -52,8 +52,8 @@ with open(os.environ["PYVCS_COUNTS"], "w") as file:
 
 def serve(there: Repository) -> PipeTransport:
     """Return a connection to a repository through its own process."""
-    assert there.location is not None
-    folder = os.fsdecode(there.location.folder)
+    assert there._replica.location is not None
+    folder = os.fsdecode(there._replica.location.folder)
     return PipeTransport([*PYVCS, "serve", "--stdio", folder], folder)
 
 
@@ -61,7 +61,7 @@ def fetch_ours(here: Repository, there: Repository) -> tuple[int, int, int, floa
     """Sync once; return the bytes up and down, the round trips, and the seconds."""
     started = perf_counter()
     with serve(there) as transport:
-        client = Client(here, transport, SyncOptions())
+        client = Client(here._replica, transport, SyncOptions())
         client.run()
     session = client.session
     return session.sent_bytes, session.received_bytes, session.round_trips, perf_counter() - started

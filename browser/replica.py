@@ -16,7 +16,8 @@ from pyodide.ffi import JsException, to_js
 from pyvcs import Oid, Repository
 from pyvcs.merge.json.value import dump_json
 from pyvcs.objects.errors import ConnectionLost, LibraryMissing, PyvcsError, Refused
-from pyvcs.plumbing.remote_tracking import shared, unshared
+from pyvcs.operations.remote_tracking import shared, unshared
+from pyvcs.replica import Replica
 from pyvcs.server.document_app import DocumentApp
 from pyvcs.server.limits import Limits
 from pyvcs.server.sync_app import Client as Visitor
@@ -43,7 +44,7 @@ class Kept:
         self._repository = Repository.open(FOLDER)
         # The browser's storage may have been restored from a backup, or copied. An id belongs to
         # one history, so each start is a new replica.
-        self._repository.renew_id()
+        self._repository._replica.renew_id()
         self._editable = editable
         visitor = Visitor(name, ALL_RIGHTS if editable else READ_ONLY)
         app = _LocalApp(self._repository, visitor)
@@ -82,7 +83,7 @@ class Kept:
     def knows(self, edit: Any) -> bool:
         """Return whether the version that an edit is based on exists here."""
         revision = json.loads(edit.to_bytes()).get("rev")
-        return revision is None or self._repository.store.has(Oid.from_hex(revision))
+        return revision is None or self._repository._replica.store.has(Oid.from_hex(revision))
 
     def sync(self, address: str, token: str) -> str:
         """Sync with the server; return what is wrong, or ""."""
@@ -101,15 +102,15 @@ class Kept:
 
     def _sync(self, address: str, token: str, options: SyncOptions) -> None:
         transport: Any = _BrowserTransport(address, token)
-        Client(self._repository, transport, options).run()
+        Client(self._repository._replica, transport, options).run()
 
     def state(self) -> str:
         """Return the branches, and how many commits only this browser has, as JSON."""
-        refs = self._repository.refs
+        refs = self._repository._replica.refs
         state: dict[str, Any] = {
             "branch": refs.position.branch,
             "branches": list(refs.live_branches()),
-            "unsynced": len(unshared(self._repository)),
+            "unsynced": len(unshared(self._repository._replica)),
         }
         return dump_json(state).decode()
 
@@ -120,7 +121,9 @@ class Kept:
     def bundle(self, everything: bool) -> Any:
         """Return a bundle of all commits, or only of those that the server lacks."""
         create_bundle(
-            self._repository, BUNDLE, since=() if everything else shared(self._repository)
+            self._repository._replica,
+            BUNDLE,
+            since=() if everything else shared(self._repository._replica),
         )
         with open(BUNDLE, "rb") as file:
             content = file.read()
@@ -149,9 +152,9 @@ class _LocalApp(SyncApp):
         """Return the client of a request."""
         return self._visitor
 
-    def open_replica(self) -> Repository:
+    def open_replica(self) -> Replica:
         """Return the open repository. It isn't a server, so it doesn't commit merges."""
-        return self._repository
+        return self._repository._replica
 
 
 class _BrowserTransport:

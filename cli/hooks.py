@@ -16,7 +16,7 @@ from contextlib import contextmanager
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info
 from pyvcs.objects.errors import Refused
-from pyvcs.plumbing.remotes import address_of
+from pyvcs.operations.remotes import address_of
 
 HOOKS = (
     "pre-commit",
@@ -75,9 +75,9 @@ def telling_of_moves(session: Session, name: str) -> Iterator[None]:
     if find_hook(session, name) is None:
         yield
         return
-    before = session.repository.refs.position.commit
+    before = session.repository._replica.refs.position.commit
     yield
-    after = session.repository.refs.position.commit
+    after = session.repository._replica.refs.position.commit
     if before != after:
         tell_hook(session, name, str(before or ""), str(after or ""))
 
@@ -85,7 +85,7 @@ def telling_of_moves(session: Session, name: str) -> Iterator[None]:
 @contextmanager
 def around_sync(session: Session, place: str, *, verify: bool) -> Iterator[str]:
     """Run the hooks before and after a sync. Yields the path or URL of the other side."""
-    address = address_of(session.repository, place)
+    address = address_of(session.repository._replica, place)
     if verify:
         ask_hook(session, "pre-sync", place, address)
     with telling_of_moves(session, "post-merge"):
@@ -97,14 +97,14 @@ def find_hook(session: Session, name: str) -> str | None:
     """Return the path of a hook, or None if there is none or it must not run."""
     assert name in HOOKS
     repository = session.repository
-    if repository.location is None or _INSIDE in os.environ:
+    if repository._replica.location is None or _INSIDE in os.environ:
         return None
-    own = os.fsdecode(repository.location.folder)
-    folder = str(repository.config.get("core.hooks") or os.path.join(own, "hooks"))
-    path = os.path.join(repository.location.name, os.path.expanduser(folder), name)
+    own = os.fsdecode(repository._replica.location.folder)
+    folder = str(repository._replica.config.get("core.hooks") or os.path.join(own, "hooks"))
+    path = os.path.join(repository._replica.location.name, os.path.expanduser(folder), name)
     if not os.path.isfile(path):
         return None
-    why = _why_not(path, own, repository.location.root)
+    why = _why_not(path, own, repository._replica.location.root)
     if why:
         info(f"warning: the hook {path} was skipped: {why}")
         return None
@@ -137,7 +137,7 @@ def _run(session: Session, name: str, arguments: Sequence[str]) -> int:
     path = find_hook(session, name)
     if path is None:
         return 0
-    location = session.repository.location
+    location = session.repository._replica.location
     assert location is not None
     session.close()
     sys.stdout.flush()

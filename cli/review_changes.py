@@ -18,7 +18,7 @@ from pyvcs.merge.json.merge_json import merge_json
 from pyvcs.merge.sequence.diff import Hunk, diff, patch
 from pyvcs.merge.text.lines import split_lines
 from pyvcs.objects.errors import Refused
-from pyvcs.plumbing.diff import FileDiff, diff_of_change, json_changes, unified_lines
+from pyvcs.queries.diff import FileDiff, diff_of_change, json_changes, unified_lines
 from pyvcs.repository import Repository
 from pyvcs.worktree.changes import Change, ChangeKind
 from pyvcs.worktree.files import Found
@@ -107,7 +107,7 @@ def choose_changes(
     chosen: dict[bytes, Found | bytes | None] = {}
     for change in changes:
         questions.rest_of_file = ""
-        file = diff_of_change(repository, change)
+        file = diff_of_change(repository._replica, change)
         content = _chosen_content(file, questions.ask, whole=change.path in in_conflict)
         if content == file.new():
             chosen[change.path] = change.found
@@ -117,7 +117,7 @@ def choose_changes(
 
 
 def _paths_in_conflict(repository: Repository) -> set[bytes]:
-    store, head = repository.store, repository.refs.position.commit
+    store, head = repository._replica.store, repository._replica.refs.position.commit
     conflicts = () if head is None else store.commit(head).conflicts
     return {path for oid in conflicts for path in store.conflict(oid).paths}
 

@@ -17,7 +17,7 @@ from pyvcs.cli.parser.groups import LazyGroup, explain, typed_command
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import silence, write
 from pyvcs.objects.errors import Usage
-from pyvcs.storage.location import is_bucket
+from pyvcs.state.location import is_bucket
 
 
 class Root(LazyGroup):

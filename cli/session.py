@@ -33,8 +33,8 @@ class Session:
             from pyvcs.repository import Repository
 
             repository = Repository.open(self.folder)
-            if repository.location is not None:
-                show_paths_from(self.folder, repository.location.root)
+            if repository._replica.location is not None:
+                show_paths_from(self.folder, repository._replica.location.root)
             return self.use(repository)
         return self._repository
 
@@ -46,15 +46,15 @@ class Session:
 
     def keep_in_step(self) -> None:
         """Exchange changes with git if both share the working tree. If that fails, only warn."""
-        if self._repository is None or self._repository.git is None:
+        if self._repository is None or self._repository._replica.git is None:
             return
         from pyvcs.git.colocated.agreed_refs import are_in_step
 
         try:
-            if not are_in_step(self._repository):
+            if not are_in_step(self._repository._replica):
                 from pyvcs.git.colocated.keep_in_step import keep_in_step
 
-                write_notes(keep_in_step(self._repository))
+                write_notes(keep_in_step(self._repository._replica))
         except (PyvcsError, OSError) as error:
             if str(error) == self._warned_of:
                 return
@@ -92,8 +92,8 @@ class Session:
 
     def with_progress(self, repository: Repository) -> Repository:
         """Return the repository. It shows its progress if stderr is a terminal."""
-        repository.progress = self.progress
-        repository.may_fork = True  # the process has no other threads
+        repository._replica.progress = self.progress
+        repository._replica.may_fork = True  # the process has no other threads
         return repository
 
     def close(self) -> None:
@@ -105,9 +105,9 @@ class Session:
     def setting(self, key: str) -> str | int | float | bool | None:
         """Return a setting of the repository, or your own outside a repository."""
         try:
-            return self.repository.config.get(key)
+            return self.repository._replica.config.get(key)
         except NotARepository:
-            from pyvcs.storage.config import Config
+            from pyvcs.state.config import Config
 
             return Config.load(None, os.environ).get(key)
 
@@ -117,7 +117,7 @@ class Session:
         With `-C s3://…`, this is the current one. Raises Usage if the path is empty, or a URL:
         that would become a folder `https:`.
         """
-        from pyvcs.storage.location import is_bucket
+        from pyvcs.state.location import is_bucket
 
         _check_typed(path)
         if "://" in path:
@@ -136,9 +136,9 @@ class Session:
 
     def remote(self, remote: str) -> str:
         """Return a remote as typed; a path is relative to the folder that the command runs in."""
-        from pyvcs.plumbing.remotes import is_url, remote_called
+        from pyvcs.operations.remotes import is_url, remote_called
 
-        is_path = not is_url(remote) and remote_called(self.repository, remote) is None
+        is_path = not is_url(remote) and remote_called(self.repository._replica, remote) is None
         return self.beside(remote) if is_path else remote
 
     def git_source(self, source: str) -> str:
@@ -155,8 +155,8 @@ class Session:
         path is outside, and Usage if it is empty.
         """
         _check_typed(path)
-        start = os.path.abspath(self.folder) if self.repository.has_worktree else ""
-        return self.repository.path(path, start=start)
+        start = os.path.abspath(self.folder) if self.repository._replica.has_worktree else ""
+        return self.repository._replica.path(path, start=start)
 
     def paths(self, paths: Iterable[str]) -> list[bytes]:
         """Return several paths, as `path` does."""

@@ -27,8 +27,8 @@ from pyvcs.git.run_git import worktree_of
 from pyvcs.merge.result import Suggestion
 from pyvcs.objects.errors import NotARepository, NotFound, Usage
 from pyvcs.objects.oid import Oid
-from pyvcs.porcelain.accept import accept
-from pyvcs.porcelain.resolve import conflicts_at
+from pyvcs.operations.accept import accept
+from pyvcs.operations.resolve import conflicts_at
 from pyvcs.worktree.path_text import show_paths_from
 
 _NONE = "there is no suggestion for it"
@@ -76,7 +76,7 @@ def accept_suggested(
 def _top_of_git(session: Session) -> str | None:
     """Return the working tree of git, if the conflicts to resolve are git's."""
     try:
-        if session.repository.git is None or not unmerged_files(session.folder):
+        if session.repository._replica.git is None or not unmerged_files(session.folder):
             return None
     except NotARepository:
         if worktree_of(session.folder) is None:
@@ -86,15 +86,17 @@ def _top_of_git(session: Session) -> str | None:
 
 def _in_pyvcs(session: Session, paths: Sequence[str], pointer: str | None) -> Iterator[Outcome]:
     repository = session.repository
-    found = (conflicts_at(repository, path, pointer) for path in session.paths(paths) or [b""])
+    found = (
+        conflicts_at(repository._replica, path, pointer) for path in session.paths(paths) or [b""]
+    )
     items = list({item.oid: item for each in found for item in each}.values())
-    with repository.ref_store.one_command():
-        accepted = accept(repository, items)
+    with repository._replica.ref_store.one_command():
+        accepted = accept(repository._replica, items)
     for item, suggestion in accepted:
         yield Outcome(item.conflict.path, item.conflict.pointer, suggestion)
     asked = {item.oid for item in items}
-    left = [item for item in open_conflicts(repository) if item.oid in asked]
-    unfit = suggestions_for(repository.store, left, repository.worktree.read)
+    left = [item for item in open_conflicts(repository._replica) if item.oid in asked]
+    unfit = suggestions_for(repository._replica.store, left, repository._replica.worktree.read)
     for (path, at), item in {(it.conflict.path, it.conflict.pointer): it for it in left}.items():
         yield Outcome(path, at, why_open=_UNFIT if item.oid in unfit else _NONE)
 
@@ -159,10 +161,10 @@ def warn_of_checks(
     `branch` is named if it is not the current one. The other arguments are those of `check_merge`.
     """
     repository = session.repository
-    if len(repository.store.commit(merge).parents) < 2:
+    if len(repository._replica.store.commit(merge).parents) < 2:
         return []  # the usual case, which needs none of the imports
-    where = "" if branch in (None, repository.refs.position.branch) else f" (on {branch})"
-    found = check_merge(repository, merge, result=result, schemas=schemas)
+    where = "" if branch in (None, repository._replica.refs.position.branch) else f" (on {branch})"
+    found = check_merge(repository._replica, merge, result=result, schemas=schemas)
     for path, failed in found.items():
         for line in check_lines(path, failed):
             info(f"warning: failed check{where}: {line}")

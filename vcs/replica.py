@@ -1,4 +1,7 @@
-"""One open repository: its objects, refs, settings and working tree."""
+"""The private core of a `Repository`: its objects, refs, settings and working tree.
+
+Every operation takes it as its first argument, `replica`.
+"""
 
 from __future__ import annotations
 
@@ -25,9 +28,9 @@ from pyvcs.objects.store.pack_list import MANY_PACKS
 from pyvcs.objects.store.repack import merge_packs, packs_to_merge
 from pyvcs.refs.ref import Position, Refs, check_ref_name
 from pyvcs.refs.ref_store import RefStore
-from pyvcs.storage.config import Config, identity
-from pyvcs.storage.git_folder import GitFolder
-from pyvcs.storage.location import (
+from pyvcs.state.config import Config, identity
+from pyvcs.state.git_folder import GitFolder
+from pyvcs.state.location import (
     FORMAT,
     FORMAT_KEY,
     GIT_REFS_KEY,
@@ -39,7 +42,7 @@ from pyvcs.storage.location import (
     path_in_repository,
     replica_of,
 )
-from pyvcs.storage.lock import lock
+from pyvcs.state.lock import lock
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.replace_files import restore_files
 from pyvcs.worktree.stat_cache import StatCache
@@ -83,8 +86,6 @@ class Replica:
         *,
         now_ms: Callable[[], int] = wall_clock_ms,
     ) -> None:
-        if isinstance(backend, str | bytes | os.PathLike):
-            raise TypeError(f"open a repository with {type(self).__name__}.open({backend!r})")
         self.backend = backend
         self.location = location
         self.now_ms = now_ms

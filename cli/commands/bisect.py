@@ -16,7 +16,7 @@ from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import flush, info, write, write_json
 from pyvcs.objects.errors import Refused, Usage
 from pyvcs.objects.oid import Oid
-from pyvcs.porcelain.bisect import Progress, mark, progress_of, reset_bisection, start_bisection
+from pyvcs.operations.bisect import Progress, mark, progress_of, reset_bisection, start_bisection
 
 _SKIP = 125
 _CANNOT_RUN = (126, 127)
@@ -48,7 +48,7 @@ def start(session: Session, bad: str | None, good: tuple[str, ...]) -> int:
     """
     resolve = session.repository.resolve
     oid = None if bad is None else resolve(bad)
-    progress = start_bisection(session.repository, oid, [resolve(name) for name in good])
+    progress = start_bisection(session.repository._replica, oid, [resolve(name) for name in good])
     return _report(session, progress)
 
 
@@ -85,14 +85,14 @@ def skip(session: Session, revisions: tuple[str, ...]) -> int:
 @click.pass_obj
 def status(session: Session, as_json: bool) -> int:
     """Show how many commits are left, and what to test next."""
-    return _report(session, progress_of(session.repository), as_json=as_json)
+    return _report(session, progress_of(session.repository._replica), as_json=as_json)
 
 
 @bisect.command("reset")
 @click.pass_obj
 def reset(session: Session) -> None:
     """End the search, and go back to where you started."""
-    position = reset_bisection(session.repository)
+    position = reset_bisection(session.repository._replica)
     if position.branch is not None:
         write(f"On branch {position.branch}")
     elif position.commit is not None:
@@ -116,13 +116,13 @@ def run(session: Session, words: tuple[str, ...]) -> int:
       pyvcs bisect run sh -c 'make && ./soup --taste'
     """
     repository = session.repository
-    progress = progress_of(repository)
+    progress = progress_of(repository._replica)
     if progress.next is None and progress.found is None and not progress.candidates:
         raise Usage("name a bad and a good commit first: `pyvcs bisect start BAD GOOD`")
     while progress.next is not None:
-        verdict = _verdict(os.fsdecode(repository.worktree.root), words)
+        verdict = _verdict(os.fsdecode(repository._replica.worktree.root), words)
         info(f"{progress.next.short()} is {verdict}" + ("ped" if verdict == "skip" else ""))
-        progress = mark(repository, verdict, [progress.next])
+        progress = mark(repository._replica, verdict, [progress.next])
     return _report(session, progress)
 
 
@@ -142,9 +142,9 @@ def _verdict(folder: str, words: tuple[str, ...]) -> str:
 
 def _mark(session: Session, word: str, names: tuple[str, ...]) -> int:
     repository = session.repository
-    progress_of(repository)  # raises an error if no bisection is running
+    progress_of(repository._replica)  # raises an error if no bisection is running
     commits: list[Oid] = [repository.resolve(name) for name in names or ("HEAD",)]
-    return _report(session, mark(repository, word, commits))
+    return _report(session, mark(repository._replica, word, commits))
 
 
 def _report(session: Session, progress: Progress, *, as_json: bool = False) -> int:
@@ -169,7 +169,7 @@ def _report(session: Session, progress: Progress, *, as_json: bool = False) -> i
 
 
 def _named(session: Session, oid: Oid) -> str:
-    return f"{oid.short()} {session.repository.store.commit(oid).subject}"
+    return f"{oid.short()} {session.repository._replica.store.commit(oid).subject}"
 
 
 def _print_json(progress: Progress) -> None:

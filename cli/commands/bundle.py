@@ -119,7 +119,7 @@ def verify(session: Session, file: str, as_json: bool) -> int:
         repository = session.repository
     except NotARepository:
         repository = Repository.in_memory()
-    found = verify_bundle(Bundle.open(path), repository)
+    found = verify_bundle(Bundle.open(path), repository._replica)
     missing = [str(oid) for oid in found.missing]
     if as_json:
         write_json({"path": path, "objects": found.objects, "missing": missing})

@@ -27,8 +27,8 @@ from pyvcs.merge.tree.active_rules import MAX_BYTES, RULES_PATH
 from pyvcs.objects.commit import Identity, Timestamp
 from pyvcs.objects.errors import NothingToCommit, PyvcsError, Usage
 from pyvcs.objects.oid import Oid
-from pyvcs.porcelain.commit import Contents, changes_to_commit, commit_worktree
-from pyvcs.porcelain.status import count_waiting
+from pyvcs.operations.commit import Contents, changes_to_commit, commit_worktree
+from pyvcs.operations.status import count_waiting
 from pyvcs.repository import Repository
 from pyvcs.worktree.changes import Change
 
@@ -96,7 +96,7 @@ def commit(
     _warn_of_deletion(repository)
     text, counts = given, ""
     if text is None:
-        changes = changes_to_commit(repository, inside, author=person, amend=amend)
+        changes = changes_to_commit(repository._replica, inside, author=person, amend=amend)
         if not patch:
             text = written_message(repository, changes, amend=amend, verbose=verbose)
 
@@ -114,7 +114,7 @@ def commit(
 
     try:
         oid = commit_worktree(
-            repository,
+            repository._replica,
             message,
             inside,
             author=person,
@@ -138,7 +138,7 @@ def _chosen(
     contents: Contents = {change.path: change.found for change in changes}
     if patch:
         contents = choose_changes(repository, changes)
-        if changes and not contents and not repository.refs.position.resolved:
+        if changes and not contents and not repository._replica.refs.position.resolved:
             raise NothingToCommit("nothing to commit: you left out all changes")
         changes = [change for change in changes if change.path in contents]
     review_changes(changes)
@@ -148,23 +148,23 @@ def _chosen(
 
 
 def _print(repository: Repository, oid: Oid, counts: str, as_json: bool) -> None:
-    commit = repository.store.commit(oid)
+    commit = repository._replica.store.commit(oid)
     if as_json:
         write_json(commit_shape(oid, commit, repository.branches_at(oid)))
         return
-    refs = repository.refs
+    refs = repository._replica.refs
     branch = refs.position.branch
     write(f"[{branch or 'detached'} {oid.short()}] {commit.subject}")
     if counts:
         write(f" {counts}")
     if branch is not None and refs.is_behind:
-        info(f"hint: {waiting_line(branch, count_waiting(repository, refs))}")
+        info(f"hint: {waiting_line(branch, count_waiting(repository._replica, refs))}")
     if commit.conflicts:
         info(f"{counted(len(commit.conflicts), 'conflict')} still to resolve (`pyvcs conflicts`)")
 
 
 def _time(repository: Repository, text: str) -> Timestamp:
-    return parse_time(text, now=repository.timestamp(), option="--date")
+    return parse_time(text, now=repository._replica.timestamp(), option="--date")
 
 
 def _person(text: str) -> Identity:
@@ -175,14 +175,14 @@ def _person(text: str) -> Identity:
 
 
 def _warn_of_deletion(repository: Repository) -> None:
-    refs = repository.refs
+    refs = repository._replica.refs
     if refs.position.branch is not None and refs.is_orphaned:
         info(f"hint: {orphaned_line(refs.position.branch)}")
 
 
 def _warn_of_rules(session: Session) -> None:
     """Warn if the merge rules are invalid, because merges would ignore them."""
-    worktree = session.repository.worktree
+    worktree = session.repository._replica.worktree
     found = worktree.look(b".pyvcs.toml")
     if found is None:
         return

@@ -30,7 +30,7 @@ from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.conflict import ConflictSide
 from pyvcs.objects.errors import Refused, Usage
 from pyvcs.objects.store.tree_files import content_at
-from pyvcs.porcelain.resolve import conflicts_at
+from pyvcs.operations.resolve import conflicts_at
 from pyvcs.repository import Repository
 from pyvcs.worktree.files import is_selected
 from pyvcs.worktree.path_text import path_text
@@ -53,8 +53,12 @@ def conflicts(session: Session, paths: tuple[str, ...], as_json: bool) -> None:
     """
     repository = session.repository
     wanted = session.paths(paths)
-    items = [item for item in open_conflicts(repository) if is_selected(item.conflict.path, wanted)]
-    suggestions = suggestions_for(repository.store, items, partial(_read, repository))
+    items = [
+        item
+        for item in open_conflicts(repository._replica)
+        if is_selected(item.conflict.path, wanted)
+    ]
+    suggestions = suggestions_for(repository._replica.store, items, partial(_read, repository))
     if as_json:
         write_json(
             [
@@ -77,10 +81,10 @@ def conflicts(session: Session, paths: tuple[str, ...], as_json: bool) -> None:
 
 def _read(repository: Repository, path: bytes) -> bytes | None:
     """Return a file of the working tree, or of the tip if there is none."""
-    if repository.has_worktree:
-        return repository.worktree.read(path)
-    tip = repository.refs.tips[repository.refs.position.branch or ""]
-    return content_at(repository.store, repository.store.commit(tip).tree, path)
+    if repository._replica.has_worktree:
+        return repository._replica.worktree.read(path)
+    tip = repository._replica.refs.tips[repository._replica.refs.position.branch or ""]
+    return content_at(repository._replica.store, repository._replica.store.commit(tip).tree, path)
 
 
 @click.command("resolve")
@@ -127,7 +131,7 @@ def resolve(
     Example:
       pyvcs resolve package.json --pointer /version --theirs
     """
-    from pyvcs.porcelain.resolve import resolve
+    from pyvcs.operations.resolve import resolve
 
     flags: dict[Answer, bool] = {"ours": ours, "theirs": theirs, "base": base, "both": both}
     sides = [name for name, taken in flags.items() if taken] + ([side] if side else [])
@@ -145,9 +149,11 @@ def resolve(
     if tool is None:
         content = None if value is None else value.encode("utf-8", "surrogateescape")
         asked = session.paths(paths)
-        done = resolve(session.repository, *asked, pointer=pointer, take=take, value=content)
+        done = resolve(
+            session.repository._replica, *asked, pointer=pointer, take=take, value=content
+        )
     else:
-        with session.repository.ref_store.one_command():
+        with session.repository._replica.ref_store.one_command():
             done = _with_tool(session, paths, pointer, tool)
     _print(session, done, take, as_json=as_json)
     return DONE if take is None else _tell_open(session, paths, pointer)
@@ -158,7 +164,7 @@ def _tell_open(session: Session, paths: tuple[str, ...], pointer: str | None) ->
     asked = session.paths(paths)
     left = [
         item.conflict
-        for item in open_conflicts(session.repository)
+        for item in open_conflicts(session.repository._replica)
         if is_selected(item.conflict.path, asked) and pointer in (None, item.conflict.pointer)
     ]
     for conflict in left:
@@ -172,10 +178,10 @@ def _with_tool(
     session: Session, paths: tuple[str, ...], pointer: str | None, tool: str
 ) -> list[OpenConflict]:
     """Run a merge tool on each conflict, and resolve it with the result."""
-    from pyvcs.porcelain.resolve import resolve, resolve_with_content
+    from pyvcs.operations.resolve import resolve, resolve_with_content
 
     repository = session.repository
-    found = [conflicts_at(repository, path, pointer) for path in session.paths(paths)]
+    found = [conflicts_at(repository._replica, path, pointer) for path in session.paths(paths)]
     items = [item for conflicts in found for item in conflicts]
     if many := [item.conflict for item in items if item.others]:
         raise Refused(
@@ -186,9 +192,9 @@ def _with_tool(
         made = _run_tool(repository, item, tool)
         place, at = item.conflict.path, item.conflict.pointer
         if at is None:
-            resolve_with_content(repository, place, made)
+            resolve_with_content(repository._replica, place, made)
         else:
-            resolve(repository, place, pointer=at, value=made)
+            resolve(repository._replica, place, pointer=at, value=made)
     return items
 
 
@@ -232,10 +238,10 @@ def _content(repository: Repository, item: OpenConflict, side: ConflictSide) -> 
     if item.conflict.pointer is None:
         shown = _shown(repository, item)
         take: Answer = "ours" if side is item.ours else "theirs" if side is item.theirs else "base"
-        edited = text_with_side(repository, shown, item, take)  # with the edits made since
-        return repository.store.blob(side.oid) if edited == shown else edited
+        edited = text_with_side(repository._replica, shown, item, take)  # with the edits made since
+        return repository._replica.store.blob(side.oid) if edited == shown else edited
     try:
-        value = value_with_side(repository, item, side)
+        value = value_with_side(repository._replica, item, side)
     except NotJson as error:
         place = conflict_line(item.conflict)
         raise Refused(f"{place}: {error}", hint="run `pyvcs resolve` without a side") from None
@@ -245,7 +251,7 @@ def _content(repository: Repository, item: OpenConflict, side: ConflictSide) -> 
 def _shown(repository: Repository, item: OpenConflict) -> bytes:
     """Return the current content of the working tree: the file, or our side of a value."""
     if item.conflict.pointer is None:
-        return repository.worktree.read(item.conflict.path) or b""
+        return repository._replica.worktree.read(item.conflict.path) or b""
     return _content(repository, item, item.ours)
 
 
@@ -263,7 +269,7 @@ def _print(
             what = "the order of " * (item.conflict.kind == ConflictKind.ORDER)
             info(f"  took {what}{name}: {side_line(repository, item, side)}")
         path = item.conflict.path
-        content = repository.worktree.read(path) or b""
+        content = repository._replica.worktree.read(path) or b""
         if any(has_markers(each.conflict, content) for each in done if each.conflict.path == path):
             info(f"note: {path_text(path)} still contains conflict markers")
     if done:

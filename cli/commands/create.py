@@ -12,10 +12,10 @@ from pyvcs.cli.parser.parameters import (
 )
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write
-from pyvcs.plumbing.remote_tracking import lost_branches, lost_there
-from pyvcs.plumbing.remotes import DEFAULT_REMOTE, is_url
+from pyvcs.operations.remote_tracking import lost_branches, lost_there
+from pyvcs.operations.remotes import DEFAULT_REMOTE, is_url
 from pyvcs.repository import Repository
-from pyvcs.storage.config import Config
+from pyvcs.state.config import Config
 
 
 @click.command("init")
@@ -51,8 +51,8 @@ def init(
         return
     branch = initial_branch or str(Config.load(None, os.environ).get("init.branch") or "main")
     repository = Repository.init(path, branch=branch, bare=bare)
-    assert repository.location is not None
-    write(f"Created an empty repository in {os.fsdecode(repository.location.folder)}")
+    assert repository._replica.location is not None
+    write(f"Created an empty repository in {os.fsdecode(repository._replica.location.folder)}")
 
 
 @click.command("clone")
@@ -82,10 +82,9 @@ def clone(session: Session, source: str, directory: str | None, bare: bool) -> N
         bare=bare,
         token=session.token,
         progress=session.progress,
-        may_fork=True,
     )
-    assert repository.location is not None
-    folder = os.fsdecode(repository.location.root or repository.location.folder)
-    if lost := lost_branches(repository, DEFAULT_REMOTE):
+    assert repository._replica.location is not None
+    folder = os.fsdecode(repository._replica.location.root or repository._replica.location.folder)
+    if lost := lost_branches(repository._replica, DEFAULT_REMOTE):
         info(f"warning: {lost_there(lost)}")
     write(f"Cloned into {folder}")

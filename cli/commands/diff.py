@@ -26,8 +26,7 @@ from pyvcs.conflicts.unresolved import sorted_conflicts
 from pyvcs.objects.errors import Usage
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.plumbing.diff import FileDiff, diff_commits, diff_worktree
-from pyvcs.plumbing.diff_renames import with_renames
+from pyvcs.queries.diff import FileDiff, diff_commits, diff_worktree, with_renames
 from pyvcs.repository import Repository
 
 
@@ -91,9 +90,9 @@ def _differences(
     if len(ends) > 2:
         raise Usage("diff compares two commits, but you named more")
     if len(ends) == 2:
-        return diff_commits(repository, ends[0], ends[1], paths)
-    before = ends[0] if ends else repository.refs.position.commit
-    return diff_worktree(repository, before, paths)
+        return diff_commits(repository._replica, ends[0], ends[1], paths)
+    before = ends[0] if ends else repository._replica.refs.position.commit
+    return diff_worktree(repository._replica, before, paths)
 
 
 @click.command("show", cls=CommandWithPaths)
@@ -156,34 +155,36 @@ def show(
 
 
 def _files(repository: Repository, oid: Oid, paths: Sequence[bytes]) -> Sequence[FileDiff]:
-    parents = repository.store.commit(oid).parents
-    return with_renames(diff_commits(repository, parents[0] if parents else None, oid, paths))
+    parents = repository._replica.store.commit(oid).parents
+    return with_renames(
+        diff_commits(repository._replica, parents[0] if parents else None, oid, paths)
+    )
 
 
 def _print_tag(repository: Repository, name: str) -> None:
     """Print the message of an annotated tag, if this is the name of one."""
-    heads = repository.refs.tag(name).oids
-    if name in repository.refs.tips or len(heads) != 1:
+    heads = repository._replica.refs.tag(name).oids
+    if name in repository._replica.refs.tips or len(heads) != 1:
         return
-    if repository.store.kind(heads[0]) is Kind.TAG:
-        tag = repository.store.tag(heads[0])
+    if repository._replica.store.kind(heads[0]) is Kind.TAG:
+        tag = repository._replica.store.tag(heads[0])
         for line in (f"tag {name}", f"Tagger: {tag.tagger}", f"Date:   {time_text(tag.tagged)}"):
             write(line)
         write(f"\n{tag.message}")
 
 
 def _print_conflicts(repository: Repository, oid: Oid) -> None:
-    conflicts = repository.store.commit(oid).conflicts
+    conflicts = repository._replica.store.commit(oid).conflicts
     if conflicts:
         write()
-    for line in conflict_lines(sorted_conflicts(repository.store, conflicts)):
+    for line in conflict_lines(sorted_conflicts(repository._replica.store, conflicts)):
         write(f"Conflict: {line}")
 
 
 def _shape(repository: Repository, oid: Oid, paths: Sequence[bytes]) -> Shape:
-    commit = repository.store.commit(oid)
+    commit = repository._replica.store.commit(oid)
     shape = commit_shape(oid, commit, repository.branches_at(oid), repository.tags_at(oid))
-    conflicts = sorted_conflicts(repository.store, commit.conflicts)
+    conflicts = sorted_conflicts(repository._replica.store, commit.conflicts)
     shape["conflicts"] = [conflict_shape(conflict) for conflict in conflicts]
     shape["files"] = [file_diff_shape(file) for file in _files(repository, oid, paths)]
     return shape

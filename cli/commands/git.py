@@ -150,7 +150,7 @@ def driver(
       pyvcs git driver %O %A %B --path %P --marker-size %L
     """
     from pyvcs.git.merge_driver import IN_CONFLICT, merge_for_git
-    from pyvcs.storage.atomic_write import replace_file
+    from pyvcs.state.atomic_write import replace_file
 
     versions = [_read(session.beside(each)) for each in (base, ours, theirs)]
     done = merge_for_git(versions, path=path, marker_size=marker_size, labels=labels)

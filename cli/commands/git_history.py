@@ -25,10 +25,9 @@ from pyvcs.git.replay_history import Replays, replay_git
 from pyvcs.git.replay_merge import Replayed, Verdict
 from pyvcs.git.run_git import worktree_of
 from pyvcs.objects.errors import NotARepository, PyvcsError, Refused
-from pyvcs.plumbing.check_out_clone import check_out_clone
-from pyvcs.plumbing.update_worktree import update_worktree
+from pyvcs.operations.checkout import check_out_clone, update_worktree
 from pyvcs.repository import Repository
-from pyvcs.storage.location import FOLDER
+from pyvcs.state.location import FOLDER
 from pyvcs.worktree.path_text import quoted_path
 
 chosen_branches = click.option(
@@ -80,11 +79,13 @@ def import_(
     with (
         opened(place) as git,  # before creating a folder, in case the name is wrong
         _import_target(session, place, directory) as (repository, state),
-        repository.ref_store.one_command(),
+        repository._replica.ref_store.one_command(),
     ):
-        imported = import_git(repository, git, branches=branches, allow_unrelated=allow_unrelated)
+        imported = import_git(
+            repository._replica, git, branches=branches, allow_unrelated=allow_unrelated
+        )
         if state == "adopted":
-            imported = replace(imported, notes=(*imported.notes, *adopt(repository)))
+            imported = replace(imported, notes=(*imported.notes, *adopt(repository._replica)))
         else:
             _follow(repository, is_new=state == "new")
     _report(imported)
@@ -98,9 +99,11 @@ def import_(
 def pull(session: Session, url: str, branches: tuple[str, ...], allow_unrelated: bool) -> None:
     """Fetch from a git server, and merge."""
     repository = session.repository
-    git = fetched(repository, session.git_source(url))
-    with repository.ref_store.one_command():
-        imported = import_git(repository, git, branches=branches, allow_unrelated=allow_unrelated)
+    git = fetched(repository._replica, session.git_source(url))
+    with repository._replica.ref_store.one_command():
+        imported = import_git(
+            repository._replica, git, branches=branches, allow_unrelated=allow_unrelated
+        )
         _follow(repository, is_new=False)
     _report(imported)
 
@@ -131,14 +134,14 @@ def _import_target(
     there = os.path.isdir(folder)
     if there and {*os.listdir(folder)} - {os.fsdecode(FOLDER)} and not is_adopted:
         raise Refused(f"{folder} is not empty", hint="import into a new folder")
-    made = init_in_git(Repository, folder) if is_adopted else Repository.init(folder)
+    made = Repository(init_in_git(folder)) if is_adopted else Repository.init(folder)
     repository = session.with_progress(made)
     try:
         yield repository, "adopted" if is_adopted else "new"
     except PyvcsError:
-        is_useless = (is_adopted and known is None) or not repository.store.packs
-        if repository.location is not None and is_useless:
-            shutil.rmtree(repository.location.folder if there else folder)
+        is_useless = (is_adopted and known is None) or not repository._replica.store.packs
+        if repository._replica.location is not None and is_useless:
+            shutil.rmtree(repository._replica.location.folder if there else folder)
         raise
 
 
@@ -150,8 +153,8 @@ def _opened(session: Session, folder: str) -> Repository | None:
 
 def _is_unfinished(repository: Repository) -> bool:
     """Return whether a repository is empty, or an import into it was interrupted."""
-    location = repository.location
-    return not repository.refs.tips or (location is not None and location.is_half_imported)
+    location = repository._replica.location
+    return not repository._replica.refs.tips or (location is not None and location.is_half_imported)
 
 
 def _is_inside(folder: str, top: str) -> bool:
@@ -161,9 +164,9 @@ def _is_inside(folder: str, top: str) -> bool:
 
 def _follow(repository: Repository, *, is_new: bool) -> None:
     if is_new:
-        check_out_clone(repository)
+        check_out_clone(repository._replica)
         return
-    in_the_way = update_worktree(repository).in_the_way
+    in_the_way = update_worktree(repository._replica).in_the_way
     if in_the_way:
         info(f"hint: your files were not updated, because of edits in {some_paths(in_the_way)}")
 
@@ -190,7 +193,7 @@ def export(session: Session, directory: str, branches: tuple[str, ...]) -> None:
     from pyvcs.git.run_git import GitRepository
 
     target = GitRepository.init(session.beside(directory))
-    exported = export_git(session.repository, target, branches=branches)
+    exported = export_git(session.repository._replica, target, branches=branches)
     write(f"exported {counted(exported.commits, 'commit')}, {counted(len(exported.refs), 'ref')}")
     write_notes(exported.notes)
 
@@ -208,8 +211,8 @@ def push(session: Session, url: str, branches: tuple[str, ...]) -> None:
     from pyvcs.git.mirror import mirror_of, pushed
 
     repository = session.repository
-    git = mirror_of(repository)
-    exported = export_git(repository, git, branches=branches)
+    git = mirror_of(repository._replica)
+    exported = export_git(repository._replica, git, branches=branches)
     pushed(git, session.git_source(url), exported.refs)
     write(f"pushed {counted(len(exported.refs), 'ref')}")
     write_notes(exported.notes)

@@ -20,7 +20,7 @@ from pyvcs.cli.root import invoke, root
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import flush, write
 from pyvcs.objects.errors import Refused
-from pyvcs.storage.config import KNOWN_KEYS
+from pyvcs.state.config import KNOWN_KEYS
 
 
 @click.command("help")

@@ -32,9 +32,9 @@ from pyvcs.cli.terminal.output import info, write, write_exact_json, write_json
 from pyvcs.cli.terminal.pager import pager
 from pyvcs.objects.errors import PyvcsError, Usage
 from pyvcs.objects.oid import Oid
-from pyvcs.porcelain.blame import Blamed, blame_lines, blame_values
-from pyvcs.porcelain.grep import FoundLine
-from pyvcs.porcelain.log import LogFilter, Step, changing_count_of, fold_live_edits, walk
+from pyvcs.queries.blame import Blamed, blame_lines, blame_values
+from pyvcs.queries.grep import FoundLine
+from pyvcs.queries.log import LogFilter, Step, changing_count_of, fold_live_edits, walk
 from pyvcs.repository import Repository
 from pyvcs.worktree.path_text import path_text
 
@@ -130,7 +130,7 @@ def log(
             printer.print_short(tips)
             return
         steps = walk(
-            repository,
+            repository._replica,
             tips,
             hidden=hidden,
             paths=paths,
@@ -139,13 +139,13 @@ def log(
             first_parent=first_parent,
         )
         if wanted_text is not None:
-            steps = changing_count_of(repository, steps, os.fsencode(wanted_text))
+            steps = changing_count_of(repository._replica, steps, os.fsencode(wanted_text))
         if graph:
             printer.print_graph(_until_shown(steps, max_count))
             return
         steps = (step for step in steps if step.is_shown)
         if is_text and not oneline:
-            steps = fold_live_edits(repository.store, steps)
+            steps = fold_live_edits(repository._replica.store, steps)
         found = reversed([*islice(steps, max_count)]) if reverse else islice(steps, max_count)
         (printer.print_json if as_json else printer.print)(found)
 
@@ -204,7 +204,7 @@ def _filter(
 def _seconds(repository: Repository, text: str | None, option_name: str) -> int | None:
     if text is None:
         return None
-    return parse_time(text, now=repository.timestamp(), option=option_name).seconds
+    return parse_time(text, now=repository._replica.timestamp(), option=option_name).seconds
 
 
 def _patterns(
@@ -221,11 +221,11 @@ def _patterns(
 
 def _all_tips(repository: Repository) -> list[Oid]:
     """Return the commits of HEAD and all branches and tags. Warn of lost ones and skip them."""
-    refs = repository.refs
+    refs = repository._replica.refs
     tagged = [(tag.name, oid) for tag in repository.tags(refs) for oid in tag.targets]
     named = [("HEAD", refs.position.commit), *refs.tips.items(), *tagged]
     found = [(name, oid) for name, oid in named if oid is not None]
-    lost = [name for name, oid in found if not repository.store.has(oid)]
+    lost = [name for name, oid in found if not repository._replica.store.has(oid)]
     if lost:
         info(f"warning: the last commit of {', '.join(lost)} is lost: run `pyvcs fsck`")
     return [oid for name, oid in found if name not in lost]
@@ -269,10 +269,10 @@ def blame(
         raise Usage("use either -L or --pointer")
     paint = paint_for(session, color)
     if pointer is not None:
-        values = blame_values(repository, commit, path, pointer)
+        values = blame_values(repository._replica, commit, path, pointer)
         found: list[tuple[Any, Any, Blamed[Any]]] = list(values)
     else:
-        numbered = enumerate(blame_lines(repository, commit, path), 1)
+        numbered = enumerate(blame_lines(repository._replica, commit, path), 1)
         found = [
             (number, line.decode("utf-8", "surrogateescape").rstrip("\r\n"), blamed)
             for number, (line, blamed) in numbered
@@ -312,7 +312,7 @@ def _texts(
     """Yield a line for each element: commit, earlier position if it moved, author, date, text."""
     who = {}
     for _, _, blamed in found:
-        commit = repository.store.commit(blamed.commit)
+        commit = repository._replica.store.commit(blamed.commit)
         name = "(merge)" if commit.author is None else commit.author.name
         who[blamed.commit] = name, time_shape(commit.authored)[:10]
     widest = max((len(name) for name, _ in who.values()), default=0)
@@ -330,7 +330,7 @@ def _texts(
 
 
 def _blame_shape(repository: Repository, place: Any, element: Any, blamed: Blamed[Any]) -> Shape:
-    commit = repository.store.commit(blamed.commit)
+    commit = repository._replica.store.commit(blamed.commit)
     if isinstance(place, str):
         shape = {"pointer": place, "value": element, "source_pointer": blamed.place}
     else:
@@ -382,14 +382,14 @@ def grep(
     Example:
       pyvcs grep 'leek|potato' recipes/
     """
-    from pyvcs.porcelain.grep import grep
+    from pyvcs.queries.grep import grep
 
     pattern, *rest = words
     if _begins_with_revision(session, words, after):
         pattern, rest[0] = rest[0], pattern
     wanted = _pattern(pattern, ignore_case=ignore_case, fixed=fixed_strings)
     commit, paths = commit_and_paths(session, rest, after)
-    store = session.repository.store
+    store = session.repository._replica.store
     tree = store.commit(commit).tree
     found = grep(store, tree, wanted, paths)
     for line in left_out_lines(store, tree):

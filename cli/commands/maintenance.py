@@ -19,10 +19,10 @@ from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.merge.suggestions.names import SETTING, accepted_names
 from pyvcs.objects.errors import Usage
-from pyvcs.porcelain.fsck import check
-from pyvcs.porcelain.gc import collect
+from pyvcs.operations.fsck import check
+from pyvcs.operations.gc import collect
 from pyvcs.replica import Replica
-from pyvcs.storage.config import KNOWN_KEYS, SECRET, Config, Value
+from pyvcs.state.config import KNOWN_KEYS, SECRET, Config, Value
 
 _MAX_DIGITS = 18
 """TOML integers have 64 bits. Longer numbers are stored as strings."""
@@ -92,7 +92,7 @@ def _is_known(key: str) -> bool:
 
 def _config(session: Session, is_global: bool) -> Config:
     if not is_global:
-        return session.repository.config
+        return session.repository._replica.config
     return Config.load(None, os.environ)
 
 
@@ -142,7 +142,7 @@ def fsck(session: Session, repair: bool, source: str | None, as_json: bool) -> i
         raise Usage("--from needs --repair", hint="run `pyvcs fsck --repair --from REMOTE`")
     if repair:
         _repair(session, source)
-    report = check(session.repository)
+    report = check(session.repository._replica)
     if as_json:
         problems, notes = (
             [{"kind": p.kind, "message": p.message, "oid": oid_shape(p.oid)} for p in found]
@@ -164,7 +164,7 @@ def _repair(session: Session, source: str | None) -> None:
 
     Replica.open(session.folder, repair_format=True)
     place = None if source is None else session.remote(source)
-    for done in repair(session.repository, source=place, token=session.token):
+    for done in repair(session.repository._replica, source=place, token=session.token):
         info(done)
 
 
@@ -186,7 +186,7 @@ def gc(session: Session, prune: bool) -> None:
     Example:
       pyvcs gc
     """
-    done = collect(session.repository, prune=prune)
+    done = collect(session.repository._replica, prune=prune)
     write(
         f"{counted(done.packs_before, 'pack')} ({done.bytes_before:,} bytes) became "
         f"{counted(done.packs_after, 'pack')} ({done.bytes_after:,} bytes)"

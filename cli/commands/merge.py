@@ -29,9 +29,10 @@ from pyvcs.merge.suggestions.names import SETTING, accepted_names
 from pyvcs.objects.errors import IdentityUnknown
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import merged_files
-from pyvcs.porcelain.accept import commit_accepted
-from pyvcs.porcelain.cherry_pick import Picked, Picking
-from pyvcs.porcelain.merge import MergeKind, MergeOutcome
+from pyvcs.operations.accept import commit_accepted
+from pyvcs.operations.cherry_pick import Picked, Picking
+from pyvcs.operations.merge import MergeKind, MergeOutcome
+from pyvcs.replica import Replica
 from pyvcs.repository import Repository
 
 _WORDS = {
@@ -68,8 +69,8 @@ def merge(session: Session, others: tuple[str, ...], message: str | None, as_jso
       pyvcs merge -m "Bring in both" topic other
     """
     repository = session.repository
-    names = accepted_names(repository.config.get(SETTING))
-    with telling_of_moves(session, "post-merge"), repository.ref_store.one_command():
+    names = accepted_names(repository._replica.config.get(SETTING))
+    with telling_of_moves(session, "post-merge"), repository._replica.ref_store.one_command():
         outcome = merged = repository.merge(*others, message=message)
         if names and merged.conflicts and merged.kind is not MergeKind.UP_TO_DATE:
             outcome = _accept(session, merged, names)
@@ -93,9 +94,9 @@ def merge(session: Session, others: tuple[str, ...], message: str | None, as_jso
 
 def _accept(session: Session, merged: MergeOutcome, names: frozenset[str]) -> MergeOutcome:
     """Commit the suggestions of these names on top of a merge, and print each of them."""
-    store = session.repository.store
+    store = session.repository._replica.store
     try:
-        accepted, tip = commit_accepted(session.repository, names)
+        accepted, tip = commit_accepted(session.repository._replica, names)
     except IdentityUnknown as error:
         info(f"warning: no suggestion is accepted: {error.message}")
         return merged
@@ -108,7 +109,7 @@ def _accept(session: Session, merged: MergeOutcome, names: frozenset[str]) -> Me
 
 def _tell_lock_files(session: Session, outcome: MergeOutcome, told: list[bytes]) -> None:
     """Say how to update the lock files that differ from all sides of the merge."""
-    store = session.repository.store
+    store = session.repository._replica.store
     tip = store.commit(outcome.tip)
     if len(tip.parents) > 1 and outcome.before not in (None, outcome.tip):
         sides = [store.commit(parent).tree for parent in tip.parents]
@@ -149,7 +150,7 @@ def cherry_pick(
       pyvcs cherry-pick topic~2 topic
       pyvcs cherry-pick main..topic
     """
-    from pyvcs.porcelain.cherry_pick import cherry_pick
+    from pyvcs.operations.cherry_pick import cherry_pick
 
     sources = commits_of(session, revisions, newest_first=False)
     return report(
@@ -157,16 +158,14 @@ def cherry_pick(
     )
 
 
-def report(
-    session: Session, name: str, pick: Callable[[Repository], Picking], as_json: bool
-) -> int:
+def report(session: Session, name: str, pick: Callable[[Replica], Picking], as_json: bool) -> int:
     """Run the command `name`, print the new commits, and return the exit code."""
-    picking = pick(session.repository)
+    picking = pick(session.repository._replica)
     if as_json:
         write_json([_picked_shape(each) for each in picking.made])
     else:
         _print_picked(session, picking.made)
-    store = session.repository.store
+    store = session.repository._replica.store
     for oid in picking.skipped:
         info(f"skipped {oid.short()} {store.commit(oid).subject}: its changes are already here")
     conflicts = picking.made[-1].conflicts
@@ -179,9 +178,9 @@ def report(
 
 
 def _print_picked(session: Session, made: tuple[Picked, ...]) -> None:
-    branch = session.repository.refs.position.branch or "detached"
+    branch = session.repository._replica.refs.position.branch or "detached"
     for each in made:
-        subject = session.repository.store.commit(each.oid).subject
+        subject = session.repository._replica.store.commit(each.oid).subject
         write(f"[{branch} {each.oid.short()}] {subject}")
         for conflict in each.conflicts:
             write(f"Conflict: {conflict_line(conflict)}")
@@ -215,7 +214,7 @@ def revert(session: Session, revisions: tuple[str, ...], parent: int | None, as_
       pyvcs revert HEAD~1
       pyvcs revert v1..HEAD
     """
-    from pyvcs.porcelain.cherry_pick import revert
+    from pyvcs.operations.cherry_pick import revert
 
     sources = commits_of(session, revisions, newest_first=True)
     code = report(session, "revert", partial(revert, sources=sources, parent=parent), as_json)
@@ -229,8 +228,8 @@ def revert(session: Session, revisions: tuple[str, ...], parent: int | None, as_
 
 def _is_on_other_branch(repository: Repository, sources: Collection[Oid]) -> bool:
     """Return whether a later merge could be expected to bring back a reverted commit."""
-    if any(len(repository.store.commit(oid).parents) > 1 for oid in sources):
+    if any(len(repository._replica.store.commit(oid).parents) > 1 for oid in sources):
         return True
-    refs, is_ancestor = repository.refs, repository.history.is_ancestor
+    refs, is_ancestor = repository._replica.refs, repository._replica.history.is_ancestor
     others = [tip for name, tip in refs.tips.items() if name != refs.position.branch]
     return any(is_ancestor(oid, tip) for oid in sources for tip in others)

@@ -97,7 +97,7 @@ def merge_file(
     merged = _merged(name, contents, kind, wanted, shown, style)
     merged, suggested = _reviewed(name, merged, contents, wanted)
     if output is not None:
-        from pyvcs.storage.atomic_write import replace_file
+        from pyvcs.state.atomic_write import replace_file
 
         replace_file(session.beside(output), merged.content)
     if as_json:
@@ -150,7 +150,7 @@ def _rules(session: Session, path: str | None, keys: tuple[str, ...], name: byte
 def _read_rules(session: Session, path: str) -> Rules:
     """Read a rules file. Its schemas are in the same folder or below."""
     from pyvcs.merge.json.value_rules import InvalidRules
-    from pyvcs.plumbing.load_merge_rules import rules_at
+    from pyvcs.state.load_merge_rules import rules_at
 
     try:
         return rules_at(session.beside(path))

@@ -19,9 +19,9 @@ from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.objects.errors import Corrupt, ObjectMissing, Usage, WouldOverwrite
 from pyvcs.objects.oid import Oid
-from pyvcs.plumbing.revision import previous_branch
-from pyvcs.porcelain.branch import create_branch, delete_branch, rename_branch
-from pyvcs.porcelain.tag import TagEntry, create_tag, delete_tag, tags
+from pyvcs.operations.branch import create_branch, delete_branch, rename_branch
+from pyvcs.operations.tag import TagEntry, create_tag, delete_tag, tags
+from pyvcs.queries.revision import previous_branch
 from pyvcs.repository import Repository
 
 
@@ -80,13 +80,16 @@ def branch(
     if move:
         _rename_branch(repository, name, start, delete, as_json)
     elif merged is not None:
-        is_ancestor, target = repository.history.is_ancestor, repository.resolve(name or "HEAD")
+        is_ancestor, target = (
+            repository._replica.history.is_ancestor,
+            repository.resolve(name or "HEAD"),
+        )
         _list_branches(repository, verbose, as_json, lambda tip: is_ancestor(tip, target) is merged)
     elif contains is not None:
-        is_ancestor, commit = repository.history.is_ancestor, repository.resolve(contains)
+        is_ancestor, commit = repository._replica.history.is_ancestor, repository.resolve(contains)
         _list_branches(repository, verbose, as_json, lambda tip: is_ancestor(commit, tip))
     elif show_current:
-        write(repository.refs.position.branch or "")
+        write(repository._replica.refs.position.branch or "")
     elif name is not None:
         _create_branch(repository, name, start or "HEAD", as_json)
     else:
@@ -94,7 +97,7 @@ def branch(
 
 
 def _create_branch(repository: Repository, name: str, start: str, as_json: bool) -> None:
-    tip = create_branch(repository, name, start)
+    tip = create_branch(repository._replica, name, start)
     if as_json:
         write_json({"name": name, "tip": str(tip), "deleted": False})
     else:
@@ -105,7 +108,7 @@ def _delete_branches(repository: Repository, names: Sequence[str], as_json: bool
     if not names:
         raise Usage("name the branch to delete")
     for name in names:
-        tip = delete_branch(repository, name)
+        tip = delete_branch(repository._replica, name)
         if as_json:
             write_json({"name": name, "tip": str(tip), "deleted": True})
         else:
@@ -117,10 +120,10 @@ def _rename_branch(
 ) -> None:
     if name is None or delete:
         raise Usage("--move takes [OLD] NEW, and no --delete")
-    old, new = (name, start) if start else (repository.refs.position.branch, name)
+    old, new = (name, start) if start else (repository._replica.refs.position.branch, name)
     if old is None:
         raise Usage("you are not on a branch; name the one to rename")
-    tip = rename_branch(repository, old, new)
+    tip = rename_branch(repository._replica, old, new)
     if as_json:
         write_json({"name": new, "tip": None if tip is None else str(tip), "before": old})
     else:
@@ -133,7 +136,7 @@ def _list_branches(
     as_json: bool,
     is_shown: Callable[[Oid], bool] = lambda _tip: True,
 ) -> None:
-    refs = repository.refs
+    refs = repository._replica.refs
     current = refs.position.branch
     names = [name for name in refs.live_branches() if is_shown(refs.tips[name])]
     if as_json:
@@ -160,7 +163,7 @@ def _list_branches(
 def _subject(repository: Repository, tip: Oid) -> str:
     """Return the subject of a commit. If it is damaged, the other branches are still listed."""
     try:
-        return repository.store.commit(tip).subject
+        return repository._replica.store.commit(tip).subject
     except (Corrupt, ObjectMissing) as error:
         return f"(error: {error.message})"
 
@@ -194,22 +197,22 @@ def switch(
     Example:
       pyvcs switch --create topic
     """
-    from pyvcs.porcelain.switch import commits_left_behind, switch
+    from pyvcs.operations.branch import commits_left_behind, switch
 
     repository = session.repository
     create = create or force_create
     start = start or "HEAD"
-    name = previous_branch(repository) if name in ("-", "@{-1}") else name
+    name = previous_branch(repository._replica) if name in ("-", "@{-1}") else name
     if (create and detach) or (start != "HEAD" and not create):
         raise Usage("use START only with --create, and --create without --detach")
-    left = repository.refs.position
+    left = repository._replica.refs.position
     name = left.branch if name is None else name
     if name is None:
         raise Usage("you are not on a branch; name one")
     try:
         with telling_of_moves(session, "post-checkout"):
             oid = switch(
-                repository,
+                repository._replica,
                 name,
                 create=create,
                 force=force_create,
@@ -228,7 +231,7 @@ def switch(
         write(f"Detached at {oid.short()}")
     else:
         write(f"On branch {name}" + ("" if oid is None else f" at {oid.short()}"))
-    if left.commit is not None and (count := commits_left_behind(repository, left)):
+    if left.commit is not None and (count := commits_left_behind(repository._replica, left)):
         info(
             f"hint: you leave {counted(count, 'commit')} on no branch;"
             f" `pyvcs branch NAME {left.commit.short()}` keeps it"
@@ -285,12 +288,17 @@ def tag(
         raise Usage("give the tag a message with -m")
     repository = session.repository
     if name is None or only_list:
-        _list_tags([tag for tag in tags(repository) if fnmatchcase(tag.name, name or "*")], as_json)
+        _list_tags(
+            [tag for tag in tags(repository._replica) if fnmatchcase(tag.name, name or "*")],
+            as_json,
+        )
     elif delete:
         for each in names:
             _delete_tags(repository, each, as_json)
     else:
-        made = create_tag(repository, name, revision or "HEAD", message=message, force=force)
+        made = create_tag(
+            repository._replica, name, revision or "HEAD", message=message, force=force
+        )
         if as_json:
             write_json(_tag_shape(made))
         else:
@@ -298,7 +306,7 @@ def tag(
 
 
 def _delete_tags(repository: Repository, name: str, as_json: bool) -> None:
-    heads = delete_tag(repository, name)
+    heads = delete_tag(repository._replica, name)
     if as_json:
         write_json({"name": name, "heads": [str(oid) for oid in heads], "deleted": True})
     else:

@@ -15,8 +15,8 @@ from pyvcs.cli.parser.parameters import (
 )
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write, write_json
-from pyvcs.plumbing.remotes import add_remote, remotes, remove_remote
-from pyvcs.storage.location import is_bucket
+from pyvcs.operations.remotes import add_remote, remotes, remove_remote
+from pyvcs.state.location import is_bucket
 from pyvcs.sync.peers.peer_exchange import add_peer, commits_behind, remove_peer
 from pyvcs.sync.peers.peer_store import PeerRecord, PeerStore, record_fields
 
@@ -36,7 +36,7 @@ def remote(session: Session, as_json: bool) -> None:
     """
     if click.get_current_context().invoked_subcommand:
         return
-    found = remotes(session.repository)
+    found = remotes(session.repository._replica)
     if as_json:
         write_json([{"name": remote.name, "url": remote.url} for remote in found])
         return
@@ -61,8 +61,8 @@ def remote_add(session: Session, name: str, url: str) -> None:
     if is_bucket(url):
         from pyvcs.sync.bucket_sync import prepare_bucket
 
-        prepare_bucket(session.repository, url)
-    add_remote(session.repository, name, url)
+        prepare_bucket(session.repository._replica, url)
+    add_remote(session.repository._replica, name, url)
 
 
 @remote.command("remove")
@@ -70,7 +70,7 @@ def remote_add(session: Session, name: str, url: str) -> None:
 @click.pass_obj
 def remote_remove(session: Session, name: str) -> None:
     """Remove a remote."""
-    remove_remote(session.repository, name)
+    remove_remote(session.repository._replica, name)
 
 
 @click.group("peers", cls=Group, invoke_without_command=True)
@@ -92,10 +92,10 @@ def peers(session: Session, as_json: bool) -> None:
     if click.get_current_context().invoked_subcommand:
         return
     repository = session.repository
-    store = PeerStore(repository.backend)
+    store = PeerStore(repository._replica.backend)
     peers, records = store.read().live(), store.records()
     for address, record in records.items():
-        behind = commits_behind(repository, address)
+        behind = commits_behind(repository._replica, address)
         records[address] = record if behind is None else replace(record, behind=behind)
     if as_json:
         write_json(
@@ -111,7 +111,7 @@ def peers(session: Session, as_json: bool) -> None:
         return
     for peer in peers:
         write(_peer_line(peer.name, peer.address, records.get(peer.address)))
-    for line in attention_lines(repository):
+    for line in attention_lines(repository._replica):
         write(line)
 
 
@@ -126,7 +126,7 @@ def peers_add(session: Session, url: str, name: str) -> None:
     Example:
       pyvcs peers add https://harbour.example:8080/ --name harbour
     """
-    add_peer(session.repository, url, name)
+    add_peer(session.repository._replica, url, name)
 
 
 @peers.command("remove")
@@ -134,7 +134,7 @@ def peers_add(session: Session, url: str, name: str) -> None:
 @click.pass_obj
 def peers_remove(session: Session, url: str) -> None:
     """Remove a peer, here and on every replica that syncs."""
-    remove_peer(session.repository, url)
+    remove_peer(session.repository._replica, url)
 
 
 def _peer_line(name: str, address: str, record: PeerRecord | None) -> str:

@@ -23,10 +23,10 @@ from pyvcs.objects.errors import PathUnknown, RevisionUnknown, Usage, WouldOverw
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import entry_at
-from pyvcs.porcelain.archive import FORMATS, write_archive
-from pyvcs.porcelain.tag import tags_by_commit
+from pyvcs.operations.tag import tags_by_commit
+from pyvcs.queries.archive import FORMATS, write_archive
 from pyvcs.repository import Repository
-from pyvcs.storage.atomic_write import replacing_file
+from pyvcs.state.atomic_write import replacing_file
 from pyvcs.worktree.path_text import quoted_path
 
 
@@ -57,7 +57,9 @@ def print_stored(session: Session, what: str) -> None:
         _print(repository, oid_at(session, what))
         return
     try:
-        _print(repository, repository.store.one_by_prefix(what) or repository.resolve(what))
+        _print(
+            repository, repository._replica.store.one_by_prefix(what) or repository.resolve(what)
+        )
     except RevisionUnknown as error:
         error.hint = f"to print a file, name a commit, too: `pyvcs cat HEAD:./{what}`"
         raise
@@ -73,8 +75,8 @@ def oid_at(session: Session, what: str) -> Oid:
     revision, _, path = what.partition(":")
     is_typed_here = path.startswith(("./", "../"))
     where = session.path(path) if is_typed_here else os.fsencode(path.strip("/"))
-    tree = repository.store.commit(repository.resolve(revision)).tree
-    entry = entry_at(repository.store, tree, where)
+    tree = repository._replica.store.commit(repository.resolve(revision)).tree
+    entry = entry_at(repository._replica.store, tree, where)
     if entry is None:
         raise PathUnknown(
             f"{quoted_path(where)} does not exist in {revision or 'HEAD'}",
@@ -84,7 +86,7 @@ def oid_at(session: Session, what: str) -> Oid:
 
 
 def _print(repository: Repository, oid: Oid) -> None:
-    store = repository.store
+    store = repository._replica.store
     kind = store.kind(oid)
     if kind is Kind.BLOB:
         for piece in store.blob_stream(oid):
@@ -133,7 +135,9 @@ def describe(session: Session, revision: str, always: bool) -> None:
     repository = session.repository
     oid = repository.resolve(revision)
     tags = tags_by_commit(repository.tags())
-    tagged = next((each.oid for each in repository.history.log([oid]) if each.oid in tags), None)
+    tagged = next(
+        (each.oid for each in repository._replica.history.log([oid]) if each.oid in tags), None
+    )
     if tagged is None and not always:
         raise RevisionUnknown(
             f"there is no tag before {oid.short()}", hint="`pyvcs tag NAME` sets one"
@@ -142,7 +146,7 @@ def describe(session: Session, revision: str, always: bool) -> None:
         write(oid.short())
         return
     name = tags[tagged][-1].name
-    count = len(repository.history.missing(wants=[oid], haves=[tagged]))
+    count = len(repository._replica.history.missing(wants=[oid], haves=[tagged]))
     write(f"{name}-{count}-g{oid.short()}" if count else name)
 
 
@@ -161,13 +165,13 @@ def heads(session: Session, branch: str | None, as_json: bool) -> None:
       pyvcs heads main --json
     """
     repository = session.repository
-    refs = repository.refs
+    refs = repository._replica.refs
     name = branch or refs.position.branch
     if name is None:
         raise Usage("you are not on a branch; name one")
     if branch is not None and branch not in refs.tips:
         raise RevisionUnknown(f"there is no branch {branch!r}", hint="`pyvcs branch` lists them")
-    commits = [(oid, repository.store.commit(oid)) for oid in refs.branch(name).oids]
+    commits = [(oid, repository._replica.store.commit(oid)) for oid in refs.branch(name).oids]
     if as_json:
         heads = [
             commit_shape(oid, commit, repository.branches_at(oid), repository.tags_at(oid))
@@ -210,14 +214,16 @@ def merge_base(
     repository = session.repository
     ours, *theirs = (repository.resolve(revision) for revision in revisions)
     if is_ancestor:
-        found = repository.history.is_ancestor(ours, theirs[0])
+        found = repository._replica.history.is_ancestor(ours, theirs[0])
         if as_json:
             write_json({"is_ancestor": found})
         return DONE if found else CONFLICTS
-    bases = repository.history.merge_bases([ours], theirs)
+    bases = repository._replica.history.merge_bases([ours], theirs)
     shown = bases if show_all else bases[:1]
     if as_json:
-        relation = repository.history.relation(ours, theirs[0]).value if not theirs[1:] else None
+        relation = (
+            repository._replica.history.relation(ours, theirs[0]).value if not theirs[1:] else None
+        )
         write_json({"merge_bases": [str(oid) for oid in shown], "relation": relation})
     for oid in () if as_json else shown:
         write(str(oid))
@@ -274,11 +280,13 @@ def archive(
     _check_replaceable(where)
     with replacing_file(where) as stream:
         count = write_archive(
-            repository.store, commit, stream, form=found, prefix=prefix, paths=paths
+            repository._replica.store, commit, stream, form=found, prefix=prefix, paths=paths
         )
         if paths and not count:
             raise PathUnknown(f"{commit.short()} has no files at {some_paths(paths)}")
-    for line in left_out_lines(repository.store, repository.store.commit(commit).tree):
+    for line in left_out_lines(
+        repository._replica.store, repository._replica.store.commit(commit).tree
+    ):
         info(line)
     say = info if output == "-" else write
     say(f"wrote {counted(count, 'file')} of {commit.short()} to {output}")

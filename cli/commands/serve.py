@@ -20,7 +20,7 @@ from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.objects.backends.directory import write_all
 from pyvcs.objects.errors import PyvcsError, Refused, Usage
 from pyvcs.repository import Repository
-from pyvcs.storage.location import is_bucket
+from pyvcs.state.location import is_bucket
 
 if TYPE_CHECKING:
     from pyvcs.server.run import Tls
@@ -172,7 +172,7 @@ def _serve_pipe(folder: str, *, read_only: bool) -> None:
         write_all(outgoing, Talk(Role.SERVER).send(failure_of(error)))
         raise
     rights = READ_ONLY if read_only else ALL_RIGHTS
-    serve_pipe(repository, incoming, outgoing, rights=rights)
+    serve_pipe(repository._replica, incoming, outgoing, rights=rights)
 
 
 @click.group("token", cls=Group, invoke_without_command=True)
@@ -191,7 +191,7 @@ def token(session: Session, as_json: bool) -> None:
         return
     from pyvcs.server.tokens import TokenStore
 
-    tokens = TokenStore(session.repository.backend).all()
+    tokens = TokenStore(session.repository._replica.backend).all()
     if as_json:
         write_json([_token_shape(token) for token in tokens])
         return
@@ -240,8 +240,8 @@ def add(
     repository = session.repository
     # Whoever may change a branch can also see it, so the default must not be all of them.
     rights = Rights(see or EVERYTHING, () if read_only else move or see or EVERYTHING)
-    now_ms = repository.now_ms()
-    _, secret = TokenStore(repository.backend).add(
+    now_ms = repository._replica.now_ms()
+    _, secret = TokenStore(repository._replica.backend).add(
         name,
         rights,
         now_ms=now_ms,
@@ -259,7 +259,7 @@ def revoke(session: Session, name: str) -> None:
     """Revoke a token: new requests with it are refused."""
     from pyvcs.server.tokens import TokenStore
 
-    TokenStore(session.repository.backend).revoke(name)
+    TokenStore(session.repository._replica.backend).revoke(name)
 
 
 def _token_shape(token: Token) -> Shape:

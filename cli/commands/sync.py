@@ -18,8 +18,8 @@ from pyvcs.cli.session import Session
 from pyvcs.cli.suggestions import warn_of_checks
 from pyvcs.cli.terminal.output import info, write, write_json, write_notes, write_warning
 from pyvcs.objects.errors import NotARepository, Usage
-from pyvcs.plumbing.remotes import DEFAULT_REMOTE, remote_called, remotes
-from pyvcs.plumbing.update_worktree import heads_since
+from pyvcs.operations.checkout import heads_since
+from pyvcs.operations.remotes import DEFAULT_REMOTE, remote_called, remotes
 from pyvcs.refs.branch_update import BranchUpdate
 from pyvcs.sync.report import FetchResult, SyncReport
 
@@ -127,8 +127,8 @@ def _watch(
 def _place(session: Session, remote: str | None) -> str:
     """Return the typed remote, or `origin`."""
     if remote is None:
-        if remote_called(session.repository, DEFAULT_REMOTE) is None:
-            named = [f"`pyvcs sync {each.name}`" for each in remotes(session.repository)]
+        if remote_called(session.repository._replica, DEFAULT_REMOTE) is None:
+            named = [f"`pyvcs sync {each.name}`" for each in remotes(session.repository._replica)]
             raise NotARepository(
                 f"there is no remote {DEFAULT_REMOTE!r} to sync with",
                 hint=f"run {' or '.join(named)}"
@@ -152,7 +152,7 @@ def finish(session: Session, report: SyncReport) -> int:
 
 def _why_it_stayed(session: Session, report: SyncReport) -> str:
     """Return why the working tree was not updated, and what to do."""
-    refs = session.repository.refs
+    refs = session.repository._replica.refs
     commit = refs.position.commit
     place = "where it is" if commit is None else f"at {commit.short()}"
     if report.following.in_the_way:
@@ -164,11 +164,11 @@ def _why_it_stayed(session: Session, report: SyncReport) -> str:
 
 def _print_heads(session: Session, report: SyncReport) -> None:
     for move in report.pulled.moved:
-        heads = heads_since(session.repository, move.heads, move.before)
+        heads = heads_since(session.repository._replica, move.heads, move.before)
         if len(heads) > 1:
             write(f"Heads of {move.branch}:")
             for oid in heads:
-                write(f"  {oid.short()} {session.repository.store.commit(oid).subject}")
+                write(f"  {oid.short()} {session.repository._replica.store.commit(oid).subject}")
 
 
 def _shape(report: SyncReport) -> Shape:
@@ -218,7 +218,7 @@ def print_update(session: Session, report: SyncReport) -> None:
     if not report.conflicts:
         return
     repository = session.repository
-    store, here = repository.store, repository.refs.position.branch
+    store, here = repository._replica.store, repository._replica.refs.position.branch
     moved = [(move.branch, move.after) for move in report.pulled.moved if move.after is not None]
     there = {branch: store.commit(tip).conflicts for branch, tip in moved}
     lines = []

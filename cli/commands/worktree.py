@@ -26,11 +26,10 @@ from pyvcs.cli.parser.parameters import (
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write, write_json, write_pieces
 from pyvcs.merge.canonical import MAX_HEADS
-from pyvcs.plumbing.remote_tracking import Standing, standings
-from pyvcs.plumbing.remotes import DEFAULT_REMOTE
-from pyvcs.porcelain.mv import move
-from pyvcs.porcelain.rm import remove
-from pyvcs.porcelain.status import Status
+from pyvcs.operations.files import move, remove
+from pyvcs.operations.remote_tracking import Standing, standings
+from pyvcs.operations.remotes import DEFAULT_REMOTE
+from pyvcs.operations.status import Status
 from pyvcs.worktree.changes import Change
 from pyvcs.worktree.path_text import path_text
 
@@ -69,9 +68,9 @@ def status(
     Example:
       pyvcs status --short
     """
-    from pyvcs.porcelain.status import at_paths, status
+    from pyvcs.operations.status import at_paths, status
 
-    found = at_paths(status(session.repository), session.paths(paths))
+    found = at_paths(status(session.repository._replica), session.paths(paths))
     standings = _standings(session, found)
     if as_json:
         write_json(status_shape(found, standings))
@@ -88,7 +87,7 @@ def status(
 def _standings(session: Session, status: Status) -> list[Standing]:
     if status.branch is None or status.tip is None:
         return []
-    return standings(session.repository, status.branch, status.heads)
+    return standings(session.repository._replica, status.branch, status.heads)
 
 
 def _lines(status: Status, standings: Collection[Standing], paint: Paint) -> Iterator[str]:
@@ -205,9 +204,9 @@ def restore(session: Session, paths: tuple[str, ...], revision: str | None) -> N
     Example:
       pyvcs restore --source HEAD~1 settings.json
     """
-    from pyvcs.porcelain.restore import restore
+    from pyvcs.operations.files import restore
 
-    done = restore(session.repository, session.paths(paths), revision=revision or "HEAD")
+    done = restore(session.repository._replica, session.paths(paths), revision=revision or "HEAD")
     for file in done:
         word = "removed" if file.removed else "restored"
         write(f"{word} {path_text(file.path)}{kept_note(file.kept)}")
@@ -229,7 +228,7 @@ def mv(session: Session, sources: tuple[str, ...], target: str) -> None:
     Example:
       pyvcs mv menu.json menus/spring.json
     """
-    for old, new in move(session.repository, session.paths(sources), session.path(target)):
+    for old, new in move(session.repository._replica, session.paths(sources), session.path(target)):
         write(f"moved {path_text(old)} to {path_text(new)}")
 
 
@@ -251,6 +250,8 @@ def rm(session: Session, paths: tuple[str, ...], recursive: bool, force: bool) -
     Example:
       pyvcs rm old.json
     """
-    done = remove(session.repository, session.paths(paths), recursive=recursive, force=force)
+    done = remove(
+        session.repository._replica, session.paths(paths), recursive=recursive, force=force
+    )
     for file in done:
         write(f"removed {path_text(file.path)}{kept_note(file.kept)}")

@@ -68,7 +68,7 @@ def side_line(repository: Repository, item: OpenConflict, side: ConflictSide) ->
         held = "(nothing)"
     elif item.conflict.pointer is not None:
         text = with_aliases(
-            side_text(repository.store, item, side).decode("utf-8", "replace").strip()
+            side_text(repository._replica.store, item, side).decode("utf-8", "replace").strip()
         )
         held = text if len(text) <= _SHOWN else text[:_SHOWN] + "…"
     else:
@@ -78,12 +78,12 @@ def side_line(repository: Repository, item: OpenConflict, side: ConflictSide) ->
 
 
 def _origin_text(repository: Repository, item: OpenConflict, side: ConflictSide) -> str:
-    oid = origin(repository, item, side)
+    oid = origin(repository._replica, item, side)
     if oid is None:
         return marker_label(side.label).decode()
-    commit = repository.store.commit(oid)
+    commit = repository._replica.store.commit(oid)
     who = "canonical merge" if commit.author is None else commit.author.name
-    if commit.replica == repository.id:
+    if commit.replica == repository._replica.id:
         who += " on this machine"
     elif commit.replica is not None:
         who += f" on machine {commit.replica[:_MACHINE_DIGITS]}"
@@ -93,7 +93,7 @@ def _origin_text(repository: Repository, item: OpenConflict, side: ConflictSide)
 def open_conflict_shape(repository: Repository, item: OpenConflict) -> Shape:
     """Return an open conflict as JSON, with the commit, author, replica and time of each side."""
     conflict = item.conflict
-    made_by = [origin(repository, item, side) for side in (conflict.base, *conflict.sides)]
+    made_by = [origin(repository._replica, item, side) for side in (conflict.base, *conflict.sides)]
     ours, theirs = conflict.sides.index(item.ours), conflict.sides.index(item.theirs)
     return {
         "oid": str(item.oid),
@@ -110,7 +110,7 @@ def open_conflict_shape(repository: Repository, item: OpenConflict) -> Shape:
 def _origin_shape(repository: Repository, oid: Oid | None) -> Shape | None:
     if oid is None:
         return None
-    commit = repository.store.commit(oid)
+    commit = repository._replica.store.commit(oid)
     return {
         "commit": str(oid),
         "author": commit.author and {"name": commit.author.name, "email": commit.author.email},

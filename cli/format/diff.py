@@ -13,7 +13,7 @@ from pyvcs.cli.format.hunks import painted
 from pyvcs.cli.format.json import Shape, file_shape, path_shape
 from pyvcs.cli.format.json_changes import change_lines
 from pyvcs.cli.terminal.output import clean, write_pieces
-from pyvcs.plumbing.diff import FileDiff, LineCounts, count_lines, headers, json_changes, unified
+from pyvcs.queries.diff import FileDiff, LineCounts, count_lines, headers, json_changes, unified
 from pyvcs.worktree.path_text import quoted_path
 
 Command = TypeVar("Command", bound=Callable[..., Any])

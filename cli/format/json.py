@@ -10,10 +10,10 @@ from pyvcs.objects.commit import Commit, Identity, Timestamp
 from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File
-from pyvcs.plumbing.remote_tracking import Standing
-from pyvcs.porcelain.merge import MergeOutcome
-from pyvcs.porcelain.status import Status
-from pyvcs.porcelain.tag import TagEntry
+from pyvcs.operations.merge import MergeOutcome
+from pyvcs.operations.remote_tracking import Standing
+from pyvcs.operations.status import Status
+from pyvcs.operations.tag import TagEntry
 from pyvcs.refs.operation_log import Operation
 from pyvcs.worktree.changes import Change
 

@@ -19,10 +19,10 @@ from pyvcs.cli.terminal.output import clean, write, write_json, write_pieces
 from pyvcs.objects.commit import Commit, Identity, Timestamp
 from pyvcs.objects.errors import Usage
 from pyvcs.objects.oid import Oid
-from pyvcs.plumbing.diff import count_lines
-from pyvcs.porcelain.log import Step, changed_files
-from pyvcs.porcelain.short_log import short_log
-from pyvcs.porcelain.tag import TagEntry, tags_by_commit
+from pyvcs.operations.tag import TagEntry, tags_by_commit
+from pyvcs.queries.diff import count_lines
+from pyvcs.queries.log import Step, changed_files
+from pyvcs.queries.short_log import short_log
 from pyvcs.repository import Repository
 
 Command = TypeVar("Command", bound=Callable[..., Any])
@@ -69,7 +69,7 @@ class LogPrinter:
         self._fill = None
         if template is not None:
             self._fill = formatter(template)
-        refs = repository.refs
+        refs = repository._replica.refs
         self._names = {oid: repository.branches_at(oid, refs) for oid in refs.tips.values()}
         self._tags: dict[Any, list[TagEntry]] = {}
         if refs.tags:
@@ -84,7 +84,7 @@ class LogPrinter:
 
     def print_short(self, tips: Collection[Oid]) -> None:
         """Print oids and subjects of all ancestors, many at a time."""
-        commits = short_log(self._repository, tips)
+        commits = short_log(self._repository._replica, tips)
         named = {oid: self._names_text(oid) for oid in {*self._names, *self._tags}}
         line = self._paint("commit", "%s") + "%s %s"
         lines: list[str] = []
@@ -100,7 +100,7 @@ class LogPrinter:
 
     def print_graph(self, steps: Iterable[Step]) -> None:
         """Print the steps next to a graph; hidden ones only connect others."""
-        graph = self._repository.history.graph
+        graph = self._repository._replica.history.graph
         drawing = GraphDrawing[Oid]()
         between = ""
         for step in steps:
@@ -119,10 +119,10 @@ class LogPrinter:
         """Print one JSON object per line, with the counts of `--stat` if wanted."""
         for step in steps:
             names, tags = self._names.get(step.oid, []), self._tags.get(step.oid, [])
-            commit = self._repository.store.commit(step.oid)
+            commit = self._repository._replica.store.commit(step.oid)
             shape = commit_shape(step.oid, commit, names, tags)
             if self._form.stat:
-                files = changed_files(self._repository, step)
+                files = changed_files(self._repository._replica, step)
                 shape["files"] = [stat_shape(file.path, count_lines(file)) for file in files]
             write_json(shape, line=True)
 
@@ -136,14 +136,14 @@ class LogPrinter:
             yield from ("", f"    ({counted(step.folded, 'edit')} before it; -p shows each)")
         if not self._patch and not self._form.is_summary:
             return
-        files = changed_files(self._repository, step)
+        files = changed_files(self._repository._replica, step)
         if files and not self._oneline:
             yield ""
         yield from file_lines(files, self._form, self._paint, with_patch=self._patch)
 
     def commit_lines(self, oid: Oid) -> Iterator[str]:
         """Yield a commit in the chosen format, without its changes."""
-        names, commit = self._names_text(oid), self._repository.store.commit(oid)
+        names, commit = self._names_text(oid), self._repository._replica.store.commit(oid)
         if self._fill is not None:
             yield from self._fill(oid, commit, names).split("\n")
         elif self._oneline:

@@ -17,9 +17,9 @@ from pyvcs.cli.format.text import (
 )
 from pyvcs.conflicts.unresolved import sorted_conflicts
 from pyvcs.objects.kind import Mode
-from pyvcs.plumbing.remote_tracking import Standing
-from pyvcs.plumbing.update_worktree import edits_in_the_way
-from pyvcs.porcelain.status import Status
+from pyvcs.operations.checkout import edits_in_the_way
+from pyvcs.operations.remote_tracking import Standing
+from pyvcs.operations.status import Status
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import Change

@@ -10,8 +10,8 @@ from pyvcs.objects.commit import Commit, Timestamp
 from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
-from pyvcs.porcelain.status import REPEATED
-from pyvcs.porcelain.tag import TagEntry
+from pyvcs.operations.status import REPEATED
+from pyvcs.operations.tag import TagEntry
 from pyvcs.worktree.path_text import path_text, some_of
 from pyvcs.worktree.repeated_folders import left_out_of
 

@@ -112,7 +112,7 @@ def _revisions(session: Session, beginning: str) -> Iterable[str]:
         return _files(session.repository, revision, path)
     dots = beginning.rfind("..")
     prefix = beginning[: dots + 2] if dots >= 0 else ""
-    names = ["HEAD", *session.repository.refs.live_branches(), *_tags(session)]
+    names = ["HEAD", *session.repository._replica.refs.live_branches(), *_tags(session)]
     return [prefix + name for name in names]
 
 
@@ -125,7 +125,7 @@ def _files(repository: Repository, revision: str, path: str) -> list[str]:
     from pyvcs.objects.kind import Mode
     from pyvcs.objects.store.tree_files import entry_at
 
-    store = repository.store
+    store = repository._replica.store
     tree = store.commit(repository.resolve(revision)).tree
     folder = path[: path.rfind("/") + 1]
     if folder:
@@ -140,17 +140,17 @@ def _files(repository: Repository, revision: str, path: str) -> list[str]:
 
 
 def _remotes(session: Session, _beginning: str) -> Iterable[str]:
-    from pyvcs.plumbing.remotes import remotes
+    from pyvcs.operations.remotes import remotes
 
-    return [remote.name for remote in remotes(session.repository)]
+    return [remote.name for remote in remotes(session.repository._replica)]
 
 
 def _settings(session: Session, _beginning: str) -> Iterable[str]:
     """Return all settings that pyvcs knows, and those that are set."""
-    from pyvcs.storage.config import KNOWN_KEYS
+    from pyvcs.state.config import KNOWN_KEYS
 
     plain = [key for key in KNOWN_KEYS if "NAME" not in key]
-    return [*plain, *(key for key, _ in session.repository.config.items())]
+    return [*plain, *(key for key, _ in session.repository._replica.config.items())]
 
 
 def _paths(items: Iterable[Change | Conflict]) -> list[str]:
@@ -159,7 +159,7 @@ def _paths(items: Iterable[Change | Conflict]) -> list[str]:
 
 _NAMES: dict[str, Callable[[Session, str], Iterable[str]]] = {
     "revisions": _revisions,
-    "branches": lambda session, _: session.repository.refs.live_branches(),
+    "branches": lambda session, _: session.repository._replica.refs.live_branches(),
     "tags": _tags,
     "remotes": _remotes,
     "changed": lambda session, _: _paths(session.repository.status().changes),

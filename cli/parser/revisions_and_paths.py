@@ -88,7 +88,7 @@ def parse_range(session: Session, word: str) -> Range:
     ours, theirs = (repository.resolve(name or "HEAD") for name in (left, right))
     if dots == "..":
         return Range((theirs,), (ours,), (ours, theirs))
-    bases = repository.history.merge_bases([ours], [theirs])
+    bases = repository._replica.history.merge_bases([ours], [theirs])
     return Range((ours, theirs), bases, (*bases[:1], theirs))
 
 
@@ -98,13 +98,17 @@ def commits_of(session: Session, words: Sequence[str], *, newest_first: bool) ->
     Automatic merges in a range are skipped, because they add nothing to their parents. Raises Usage
     if a range contains no commits.
     """
-    from pyvcs.porcelain.log import walk
+    from pyvcs.queries.log import walk
 
-    graph = session.repository.history.graph
+    graph = session.repository._replica.history.graph
     found: list[Oid] = []
     for word in words:
         named = parse_range(session, word)
-        steps = walk(session.repository, named.tips, hidden=named.hidden) if named.hidden else ()
+        steps = (
+            walk(session.repository._replica, named.tips, hidden=named.hidden)
+            if named.hidden
+            else ()
+        )
         within = [step.oid for step in steps if not graph.is_automatic(step.oid)]
         if named.hidden and not within:
             raise Usage(f"{word!r} contains no commits", hint="`pyvcs log A..B` shows a range")
@@ -126,10 +130,10 @@ def is_path(session: Session, ranges: Sequence[Range], word: str) -> bool:
     commits = {oid for each in ranges for oid in each.ends}
     with suppress(RevisionUnknown):
         commits.add(repository.resolve("HEAD"))
-    trees = {repository.store.commit(oid).tree for oid in commits}
-    if any(entry_at(repository.store, tree, path) is not None for tree in trees):
+    trees = {repository._replica.store.commit(oid).tree for oid in commits}
+    if any(entry_at(repository._replica.store, tree, path) is not None for tree in trees):
         return True
-    if not repository.has_worktree:
+    if not repository._replica.has_worktree:
         return False
-    worktree = repository.worktree
+    worktree = repository._replica.worktree
     return worktree.look(path) is not None or worktree.is_folder(path)

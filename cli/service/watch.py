@@ -17,8 +17,8 @@ from pyvcs.cli.service.background import PeerLog, in_background, start_log
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info
 from pyvcs.objects.errors import NothingToCommit, PyvcsError, Refused
-from pyvcs.plumbing.worktree_snapshot import WorktreeSnapshot
-from pyvcs.porcelain.commit import commit_worktree
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.replica import Replica
 from pyvcs.sync.gossip import Gossip, patterns_of
 from pyvcs.sync.report import SyncReport
@@ -34,7 +34,7 @@ def watch_peers(
     With `commits`, also commit edits once files stop changing. Without `verify`, skip hooks that
     can stop a commit or a sync.
     """
-    location = session.repository.location
+    location = session.repository._replica.location
     assert location is not None
     folder = os.fsdecode(location.root or location.name)
     committer = AutoCommitter(folder, verify=verify) if commits else None
@@ -60,7 +60,7 @@ def watch_peers(
         token=session.token,
         sync=with_hooks,
     )
-    patterns_of(session.repository)  # raises an error now if they are invalid
+    patterns_of(session.repository._replica)  # raises an error now if they are invalid
     info("watching; press Ctrl-C to stop")
     start_log()
     with in_background(partial(gossip.run, tell=PeerLog(folder).write), folder):
@@ -89,8 +89,8 @@ class AutoCommitter:
         problem = ""
         try:
             repository = session.repository
-            commit = repository.refs.position.commit
-            found = list(WorktreeSnapshot(repository, commit).changes.values())
+            commit = repository._replica.refs.position.commit
+            found = list(WorktreeSnapshot(repository._replica, commit).changes.values())
             if found and found == self._seen:
                 self._commit(session, found)
             self._seen = found
@@ -109,7 +109,8 @@ class AutoCommitter:
             ask_hook(session, "pre-commit")
         message = f"Edit {some_paths([change.path for change in found], limit=3)}"
         oid = commit_worktree(
-            session.repository, checked_message(session, message) if self._verify else message
+            session.repository._replica,
+            checked_message(session, message) if self._verify else message,
         )
         _log.info(f"committed {oid.short()} {message}")
         tell_hook(session, "post-commit", str(oid))

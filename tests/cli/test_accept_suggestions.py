@@ -121,9 +121,9 @@ def test_merge_accepts_what_the_setting_names_in_a_commit_of_its_own(tmp_path: P
     assert 'dropped "^1.4"' in done.err
     assert terminal.read("package.json") == manifest(tide="^2.0")
     assert repository.files() == ["package.json"]
-    tip = repository.store.commit(repository.resolve("main"))
+    tip = repository._replica.store.commit(repository.resolve("main"))
     assert (tip.is_automatic, tip.conflicts) == (False, ())
-    assert repository.store.commit(*tip.parents).is_canonical
+    assert repository._replica.store.commit(*tip.parents).is_canonical
     terminal.run("fsck")
     terminal.run("undo")
     assert (repository.tip(), terminal.read("package.json")) == (ours, manifest(tide="^1.4"))

@@ -23,8 +23,8 @@ from pyvcs.git import import_commits
 from pyvcs.git.import_history import import_git
 from pyvcs.git.run_git import GitReader, GitRepository
 from pyvcs.objects.errors import GitFailed, ObjectMissing
-from pyvcs.plumbing.git_ids import known_commits
-from pyvcs.porcelain.gc import collect
+from pyvcs.operations.gc import collect
+from pyvcs.queries.git_ids import known_commits
 from pyvcs.repository import Repository
 
 COMMITS = 12
@@ -67,11 +67,13 @@ def new(folder: Path) -> Repository:
 def check_it_goes_on(replica: Repository, git: GitHistory, came: int, whole: Repository) -> None:
     """Nothing shows of what came, and the next import brings the rest."""
     assert replica.tip() is None
-    assert not replica.refs.tags
-    replica = Repository.open(replica.location.folder)  # type: ignore[union-attr] # as the next process
+    assert not replica._replica.refs.tags
+    replica = Repository.open(replica._replica.location.folder)  # type: ignore[union-attr] # as the next process
     assert_whole([replica])
-    assert import_git(replica, GitRepository(os.fspath(git.folder))).commits == COMMITS - came
-    assert replica.refs.tips == whole.refs.tips
+    assert (
+        import_git(replica._replica, GitRepository(os.fspath(git.folder))).commits == COMMITS - came
+    )
+    assert replica._replica.refs.tips == whole._replica.refs.tips
     assert_whole([replica])
 
 
@@ -84,7 +86,7 @@ def git(tmp_path: Path) -> GitHistory:
 def whole(tmp_path: Path, git: GitHistory) -> Repository:
     """The same history, imported at one go."""
     replica = new(tmp_path / "whole")
-    import_git(replica, GitRepository(os.fspath(git.folder)))
+    import_git(replica._replica, GitRepository(os.fspath(git.folder)))
     return replica
 
 
@@ -98,9 +100,9 @@ def test_a_git_that_is_killed_is_told_and_what_came_is_kept(
 ) -> None:
     monkeypatch.setattr(import_commits, "_PACK_OBJECTS", pack_objects)
     replica, source = new(tmp_path / "ours"), Watched(os.fspath(git.folder))
-    replica.progress = at_commit(7, lambda: source.reader.process.kill())
+    replica._replica.progress = at_commit(7, lambda: source.reader.process.kill())
     with pytest.raises(GitFailed, match="git was killed by signal 9") as caught:
-        import_git(replica, source)
+        import_git(replica._replica, source)
     assert "import again" in caught.value.hint
     check_it_goes_on(replica, git, 7, whole)
 
@@ -126,7 +128,7 @@ def test_a_missing_object_is_named_with_the_commit_that_needs_it(
     for came in (8, 0):  # the second try comes as far, and brings nothing
         before = len(whole_commits(replica))
         with pytest.raises(ObjectMissing, match=f"no object {sha} .* commit {needed_by}") as caught:
-            import_git(replica, GitRepository(os.fspath(git.folder)))
+            import_git(replica._replica, GitRepository(os.fspath(git.folder)))
         assert "git fsck" in caught.value.hint
         assert len(whole_commits(replica)) - before == came
     aside.rename(place)
@@ -134,19 +136,19 @@ def test_a_missing_object_is_named_with_the_commit_that_needs_it(
 
 
 def whole_commits(replica: Repository) -> set[str]:
-    replica = Repository.open(replica.location.folder)  # type: ignore[union-attr]
-    return set(known_commits(replica))
+    replica = Repository.open(replica._replica.location.folder)  # type: ignore[union-attr]
+    return set(known_commits(replica._replica))
 
 
 def test_what_was_kept_goes_with_what_nothing_reaches(
     tmp_path: Path, git: GitHistory, whole: Repository
 ) -> None:
     replica, source = new(tmp_path / "ours"), Watched(os.fspath(git.folder))
-    replica.progress = at_commit(7, lambda: source.reader.process.kill())
+    replica._replica.progress = at_commit(7, lambda: source.reader.process.kill())
     with pytest.raises(GitFailed):
-        import_git(replica, source)
+        import_git(replica._replica, source)
     assert len(whole_commits(replica)) == 7
-    collect(replica, prune=True)
+    collect(replica._replica, prune=True)
     check_it_goes_on(replica, git, 0, whole)
 
 

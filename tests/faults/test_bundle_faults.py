@@ -105,7 +105,7 @@ def test_a_killed_writer_leaves_no_half_bundle(tmp_path: Path) -> None:
         child.kill()
         child.communicate()
         if path.exists():
-            verify_bundle(Bundle.open(os.fspath(path)), ada)
+            verify_bundle(Bundle.open(os.fspath(path)), ada._replica)
             path.unlink()
 
 

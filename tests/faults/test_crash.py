@@ -13,8 +13,8 @@ from pathlib import Path
 from people import ADA, commit, files_in, new_repository, write
 
 from pyvcs.objects.errors import NothingToCommit
-from pyvcs.porcelain.fsck import check
-from pyvcs.porcelain.gc import collect
+from pyvcs.operations.fsck import check
+from pyvcs.operations.gc import collect
 from pyvcs.repository import Repository
 
 WORKER = """
@@ -65,10 +65,10 @@ def test_a_killed_writer_never_leaves_a_broken_repository(tmp_path: Path) -> Non
         told = run_and_kill(tmp_path, number, rng.randrange(1, 4), rng)
         number = int(told[-1].split()[0]) + 1
         repository = Repository.open(os.fspath(tmp_path))
-        report = check(repository)
+        report = check(repository._replica)
         assert report.problems == ()
         for line in told:  # what was told as done is there
-            assert repository.store.commit(repository.resolve(line.split()[1]))
+            assert repository._replica.store.commit(repository.resolve(line.split()[1]))
         before = files_in(tmp_path)
         try:
             repository.commit("what the crash left", author=ADA)
@@ -84,6 +84,6 @@ def test_leftovers_of_killed_writers_are_swept_by_gc(tmp_path: Path) -> None:
     commit(repository, {"a": "1"})
     write(tmp_path / ".pyvcs", {"tmp-0123456789abcdef": "half a pack", "tmp-12/a:b": ""})
     (tmp_path / ".pyvcs/tmp-34").symlink_to("nowhere")
-    collect(repository)
+    collect(repository._replica)
     assert [name for name in os.listdir(tmp_path / ".pyvcs") if name.startswith("tmp-")] == []
-    assert check(repository).is_clean
+    assert check(repository._replica).is_clean

@@ -57,7 +57,9 @@ def assert_one_state(replicas: list[Repository], stick: Path) -> None:
     for replica in [*replicas, *replicas]:
         assert replica.sync(os.fspath(stick)).notes == ()
     assert len({replica.tip() for replica in replicas}) == 1
-    assert all(replica.refs.branches == replicas[0].refs.branches for replica in replicas)
+    assert all(
+        replica._replica.refs.branches == replicas[0]._replica.refs.branches for replica in replicas
+    )
     assert_whole(replicas)
 
 
@@ -80,7 +82,7 @@ def test_two_processes_of_one_replica_lose_no_pack_from_its_list(tmp_path: Path)
     for child in [start(tmp_path / "r0", stick, 6, first) for first in (0, 100)]:
         child.communicate()
         assert child.returncode == 0
-    heads = decode_heads((stick / "heads" / f"{replica.id}.json").read_bytes(), "own")
+    heads = decode_heads((stick / "heads" / f"{replica._replica.id}.json").read_bytes(), "own")
     assert {part.name for part in heads.parts} == {path.name for path in stick.glob("parts/*")}
     clone = Repository.clone(os.fspath(stick), os.fspath(tmp_path / "clone"))
     assert clone.tip() == replica.tip()
@@ -221,7 +223,9 @@ def test_a_tool_that_copies_in_any_order_and_in_parts_delays_and_never_harms(
         shutil.copytree(first, tmp_path / f"c{number}")
     folders = [tmp_path / f"c{number}" for number in range(3)]
     copier = Copier(rng, folders)
-    copier.owners = {replica.id: folder for replica, folder in zip(replicas, folders, strict=True)}
+    copier.owners = {
+        replica._replica.id: folder for replica, folder in zip(replicas, folders, strict=True)
+    }
     notes = 0
     for number in range(60):
         at = rng.randrange(3)
@@ -241,7 +245,9 @@ def test_a_tool_that_copies_in_any_order_and_in_parts_delays_and_never_harms(
         while any(copier.step(whole=True) for _ in range(12)):
             pass
     assert len({replica.tip() for replica in replicas}) == 1
-    assert all(replica.refs.branches == replicas[0].refs.branches for replica in replicas)
+    assert all(
+        replica._replica.refs.branches == replicas[0]._replica.refs.branches for replica in replicas
+    )
     for replica, folder in zip(replicas, folders, strict=True):
         assert replica.sync(os.fspath(folder)).notes == ()
     assert_whole(replicas)
@@ -257,7 +263,7 @@ def test_a_folder_that_is_half_copied_gets_one_message(tmp_path: Path) -> None:
         part.unlink()
     eve = new_repository(tmp_path / "eve")
     (note,) = eve.sync(os.fspath(stick), push=False).notes
-    assert all(replica.id in note for replica in replicas)
+    assert all(replica._replica.id in note for replica in replicas)
 
 
 def test_a_part_that_is_cut_while_it_is_read_is_damaged(tmp_path: Path) -> None:
@@ -268,9 +274,9 @@ def test_a_part_that_is_cut_while_it_is_read_is_damaged(tmp_path: Path) -> None:
     ada.sync(os.fspath(stick))
     (part,) = (stick / "parts").iterdir()
     whole = part.read_bytes()
-    eve.progress = lambda *_: os.truncate(part, len(whole) // 3)
+    eve._replica.progress = lambda *_: os.truncate(part, len(whole) // 3)
     assert f"{part.name} can't be used" in eve.sync(os.fspath(stick), push=False).notes[0]
-    eve.progress = quiet
+    eve._replica.progress = quiet
     part.write_bytes(whole)
     eve.sync(os.fspath(stick))
     assert eve.tip() == ada.tip()

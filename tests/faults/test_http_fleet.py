@@ -30,7 +30,9 @@ class Member:
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         here = self.open()
-        self.token = TokenStore(here.backend).add("all", ALL_RIGHTS, now_ms=here.now_ms())[1]
+        self.token = TokenStore(here._replica.backend).add(
+            "all", ALL_RIGHTS, now_ms=here._replica.now_ms()
+        )[1]
         self.server = Server(folder)
 
     def open(self) -> Repository:
@@ -97,7 +99,10 @@ def talk_badly(members: list[Member], rng: random.Random, faults: Counter[str]) 
 def settle(members: list[Member]) -> int:
     """Once around a ring is enough for the last to know all, and once more for all to."""
     rounds = 0
-    while any(each.open().refs.branches != members[0].open().refs.branches for each in members):
+    while any(
+        each.open()._replica.refs.branches != members[0].open()._replica.refs.branches
+        for each in members
+    ):
         rounds += 1
         assert rounds <= 2, "not settled after two rounds"
         for number, member in enumerate(members):

@@ -68,14 +68,14 @@ def a_team() -> Team:
 def test_what_an_interrupted_sync_keeps_aside_is_whole() -> None:
     here, there = a_team().replicas
     moments = Moments(0)
-    traced(moments, lambda: run_session(here, there))
+    traced(moments, lambda: run_session(here._replica, there._replica))
     kept = 0
     for moment in random.Random(2).sample(range(1, moments.count + 1), 15):
         here, there = a_team().replicas
         with pytest.raises(KeyboardInterrupt):
             traced(Moments(moment), lambda pair=(here, there): run_session(*pair))  # type: ignore[misc]
-        kept += bool(list(here.backend.keys("partial/")))
-        run_session(here, there)
+        kept += bool(list(here._replica.backend.keys("partial/")))
+        run_session(here._replica, there._replica)
         assert here.tip() == there.tip(), moment
         assert_whole([here, there])
     assert kept > 2

@@ -14,7 +14,7 @@ from terminal import NO_BYTECODE, Terminal
 
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.store.tree_files import commit_differences
-from pyvcs.porcelain.gc import collect
+from pyvcs.operations.gc import collect
 from pyvcs.repository import Repository
 
 WORKER = """
@@ -102,8 +102,8 @@ def test_every_edit_is_in_its_file_or_named_by_an_operation(
 ) -> None:
     for each in tried(folder, command, error, step):
         repository = Repository.open(os.fspath(each))
-        collect(repository, prune=True)
-        store = repository.store
+        collect(repository._replica, prune=True)
+        store = repository._replica.store
         found = [store.blob(oid) for oid, kind in store.oids() if kind is Kind.BLOB]
         found += [path.read_bytes() for path in each.rglob("*") if path.is_file()]
         for edit in EDITS.values():
@@ -111,9 +111,9 @@ def test_every_edit_is_in_its_file_or_named_by_an_operation(
 
 
 def test_a_full_disk_leaves_the_refs_of_before_or_after(folder: Path) -> None:
-    before = Repository.open(os.fspath(folder)).refs
+    before = Repository.open(os.fspath(folder))._replica.refs
     for each in tried(folder, "restore edited d/new clash", errno.ENOSPC, 2):
-        now = Repository.open(os.fspath(each)).refs
+        now = Repository.open(os.fspath(each))._replica.refs
         assert now == before or now.operation == before.operation + 1, each
         if now == before:
             assert files_in(each) == files_in(folder)
@@ -121,12 +121,12 @@ def test_a_full_disk_leaves_the_refs_of_before_or_after(folder: Path) -> None:
 
 @pytest.mark.parametrize("error", [0, errno.ENOSPC])
 def test_files_are_moved_if_the_log_says_so(folder: Path, error: int) -> None:
-    before, operation = files_in(folder), Repository.open(os.fspath(folder)).refs.operation
+    before, operation = files_in(folder), Repository.open(os.fspath(folder))._replica.refs.operation
     moved = {name.replace("d/", "e/"): content for name, content in before.items()}
     for each in tried(folder, "mv d e", error, 1):
         repository = Repository.open(os.fspath(each))
         repository.status()  # restores files
-        is_logged = repository.refs.operation > operation
+        is_logged = repository._replica.refs.operation > operation
         assert files_in(each) == (moved if is_logged else before), each
 
 
@@ -143,8 +143,10 @@ def test_no_commit_mixes_the_files_of_two_branches(tmp_path: Path, command: str)
     write(folder, {"mine": "an edit"})
     for each in tried(folder, command, 0, 1):
         killed = Repository.open(os.fspath(each))
-        made = killed.store.commit(killed.commit("after the crash", author=ADA))
+        made = killed._replica.store.commit(killed.commit("after the crash", author=ADA))
         (parent,) = made.parents
-        found = commit_differences(killed.store, parent, killed.refs.position.commit)
+        found = commit_differences(
+            killed._replica.store, parent, killed._replica.refs.position.commit
+        )
         assert [difference.path for difference in found] == [b"mine"], each
         assert killed.status().is_clean

@@ -36,7 +36,7 @@ class Members:
             Repository.clone(os.fspath(self._folders[0]), os.fspath(path), bare=True)
         self.made: dict[int, set[str]] = {number: set() for number in range(SIZE)}
         for number, path in enumerate(self._folders):
-            config = self[number].config
+            config = self[number]._replica.config
             if number:
                 config.unset("remote.origin.url")
             config.set("gossip.token", "one-secret-for-the-group")
@@ -68,7 +68,9 @@ class Members:
     def agree(self, part: Sequence[int]) -> bool:
         """Whether the members of a part have one state, with all that was edited in it."""
         replicas = [self[number] for number in part]
-        if any(each.refs.branches != replicas[0].refs.branches for each in replicas):
+        if any(
+            each._replica.refs.branches != replicas[0]._replica.refs.branches for each in replicas
+        ):
             return False
         return self.made_by(part) <= edits_made(replicas[0])
 

@@ -43,7 +43,7 @@ def test_all_end_in_one_tip_and_stay_there(tmp_path: Path) -> None:
                     done.result()
             tips = {each.tip() for each in team}
             assert len(tips) == 1
-            before = [each.refs for each in team]
+            before = [each._replica.refs for each in team]
             team[0].sync(team[1])
-            assert [each.refs for each in team] == before
+            assert [each._replica.refs for each in team] == before
     assert_whole(team)

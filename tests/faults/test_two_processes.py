@@ -11,7 +11,7 @@ from pathlib import Path
 from people import commit, new_repository
 from terminal import Terminal
 
-from pyvcs.porcelain.fsck import check
+from pyvcs.operations.fsck import check
 from pyvcs.repository import Repository
 
 COMMITTER = """
@@ -27,7 +27,7 @@ for number in range(count):
 
 HOLDER = """
 import sys
-from pyvcs.storage.lock import lock
+from pyvcs.state.lock import lock
 with lock(sys.argv[1], command="hold"):
     print("held", flush=True)
     sys.stdin.read()
@@ -45,7 +45,7 @@ def test_no_commit_of_concurrent_processes_is_lost(tmp_path: Path) -> None:
     subjects = {entry.commit.subject for entry in repository.log("main")}
     assert {f"p{who} {number}" for who in range(4) for number in range(12)} <= subjects
     assert len(repository.heads()) == 1
-    assert check(repository).is_clean
+    assert check(repository._replica).is_clean
 
 
 def hold(folder: Path) -> subprocess.Popen[str]:

@@ -23,7 +23,7 @@ def test_texts_that_many_dispute_for_long_stay_small() -> None:
         for number, replica in enumerate(team.replicas):
             if rng.random() < 0.7:
                 others = [other for other in range(SIZE) if other != number]
-                pull_from(replica, team.replicas[rng.choice(others)])
+                pull_from(replica._replica, team.replicas[rng.choice(others)]._replica)
         sizes = [len(each.read("main", path)) for each in team.replicas for path in TEXTS]
         longest = max(longest, *sizes)
     assert_whole(team.replicas[:1])

@@ -18,8 +18,7 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, pr
 from replicas import Team, assert_whole, settle
 
 from pyvcs.objects.errors import NothingToCommit, PathUnknown, Refused, RevisionUnknown
-from pyvcs.porcelain.branch import create_branch, delete_branch, rename_branch
-from pyvcs.porcelain.switch import switch
+from pyvcs.operations.branch import create_branch, delete_branch, rename_branch, switch
 from pyvcs.repository import Repository
 from pyvcs.sync.transports.folder import Folder
 
@@ -77,7 +76,7 @@ class Replicas(RuleBasedStateMachine):
     def rename_file(self, at: int, old: str, new: str) -> None:
         replica = self.replica(at)
         with suppress(PathUnknown, RevisionUnknown):
-            content = replica.read(replica.refs.position.branch or "main", old)
+            content = replica.read(replica._replica.refs.position.branch or "main", old)
             self.record(at, {old: None, new: content})
 
     @rule(at=REPLICAS)
@@ -87,23 +86,23 @@ class Replicas(RuleBasedStateMachine):
     @rule(at=REPLICAS, branch=BRANCHES)
     def go_to(self, at: int, branch: str) -> None:
         replica = self.replica(at)
-        if branch in replica.refs.tips:
-            switch(replica, branch)
+        if branch in replica._replica.refs.tips:
+            switch(replica._replica, branch)
 
     @rule(at=REPLICAS, branch=BRANCHES)
     def branch(self, at: int, branch: str) -> None:
         with suppress(Refused, RevisionUnknown):
-            create_branch(self.replica(at), branch)
+            create_branch(self.replica(at)._replica, branch)
 
     @rule(at=REPLICAS, branch=BRANCHES)
     def delete(self, at: int, branch: str) -> None:
         with suppress(Refused, RevisionUnknown):
-            delete_branch(self.replica(at), branch)
+            delete_branch(self.replica(at)._replica, branch)
 
     @rule(at=REPLICAS, old=BRANCHES, new=BRANCHES)
     def rename(self, at: int, old: str, new: str) -> None:
         with suppress(Refused, RevisionUnknown):
-            rename_branch(self.replica(at), old, new)
+            rename_branch(self.replica(at)._replica, old, new)
 
     @rule(at=REPLICAS, name=TAGS, force=st.booleans())
     def tag(self, at: int, name: str, force: bool) -> None:
@@ -118,7 +117,7 @@ class Replicas(RuleBasedStateMachine):
     @rule(at=REPLICAS, branch=BRANCHES)
     def merge(self, at: int, branch: str) -> None:
         replica = self.replica(at)
-        if branch in replica.refs.tips:
+        if branch in replica._replica.refs.tips:
             replica.merge(branch)
 
     @rule(
@@ -150,16 +149,16 @@ class Replicas(RuleBasedStateMachine):
     @invariant()
     def no_branch_has_an_ancestor_among_its_heads(self) -> None:
         for replica in self.team.replicas:
-            for ref in replica.refs.branches.values():
-                assert replica.history.heads(ref.oids) == ref.oids
+            for ref in replica._replica.refs.branches.values():
+                assert replica._replica.history.heads(ref.oids) == ref.oids
 
     def teardown(self) -> None:
         settle(self.team.replicas)
-        first = self.replica(0).refs
+        first = self.replica(0)._replica.refs
         for replica in self.team.replicas[1:]:
-            assert replica.refs.tips == first.tips
-            assert replica.refs.branches == first.branches
-            assert replica.refs.tags == first.tags
+            assert replica._replica.refs.tips == first.tips
+            assert replica._replica.refs.branches == first.branches
+            assert replica._replica.refs.tags == first.tags
         assert_whole(self.team.replicas)
         self.folder.cleanup()
 

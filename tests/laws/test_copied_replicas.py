@@ -19,9 +19,9 @@ from replicas import Team, assert_whole, settle
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.errors import Refused, RevisionUnknown
 from pyvcs.objects.oid import Oid
-from pyvcs.porcelain.branch import create_branch, delete_branch
-from pyvcs.porcelain.gc import collect
-from pyvcs.porcelain.switch import switch
+from pyvcs.operations.branch import create_branch, delete_branch, switch
+from pyvcs.operations.gc import collect
+from pyvcs.replica import Replica
 from pyvcs.repository import Repository
 
 SIZE = 4
@@ -43,8 +43,8 @@ class CopiedReplicas(RuleBasedStateMachine):
             self.put_copy(at, copy_of(self.team.replicas[0]))
 
     def put_copy(self, at: int, backend: MemoryBackend) -> None:
-        now_ms = self.team.replicas[at].now_ms
-        self.team.replicas[at] = Repository(backend, None, now_ms=now_ms)
+        now_ms = self.team.replicas[at]._replica.now_ms
+        self.team.replicas[at] = Repository(Replica(backend, None, now_ms=now_ms))
 
     @rule(at=REPLICAS)
     def commit(self, at: int) -> None:
@@ -54,22 +54,22 @@ class CopiedReplicas(RuleBasedStateMachine):
     def go_to(self, at: int, branch: str) -> None:
         replica = self.team.replicas[at]
         with suppress(Refused, RevisionUnknown):
-            create_branch(replica, branch)
-        if branch in replica.refs.tips:
-            switch(replica, branch)
+            create_branch(replica._replica, branch)
+        if branch in replica._replica.refs.tips:
+            switch(replica._replica, branch)
 
     @rule(at=REPLICAS, branch=BRANCHES)
     def delete(self, at: int, branch: str) -> None:
         replica = self.team.replicas[at]
         commits = commits_of(replica, branch)
         with suppress(Refused, RevisionUnknown):
-            delete_branch(replica, branch)
+            delete_branch(replica._replica, branch)
             self.deleted[branch] |= commits
 
     @rule(at=REPLICAS)
     def prune(self, at: int) -> None:
         """The commits of a deleted branch are gone then: nobody can tell their ancestors."""
-        collect(self.team.replicas[at], prune=True)
+        collect(self.team.replicas[at]._replica, prune=True)
 
     @rule(at=REPLICAS)
     def back_up(self, at: int) -> None:
@@ -91,23 +91,25 @@ class CopiedReplicas(RuleBasedStateMachine):
                 assert commits - self.deleted[name] <= commits_of(replica, name)
 
     def names(self) -> set[str]:
-        return {name for replica in self.team.replicas for name in replica.refs.live_branches()}
+        return {
+            name for replica in self.team.replicas for name in replica._replica.refs.live_branches()
+        }
 
     def teardown(self) -> None:
         settle(self.team.replicas)
         settle(self.team.replicas)
-        first = self.team.replicas[0].refs
+        first = self.team.replicas[0]._replica.refs
         for replica in self.team.replicas[1:]:
-            assert replica.refs.tips == first.tips
-            assert replica.refs.branches == first.branches
+            assert replica._replica.refs.tips == first.tips
+            assert replica._replica.refs.branches == first.branches
         assert_whole(self.team.replicas)
 
 
 def copy_of(replica: Repository) -> MemoryBackend:
     """All that a replica stores, its id too."""
-    assert replica.id
-    assert isinstance(replica.backend, MemoryBackend)
-    return copied(replica.backend)
+    assert replica._replica.id
+    assert isinstance(replica._replica.backend, MemoryBackend)
+    return copied(replica._replica.backend)
 
 
 def copied(backend: MemoryBackend) -> MemoryBackend:
@@ -119,7 +121,7 @@ def copied(backend: MemoryBackend) -> MemoryBackend:
 
 def commits_of(replica: Repository, branch: str) -> set[Oid]:
     """Every commit of a branch."""
-    return set(replica.history.latest_first(replica.refs.branch(branch).oids))
+    return set(replica._replica.history.latest_first(replica._replica.refs.branch(branch).oids))
 
 
 TestCopiedReplicas = CopiedReplicas.TestCase

@@ -16,8 +16,8 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.tree import Tree, TreeEntry
-from pyvcs.plumbing.new_commit import CommitInfo, new_commit
-from pyvcs.plumbing.update_refs import update_refs
+from pyvcs.operations.heads import update_refs
+from pyvcs.operations.new_commit import CommitInfo, new_commit
 from pyvcs.repository import Repository
 
 
@@ -30,18 +30,20 @@ def identity(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def add_heads(repository: Repository, count: int) -> list[Oid]:
     """Commit many files at the same time, each alone on top of the current tip."""
-    refs, tip = repository.refs, repository.resolve()
-    info = CommitInfo((tip,), (), "edit", repository.identity())
+    refs, tip = repository._replica.refs, repository.resolve()
+    info = CommitInfo((tip,), (), "edit", repository._replica.identity())
     heads: list[Oid] = []
-    with StoreWriter(repository.store) as writer:
+    with StoreWriter(repository._replica.store) as writer:
         file = writer.put(b"1")
         for number in range(count):
-            entries = [*repository.store.tree(repository.store.commit(tip).tree)]
+            entries = [*repository._replica.store.tree(repository._replica.store.commit(tip).tree)]
             entries.append(TreeEntry(b"f%05d" % number, Mode.FILE, file))
-            heads.append(writer.put(new_commit(repository, info, writer.put(Tree.of(entries)))))
+            heads.append(
+                writer.put(new_commit(repository._replica, info, writer.put(Tree.of(entries))))
+            )
         writer.publish()
     branch = refs.branch("main").moved(heads)
-    update_refs(repository, refs, replace(refs, branches={"main": branch}), "commits")
+    update_refs(repository._replica, refs, replace(refs, branches={"main": branch}), "commits")
     return heads
 
 
@@ -57,10 +59,12 @@ def test_thousands_of_heads_stop_nobody(
     if way == "path":
         bo.sync(crowd)
     else:
-        run_session(bo, crowd)
+        run_session(bo._replica, crowd._replica)
     assert set(bo.heads()) == set(crowd.heads()) == {*heads, ours}
     assert bo.tip() == crowd.tip()
-    assert bo.store.commit(bo.resolve("main")).parents == merged_heads(bo.store, bo.heads())
+    assert bo._replica.store.commit(bo.resolve("main")).parents == merged_heads(
+        bo._replica.store, bo.heads()
+    )
     assert files_in(tmp_path / "bo") == {"a": b"1", "b": b"1"}
 
 
@@ -73,7 +77,7 @@ def test_a_branch_of_many_heads_is_deleted_everywhere(tmp_path: Path, identity: 
     bo.sync(crowd)
     bo.delete_branch("main")
     bo.sync(crowd)
-    assert crowd.refs.branch("main").is_deleted
+    assert crowd._replica.refs.branch("main").is_deleted
 
 
 def test_merge_combines_more_heads_than_a_tip_merges(tmp_path: Path, identity: None) -> None:

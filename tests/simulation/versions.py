@@ -102,8 +102,10 @@ class Versions:
         new: list[Oid] = []
         for oid in commits:
             if oid is not None and oid not in self.commits:
-                commit = self.commits[oid] = repository.store.commit(oid)
-                self._versions[oid] = self.version(repository.store, commit.tree, commit.conflicts)
+                commit = self.commits[oid] = repository._replica.store.commit(oid)
+                self._versions[oid] = self.version(
+                    repository._replica.store, commit.tree, commit.conflicts
+                )
                 new += [*self.read(repository, commit.parents), oid]
         return new
 

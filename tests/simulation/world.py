@@ -79,7 +79,7 @@ class World:
     def state(self, name: str) -> State:
         """Return the current state of a replica."""
         with Repository.open(name, search=False) as repository:
-            refs = repository.refs
+            refs = repository._replica.refs
             new = self.versions.read(repository, [refs.position.commit, *refs.tips.values()])
         self.unchecked += [(name, oid) for oid in new]
         return self.versions.state(name, refs, has_worktree=name != HUB)

@@ -53,9 +53,9 @@ def merged_branches(folder: Path, base: Files, ours: Files, theirs: Files) -> Re
 
 def root_of(repository: Repository) -> Path:
     """The folder of a repository's working tree."""
-    assert repository.location is not None
-    assert repository.location.root is not None
-    return Path(os.fsdecode(repository.location.root))
+    assert repository._replica.location is not None
+    assert repository._replica.location.root is not None
+    return Path(os.fsdecode(repository._replica.location.root))
 
 
 def files_in(folder: Path) -> dict[str, bytes]:

@@ -10,7 +10,7 @@ import pytest
 from house import ROOT
 from people import ADA
 
-from pyvcs.porcelain.fsck import check
+from pyvcs.operations.fsck import check
 from pyvcs.repository import Repository
 
 STORED = sorted((ROOT / "fixtures" / "repositories").iterdir())
@@ -24,7 +24,7 @@ def repository(request: pytest.FixtureRequest, tmp_path: Path) -> Repository:
 
 
 def test_is_whole_and_keeps_the_tip_that_an_older_engine_merged(repository: Repository) -> None:
-    assert check(repository).problems == ()
+    assert check(repository._replica).problems == ()
     assert str(repository.tip()) == TIP
 
 
@@ -32,18 +32,18 @@ def test_says_what_was_put_into_it(repository: Repository) -> None:
     subjects = [entry.commit.subject for entry in repository.log("main")]
     lines = [f"line {number}" for number in range(5, -1, -1)]
     assert subjects == ["Merge of concurrent heads", "there", "here", *lines, "first"]
-    assert repository.refs.live_branches() == ["main", "topic"]
-    assert list(repository.refs.tags) == ["v1"]
+    assert repository._replica.refs.live_branches() == ["main", "topic"]
+    assert list(repository._replica.refs.tags) == ["v1"]
     assert repository.read("main", "notes.txt") == b"ONE\ntwo\nTHREE\n"
     assert json.loads(repository.read("main", "data.json")) == {"v": 3, "w": 5}
     assert len(repository.read("main", "big.txt")) == 793_000
     assert repository.read("v1", "long.txt").count(b"edit") == 6
-    [oid] = repository.store.commit(repository.resolve("main")).conflicts
-    assert repository.store.conflict(oid).pointer == "/v"
+    [oid] = repository._replica.store.commit(repository.resolve("main")).conflicts
+    assert repository._replica.store.conflict(oid).pointer == "/v"
 
 
 def test_has_blocks_of_every_encoding(repository: Repository) -> None:
-    packs = repository.store.packs.values()
+    packs = repository._replica.store.packs.values()
     places = [(pack, place) for pack in packs for _, place in pack.index.items()]
     assert {pack.stored(place.block).encoding for pack, place in places} == {0, 1, 2}
     assert {pack.index.is_by_path for pack in packs} == {False, True}
@@ -52,7 +52,7 @@ def test_has_blocks_of_every_encoding(repository: Repository) -> None:
 
 def test_can_be_gone_on_with(repository: Repository, tmp_path: Path) -> None:
     repository.commit("settled", changes={"data.json": b'{"v": 4}\n'}, author=ADA)
-    assert repository.store.commit(repository.resolve("main")).conflicts == ()
+    assert repository._replica.store.commit(repository.resolve("main")).conflicts == ()
     clone = Repository.clone(str(tmp_path / "copy"), str(tmp_path / "clone"))
     assert clone.tip() == repository.tip()
-    assert check(clone).problems == ()
+    assert check(clone._replica).problems == ()

@@ -93,10 +93,10 @@ WRONG: list[tuple[str, Callable[[Repository], object]]] = [
 @pytest.mark.parametrize(("name", "call"), WRONG)
 def test_a_wrong_type_is_named(name: str, call: Callable[[Repository], object]) -> None:
     repository = shop()
-    before = repository.refs
+    before = repository._replica.refs
     with pytest.raises(TypeError, match=name):
         call(repository)
-    assert repository.refs == before
+    assert repository._replica.refs == before
 
 
 MISSING: list[tuple[type[pyvcs.PyvcsError], Callable[[Repository], object]]] = [
@@ -230,7 +230,7 @@ def test_completion_shows_the_public_names_alone(place: Any) -> None:
 
 
 def test_completion_shows_the_methods_for_programs() -> None:
-    names = dir(Repository.in_memory())
+    names = [name for name in dir(Repository.in_memory()) if not name.startswith("_")]
     assert {"open", "commit", "files", "log"} <= set(names)
     assert not {"backend", "ref_store", "begin"} & set(names)
     assert all(getattr(Repository, name).__doc__ for name in names)
@@ -271,8 +271,8 @@ def test_the_types_of_a_status_can_be_read(tmp_path: Path) -> None:
 def test_a_repository_that_is_no_longer_used_frees_its_memory_at_once(tmp_path: Path) -> None:
     repository = Repository.init(tmp_path, bare=True)
     tip = repository.commit("a", changes={"a": b"1"}, author=ADA)
-    assert repository.history.heads([tip]) == (tip,)
-    store = weakref.ref(repository.store)
+    assert repository._replica.history.heads([tip]) == (tip,)
+    store = weakref.ref(repository._replica.store)
     gc.disable()  # servers open a repository for each request: a cycle would keep all of them
     try:
         del repository

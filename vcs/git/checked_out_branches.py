@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from pyvcs.git.git_objects import Sha
 from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.errors import Refused
-from pyvcs.storage.git_folder import HEADS
+from pyvcs.state.git_folder import HEADS
 
 
 def move_checked_out(git: GitRepository, refs: Mapping[str, Sha]) -> None:

@@ -29,7 +29,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import tree_entries
 from pyvcs.objects.store.tree_files import entry_at
 from pyvcs.objects.tree import MAX_DEPTH, TreeEntry
-from pyvcs.plumbing.git_ids import read_exported, save_exported
+from pyvcs.queries.git_ids import read_exported, save_exported
 from pyvcs.replica import Replica
 
 RAW_TAG = "git-tag"

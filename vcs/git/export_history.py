@@ -11,9 +11,9 @@ from pyvcs.git.git_objects import Sha
 from pyvcs.git.refs_for_git import refs_for_git, remove_clashes
 from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.errors import NotFound, Refused
-from pyvcs.plumbing.git_ids import commit_by_git_id
+from pyvcs.queries.git_ids import commit_by_git_id
 from pyvcs.replica import Replica
-from pyvcs.storage.git_folder import HEADS, TAGS
+from pyvcs.state.git_folder import HEADS, TAGS
 
 
 @dataclass(frozen=True, slots=True)

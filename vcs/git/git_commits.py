@@ -34,7 +34,7 @@ from pyvcs.objects.commit import Commit, Identity
 from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.plumbing.git_ids import FIELD as SHA
+from pyvcs.queries.git_ids import FIELD as SHA
 
 RAW, ENTRY, RAW_TREE = "git-commit", "git-entry", "git-tree"
 HEADER = b"pyvcs"

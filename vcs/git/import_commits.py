@@ -20,10 +20,10 @@ from pyvcs.objects.errors import InvalidObject, ObjectMissing, Usage
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
-from pyvcs.plumbing.git_ids import read_exported, save_exported
+from pyvcs.queries.git_ids import read_exported, save_exported
 from pyvcs.refs.ref import check_ref_name
 from pyvcs.replica import Replica
-from pyvcs.storage.git_folder import HEAD, HEADS, TAGS
+from pyvcs.state.git_folder import HEAD, HEADS, TAGS
 
 _PACK_OBJECTS = 100_000
 """Objects in a pack before it is published and a new one begins. Limits memory use and loss."""

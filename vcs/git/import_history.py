@@ -11,12 +11,12 @@ from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.errors import NotFound, Refused
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.repack import merge_packs, packs_out_of_order
-from pyvcs.plumbing.git_ids import known_commits
-from pyvcs.plumbing.remote_tracking import is_shared
-from pyvcs.plumbing.update_refs import update_refs, with_heads, without_branch
+from pyvcs.operations.heads import update_refs, with_heads, without_branch
+from pyvcs.operations.remote_tracking import is_shared
+from pyvcs.queries.git_ids import known_commits
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
-from pyvcs.storage.git_folder import HEADS, TAGS
+from pyvcs.state.git_folder import HEADS, TAGS
 from pyvcs.sync.transfer.merge_refs import are_related, unrelated
 from pyvcs.worktree.path_text import some_of
 

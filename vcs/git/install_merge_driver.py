@@ -19,7 +19,7 @@ from pyvcs.git.run_git import GitRepository, worktree_of
 from pyvcs.merge.file_format import NAMES
 from pyvcs.merge.suggestions.names import CHANGELOGS, SETTING
 from pyvcs.objects.errors import NotARepository
-from pyvcs.storage.atomic_write import replace_file
+from pyvcs.state.atomic_write import replace_file
 
 PATTERNS = (*(name for names in NAMES.values() for name in names), *CHANGELOGS)
 """Default patterns: all files that pyvcs merges by their format, and changelogs."""

@@ -128,8 +128,8 @@ def _accepted_names(top: str) -> tuple[frozenset[str], tuple[str, ...]]:
     """
     from pyvcs.git.run_git import GitRepository
     from pyvcs.merge.suggestions.names import SETTING, accepted_names
-    from pyvcs.storage.config import Config
-    from pyvcs.storage.location import RepositoryLocation
+    from pyvcs.state.config import Config
+    from pyvcs.state.location import RepositoryLocation
 
     _, values, _ = GitRepository(top).attempt("config", "--get-all", SETTING)
     of_git = os.fsdecode(b"\n" + values).rpartition("\n\n")[2]
@@ -148,7 +148,7 @@ def _rules_for(name: bytes, top: str) -> tuple[FileRules, tuple[str, ...]]:
     found, place = BUILTIN, os.path.join(top, RULES_FILE)
     errors: tuple[str, ...] = ()
     if os.path.isfile(place):
-        from pyvcs.plumbing.load_merge_rules import rules_at
+        from pyvcs.state.load_merge_rules import rules_at
 
         try:
             found = rules_at(place)

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Refs
-from pyvcs.storage.git_folder import HEADS, TAGS
+from pyvcs.state.git_folder import HEADS, TAGS
 
 
 def refs_for_git(refs: Refs) -> dict[str, Oid]:

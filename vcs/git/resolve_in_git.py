@@ -17,7 +17,7 @@ from pyvcs.git.merge_driver import MergedForGit, conflict_style, merge_for_git
 from pyvcs.git.run_git import GitRepository
 from pyvcs.merge.suggestions.names import NAMES
 from pyvcs.merge.text.merge_text import merge_text
-from pyvcs.storage.atomic_write import replace_file
+from pyvcs.state.atomic_write import replace_file
 
 _FILE_MODES = (b"100644", b"100755")
 _LABEL = re.compile(rb"(?m)^([<|>])\1{6,}.*$")

@@ -20,7 +20,7 @@ from pyvcs.objects.codec import references
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import compressed, decompressed
 from pyvcs.objects.store.draft import Draft
-from pyvcs.storage.cache_file import checked, with_checksum
+from pyvcs.state.cache_file import checked, with_checksum
 
 KEY, MAGIC = "virtual-bases", b"pyvcsVB\x01"
 MAX_BYTES = 8 * 1024 * 1024

@@ -26,7 +26,7 @@ from pyvcs.objects.commit import Identity
 from pyvcs.objects.errors import ConnectionLost, InvalidObject, NotFound, PathUnknown, Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import display
-from pyvcs.plumbing.revision import resolve_revision
+from pyvcs.queries.revision import resolve_revision
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 

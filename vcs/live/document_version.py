@@ -10,7 +10,7 @@ from pyvcs.merge.json.value import Json, NotJson
 from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import display
-from pyvcs.plumbing.commit_files import file_in
+from pyvcs.queries.commit_files import file_in
 from pyvcs.replica import Replica
 
 MAX_CACHED = 16 * 1024 * 1024

@@ -13,7 +13,7 @@ from pyvcs.objects.commit import REQUEST, Identity
 from pyvcs.objects.errors import InvalidObject, NothingToCommit, PyvcsError
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import display
-from pyvcs.porcelain.commit_changes import NewEdit, commit_together
+from pyvcs.operations.commit_changes import NewEdit, commit_together
 from pyvcs.replica import Replica
 
 _REMOVAL = Operation("remove", "")

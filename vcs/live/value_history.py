@@ -13,7 +13,7 @@ from pyvcs.merge.json.value import Json
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.errors import InvalidObject, PathUnknown
 from pyvcs.objects.oid import Oid
-from pyvcs.porcelain.blame import blame_values
+from pyvcs.queries.blame import blame_values
 from pyvcs.replica import Replica
 
 

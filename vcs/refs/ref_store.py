@@ -26,7 +26,7 @@ from pyvcs.refs.operation_log import (
 )
 from pyvcs.refs.ref import Refs
 from pyvcs.refs.ref_codec import decode_refs, encode_refs, refs_document, refs_of_document
-from pyvcs.storage.location import REFS_KEY
+from pyvcs.state.location import REFS_KEY
 
 LOG_KEY = "operations"
 

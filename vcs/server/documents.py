@@ -26,10 +26,10 @@ from pyvcs.objects.errors import (
     RevisionUnknown,
 )
 from pyvcs.objects.oid import Oid
-from pyvcs.plumbing.diff import FileDiff, diff_commits, json_changes, unified
-from pyvcs.plumbing.revision import resolve_revision
-from pyvcs.porcelain.blame import blame_values
-from pyvcs.porcelain.log import walk
+from pyvcs.queries.blame import blame_values
+from pyvcs.queries.diff import FileDiff, diff_commits, json_changes, unified
+from pyvcs.queries.log import walk
+from pyvcs.queries.revision import resolve_revision
 from pyvcs.refs.ref import Ref
 from pyvcs.replica import Replica
 from pyvcs.sync.protocol.permissions import Rights

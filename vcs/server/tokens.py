@@ -18,7 +18,7 @@ from blake3 import blake3
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.errors import DECODE_ERRORS, Corrupt, NotFound, Refused, UnsupportedFormat, Usage
 from pyvcs.replica import Replica
-from pyvcs.storage.location import TOKENS_KEY
+from pyvcs.state.location import TOKENS_KEY
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS, Rights
 from pyvcs.sync.transports.open_url import GROUP_SECRET_KEY
 

@@ -16,7 +16,7 @@ from contextlib import contextmanager, suppress
 from functools import cache
 from hashlib import sha256
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.errors import Locked, NotARepository, Refused
@@ -24,35 +24,33 @@ from pyvcs.objects.store.pack_list import STORAGE_PREFIX
 from pyvcs.refs.ref import Refs
 from pyvcs.refs.ref_store import RefStore
 from pyvcs.replica import Replica
-from pyvcs.storage.location import TOKENS_KEY, RepositoryLocation
-from pyvcs.storage.lock import lock
+from pyvcs.state.location import TOKENS_KEY, RepositoryLocation
+from pyvcs.state.lock import lock
 from pyvcs.sync.bucket_cache import CachedBucket
 from pyvcs.sync.bucket_sync import exchange_with_bucket, nothing_there, push_refs
 from pyvcs.sync.clone import choose_branch
 from pyvcs.sync.report import SyncOptions
 from pyvcs.sync.transports.bucket import Bucket
 
-_Replica = TypeVar("_Replica", bound=Replica)
-
 _PULL = SyncOptions(push=False, allow_unrelated=True)
 
 
-def open_bucket(cls: type[_Replica], address: str) -> _Replica:
+def open_bucket(address: str) -> Replica:
     """Open the repository at an address in object storage. Raises NotARepository."""
     try:
-        return _open(cls, address, _identity_at(address))
+        return _open(address, _identity_at(address))
     except NotARepository:  # there may be another one since we asked for its id
         _identity_at.cache_clear()
-        return _open(cls, address, _identity_at(address))
+        return _open(address, _identity_at(address))
 
 
-def _open(cls: type[_Replica], address: str, identity: str) -> _Replica:
+def _open(address: str, identity: str) -> Replica:
     folder = cache_folder(identity, address)
     bucket = CachedBucket(address, identity, DirectoryBackend(folder))
     with suppress(NotARepository):  # it is there, or another process creates it right now
         Replica.init(folder, bare=True)
     location = RepositoryLocation.bare(folder)
-    replica = cls(_Backend(folder, bucket), location)
+    replica = Replica(_Backend(folder, bucket), location)
     replica.ref_store = _RefStore(replica, folder, bucket)
     choose_branch(replica, "")
     return replica

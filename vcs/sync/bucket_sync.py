@@ -16,8 +16,8 @@ from dataclasses import dataclass, replace
 
 from pyvcs.objects.errors import NotARepository, NotFound, ObjectMissing, ObjectsLacking, StaleRefs
 from pyvcs.objects.oid import Oid
-from pyvcs.plumbing.remote_tracking import note_shared
-from pyvcs.porcelain.gc import collect
+from pyvcs.operations.gc import collect
+from pyvcs.operations.remote_tracking import note_shared
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.sync.report import FetchResult, SyncOptions, moved_branches
@@ -57,45 +57,45 @@ MAX_RACES = 100
 
 
 def exchange_with_bucket(
-    here: Replica, bucket: Bucket, options: SyncOptions
+    replica: Replica, bucket: Bucket, options: SyncOptions
 ) -> tuple[FetchResult, FetchResult, Refs]:
     """Pull and push; return both results, and the refs in the bucket afterwards.
 
     Raises NotARepository if there is nothing to pull, and Refused if both have commits but none in
     common, unless the options allow it.
     """
-    pulled, pushed, index = _exchange(here, bucket, options)
+    pulled, pushed, index = _exchange(replica, bucket, options)
     if options.repack:
-        _repack(here, bucket)
+        _repack(replica, bucket)
     return pulled, pushed, index.refs
 
 
 def _exchange(
-    here: Replica, bucket: Bucket, options: SyncOptions
+    replica: Replica, bucket: Bucket, options: SyncOptions
 ) -> tuple[FetchResult, FetchResult, BucketIndex]:
     index = bucket.read()
     if index is None:
         if not options.push:
             raise nothing_there(bucket)
-        index = bucket.new_index(here.id)
-    here.store.refresh()
+        index = bucket.new_index(replica.id)
+    replica.store.refresh()
     check_refs(index.refs)
     pulled = pushed = FetchResult()
-    if bucket.is_repacked or has_news(here, index.refs, to=here.refs):
+    if bucket.is_repacked or has_news(replica, index.refs, to=replica.refs):
         try:
-            pulled = _pull(here, bucket, index, options)
+            pulled = _pull(replica, bucket, index, options)
         except ObjectMissing:
             if bucket.read() == index:
                 raise
-            return _exchange(here, bucket, options)  # a part was removed while we read
+            return _exchange(replica, bucket, options)  # a part was removed while we read
     if options.push:
         before = index
 
         def push(refs: Refs) -> tuple[BucketIndex, int]:
-            return _push(here, bucket, before, refs)
+            return _push(replica, bucket, before, refs)
 
-        (index, commits), refs = leaving_out_lost(here.store, offered_refs(here), push)
-        moved = () if index == before else moved_branches(here, before.refs, refs)
+        (index, commits), refs = leaving_out_lost(replica.store, offered_refs(replica), push)
+        moved = () if index == before else moved_branches(replica, before.refs, refs)
         pushed = FetchResult(commits, moved, lost_refs(refs))
     return pulled, pushed, index
 
@@ -108,14 +108,14 @@ def nothing_there(bucket: Bucket) -> NotARepository:
     )
 
 
-def prepare_bucket(here: Replica, url: str) -> None:
+def prepare_bucket(replica: Replica, url: str) -> None:
     """Check that a service is safe for several writers, and create the index if there is none.
 
     Raises Refused if commits could be lost.
     """
     bucket = Bucket(url)
     index = bucket.read()
-    new = bucket.new_index(here.id)
+    new = bucket.new_index(replica.id)
     if index is None:
         bucket.replace(new, replace(new, operation=1))
 
@@ -123,47 +123,51 @@ def prepare_bucket(here: Replica, url: str) -> None:
 # -- pulling ---------------------------------------------------------------------------------------
 
 
-def _pull(here: Replica, bucket: Bucket, index: BucketIndex, options: SyncOptions) -> FetchResult:
-    is_related = options.allow_unrelated or are_related(here, _tops(index.parts))
+def _pull(
+    replica: Replica, bucket: Bucket, index: BucketIndex, options: SyncOptions
+) -> FetchResult:
+    is_related = options.allow_unrelated or are_related(replica, _tops(index.parts))
     count = 0
     if options.pull or not is_related:
-        count = _receive_parts(here, bucket, index)
-    if not is_related and not are_related(here, heads_of(index.refs)):
+        count = _receive_parts(replica, bucket, index)
+    if not is_related and not are_related(replica, heads_of(index.refs)):
         raise unrelated()
     if not options.pull:
         return FetchResult()
-    with object_receiver(here) as nothing_more:
-        return replace(publish(here, nothing_more, index.refs), commits=count)
+    with object_receiver(replica) as nothing_more:
+        return replace(publish(replica, nothing_more, index.refs), commits=count)
 
 
-def _receive_parts(here: Replica, bucket: Bucket, index: BucketIndex) -> int:
+def _receive_parts(replica: Replica, bucket: Bucket, index: BucketIndex) -> int:
     """Receive the parts that we need, and return the number of new commits.
 
     Large parts that seem to hold only deleted branches come last, if something is still missing.
     Each part stays even if the next one fails, so another sync continues there.
     """
-    refs = [*all_refs(here.refs), *all_refs(index.refs)]
+    refs = [*all_refs(replica.refs), *all_refs(index.refs)]
     deleted = {oid for ref in refs for oid in ref.deleted}
 
     def needed(*, all_parts: bool) -> list[Part]:
         return [
             part
             for part in index.parts
-            if (bucket.is_repacked or not all(map(here.store.has, part.tops)))
+            if (bucket.is_repacked or not all(map(replica.store.has, part.tops)))
             and (all_parts or part.size < SMALL_BYTES or not deleted.issuperset(part.tops))
         ]
 
     count = 0
     with suppress(ObjectsLacking):
-        count = _receive(here, bucket, needed(all_parts=False))
-    if not all(map(here.store.has, heads_of(index.refs))):
-        count += _receive(here, bucket, needed(all_parts=True))
+        count = _receive(replica, bucket, needed(all_parts=False))
+    if not all(map(replica.store.has, heads_of(index.refs))):
+        count += _receive(replica, bucket, needed(all_parts=True))
     bucket.note_received()
     return count
 
 
-def _receive(here: Replica, bucket: Bucket, parts: Sequence[Part]) -> int:
-    return sum(receive_part(here, blocks, part.tops) for part, blocks in bucket.read_parts(parts))
+def _receive(replica: Replica, bucket: Bucket, parts: Sequence[Part]) -> int:
+    return sum(
+        receive_part(replica, blocks, part.tops) for part, blocks in bucket.read_parts(parts)
+    )
 
 
 # -- pushing ---------------------------------------------------------------------------------------
@@ -182,34 +186,36 @@ class _Upload:
         return add_part(index, self.part, base=self.base, replaced=self.replaced)
 
 
-def push_refs(here: Replica, bucket: Bucket, refs: Refs) -> None:
+def push_refs(replica: Replica, bucket: Bucket, refs: Refs) -> None:
     """Add refs, and the commits that they need, to a bucket that has an index."""
     index = bucket.read()
     if index is None:
         raise NotFound(f"the index of {bucket.name} is gone", hint="sync there again")
-    _push(here, bucket, index, refs)
+    _push(replica, bucket, index, refs)
 
 
-def _push(here: Replica, bucket: Bucket, index: BucketIndex, refs: Refs) -> tuple[BucketIndex, int]:
+def _push(
+    replica: Replica, bucket: Bucket, index: BucketIndex, refs: Refs
+) -> tuple[BucketIndex, int]:
     """Add refs and commits to the bucket; return its new index, and the number of new commits."""
     upload: _Upload | None = None
     commits = 0
     for tries in range(MAX_RACES):
-        if not has_news(here, refs, to=index.refs):
+        if not has_news(replica, refs, to=index.refs):
             return index, 0
         parts = index.parts if upload is None else upload.added_to(index)
         if upload is None or parts is None:
-            new = lacking(here, heads_of(refs), _tops(index.parts))
-            commits = count_commits(here, new)
-            upload = _upload(here, bucket, index, refs, again=tries > 0) if new else None
+            new = lacking(replica, heads_of(refs), _tops(index.parts))
+            commits = count_commits(replica, new)
+            upload = _upload(replica, bucket, index, refs, again=tries > 0) if new else None
             parts = index.parts if upload is None else upload.added_to(index)
             assert parts is not None
-        following = _next_index(here, index, refs, parts)
+        following = _next_index(replica, index, refs, parts)
         if bucket.replace(index, following):
-            note_shared(here, commits_of(here.store, refs))
+            note_shared(replica, commits_of(replica.store, refs))
             return following, commits
         bucket.pause(tries)
-        index = bucket.read() or bucket.new_index(here.id)
+        index = bucket.read() or bucket.new_index(replica.id)
     raise _too_many(bucket)
 
 
@@ -218,29 +224,29 @@ def _too_many(bucket: Bucket) -> StaleRefs:
 
 
 def _next_index(
-    here: Replica, index: BucketIndex, refs: Refs, parts: tuple[Part, ...]
+    replica: Replica, index: BucketIndex, refs: Refs, parts: tuple[Part, ...]
 ) -> BucketIndex:
     return replace(
         index,
         operation=index.operation + 1,
-        writer=here.id,
-        refs=merge_known(here, index.refs, refs),
+        writer=replica.id,
+        refs=merge_known(replica, index.refs, refs),
         parts=parts,
     )
 
 
 def _upload(
-    here: Replica, bucket: Bucket, index: BucketIndex, refs: Refs, *, again: bool = False
+    replica: Replica, bucket: Bucket, index: BucketIndex, refs: Refs, *, again: bool = False
 ) -> _Upload:
     """Upload what `refs` reach and the bucket lacks.
 
     With `again`, it only builds on parts that others don't replace, however long it takes.
     """
-    store = here.store
+    store = replica.store
     kept = parts_to_keep(index.parts, only_large=again)
     base = index.parts[:kept]
     replaced = tuple(part for part in index.parts[kept:] if all(map(store.has, part.tops)))
-    tops, blocks = new_part(here, heads_of(refs) | _tops(replaced), _tops(base))
+    tops, blocks = new_part(replica, heads_of(refs) | _tops(replaced), _tops(base))
     part = bucket.write_part(blocks, index.operation + 1, tops)
     return _Upload(part, base, replaced)
 
@@ -252,23 +258,23 @@ def _tops(parts: Sequence[Part]) -> set[Oid]:
 # -- repacking -------------------------------------------------------------------------------------
 
 
-def _repack(here: Replica, bucket: Bucket) -> None:
+def _repack(replica: Replica, bucket: Bucket) -> None:
     """Replace all parts by one with everything that the refs reach, and remove the others.
 
     Others may write at the same time: what they add follows the new part. A gc comes first, because
     blocks are sent as they are, and those of a gc take a fraction of the space.
     """
-    collect(here)
+    collect(replica)
     base: tuple[Part, ...] = ()
     for tries in range(MAX_RACES):
-        index = _exchange(here, bucket, _EVERYTHING)[2]
-        refs = offered_refs(here)
+        index = _exchange(replica, bucket, _EVERYTHING)[2]
+        refs = offered_refs(replica)
         parts = base
-        if lacking(here, heads_of(refs), _tops(base)):
+        if lacking(replica, heads_of(refs), _tops(base)):
             view = replace(index, parts=base)
-            parts = _upload(here, bucket, view, refs, again=True).added_to(view) or base
+            parts = _upload(replica, bucket, view, refs, again=True).added_to(view) or base
         base = base or parts
-        new = bucket.without_others(_next_index(here, index, refs, parts))
+        new = bucket.without_others(_next_index(replica, index, refs, parts))
         if bucket.replace(index, new):
             bucket.sweep(new)
             return

@@ -17,13 +17,13 @@ from pyvcs.objects.errors import (
 )
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.plumbing.remote_tracking import note_shared
-from pyvcs.plumbing.remotes import Remote, address_of, open_remote, remote_called
-from pyvcs.plumbing.revision import resolve_revision
-from pyvcs.plumbing.update_worktree import update_worktree
+from pyvcs.operations.checkout import update_worktree
+from pyvcs.operations.remote_tracking import note_shared
+from pyvcs.operations.remotes import Remote, address_of, open_remote, remote_called
+from pyvcs.queries.revision import resolve_revision
 from pyvcs.refs.ref import Ref, Refs
 from pyvcs.replica import Replica
-from pyvcs.storage.location import RepositoryLocation, is_bucket
+from pyvcs.state.location import RepositoryLocation, is_bucket
 from pyvcs.sync.folder_sync import read_heads
 from pyvcs.sync.peers.peer_cache import PeerCache
 from pyvcs.sync.report import FetchResult, SyncReport, report_of

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.errors import ConnectionLost, RemoteProtocolError
 from pyvcs.objects.oid import Oid
-from pyvcs.plumbing.remote_tracking import note_shared
+from pyvcs.operations.remote_tracking import note_shared
 from pyvcs.refs.branch_update import branch_updates
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import BYTES, Replica
@@ -86,9 +86,9 @@ class Client:
     """One sync with the peer behind a transport. For `thin`, see `objects_and_refs`."""
 
     def __init__(
-        self, here: Replica, transport: Transport, options: SyncOptions, *, thin: bool = True
+        self, replica: Replica, transport: Transport, options: SyncOptions, *, thin: bool = True
     ) -> None:
-        self._here = here
+        self._replica = replica
         self._transport = transport
         self._options = options
         self._thin = thin
@@ -98,23 +98,23 @@ class Client:
 
     def run(self) -> tuple[FetchResult, FetchResult, Refs]:
         """Pull and push; return what both sides received, and the refs of the peer afterwards."""
-        here = self._here
-        here.store.refresh()
-        peer = PeerCache.load(here.backend, self._transport.address)
-        refs, before = here.refs, self._ours()
+        replica = self._replica
+        replica.store.refresh()
+        peer = PeerCache.load(replica.backend, self._transport.address)
+        refs, before = replica.refs, self._ours()
         pulled, response, answer, haves = self._pull(peer, before)
-        if response.replica == here.id and answer.root != before.digest.root:
-            here.renew_id()  # one of the two replicas is a copy of the other
+        if response.replica == replica.id and answer.root != before.digest.root:
+            replica.renew_id()  # one of the two replicas is a copy of the other
         theirs = _known_there(before, answer, response)
         after = self._ours(len(before.digest.buckets))
         if self._options.push and after.digest.root != answer.root:
             merged = self._push(response, answer, haves, before, after)
             if merged.moved:
                 commits = pulled.commits + merged.commits
-                pulled = FetchResult(commits, branch_updates(refs, here.refs))
+                pulled = FetchResult(commits, branch_updates(refs, replica.refs))
             after = self._ours()
         if self._options.push or after.digest.root == answer.root:
-            theirs = merge_known(here, theirs, refs_of(after.refs))
+            theirs = merge_known(replica, theirs, refs_of(after.refs))
             self._remember(response, after.refs, after.digest.buckets)
         else:
             self._remember(response, response.refs, () if peer is None else peer.buckets)
@@ -122,7 +122,7 @@ class Client:
         return pulled, replace(self._pushed, lost=tuple(sorted(self._left_out))), theirs
 
     def _ours(self, buckets: int = 0) -> _Ours:
-        refs = named_refs(offered_refs(self._here))
+        refs = named_refs(offered_refs(self._replica))
         return _Ours(refs, digest_of(refs, buckets or bucket_count(len(refs))))
 
     # -- the first request ---------------------------------------------------------------------
@@ -130,7 +130,7 @@ class Client:
     def _pull(
         self, peer: PeerCache | None, ours: _Ours
     ) -> tuple[FetchResult, _Response, Answer, list[Oid]]:
-        with object_receiver(self._here) as receiver:
+        with object_receiver(self._replica) as receiver:
             haves = self._haves(peer, ours)
             response = self._send(self._request(peer, ours, haves, receiver), receiver)
             if response.answer is not None and response.answer.status is Status.MORE:
@@ -143,22 +143,22 @@ class Client:
                 raise unrelated()
             received = FetchResult()
             if self._options.pull and response.refs:
-                received = publish(self._here, receiver, refs_of(response.refs))
+                received = publish(self._replica, receiver, refs_of(response.refs))
             return received, response, answer, haves
 
     def _haves(self, peer: PeerCache | None, ours: _Ours) -> list[Oid]:
-        store = self._here.store
+        store = self._replica.store
         heads = commits_here(store, heads_in(ours.refs))
         if peer is None:
-            return full_haves(store, self._here.history, heads)
+            return full_haves(store, self._replica.history, heads)
         return brief_haves(store, peer.heads, heads)
 
     def _request(
         self, peer: PeerCache | None, ours: _Ours, haves: Sequence[Oid], receiver: ObjectReceiver
     ) -> Iterator[Message]:
         options = self._options
-        yield hello(self._here)
-        yield request_peers(self._here, peer)
+        yield hello(self._replica)
+        yield request_peers(self._replica, peer)
         yield Ask(ours.digest, options.pull, options.push, options.allow_unrelated)
         yield Haves(tuple(map(short, haves)), complete=peer is None)
         tops = receiver.partial.tops() if options.pull else []
@@ -199,17 +199,17 @@ class Client:
         ]
         if not news:
             return FetchResult()
-        with object_receiver(self._here) as receiver:
+        with object_receiver(self._replica) as receiver:
             request = self._push_request(after.digest, news, common, response.held)
             latest = self._send(request, receiver)
             if not latest.refs:
                 return FetchResult()
-            return publish(self._here, receiver, refs_of(latest.refs))
+            return publish(self._replica, receiver, refs_of(latest.refs))
 
     def _push_request(
         self, ours: RefDigest, news: list[NamedRef], common: list[Oid], held: tuple[bytes, ...]
     ) -> Iterator[Message]:
-        yield hello(self._here)
+        yield hello(self._replica)
         if self._options.pull:  # a server may merge what it receives
             yield Ask(ours, pull=True, push=False, allow_unrelated=True)
             yield Haves((), complete=True)
@@ -220,7 +220,7 @@ class Client:
         self, news: list[NamedRef], common: list[Oid], held: tuple[bytes, ...]
     ) -> Iterator[Objects | RefStates]:
         for message in objects_and_refs(
-            self._here, news, common=common, held=held, thin=self._thin
+            self._replica, news, common=common, held=held, thin=self._thin
         ):
             if isinstance(message, RefStates):
                 self._left_out.update(lost_refs(refs_of(message.refs)))
@@ -230,14 +230,14 @@ class Client:
         self, response: _Response, refs: list[NamedRef], buckets: tuple[bytes, ...]
     ) -> None:
         """Cache that the peer now has these refs."""
-        here = self._here
-        commits = commits_here(here.store, heads_in(refs))
-        note_shared(here, commits)
-        heads = newest_heads(commits, here.history.graph)
+        replica = self._replica
+        commits = commits_here(replica.store, heads_in(refs))
+        note_shared(replica, commits)
+        heads = newest_heads(commits, replica.history.graph)
         if response.replica is not None:
             told = {} if response.peers is None else response.peers.digest
             peer = PeerCache(response.replica, heads, buckets, told)
-            peer.save(here.backend, self._transport.address)
+            peer.save(replica.backend, self._transport.address)
 
     # -- one round trip --------------------------------------------------------------------------
 
@@ -248,7 +248,7 @@ class Client:
                 response.replica = event.replica
             elif isinstance(event, KnownPeers):
                 response.peers = event
-                merge_peers(self._here, event.entries)
+                merge_peers(self._replica, event.entries)
             elif isinstance(event, Answer):
                 response.answer = event
             elif isinstance(event, Report):
@@ -285,7 +285,7 @@ class Client:
             self._show_bytes()
 
     def _show_bytes(self) -> None:
-        self._here.progress(BYTES, self.session.sent_bytes + self.session.received_bytes)
+        self._replica.progress(BYTES, self.session.sent_bytes + self.session.received_bytes)
 
 
 def _known_there(before: _Ours, answer: Answer, response: _Response) -> Refs:

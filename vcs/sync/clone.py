@@ -6,7 +6,6 @@ import os
 import shutil
 from contextlib import suppress
 from dataclasses import replace
-from typing import TypeVar
 
 from pyvcs.objects.arguments import FilePath, path_bytes
 from pyvcs.objects.errors import (
@@ -16,14 +15,14 @@ from pyvcs.objects.errors import (
     ObjectsLacking,
     Refused,
 )
-from pyvcs.plumbing.check_out_clone import check_out_clone
-from pyvcs.plumbing.remote_tracking import lost_branches, lost_there, note_remote, note_shared
-from pyvcs.plumbing.remotes import DEFAULT_REMOTE, add_remote, is_url, open_remote, url_hint
-from pyvcs.plumbing.update_refs import update_refs
-from pyvcs.porcelain.gc import collect
+from pyvcs.operations.checkout import check_out_clone
+from pyvcs.operations.gc import collect
+from pyvcs.operations.heads import update_refs
+from pyvcs.operations.remote_tracking import lost_branches, lost_there, note_remote, note_shared
+from pyvcs.operations.remotes import DEFAULT_REMOTE, add_remote, is_url, open_remote, url_hint
 from pyvcs.refs.ref import Position, check_ref_name
 from pyvcs.replica import Progress, Replica, quiet
-from pyvcs.storage.location import RepositoryLocation, is_plain_folder
+from pyvcs.state.location import RepositoryLocation, is_plain_folder
 from pyvcs.sync.bundle import check_complete, receive_bundle
 from pyvcs.sync.exchange import exchange
 from pyvcs.sync.report import SyncOptions
@@ -37,19 +36,15 @@ from pyvcs.sync.transfer.merge_refs import (
 )
 from pyvcs.sync.transports.bundle import Bundle
 
-_Replica = TypeVar("_Replica", bound=Replica)
-
 
 def clone(
-    cls: type[_Replica],
     source: FilePath,
     path: FilePath,
     *,
     bare: bool = False,
     token: str | None = None,
     progress: Progress = quiet,
-    may_fork: bool = False,
-) -> _Replica:
+) -> Replica:
     """Clone a repository, plain folder or bundle at `source` into a new replica at `path`.
 
     A repository or folder becomes the remote `origin`. `token` is for a server reached by HTTP.
@@ -61,8 +56,8 @@ def clone(
     if os.path.lexists(target) and not (existed and not os.listdir(target)):
         raise Refused(f"{target} already exists and is not empty", hint="clone into a new folder")
     try:
-        replica = cls.begin(target, bare=bare)
-        replica.progress, replica.may_fork = progress, may_fork
+        replica = Replica.begin(target, bare=bare)
+        replica.progress = progress
         with replica.ref_store.one_command():
             _fill(replica, found, token)
     except BaseException:
@@ -117,7 +112,7 @@ def _receive(replica: Replica, source: str, token: str | None) -> str:
     return theirs.position.branch or ""
 
 
-def _copy_packs(here: Replica, there: Replica) -> None:
+def _copy_packs(replica: Replica, there: Replica) -> None:
     """Copy and check all packs, and copy the refs, which is faster than an exchange.
 
     Does nothing if the store has too many packs or objects, a gc just replaced them, or an object
@@ -132,8 +127,8 @@ def _copy_packs(here: Replica, there: Replica) -> None:
         return
     check_refs(theirs)
     wants = heads_of(theirs)
-    copier = PackCopier(here)
-    with here.locked("clone"):
+    copier = PackCopier(replica)
+    with replica.locked("clone"):
         try:
             with copier:
                 for pack in there.store.packs.values():
@@ -142,13 +137,13 @@ def _copy_packs(here: Replica, there: Replica) -> None:
                 copier.publish()
         except (ObjectMissing, ObjectsLacking):
             return
-        here.history.graph.extend(list(copier.commits), copier.commits)
-        refs = here.refs
-        update_refs(here, refs, merge_refs(here, refs, theirs), "clone")
+        replica.history.graph.extend(list(copier.commits), copier.commits)
+        refs = replica.refs
+        update_refs(replica, refs, merge_refs(replica, refs, theirs), "clone")
         with suppress(OSError, Corrupt):  # it may be read-only or damaged
-            note_shared(there, commits_of(here.store, theirs))
+            note_shared(there, commits_of(replica.store, theirs))
     if copier.has_more_than(wants):
-        collect(here, prune=True)
+        collect(replica, prune=True)
 
 
 def choose_branch(replica: Replica, branch: str) -> None:

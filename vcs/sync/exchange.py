@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from pyvcs.plumbing.remotes import address_of, has_met, is_url, open_remote
+from pyvcs.operations.remotes import address_of, has_met, is_url, open_remote
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
-from pyvcs.storage.location import is_bucket, is_plain_folder
+from pyvcs.state.location import is_bucket, is_plain_folder
 from pyvcs.sync.client import Client
 from pyvcs.sync.folder_sync import exchange_with_folder
 from pyvcs.sync.report import FetchResult, SyncOptions
@@ -14,7 +14,7 @@ from pyvcs.sync.transports.open_url import open_transport
 
 
 def exchange(
-    here: Replica,
+    replica: Replica,
     remote: str | Replica,
     options: SyncOptions,
     notes: list[str],
@@ -26,27 +26,27 @@ def exchange(
     `remote` is a name, a path, a URL, or an open replica. Adds messages for the report to `notes`.
     """
     if isinstance(remote, str):
-        url = address_of(here, remote)
+        url = address_of(replica, remote)
         if is_plain_folder(url):
-            return exchange_with_folder(here, url, options, notes)
+            return exchange_with_folder(replica, url, options, notes)
         if is_bucket(url):
-            return _exchange_with_bucket(here, url, options, notes)
+            return _exchange_with_bucket(replica, url, options, notes)
         if is_url(url):
-            with open_transport(here, url, token=token) as transport:
-                return Client(here, transport, options).run()
-        remote = open_remote(here, remote)
-    return Client(here, LocalTransport(remote), options, thin=False).run()
+            with open_transport(replica, url, token=token) as transport:
+                return Client(replica, transport, options).run()
+        remote = open_remote(replica, remote)
+    return Client(replica, LocalTransport(remote), options, thin=False).run()
 
 
 def _exchange_with_bucket(
-    here: Replica, url: str, options: SyncOptions, notes: list[str]
+    replica: Replica, url: str, options: SyncOptions, notes: list[str]
 ) -> tuple[FetchResult, FetchResult, Refs]:
     from pyvcs.sync.bucket_sync import exchange_with_bucket
     from pyvcs.sync.transports.bucket import Bucket
 
     bucket = Bucket(url)
-    result = exchange_with_bucket(here, bucket, options)
-    if bucket.is_new and has_met(here, url):
+    result = exchange_with_bucket(replica, bucket, options)
+    if bucket.is_new and has_met(replica, url):
         notes.append(
             f"the index of {bucket.name} was missing, and is there again: sync from every"
             " replica, so that it has all commits"

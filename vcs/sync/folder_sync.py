@@ -26,7 +26,7 @@ from pyvcs.objects.errors import (
     UnsupportedFormat,
 )
 from pyvcs.objects.kind import Kind
-from pyvcs.plumbing.remote_tracking import note_shared
+from pyvcs.operations.remote_tracking import note_shared
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.sync.report import FetchResult, SyncOptions, moved_branches
@@ -54,7 +54,7 @@ _LEFT_BEHIND_MS = 24 * 60 * 60 * 1000
 
 
 def exchange_with_folder(
-    here: Replica, path: str, options: SyncOptions, notes: list[str]
+    replica: Replica, path: str, options: SyncOptions, notes: list[str]
 ) -> tuple[FetchResult, FetchResult, Refs]:
     """Receive what a folder has, and write what it lacks; return both, and the refs there.
 
@@ -65,7 +65,7 @@ def exchange_with_folder(
     folder = Folder.at(path)
     if folder is None:
         raise FileNotFoundError(errno.ENOENT, "there is no folder to sync through", path)
-    visit = _Visit(here, folder, notes)
+    visit = _Visit(replica, folder, notes)
     pulled = visit.receive(options)
     try:
         pushed = visit.write(repack=options.repack) if options.push else FetchResult()
@@ -73,7 +73,11 @@ def exchange_with_folder(
         why = f"cannot be written: {error.strerror}; what it had was received; `--pull` only reads"
         raise OSError(error.errno, why, str(folder.root)) from error
     told = visit.told()
-    return pulled, pushed, merge_known(here, told, offered_refs(here)) if options.push else told
+    return (
+        pulled,
+        pushed,
+        merge_known(replica, told, offered_refs(replica)) if options.push else told,
+    )
 
 
 def read_heads(folder: Folder, notes: list[str]) -> list[HeadsFile]:
@@ -95,23 +99,23 @@ def read_heads(folder: Folder, notes: list[str]) -> list[HeadsFile]:
 class _Visit:
     """One sync with a folder: what was read, and messages about what was skipped."""
 
-    def __init__(self, here: Replica, folder: Folder, notes: list[str]) -> None:
-        self._here = here
+    def __init__(self, replica: Replica, folder: Folder, notes: list[str]) -> None:
+        self._replica = replica
         self._folder = folder
         self._notes = notes
         self._files = read_heads(folder, notes)
-        own, refs = self._own().refs, here.refs
-        here.store.refresh()  # last: another process of this replica may be committing
-        if has_news(here, own, to=refs):
-            here.renew_id()  # a copy of this replica wrote it, and needs a heads file of its own
+        own, refs = self._own().refs, replica.refs
+        replica.store.refresh()  # last: another process of this replica may be committing
+        if has_news(replica, own, to=refs):
+            replica.renew_id()  # a copy of this replica wrote it, and needs a heads file of its own
 
     def _own(self) -> HeadsFile:
         """Return our current heads file, or an empty one if it can't be read."""
         with suppress(Corrupt, InvalidObject, UnsupportedFormat):
-            heads = decode_heads(self._folder.heads_of(self._here.id), self._here.id)
-            if heads.replica == self._here.id:
+            heads = decode_heads(self._folder.heads_of(self._replica.id), self._replica.id)
+            if heads.replica == self._replica.id:
                 return heads
-        return HeadsFile(self._here.id, Refs(Position(None)))
+        return HeadsFile(self._replica.id, Refs(Position(None)))
 
     def told(self) -> Refs:
         """Return the refs in the folder, as they were before we wrote."""
@@ -121,7 +125,7 @@ class _Visit:
         """Merge the refs of several heads files."""
         told = Refs(Position(None))
         for refs in known:
-            told = merge_known(self._here, told, refs)
+            told = merge_known(self._replica, told, refs)
         return told
 
     # -- receiving -----------------------------------------------------------------------------
@@ -131,19 +135,19 @@ class _Visit:
 
         Raises Refused if both sides have commits, but none in common, unless the options allow it.
         """
-        here = self._here
-        news = [file for file in self._files if has_news(here, file.refs, to=here.refs)]
+        replica = self._replica
+        news = [file for file in self._files if has_news(replica, file.refs, to=replica.refs)]
         tops = {top for file in self._files for part in file.parts for top in part.tops}
-        is_related = not news or options.allow_unrelated or are_related(here, tops)
+        is_related = not news or options.allow_unrelated or are_related(replica, tops)
         if not news or (is_related and not options.pull):
             return FetchResult()
         count = self._receive_parts()
         heads = {oid for file in self._files for oid in heads_of(file.refs)}
-        if not is_related and not are_related(here, commits_here(here.store, heads)):
+        if not is_related and not are_related(replica, commits_here(replica.store, heads)):
             raise unrelated()
         if not options.pull:
             return FetchResult()
-        with object_receiver(here) as nothing_more:
+        with object_receiver(replica) as nothing_more:
             late = [file for file in news if not self._has_arrived(file)]
             refs = self._joined([file.refs for file in news if file not in late])
             if late:
@@ -151,14 +155,14 @@ class _Visit:
                 self._notes.append(
                     f"some objects of {names} have not arrived yet: they wait for the next sync"
                 )
-            return replace(publish(here, nothing_more, refs), commits=count)
+            return replace(publish(replica, nothing_more, refs), commits=count)
 
     def _receive_parts(self) -> int:
         """Receive the parts that we lack, and return the number of new commits.
 
         A part may build on those of others. So each heads file waits for the others at such a part.
         """
-        has = self._here.store.has
+        has = self._replica.store.has
         waiting = [list(file.parts) for file in self._files]
         count, before = 0, -1
         while (left := sum(map(len, waiting))) != before:
@@ -173,7 +177,7 @@ class _Visit:
 
     def _receive_part(self, part: Part) -> int:
         try:
-            return receive_part(self._here, self._folder.read(part), part.tops)
+            return receive_part(self._replica, self._folder.read(part), part.tops)
         except ObjectsLacking:
             raise
         except FileNotFoundError:
@@ -187,7 +191,7 @@ class _Visit:
 
     def _has_arrived(self, file: HeadsFile) -> bool:
         """Return whether all heads of a file are here."""
-        store = self._here.store
+        store = self._replica.store
         return all(map(store.has, heads_of(file.refs))) and all(
             store.kind(oid) is Kind.COMMIT for oid in branch_heads(file.refs)
         )
@@ -199,16 +203,16 @@ class _Visit:
 
         Parts are written without the lock of the repository, because a USB stick may be slow.
         """
-        here, told = self._here, self.told()
+        replica, told = self._replica, self.told()
 
         def write(refs: Refs) -> int | None:
             return self._write(refs, told, repack=repack)
 
-        count, refs = leaving_out_lost(here.store, offered_refs(here), write)
+        count, refs = leaving_out_lost(replica.store, offered_refs(replica), write)
         if count is None:
             return FetchResult(lost=lost_refs(refs))
-        note_shared(here, commits_of(here.store, refs))
-        return FetchResult(count, moved_branches(here, told, refs), lost_refs(refs))
+        note_shared(replica, commits_of(replica.store, refs))
+        return FetchResult(count, moved_branches(replica, told, refs), lost_refs(refs))
 
     def _write(self, refs: Refs, told: Refs, *, repack: bool) -> int | None:
         """Write refs and what they need; return the number of new commits, or None if the folder
@@ -217,34 +221,34 @@ class _Visit:
         If one of our parts is lost, or with `repack`, a part with all our objects replaces ours.
         Those with objects that this repository no longer has stay: other replicas may need them.
         """
-        here, heads = self._here, heads_of(refs)
+        replica, heads = self._replica, heads_of(refs)
         listed = [part for file in self._files for part in file.parts]
         there = {part for part in listed if self._folder.has(part)}
         known = {top for part in there for top in part.tops}
-        new = lacking(here, heads, known)
-        own = next((file.parts for file in self._files if file.replica == here.id), ())
+        new = lacking(replica, heads, known)
+        own = next((file.parts for file in self._files if file.replica == replica.id), ())
         replaced: list[Part] = []
         if repack or not there.issuperset(own):
-            replaced = [part for part in own if all(map(here.store.has, part.tops))]
+            replaced = [part for part in own if all(map(replica.store.has, part.tops))]
             heads.update(top for part in replaced for top in part.tops)
             known = set()
-        elif not new and not has_news(here, refs, to=told):
+        elif not new and not has_news(replica, refs, to=told):
             return None
-        tops, blocks = new_part(here, heads, known)
-        added = [self._folder.write_part(here.id, blocks, tops)] if tops else []
+        tops, blocks = new_part(replica, heads, known)
+        added = [self._folder.write_part(replica.id, blocks, tops)] if tops else []
         self._tell(refs, added, replaced)
-        return count_commits(here, new)
+        return count_commits(replica, new)
 
     def _tell(self, refs: Refs, added: list[Part], replaced: Collection[Part]) -> None:
         """Add refs and parts to our heads file, and remove the replaced parts.
 
         The file is read again, because another process of this replica may have changed it.
         """
-        with self._here.locked("sync"):
+        with self._replica.locked("sync"):
             own = self._own()
             kept = [part for part in own.parts if part not in replaced]
             parts = [*added, *kept] if replaced else [*kept, *added]  # others may build on the old
-            heads = HeadsFile(self._here.id, self._joined([own.refs, refs]), tuple(parts))
+            heads = HeadsFile(self._replica.id, self._joined([own.refs, refs]), tuple(parts))
             self._folder.write_heads(heads)
-            before_ms = self._here.now_ms() - _LEFT_BEHIND_MS
+            before_ms = self._replica.now_ms() - _LEFT_BEHIND_MS
             self._folder.clean(heads, replaced, before_ms=before_ms)

@@ -22,7 +22,7 @@ from dataclasses import dataclass, replace
 from typing import Protocol
 
 from pyvcs.objects.errors import PyvcsError
-from pyvcs.plumbing.remotes import remotes
+from pyvcs.operations.remotes import remotes
 from pyvcs.replica import Replica
 from pyvcs.sync.peers.address_pattern import AddressPattern
 from pyvcs.sync.peers.peer_store import PeerRecord, PeerStore

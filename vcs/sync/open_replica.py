@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pyvcs.replica import Replica
-from pyvcs.storage.location import is_bucket
+from pyvcs.state.location import is_bucket
 
 
 def open_replica(place: str) -> Replica:
@@ -12,4 +12,4 @@ def open_replica(place: str) -> Replica:
         return Replica.open(place, search=False)
     from pyvcs.sync.bucket_repository import open_bucket
 
-    return open_bucket(Replica, place)
+    return open_bucket(place)

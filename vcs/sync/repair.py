@@ -25,8 +25,8 @@ from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import pack_key
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import apply_changes
-from pyvcs.plumbing.remotes import address_of, is_url, open_remote
-from pyvcs.plumbing.update_refs import reachable_heads, update_refs, with_heads
+from pyvcs.operations.heads import reachable_heads, update_refs, with_heads
+from pyvcs.operations.remotes import address_of, is_url, open_remote
 from pyvcs.refs.ref import Position, Ref, Refs
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
@@ -291,4 +291,4 @@ def open_source(
         return
     shown = token_for(replica, url, token)
     with TemporaryDirectory(prefix="pyvcs-") as folder:
-        yield clone(Replica, url, folder, bare=True, token=shown, progress=replica.progress)
+        yield clone(url, folder, bare=True, token=shown, progress=replica.progress)

@@ -11,8 +11,8 @@ from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import tree_and_conflicts
 from pyvcs.objects.store.draft import Draft
-from pyvcs.plumbing.remote_tracking import lost_there
-from pyvcs.plumbing.update_worktree import UP_TO_DATE, WorktreeUpdate
+from pyvcs.operations.checkout import UP_TO_DATE, WorktreeUpdate
+from pyvcs.operations.remote_tracking import lost_there
 from pyvcs.refs.branch_update import BranchUpdate
 from pyvcs.refs.ref import Ref, Refs
 from pyvcs.replica import Replica
@@ -61,7 +61,7 @@ class SyncReport:
 
 
 def report_of(
-    here: Replica,
+    replica: Replica,
     remote: str,
     pulled: FetchResult,
     pushed: FetchResult,
@@ -73,8 +73,8 @@ def report_of(
         remote=remote,
         pulled=pulled,
         pushed=pushed,
-        followed=stands_on_tip(here),
-        conflicts=_conflicts(here, [*(move.after for move in pulled.moved), following.commit]),
+        followed=stands_on_tip(replica),
+        conflicts=_conflicts(replica, [*(move.after for move in pulled.moved), following.commit]),
         following=following,
         notes=(*notes, *_lost(pulled, pushed)),
     )
@@ -90,21 +90,21 @@ def _lost(pulled: FetchResult, pushed: FetchResult) -> Iterator[str]:
         )
 
 
-def moved_branches(here: Replica, told: Refs, ours: Refs) -> tuple[BranchUpdate, ...]:
+def moved_branches(replica: Replica, told: Refs, ours: Refs) -> tuple[BranchUpdate, ...]:
     """Return the branches whose heads in a folder or bucket, `told`, differed from ours."""
     found = []
     for name, ref in ours.branches.items():
         if ref != Ref() and told.branch(name).oids != ref.oids:
-            before = _tip(here, told.branch(name))
+            before = _tip(replica, told.branch(name))
             found.append(BranchUpdate(name, before, ours.tips.get(name), ref.oids))
     return tuple(sorted(found, key=lambda move: move.branch))
 
 
-def _tip(here: Replica, ref: Ref) -> Oid | None:
+def _tip(replica: Replica, ref: Ref) -> Oid | None:
     """Return the tip of a branch that is stored elsewhere, or None if it is unknown."""
-    if not ref.heads or not all(map(here.store.has, ref.heads)):
+    if not ref.heads or not all(map(replica.store.has, ref.heads)):
         return None
-    return canonical_merge(Draft(here.store), here.history, ref.oids)
+    return canonical_merge(Draft(replica.store), replica.history, ref.oids)
 
 
 def stands_on_tip(replica: Replica) -> bool:

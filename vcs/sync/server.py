@@ -17,7 +17,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BLOCK, MAX_BLOCK_BYTES
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import PartialPacks
-from pyvcs.plumbing.remote_tracking import note_shared
+from pyvcs.operations.remote_tracking import note_shared
 from pyvcs.refs.ref import Ref
 from pyvcs.replica import Replica
 from pyvcs.sync.peers.peer_exchange import merge_peers, response_peers

@@ -5,18 +5,18 @@ from __future__ import annotations
 from contextlib import suppress
 
 from pyvcs.objects.errors import NotARepository, Usage
-from pyvcs.plumbing.remotes import address_of, note_met, remote_name
-from pyvcs.plumbing.update_refs import reachable_heads
-from pyvcs.plumbing.update_worktree import UP_TO_DATE, update_worktree
+from pyvcs.operations.checkout import UP_TO_DATE, update_worktree
+from pyvcs.operations.heads import reachable_heads
+from pyvcs.operations.remotes import address_of, note_met, remote_name
 from pyvcs.replica import Replica
-from pyvcs.storage.location import is_bucket, is_plain_folder
+from pyvcs.state.location import is_bucket, is_plain_folder
 from pyvcs.sync.exchange import exchange
 from pyvcs.sync.repair import copy_missing, open_source
 from pyvcs.sync.report import SyncOptions, SyncReport, report_of
 
 
 def sync(
-    here: Replica,
+    replica: Replica,
     remote: str | Replica,
     *,
     pull: bool = True,
@@ -36,21 +36,21 @@ def sync(
     Raises Refused if both sides have commits but none in common, unless `allow_unrelated` is set. A
     mistyped path would mix two projects for good.
     """
-    if repack and not (isinstance(remote, str) and _is_storage(here, remote)):
+    if repack and not (isinstance(remote, str) and _is_storage(replica, remote)):
         raise Usage("only a plain folder or a bucket can be repacked; elsewhere, run `pyvcs gc`")
     options = SyncOptions(pull=pull, push=push, allow_unrelated=allow_unrelated, repack=repack)
-    notes = _restore_missing(here, remote, token) if pull and _lacks_objects(here) else []
-    with here.ref_store.one_command():
-        pulled, pushed, theirs = exchange(here, remote, options, notes, token=token)
+    notes = _restore_missing(replica, remote, token) if pull and _lacks_objects(replica) else []
+    with replica.ref_store.one_command():
+        pulled, pushed, theirs = exchange(replica, remote, options, notes, token=token)
         if isinstance(remote, str):
-            note_met(here, remote, theirs)
-        following = update_worktree(here, merge=merge) if pull else UP_TO_DATE
-    return report_of(here, remote_name(remote), pulled, pushed, following, notes)
+            note_met(replica, remote, theirs)
+        following = update_worktree(replica, merge=merge) if pull else UP_TO_DATE
+    return report_of(replica, remote_name(remote), pulled, pushed, following, notes)
 
 
-def _lacks_objects(here: Replica) -> bool:
+def _lacks_objects(replica: Replica) -> bool:
     """Return whether a pack is damaged or a head is missing. `fsck` finds the rest."""
-    store, heads = here.store, list(reachable_heads(here.refs))
+    store, heads = replica.store, list(reachable_heads(replica.refs))
     store.refresh()  # after reading the refs, as another process may be committing
     while not all(map(store.has, heads)):
         if not store.refresh():  # otherwise packs are being merged
@@ -58,15 +58,15 @@ def _lacks_objects(here: Replica) -> bool:
     return bool(store.damaged)
 
 
-def _restore_missing(here: Replica, remote: str | Replica, token: str | None) -> list[str]:
+def _restore_missing(replica: Replica, remote: str | Replica, token: str | None) -> list[str]:
     count = 0
-    with suppress(NotARepository), open_source(here, remote, token) as source:
-        count = copy_missing(here, source)
+    with suppress(NotARepository), open_source(replica, remote, token) as source:
+        count = copy_missing(replica, source)
     found = f"copied {count} objects that were missing here; " if count else ""
     return [f"{found}this repository is damaged: run `pyvcs fsck`"]
 
 
-def _is_storage(here: Replica, remote: str) -> bool:
+def _is_storage(replica: Replica, remote: str) -> bool:
     """Return whether a remote is a plain folder or a bucket."""
-    address = address_of(here, remote)
+    address = address_of(replica, remote)
     return is_plain_folder(address) or is_bucket(address)

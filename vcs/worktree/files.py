@@ -18,7 +18,7 @@ from pyvcs.objects.backends.directory import read_exactly
 from pyvcs.objects.errors import ChangedWhileRead, PathUnknown
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.tree import is_own_folder
-from pyvcs.storage.location import FOLDER
+from pyvcs.state.location import FOLDER
 from pyvcs.worktree.path_text import in_quotes
 
 REPOSITORY_FOLDERS = (FOLDER, b".git", b".hg", b".jj")

@@ -24,8 +24,8 @@ from pyvcs.objects.partial_decode import Row as TreeRow
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import differences
 from pyvcs.objects.tree import is_too_deep
-from pyvcs.storage.atomic_write import MAX_SINGLE, flush_files
-from pyvcs.storage.parallel import in_two_processes
+from pyvcs.state.atomic_write import MAX_SINGLE, flush_files
+from pyvcs.state.parallel import in_two_processes
 from pyvcs.worktree.files import IMPOSSIBLE, stat_numbers
 from pyvcs.worktree.open_folders import DIRECTORY, open_folder
 from pyvcs.worktree.repeated_folders import folders_at, repeated_folders

@@ -25,9 +25,9 @@ from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File
-from pyvcs.storage.atomic_write import flush_files
-from pyvcs.storage.cache_file import checked, with_checksum
-from pyvcs.storage.location import REPLACED_KEY
+from pyvcs.state.atomic_write import flush_files
+from pyvcs.state.cache_file import checked, with_checksum
+from pyvcs.state.location import REPLACED_KEY
 from pyvcs.worktree.changes import oid_of_file
 from pyvcs.worktree.files import IMPOSSIBLE, Found, Worktree, found_at
 from pyvcs.worktree.merge_edit import merge_edit

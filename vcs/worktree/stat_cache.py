@@ -16,7 +16,7 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import File
-from pyvcs.storage.cache_file import checked, with_checksum
+from pyvcs.state.cache_file import checked, with_checksum
 from pyvcs.worktree.files import FileStat
 from pyvcs.worktree.repeated_folders import checkout_differences
 from pyvcs.worktree.stat_scan import Row, pack, unpack

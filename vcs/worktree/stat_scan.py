@@ -16,7 +16,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from stat import S_ISDIR
 from typing import TypeAlias
 
-from pyvcs.storage.location import FOLDER
+from pyvcs.state.location import FOLDER
 from pyvcs.worktree.files import (
     ABSENT,
     REPOSITORY_FOLDERS,

@@ -20,7 +20,7 @@ from pyvcs.cli.hooks import HOOKS
 from pyvcs.cli.parser.git_hints import COMMANDS as GIT_COMMANDS
 from pyvcs.cli.parser.git_hints import OPTIONS as GIT_OPTIONS
 from pyvcs.cli.root import root
-from pyvcs.storage.config import KNOWN_KEYS
+from pyvcs.state.config import KNOWN_KEYS
 
 
 @pytest.fixture

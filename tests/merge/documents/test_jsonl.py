@@ -18,7 +18,7 @@ from pyvcs.merge.json.merge_json import merge_json
 from pyvcs.merge.json.value import NotJson
 from pyvcs.merge.json.value_rules import FileRules, PointerPattern, ValueRule
 from pyvcs.merge.text.conflict_markers import Labels
-from pyvcs.porcelain.resolve import resolve
+from pyvcs.operations.resolve import resolve
 
 merge_jsonl = partial(merge_json_text, syntax="jsonl")
 
@@ -119,10 +119,10 @@ def test_a_conflict_in_a_repository_is_resolved_at_its_place(tmp_path: Path) -> 
     commit(repository, {"log.jsonl": '{"id": 1}\n{"id": 2,  "v": 3}\n'})
     [conflict] = repository.merge("topic").conflicts
     assert conflict.pointer == "/1/v"
-    resolve(repository, b"log.jsonl", pointer="/1/v", value=b"5")
+    resolve(repository._replica, b"log.jsonl", pointer="/1/v", value=b"5")
     assert files_in(tmp_path)["log.jsonl"] == b'{"id": 1}\n{"id": 2,  "v": 5}\n'
     repository.commit("settled")
-    assert repository.store.commit(repository.resolve()).conflicts == ()
+    assert repository._replica.store.commit(repository.resolve()).conflicts == ()
 
 
 def test_rules_say_afterwards_what_they_said_before() -> None:

@@ -114,11 +114,11 @@ def _check_three_way(world: World, repository: Repository, merge: Oid) -> None:
     """Check the modes and the symmetry of a merge of two commits, if they have one merge base."""
     versions = world.versions
     ours, theirs = versions.commits[merge].parents
-    if len(bases := repository.history.merge_bases([ours], [theirs])) != 1:
+    if len(bases := repository._replica.history.merge_bases([ours], [theirs])) != 1:
         return
     _check_modes(world, [versions[oid] for oid in (*bases, ours, theirs, merge)])
-    draft = Draft(repository.store)
-    merged = merge_commits(draft, repository.history, [theirs, ours])
+    draft = Draft(repository._replica.store)
+    merged = merge_commits(draft, repository._replica.history, [theirs, ours])
     mirrored = versions.version(draft, merged.tree, merged.conflicts)
     if differences := _unordered(mirrored) ^ _unordered(versions[merge]):
         world.fault("asymmetric", f"{merge.short()}: {sorted(map(str, differences))}")

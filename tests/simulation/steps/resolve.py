@@ -63,7 +63,7 @@ def resolve(world: World, name: str) -> None:
 def _listed(world: World, name: str) -> list[Listed]:
     def in_side(side: Any) -> Tokens:
         is_blob = side["mode"] not in (None, "tree")
-        return tokens(repository.store.blob(Oid.from_hex(side["oid"])) if is_blob else "")
+        return tokens(repository._replica.store.blob(Oid.from_hex(side["oid"])) if is_blob else "")
 
     with Repository.open(name) as repository:
         return [

@@ -30,13 +30,13 @@ def store_commit(
     author: Identity = ADA,
 ) -> Oid:
     """Put a commit of just these files and parents into a store; no ref moves."""
-    with StoreWriter(repository.store) as writer:
+    with StoreWriter(repository._replica.store) as writer:
         changes = {
             name.encode(): (Mode.FILE, writer.put(content)) for name, content in files.items()
         }
         time = Timestamp(seconds)
         commit = Commit(
-            tree=apply_changes(repository.store, writer, None, changes),
+            tree=apply_changes(repository._replica.store, writer, None, changes),
             parents=tuple(parents),
             message=message + "\n",
             authored=time,

@@ -10,7 +10,7 @@ import sys
 
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.errors import ConnectionLost, StaleRefs
-from pyvcs.porcelain.fsck import check
+from pyvcs.operations.fsck import check
 from pyvcs.repository import Repository
 
 
@@ -40,7 +40,7 @@ def main(address: str, name: str, rounds: int) -> None:
         tell("round", number)
     sys.stdin.readline()
     sync(replica, address)
-    tell(replica.tip(), len(replica.files()), len(check(replica).problems))
+    tell(replica.tip(), len(replica.files()), len(check(replica._replica).problems))
 
 
 if __name__ == "__main__":

@@ -91,18 +91,20 @@ def tokens_in(text: str) -> set[str]:
 
 
 def _disputed(repository: Repository, seen: Oid, path: str) -> set[str]:
-    conflicts = map(repository.store.conflict, repository.store.commit(seen).conflicts)
+    conflicts = map(
+        repository._replica.store.conflict, repository._replica.store.commit(seen).conflicts
+    )
     return _tokens_of(repository, (each for each in conflicts if each.path == path.encode()))
 
 
 def _open(repository: Repository) -> tuple[Oid, ...]:
     tip = repository.tip("main")
-    return () if tip is None else repository.store.commit(tip).conflicts
+    return () if tip is None else repository._replica.store.commit(tip).conflicts
 
 
 def _tokens_of(repository: Repository, conflicts: Iterable[Conflict]) -> set[str]:
     blobs = (
-        repository.store.blob(side.oid)
+        repository._replica.store.blob(side.oid)
         for conflict in conflicts
         for side in (conflict.base, *conflict.sides)
         if side.oid is not None and side.mode is Mode.FILE
@@ -118,7 +120,7 @@ def edits_made(repository: Repository) -> set[str]:
 
 def edits_disputed(repository: Repository) -> set[str]:
     """The tokens in the conflicts of the tip."""
-    return _tokens_of(repository, map(repository.store.conflict, _open(repository)))
+    return _tokens_of(repository, map(repository._replica.store.conflict, _open(repository)))
 
 
 def edits_told(repository: Repository) -> set[str]:

@@ -234,4 +234,4 @@ class Fleet:
 
     def branches(self) -> list[object]:
         """The branches of each replica, with heads and stamps."""
-        return [member.open().refs.branches for member in self.members]
+        return [member.open()._replica.refs.branches for member in self.members]

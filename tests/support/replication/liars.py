@@ -26,30 +26,35 @@ def two_replicas(changes: dict[str, bytes | None]) -> tuple[Repository, Reposito
 
 def points_to(sender: Repository, oid: Oid) -> None:
     """Let the branch main of a liar name an object."""
-    refs = sender.refs
+    refs = sender._replica.refs
     ref = refs.branch("main").moved([oid])
-    sender.ref_store.swap(refs, refs.with_branch("main", ref, oid), command="forge", now_ms=0)
+    sender._replica.ref_store.swap(
+        refs, refs.with_branch("main", ref, oid), command="forge", now_ms=0
+    )
 
 
 def with_tree(sender: Repository, tree: Oid) -> None:
     """Let main name a commit of this tree."""
     tip = sender.tip()
     assert tip is not None
-    points_to(sender, *put_all(sender.store, [replace(sender.store.commit(tip), tree=tree)]))
+    points_to(
+        sender,
+        *put_all(sender._replica.store, [replace(sender._replica.store.commit(tip), tree=tree)]),
+    )
 
 
 def with_entry(sender: Repository, mode: Mode, oid: Oid) -> None:
     """Let main name a commit that has just this entry."""
-    with_tree(sender, *put_all(sender.store, [Tree((TreeEntry(b"x", mode, oid),))]))
+    with_tree(sender, *put_all(sender._replica.store, [Tree((TreeEntry(b"x", mode, oid),))]))
 
 
 def packed(sender: Repository, oid: Oid, kind: Kind, record: bytes, *, chunked: bool) -> Oid:
     """Put a record under an oid that need not be its own."""
-    with sender.backend.writer() as out:
+    with sender._replica.backend.writer() as out:
         writer = PackWriter(out)
         writer.add(oid, kind, record, chunked=chunked)
         out.publish(pack_key(writer.finish()))
-    sender.store.refresh()
+    sender._replica.store.refresh()
     return oid
 
 

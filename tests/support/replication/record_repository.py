@@ -16,8 +16,8 @@ from pathlib import Path
 from replicas import Team, pull_from
 
 from pyvcs.objects.clock import ReplicaId
-from pyvcs.porcelain.branch import create_branch
-from pyvcs.porcelain.gc import collect
+from pyvcs.operations.branch import create_branch
+from pyvcs.operations.gc import collect
 from pyvcs.repository import Repository
 
 KEPT = ("format", "refs", "operations", "objects/")
@@ -37,22 +37,22 @@ def recorded() -> Repository:
         lines[rng.randrange(len(lines))] = b"edit %d\n" % number
         team.commit(0, {"long.txt": b"".join(lines)}, f"line {number}")
     here.tag("v1", message="the first one")
-    collect(here)
-    pull_from(there, here)
+    collect(here._replica)
+    pull_from(there._replica, here._replica)
     team.commit(0, {"notes.txt": b"ONE\ntwo\nthree\n", "data.json": b'{"v": 2, "w": 5}\n'}, "here")
     team.commit(1, {"notes.txt": b"one\ntwo\nTHREE\n", "data.json": b'{"v": 3, "w": 5}\n'}, "there")
-    create_branch(there, "topic")
-    pull_from(here, there)
+    create_branch(there._replica, "topic")
+    pull_from(here._replica, there._replica)
     return here
 
 
 def record(folder: Path) -> None:
     """Write it to a folder, and print its tip."""
     made = recorded()
-    for key in (key for prefix in KEPT for key in made.backend.keys(prefix)):
+    for key in (key for prefix in KEPT for key in made._replica.backend.keys(prefix)):
         path = folder / key
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(made.backend.read(key) or b"")
+        path.write_bytes(made._replica.backend.read(key) or b"")
     sys.stdout.write(f"{made.tip()}\n")
 
 

@@ -12,6 +12,7 @@ from pathlib import Path
 from replicas import Team
 from wires import Wire, run_session
 
+from pyvcs.replica import Replica
 from pyvcs.repository import Repository
 from pyvcs.sync.protocol.frames import FrameReader
 from pyvcs.sync.protocol.messages import decode_message
@@ -24,16 +25,18 @@ def record(folder: Path) -> None:
     here, there = team.replicas
     team.commit(1, {"notes.txt": b"one\ntwo\n", "d/data.json": b"{}\n"})
     there.tag("v1")
-    write(folder / "clone.json", run_session(here, there, SyncOptions(push=False)))
-    run_session(here, there)
+    write(
+        folder / "clone.json", run_session(here._replica, there._replica, SyncOptions(push=False))
+    )
+    run_session(here._replica, there._replica)
     team.commit(0, {"notes.txt": b"one\nTWO\n"})
-    write(folder / "known_peer.json", run_session(here, there))
+    write(folder / "known_peer.json", run_session(here._replica, there._replica))
     team.commit(0, {"notes.txt": b"ONE\nTWO\n"})
     team.commit(1, {"d/data.json": b'{"a": 1}\n'})
-    stranger = Repository(here.backend, None, now_ms=here.now_ms)
-    for key in list(here.backend.keys("peer-cache/")):
-        here.backend.delete(key)
-    write(folder / "strangers.json", run_session(stranger, there))
+    stranger = Repository(Replica(here._replica.backend, None, now_ms=here._replica.now_ms))
+    for key in list(here._replica.backend.keys("peer-cache/")):
+        here._replica.backend.delete(key)
+    write(folder / "strangers.json", run_session(stranger._replica, there._replica))
 
 
 def write(path: Path, wire: Wire) -> None:

@@ -71,7 +71,7 @@ def answer_all(folder: str, listener: socket.socket) -> None:
 def _answer(folder: str, connection: socket.socket) -> None:
     with connection, suppress(ConnectionLost, ConnectionResetError, BrokenPipeError):
         descriptor = connection.fileno()
-        serve_pipe(Repository.open(folder, search=False), descriptor, descriptor)
+        serve_pipe(Repository.open(folder, search=False)._replica, descriptor, descriptor)
 
 
 def end_at_a_fault(fault: threading.ExceptHookArgs) -> None:
@@ -88,7 +88,7 @@ def obey(folder: str, what: str, first: str | int, second: str | float) -> dict[
             make_edit(repository, str(first), random.Random(second))
         else:
             with SocketTransport(int(first), str(second)) as transport:
-                Client(repository, transport, SyncOptions()).run()
+                Client(repository._replica, transport, SyncOptions()).run()
     except PyvcsError as error:
         return {"error": type(error).__name__, "message": error.message}
     return {"error": "", "message": ""}

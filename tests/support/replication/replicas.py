@@ -7,7 +7,7 @@ from itertools import count
 
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.oid import Oid
-from pyvcs.porcelain.fsck import check
+from pyvcs.operations.fsck import check
 from pyvcs.replica import Replica
 from pyvcs.repository import Repository
 from pyvcs.sync.exchange import exchange
@@ -40,20 +40,20 @@ def pull_from(receiver: Replica, sender: Replica) -> FetchResult:
     return exchange(receiver, sender, SyncOptions(push=False, allow_unrelated=True), [])[0]
 
 
-def settle(replicas: Sequence[Replica]) -> None:
+def settle(replicas: Sequence[Repository]) -> None:
     """Let every replica hear of all that the others know, twice round the circle."""
     for _ in range(2):
         for index in range(len(replicas)):
-            pull_from(replicas[index], replicas[index - 1])
+            pull_from(replicas[index]._replica, replicas[index - 1]._replica)
 
 
-def assert_whole(replicas: Sequence[Replica]) -> None:
+def assert_whole(replicas: Sequence[Repository]) -> None:
     """Every replica passes fsck."""
     for replica in replicas:
-        report = check(replica)
+        report = check(replica._replica)
         assert report.problems == ()
 
 
-def tips(replicas: Sequence[Replica], branch: str = "main") -> Iterator[Oid | None]:
+def tips(replicas: Sequence[Repository], branch: str = "main") -> Iterator[Oid | None]:
     """The tip of a branch on each replica."""
-    return (replica.refs.tips.get(branch) for replica in replicas)
+    return (replica._replica.refs.tips.get(branch) for replica in replicas)

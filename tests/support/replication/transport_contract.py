@@ -16,7 +16,7 @@ from people import commit, files_in, new_repository
 from replicas import assert_whole
 
 from pyvcs.objects.errors import Refused
-from pyvcs.porcelain.branch import create_branch, delete_branch
+from pyvcs.operations.branch import create_branch, delete_branch
 from pyvcs.repository import Repository
 
 Reach = Callable[[Repository], str | Repository]
@@ -49,7 +49,7 @@ class ExchangeContract:
         commit(here, {"b": "ours"})
         commit(there, {"c": "theirs"})
         exchange(here, there)
-        assert here.refs.branches == there.refs.branches
+        assert here._replica.refs.branches == there._replica.refs.branches
         assert files_in(tmp_path / "here") == files_in(tmp_path / "there")
         assert set(files_in(tmp_path / "here")) == {"a", "b", "c"}
         assert_whole([here, there])
@@ -62,10 +62,10 @@ class ExchangeContract:
         commit(here, {"a": "2"})
         commit(there, {"a": "3"})
         exchange(here, there)
-        before = here.refs, there.refs
+        before = here._replica.refs, there._replica.refs
         for _ in range(2):
             exchange(here, there)
-        assert (here.refs, there.refs) == before
+        assert (here._replica.refs, there._replica.refs) == before
         assert here.tip() == there.tip()
 
     def test_a_large_file_and_many_small_ones_arrive_whole(
@@ -101,17 +101,21 @@ class ExchangeContract:
         monkeypatch.setenv("PYVCS_AUTHOR_NAME", "Ada")
         monkeypatch.setenv("PYVCS_AUTHOR_EMAIL", "ada@example.org")
         commit(here, {"a": "1"})
-        create_branch(here, "topic")
-        create_branch(here, "old")
+        create_branch(here._replica, "topic")
+        create_branch(here._replica, "old")
         here.tag("v1")
         here.tag("v2", message="with a word")
         exchange(here, there)
-        assert there.refs.tags == here.refs.tags
-        delete_branch(there, "topic")
+        assert there._replica.refs.tags == here._replica.refs.tags
+        delete_branch(there._replica, "topic")
         there.rename_branch("old", "new")
         there.delete_tag("v1")
         exchange(here, there)
-        assert here.refs.live_branches() == there.refs.live_branches() == ["main", "new"]
+        assert (
+            here._replica.refs.live_branches()
+            == there._replica.refs.live_branches()
+            == ["main", "new"]
+        )
         assert [tag.name for tag in here.tags()] == [tag.name for tag in there.tags()] == ["v2"]
 
 

@@ -16,8 +16,8 @@ from pyvcs.conflicts.origins import origin
 from pyvcs.merge.result import MergeFailed
 from pyvcs.merge.tree import merge_contents
 from pyvcs.objects.errors import NotFound, Refused
-from pyvcs.porcelain.commit import commit_worktree
-from pyvcs.porcelain.resolve import resolve
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.resolve import resolve
 from pyvcs.repository import Repository
 
 
@@ -30,7 +30,7 @@ def roles_in(repository: Repository) -> dict[str, str]:
 
 
 def pointers(repository: Repository) -> list[str | None]:
-    return [item.conflict.pointer for item in open_conflicts(repository)]
+    return [item.conflict.pointer for item in open_conflicts(repository._replica)]
 
 
 def in_conflict(folder: Path, path: str, versions: Iterable[str]) -> Repository:
@@ -57,7 +57,7 @@ def test_a_conflict_follows_its_item_through_a_sync(
     commit(bob_in_conflict, {"u.json": users(ada="x", bob=shown, cyd="y")})
     bob_in_conflict.sync(other)
     assert pointers(bob_in_conflict) == ["/0/role"]
-    resolve(bob_in_conflict, b"u.json", take="theirs")
+    resolve(bob_in_conflict._replica, b"u.json", take="theirs")
     assert roles_in(bob_in_conflict) == {"bob": "admin", "cyd": "y"}
 
 
@@ -65,7 +65,7 @@ def test_a_conflict_follows_its_item_in_the_working_tree(bob_in_conflict: Reposi
     shown = roles_in(bob_in_conflict)["bob"]
     write(root_of(bob_in_conflict), {"u.json": users(dan="x", cyd="x", ada="x", bob=shown)})
     assert pointers(bob_in_conflict) == ["/1/role"]  # a conflict keeps its name until a commit
-    resolve(bob_in_conflict, b"u.json", take="theirs")
+    resolve(bob_in_conflict._replica, b"u.json", take="theirs")
     assert roles_in(bob_in_conflict) == {"dan": "x", "cyd": "x", "ada": "x", "bob": "admin"}
 
 
@@ -74,7 +74,7 @@ def test_a_side_never_replaces_a_value_that_is_none_of_the_sides(
 ) -> None:
     write(root_of(bob_in_conflict), {"u.json": users(ada="x", bob="owner", cyd="x")})
     with pytest.raises(NotFound):
-        resolve(bob_in_conflict, b"u.json", take="theirs")
+        resolve(bob_in_conflict._replica, b"u.json", take="theirs")
     assert roles_in(bob_in_conflict)["bob"] == "owner"
 
 
@@ -96,7 +96,7 @@ def test_a_renamed_toml_file_keeps_its_conflict(tmp_path: Path) -> None:
     commit(other, {"a.toml": None, "b.toml": shown})
     commit(first, {"a.toml": shown.replace(b"size = 1", b"size = 2")})
     first.sync(other)
-    resolve(first, b"b.toml", take="theirs")
+    resolve(first._replica, b"b.toml", take="theirs")
     assert files_in(tmp_path / "a")["b.toml"] == b"name = 'pier'\nport = 3\n\n[db]\nsize = 2\n"
 
 
@@ -117,8 +117,8 @@ def test_a_merge_that_fails_is_a_conflict_and_all_else_syncs(
     other.sync(first)
     assert first.resolve("main") == other.resolve("main")
     assert files_in(tmp_path / "a")["g"] == b"new\n"
-    assert [item.conflict.kind for item in open_conflicts(first)] == ["unmerged"]
-    resolve(first, b"f.txt", take="theirs")
+    assert [item.conflict.kind for item in open_conflicts(first._replica)] == ["unmerged"]
+    resolve(first._replica, b"f.txt", take="theirs")
     assert files_in(tmp_path / "a")["f.txt"] == b"1\n2\nthree\n"
 
 
@@ -126,7 +126,7 @@ def test_both_versions_of_a_binary_are_files_until_it_is_resolved(tmp_path: Path
     repository = in_conflict(tmp_path, "a.png", (f"\0{n}" for n in (1, 2, 3)))
     images = {name: data for name, data in files_in(tmp_path).items() if name.endswith(".png")}
     assert sorted(images.values()) == [b"\x002", b"\x003"]
-    resolve(repository, b"a.png", take="ours")
+    resolve(repository._replica, b"a.png", take="ours")
     assert files_in(tmp_path) == {"keep": b"x\n", "a.png": b"\x002"}
 
 
@@ -149,21 +149,21 @@ def test_a_side_is_named_after_the_commit_that_wrote_it_and_not_a_later_one(
     commit(first, {path: edited_elsewhere})
     commit(other, {path: theirs})
     first.sync(other)
-    [item] = open_conflicts(first)
-    assert origin(first, item, item.ours) == wrote
+    [item] = open_conflicts(first._replica)
+    assert origin(first._replica, item, item.ours) == wrote
 
 
 def test_keeping_a_deleted_file_keeps_its_later_edits(tmp_path: Path) -> None:
     repository = merged_branches(tmp_path, {"f": "1\n"}, {"f": None}, {"f": "2\n"})
     commit(repository, {"f": "2\n3\n"})
-    resolve(repository, b"f", take="theirs")
+    resolve(repository._replica, b"f", take="theirs")
     assert files_in(tmp_path)["f"] == b"2\n3\n"
 
 
 def test_an_edit_of_a_binary_in_conflict_belongs_to_the_side_that_is_shown(tmp_path: Path) -> None:
     repository = in_conflict(tmp_path, "a.png", (f"\0{n}" for n in (1, 2, 3)))
     commit(repository, {"a.png": "\x003, edited"})
-    resolve(repository, b"a.png", take="theirs")
+    resolve(repository._replica, b"a.png", take="theirs")
     assert files_in(tmp_path)["a.png"] == b"\x003, edited"
 
 
@@ -174,7 +174,7 @@ def test_half_of_a_rename_is_not_committed_while_the_file_is_in_conflict(
     root = root_of(bob_in_conflict)
     (root / "u.json").rename(root / "v.json")
     with pytest.raises(Refused, match="was renamed to"):
-        commit_worktree(bob_in_conflict, "half", [path.encode()], author=ADA)
+        commit_worktree(bob_in_conflict._replica, "half", [path.encode()], author=ADA)
 
 
 @pytest.mark.parametrize(
@@ -192,14 +192,14 @@ def test_a_conflict_stays_when_its_document_becomes_a_part_of_another(
 def test_a_side_can_be_taken_under_a_name_that_tells_no_format(tmp_path: Path) -> None:
     repository = in_conflict(tmp_path, "a.yaml", (f"v: {n}\n" for n in (1, 2, 3)))
     commit(repository, {"a.yaml": None, "a.yaml.old": files_in(tmp_path)["a.yaml"]})
-    resolve(repository, b"a.yaml.old", take="ours")
+    resolve(repository._replica, b"a.yaml.old", take="ours")
     assert files_in(tmp_path)["a.yaml.old"] == b"v: 2\n"
 
 
 @pytest.mark.parametrize("ending", ["\n", "\r\n"])
 def test_a_side_without_a_final_line_break_gets_none(tmp_path: Path, ending: str) -> None:
     repository = in_conflict(tmp_path, "t", (f"a{ending}{n}" for n in (1, 2, 3)))
-    resolve(repository, b"t", take="ours")
+    resolve(repository._replica, b"t", take="ours")
     assert files_in(tmp_path)["t"].decode() == f"a{ending}2"
 
 
@@ -217,12 +217,12 @@ def test_ours_is_our_file_if_a_folder_hides_the_files_of_two_people(
     for one, other in ((first, second), (first, third), (second, first)):
         one.sync(other)
     for repository in (first, second):
-        resolve(repository, path.encode(), take="ours")
+        resolve(repository._replica, path.encode(), take="ours")
     assert [files_in(tmp_path / name)[path] for name in "ab"] == [b'["a"]\n', b'["b"]\n']
 
 
 def test_the_copy_of_a_binary_side_goes_even_after_a_rename(tmp_path: Path) -> None:
     repository = in_conflict(tmp_path, "a.png", (f"\0{n}" for n in (1, 2, 3)))
     commit(repository, {"a.png": None, "b.png": files_in(tmp_path)["a.png"]})
-    resolve(repository, b"b.png", take="ours")
+    resolve(repository._replica, b"b.png", take="ours")
     assert files_in(tmp_path) == {"keep": b"x\n", "b.png": b"\x002"}

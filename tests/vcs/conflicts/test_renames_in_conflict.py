@@ -13,8 +13,8 @@ from terminal import Terminal
 from pyvcs.conflicts.open_conflict import SideName, open_conflicts
 from pyvcs.merge.tree.path_conflicts import shown_paths
 from pyvcs.objects.errors import Refused
-from pyvcs.porcelain.resolve import resolve
-from pyvcs.porcelain.undo import undo
+from pyvcs.operations.resolve import resolve
+from pyvcs.operations.undo import undo
 from pyvcs.repository import Repository
 
 TEXT = "".join(f"line {number}\n" for number in range(10))
@@ -37,7 +37,7 @@ def a_new_file_that_followed(folder: Path) -> Repository:
 
 def kinds(repository: Repository) -> list[tuple[str, str]]:
     """Kind and path of what is open."""
-    found = open_conflicts(repository)
+    found = open_conflicts(repository._replica)
     return [(str(item.conflict.kind), item.conflict.path.decode()) for item in found]
 
 
@@ -54,16 +54,16 @@ def test_of_two_names_the_one_of_a_side_is_kept_with_all_edits(
     repository = two_names(tmp_path)
     assert kinds(repository) == [("rename/rename", "m")]
     assert set(files_in(tmp_path)) == {"keep", "m", "z"}
-    resolve(repository, b"m", take=side)
+    resolve(repository._replica, b"m", take=side)
     assert files_in(tmp_path) == {"keep": b"x\n", name: EDITED.encode()}
-    assert repository.store.commit(repository.commit("resolved")).conflicts == ()
+    assert repository._replica.store.commit(repository.commit("resolved")).conflicts == ()
 
 
 def test_taking_the_base_puts_the_old_file_back(tmp_path: Path) -> None:
     repository = two_names(tmp_path)
-    resolve(repository, b"m", take="base")
+    resolve(repository._replica, b"m", take="base")
     assert files_in(tmp_path) == {"keep": b"x\n", "a": TEXT.encode()}
-    undo(repository)
+    undo(repository._replica)
     assert files_in(tmp_path) == {"keep": b"x\n", "m": EDITED.encode(), "z": EDITED.encode()}
 
 
@@ -82,13 +82,13 @@ def test_another_name_for_one_of_two_leaves_them_in_conflict(
     repository = two_names(tmp_path)
     (tmp_path / moved).rename(tmp_path / "other")
     for _ in range(2):
-        (item,) = open_conflicts(repository)
+        (item,) = open_conflicts(repository._replica)
         assert shown_paths(item.conflict) == {b"other", left.encode()}
         if repository.status().changes:
             repository.commit("renamed")
-    resolve(repository, b"other" if moved == "m" else b"m", take="theirs")
+    resolve(repository._replica, b"other" if moved == "m" else b"m", take="theirs")
     assert set(files_in(tmp_path)) == {"keep", "z" if moved == "m" else "other"}
-    assert repository.store.commit(repository.commit("resolved")).conflicts == ()
+    assert repository._replica.store.commit(repository.commit("resolved")).conflicts == ()
 
 
 def test_a_third_name_instead_of_both_ends_their_conflict(tmp_path: Path) -> None:
@@ -102,11 +102,11 @@ def test_all_conflicts_of_a_renamed_file_are_stored_in_one_pack(tmp_path: Path) 
     sides: list[Files] = [{"a.json": json.dumps(dict.fromkeys("abcdefgh", n))} for n in range(3)]
     repository = merged_branches(tmp_path, *sides)
     (tmp_path / "a.json").rename(tmp_path / "b.json")
-    before = len(repository.store.packs)
+    before = len(repository._replica.store.packs)
     repository.commit("renamed")
     assert kinds(repository) == [("value", "b.json")] * 8
-    repository.store.refresh()
-    assert len(repository.store.packs) <= before + 2
+    repository._replica.store.refresh()
+    assert len(repository._replica.store.packs) <= before + 2
 
 
 @pytest.mark.parametrize("name", ["old/c", "elsewhere"])
@@ -115,14 +115,14 @@ def test_a_new_file_that_is_moved_by_hand_is_no_conflict(tmp_path: Path, name: s
     (tmp_path / "old").mkdir(exist_ok=True)
     (tmp_path / "new/c").rename(tmp_path / name)
     assert kinds(repository) == []
-    assert repository.store.commit(repository.commit("moved")).conflicts == ()
+    assert repository._replica.store.commit(repository.commit("moved")).conflicts == ()
 
 
 def test_a_new_file_in_a_renamed_folder_follows_and_can_go_back(tmp_path: Path) -> None:
     repository = a_new_file_that_followed(tmp_path)
     assert kinds(repository) == [("location", "new/c")]
     assert "new/c" in files_in(tmp_path)
-    resolve(repository, b"new/c", take="theirs")
+    resolve(repository._replica, b"new/c", take="theirs")
     assert files_in(tmp_path)["old/c"] == b"new file\n"
     assert "new/c" not in files_in(tmp_path)
 
@@ -137,9 +137,9 @@ def test_a_file_does_not_go_back_where_another_one_is(
     repository = merged(tmp_path)
     write(tmp_path, {old: "mine\n"})
     with pytest.raises(Refused, match=f"'{old}' already exists"):
-        resolve(repository, path, take=take)
+        resolve(repository._replica, path, take=take)
     assert files_in(tmp_path)[old] == b"mine\n"
-    resolve(repository, path)
+    resolve(repository._replica, path)
     assert kinds(repository) == []
 
 
@@ -149,7 +149,7 @@ def test_a_renamed_file_that_was_deleted_is_kept_or_not(
 ) -> None:
     repository = merged_branches(tmp_path, {"a": TEXT}, {"a": None, "b": TEXT}, {"a": None})
     assert kinds(repository) == [("rename/delete", "b")]
-    resolve(repository, b"b", take=side)
+    resolve(repository._replica, b"b", take=side)
     assert ("b" in files_in(tmp_path)) == is_kept
 
 
@@ -174,9 +174,9 @@ def test_undo_puts_folders_back_that_stood_where_the_file_goes(
     repository = merged_branches(tmp_path, {"a": TEXT}, ours, theirs)
     before = files_in(tmp_path)
     assert set(before) == {"keep", "m/r", "z/q"}
-    resolve(repository, b"m", take=side)
+    resolve(repository._replica, b"m", take=side)
     assert files_in(tmp_path) != before
-    undo(repository)
+    undo(repository._replica)
     assert files_in(tmp_path) == before
 
 
@@ -191,7 +191,7 @@ def test_the_name_of_a_side_does_not_drop_what_the_other_wrote_elsewhere(
     ours_now: Files = {"a.json": None, "m.json": our_text}
     theirs_now: Files = {"a.json": None, "z.json": their_text}
     repository = merged_branches(tmp_path, {"a.json": text}, ours_now, theirs_now)
-    resolve(repository, b"m.json", take=side)
+    resolve(repository._replica, b"m.json", take=side)
     (name,) = set(files_in(tmp_path)) - {"keep"}
     taken = ours if side == "ours" else theirs
     assert json.loads(files_in(tmp_path)[name]) == {**base, "one": 1, "other": 2, "x": taken["x"]}
@@ -216,10 +216,10 @@ def test_a_conflict_follows_a_file_that_is_renamed(tmp_path: Path, old: str, new
     assert kinds(repository) == [(kind, new)]
     oid = repository.commit("renamed")
     assert kinds(repository) == [(kind, new)]
-    assert len(repository.store.commit(oid).conflicts) == 1
-    resolve(repository, new.encode(), take="theirs")
+    assert len(repository._replica.store.commit(oid).conflicts) == 1
+    resolve(repository._replica, new.encode(), take="theirs")
     assert b"theirs" in files_in(tmp_path)[new] or b'"x": 2' in files_in(tmp_path)[new]
-    assert repository.store.commit(repository.commit("resolved")).conflicts == ()
+    assert repository._replica.store.commit(repository.commit("resolved")).conflicts == ()
 
 
 @pytest.mark.parametrize("take", ["theirs", None])
@@ -228,17 +228,17 @@ def test_a_renamed_file_can_be_resolved_before_the_commit(
 ) -> None:
     repository = in_conflict(tmp_path)
     (tmp_path / "a").rename(tmp_path / "b")
-    resolve(repository, b"b", take=take)
+    resolve(repository._replica, b"b", take=take)
     assert (b"<<<" in files_in(tmp_path)["b"]) == (take is None)
-    assert repository.store.commit(repository.commit("both")).conflicts == ()
+    assert repository._replica.store.commit(repository.commit("both")).conflicts == ()
 
 
 def test_a_document_that_was_renamed_can_be_resolved_before_the_commit(tmp_path: Path) -> None:
     repository = in_conflict(tmp_path, "a.json")
     (tmp_path / "a.json").rename(tmp_path / "b.json")
-    resolve(repository, b"b.json", take="theirs")
+    resolve(repository._replica, b"b.json", take="theirs")
     assert b'"x": 2' in files_in(tmp_path)["b.json"]
-    assert repository.store.commit(repository.commit("both")).conflicts == ()
+    assert repository._replica.store.commit(repository.commit("both")).conflicts == ()
 
 
 def test_a_file_that_still_has_the_markers_is_in_conflict_however_it_was_rewritten(
@@ -275,5 +275,5 @@ def test_a_kept_file_stays_where_it_was_moved_since(tmp_path: Path) -> None:
     repository = merged_branches(tmp_path, {"a": TEXT}, {"a": None, "b": TEXT}, {"a": None})
     commit(repository, {"b": None, "c": TEXT})
     commit(repository, {"b": OTHER})
-    resolve(repository, b"c", take="ours")
+    resolve(repository._replica, b"c", take="ours")
     assert files_in(tmp_path) == {"keep": b"x\n", "b": OTHER.encode(), "c": TEXT.encode()}

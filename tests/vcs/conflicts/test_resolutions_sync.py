@@ -9,7 +9,7 @@ from people import ADA, commit, files_in, new_repository
 
 from pyvcs.conflicts.open_conflict import SideName, open_conflicts
 from pyvcs.conflicts.origins import origin
-from pyvcs.porcelain.resolve import resolve
+from pyvcs.operations.resolve import resolve
 from pyvcs.repository import Repository
 
 JSON = tuple(f'{{\n  "v": {value},\n  "same": 0\n}}\n' for value in (0, 1, 2))
@@ -24,20 +24,20 @@ def two_replicas_in_conflict(folder: Path) -> tuple[Repository, Repository]:
     commit(bob, {"x.json": JSON[2], "f": TEXT[2]}, "bob")
     bob.sync(ada)
     ada.merge()
-    assert len(open_conflicts(ada)) == len(open_conflicts(bob)) == 2
+    assert len(open_conflicts(ada._replica)) == len(open_conflicts(bob._replica)) == 2
     return ada, bob
 
 
 def test_a_resolution_of_another_replica_arrives_and_is_not_asked_for_again(tmp_path: Path) -> None:
     ada, bob = two_replicas_in_conflict(tmp_path)
-    for item in open_conflicts(bob):
-        resolve(bob, item.conflict.path, take="theirs")
+    for item in open_conflicts(bob._replica):
+        resolve(bob._replica, item.conflict.path, take="theirs")
     settled = bob.commit("settle both", author=ADA)
     bob.sync(ada)
     ada.merge()
     assert ada.tip() == bob.tip() == settled
     for replica in (ada, bob):
-        assert open_conflicts(replica) == []
+        assert open_conflicts(replica._replica) == []
         assert replica.status().conflicts == ()
         assert replica.status().is_clean
     assert files_in(tmp_path / "ada") == files_in(tmp_path / "bob")
@@ -47,13 +47,13 @@ def test_both_settle_the_same_conflict_alike_and_agree(tmp_path: Path) -> None:
     ada, bob = two_replicas_in_conflict(tmp_path)
     sides: list[tuple[Repository, SideName]] = [(ada, "ours"), (bob, "theirs")]
     for replica, side in sides:
-        for item in open_conflicts(replica):
-            resolve(replica, item.conflict.path, take=side)
+        for item in open_conflicts(replica._replica):
+            resolve(replica._replica, item.conflict.path, take=side)
         replica.commit("settle", author=ADA)
     ada.sync(bob)
     bob.merge()
     assert ada.tip() == bob.tip()
-    assert open_conflicts(ada) == open_conflicts(bob) == []
+    assert open_conflicts(ada._replica) == open_conflicts(bob._replica) == []
 
 
 def test_a_side_is_explained_by_the_commit_that_made_it_so(tmp_path: Path) -> None:
@@ -68,7 +68,7 @@ def test_a_side_is_explained_by_the_commit_that_made_it_so(tmp_path: Path) -> No
     ours = commit(repository, {"x.json": JSON[1], "f": TEXT[1]}, "v is 1")
     commit(repository, {"h": "1"}, "later")
     repository.merge("topic")
-    text, value = open_conflicts(repository)
+    text, value = open_conflicts(repository._replica)
     for item, expected in ((text, theirs_text), (value, theirs)):
         sides = (item.conflict.base, item.ours, item.theirs)
-        assert [origin(repository, item, side) for side in sides] == [base, ours, expected]
+        assert [origin(repository._replica, item, side) for side in sides] == [base, ours, expected]

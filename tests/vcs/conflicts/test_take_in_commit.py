@@ -34,7 +34,7 @@ def merged(first: dict[str, Any], ours: dict[str, Any], theirs: dict[str, Any]) 
 
 def conflicts(repository: Repository, path: str) -> list[dict[str, Any]]:
     """The conflicts that a page shows at a path."""
-    found = Documents(DocumentReader(repository), ALL_RIGHTS, "ada").read(
+    found = Documents(DocumentReader(repository._replica), ALL_RIGHTS, "ada").read(
         path.encode(), "", as_text=False
     )
     return found["conflicts"]  # type: ignore[return-value]
@@ -42,7 +42,7 @@ def conflicts(repository: Repository, path: str) -> list[dict[str, Any]]:
 
 def take(repository: Repository, path: str, conflict: Json, side: str) -> Any:
     """Resolve a conflict as a page does, and return the response or the error."""
-    reader = DocumentReader(repository)
+    reader = DocumentReader(repository._replica)
     body: Json = {
         "id": "1",
         "rev": str(repository.tip()),

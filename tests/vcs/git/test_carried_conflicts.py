@@ -48,14 +48,14 @@ def new(folder: Path) -> Repository:
 
 def exported(replica: Repository, folder: Path) -> GitRepository:
     target = GitRepository.init(os.fspath(folder))
-    export_git(replica, target)
+    export_git(replica._replica, target)
     return target
 
 
 def conflicts(replica: Repository) -> tuple[Oid, ...]:
     tip = replica.tip()
     assert tip is not None
-    return replica.store.commit(tip).conflicts
+    return replica._replica.store.commit(tip).conflicts
 
 
 def in_conflict(folder: Path) -> tuple[Repository, Repository]:
@@ -73,7 +73,7 @@ def in_conflict(folder: Path) -> tuple[Repository, Repository]:
 def assert_same_elsewhere(replica: Repository, git: GitRepository, folder: Path) -> Repository:
     """Somebody who has git's copy alone gets the same commits, whole, and can give them back."""
     eve = new(folder / "eve")
-    import_git(eve, git)
+    import_git(eve._replica, git)
     assert eve.tip() == replica.tip()
     assert set(eve.heads()) == set(replica.heads())
     assert conflicts(eve) == conflicts(replica)
@@ -100,8 +100,8 @@ def test_commits_on_top_that_still_have_them_do_not_carry_them_again(tmp_path: P
     assert b"pyvcs-objects" not in tip
     eve = assert_same_elsewhere(ada, git, tmp_path)
     eve.commit("settled", changes={"f.txt": b"all\ntwo\n"}, author=ADA)
-    export_git(eve, git)
-    import_git(ada, git)
+    export_git(eve._replica, git)
+    import_git(ada._replica, git)
     assert ada.tip() == eve.tip()
 
 
@@ -133,7 +133,7 @@ def test_what_was_imported_from_git_and_conflicts_here(tmp_path: Path) -> None:
     git.commit({name: content for name, content in BASE.items() if content is not None})
     ada, bob = new(tmp_path / "ada"), new(tmp_path / "bob")
     for each, changes in ((ada, ADAS), (bob, BOBS)):
-        import_git(each, GitRepository.at(os.fspath(git.folder)))
+        import_git(each._replica, GitRepository.at(os.fspath(git.folder)))
         each.commit("edit", changes=changes, author=ADA)
     ada.sync(bob)
     assert_same_elsewhere(ada, exported(ada, tmp_path / "ada.git"), tmp_path)
@@ -159,7 +159,7 @@ def test_a_header_that_holds_something_else_is_not_believed(tmp_path: Path, valu
     sha = git.run("hash-object", "-t", "commit", "-w", "--stdin", stdin=forged).decode().strip()
     git.set_refs({"refs/heads/main": sha})
     eve = new(tmp_path / "eve")
-    import_git(eve, git)
+    import_git(eve._replica, git)
     assert eve.tip() != ada.tip()
     assert not conflicts(eve)
     assert exported(eve, tmp_path / "again.git").refs("refs/heads") == git.refs("refs/heads")

@@ -83,4 +83,4 @@ def test_folders_without_end_are_refused(tmp_path: Path) -> None:
         GitRepository(os.fspath(git.folder)).add_pack(pack)
     git.branch("deep", git.raw_commit(tree, []))
     with pytest.raises(InvalidObject, match="folders deep"):
-        import_git(Repository.in_memory(), GitRepository(os.fspath(git.folder)))
+        import_git(Repository.in_memory()._replica, GitRepository(os.fspath(git.folder)))

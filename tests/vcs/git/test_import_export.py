@@ -23,8 +23,8 @@ from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.errors import InvalidObject, NotARepository, NotFound, Refused
 from pyvcs.objects.tree import MAX_DEPTH
-from pyvcs.plumbing.git_ids import known_commits
-from pyvcs.porcelain.branch import create_branch
+from pyvcs.operations.branch import create_branch
+from pyvcs.queries.git_ids import known_commits
 from pyvcs.repository import Repository
 
 BOB = Identity("Bob", "bob@example.org")
@@ -35,12 +35,12 @@ def new(folder: Path, *, bare: bool = True) -> Repository:
 
 
 def brought(replica: Repository, git: GitHistory) -> Imported:
-    return import_git(replica, GitRepository.at(os.fspath(git.folder)))
+    return import_git(replica._replica, GitRepository.at(os.fspath(git.folder)))
 
 
 def taken_back(replica: Repository, folder: Path) -> GitRepository:
     target = GitRepository.init(os.fspath(folder))
-    export_git(replica, target)
+    export_git(replica._replica, target)
     return target
 
 
@@ -66,16 +66,16 @@ def test_what_people_see_of_an_odd_history(tmp_path: Path) -> None:
     brought(replica, odd_history(tmp_path / "git"))
 
     def seen(branch: str) -> object:
-        found = replica.store.commit(replica.resolve(branch))
+        found = replica._replica.store.commit(replica.resolve(branch))
         return found.author, found.message
 
     assert str(seen("latin")) == "(Identity(name='Zoë', email='z@x'), 'Größe\\n')"
     assert replica.read("submodule", "s").startswith(b"Subproject commit ")
     assert replica.read("group-mode", "a") == b"1\n"
-    tree = replica.store.tree(replica.store.commit(replica.resolve("cases")).tree)
+    tree = replica._replica.store.tree(replica._replica.store.commit(replica.resolve("cases")).tree)
     assert [entry.name for entry in tree] == [b"README", b"git-1-readme"]
     assert [tag.name for tag in replica.tags()] == ["heavy", "light", "nested"]
-    assert replica.store.commit(replica.resolve("before-1970")).committed.seconds == -5000
+    assert replica._replica.store.commit(replica.resolve("before-1970")).committed.seconds == -5000
 
 
 def test_the_log_of_an_imported_history_has_the_order_of_git(tmp_path: Path) -> None:
@@ -102,7 +102,7 @@ def test_two_who_import_the_same_history_have_the_same_commits_and_can_sync(
     ada, bob = new(tmp_path / "ada"), new(tmp_path / "bob")
     brought(ada, git)
     brought(bob, git)
-    assert ada.refs.tips == bob.refs.tips
+    assert ada._replica.refs.tips == bob._replica.refs.tips
     ada.commit("mine", changes={"new": b"1"}, author=ADA)
     report = bob.sync(ada)
     assert report.pulled.commits == 1
@@ -122,8 +122,8 @@ def test_neither_an_import_nor_an_export_holds_every_version_whole(tmp_path: Pat
     (exported,) = Path(git.folder).glob("**/*.pack")
     assert exported.stat().st_size < 3 * len(text)
     again = new(tmp_path / "again")
-    import_git(again, git)
-    (pack,) = again.store.packs.values()
+    import_git(again._replica, git)
+    (pack,) = again._replica.store.packs.values()
     assert pack.index.is_by_path
     assert pack.size < 3 * len(text)
 
@@ -135,15 +135,15 @@ def test_a_second_import_and_export_carry_only_what_is_new(tmp_path: Path) -> No
     assert brought(replica, git).commits == 1
     assert brought(replica, git).commits == 0
     target = GitRepository.init(os.fspath(tmp_path / "back"))
-    assert export_git(replica, target).commits == 1
+    assert export_git(replica._replica, target).commits == 1
     tip = git.commit({"a": b"2\n", "d/e": b"x"})
     assert brought(replica, git).commits == 1
-    assert export_git(replica, target).commits == 1
-    assert export_git(replica, target).commits == 0
+    assert export_git(replica._replica, target).commits == 1
+    assert export_git(replica._replica, target).commits == 0
     assert refs_of(target) == {"refs/heads/main": tip}
     replica.commit("ours", changes={"a": b"3\n"}, author=ADA)
-    assert export_git(replica, target).commits == 1
-    assert export_git(replica, target).commits == 0
+    assert export_git(replica._replica, target).commits == 1
+    assert export_git(replica._replica, target).commits == 0
     target.run("fsck", "--strict")
 
 
@@ -163,7 +163,7 @@ def test_what_was_made_here_comes_back_as_itself(tmp_path: Path) -> None:
     bob.sync(ada)
     assert refs_of(taken_back(bob, tmp_path / "back2")) == refs_of(back)
     back.run("fsck", "--strict")
-    import_git(eve, back)
+    import_git(eve._replica, back)
     assert eve.tip() == ada.tip()
     assert set(eve.heads()) == set(ada.heads())
     report = eve.sync(ada)
@@ -181,13 +181,13 @@ def test_a_tag_that_was_made_here_comes_back_as_itself(tmp_path: Path) -> None:
     ada.tag("v1", message="ünö\n\nmore")
     back = taken_back(ada, tmp_path / "back")
     for each in (eve, ada):
-        import_git(each, back)
-    tags = {name: ref.oids for name, ref in ada.refs.tags.items()}
-    assert tags == {name: ref.oids for name, ref in eve.refs.tags.items()}
+        import_git(each._replica, back)
+    tags = {name: ref.oids for name, ref in ada._replica.refs.tags.items()}
+    assert tags == {name: ref.oids for name, ref in eve._replica.refs.tags.items()}
     assert {len(oids) for oids in tags.values()} == {1}
-    assert not eve.store.tag(tags["v1"][0]).extra
+    assert not eve._replica.store.tag(tags["v1"][0]).extra
     eve.sync(ada)
-    assert {name: ref.oids for name, ref in ada.refs.tags.items()} == tags
+    assert {name: ref.oids for name, ref in ada._replica.refs.tags.items()} == tags
 
 
 def test_the_commands(tmp_path: Path) -> None:
@@ -229,7 +229,7 @@ def test_folders_of_any_name_and_a_head_of_any_name(tmp_path: Path) -> None:
     git.git("symbolic-ref", "HEAD", b"refs/heads/caf\xe9")
     replica = new(tmp_path / "ours")
     assert GitRepository.at(folder).folder == os.path.join(folder, ".git")
-    assert "refs/heads/main" in refs_of(fetched(replica, folder))
+    assert "refs/heads/main" in refs_of(fetched(replica._replica, folder))
 
 
 def test_what_cannot_be_imported_is_told(tmp_path: Path) -> None:
@@ -241,7 +241,7 @@ def test_what_cannot_be_imported_is_told(tmp_path: Path) -> None:
     with pytest.raises(NotARepository, match="not a folder"):
         GitRepository.at(os.fspath(tmp_path / "nothing"))
     with pytest.raises(NotFound, match="no branch 'x'"):
-        import_git(replica, GitRepository.at(os.fspath(git.folder)), branches=["x"])
+        import_git(replica._replica, GitRepository.at(os.fspath(git.folder)), branches=["x"])
     sha256 = tmp_path / "sha256"
     sha256.mkdir()
     GitHistory.git(git, "init", "--quiet", "--object-format=sha256", os.fspath(sha256))
@@ -260,10 +260,10 @@ def test_folders_as_deep_as_anybody_can_commit_them_come_to_git(tmp_path: Path) 
 
 def test_folders_without_end_are_not_exported(tmp_path: Path) -> None:
     replica = new(tmp_path / "ours", bare=False)
-    tip = replica.store.commit(commit(replica, {"file": b"1\n"}))
-    tree = put_nested(replica.store, tip.tree, 1_000)
-    (oid,) = put_all(replica.store, [replace(tip, tree=tree)])
-    create_branch(replica, "deep", str(oid))
+    tip = replica._replica.store.commit(commit(replica, {"file": b"1\n"}))
+    tree = put_nested(replica._replica.store, tip.tree, 1_000)
+    (oid,) = put_all(replica._replica.store, [replace(tip, tree=tree)])
+    create_branch(replica._replica, "deep", str(oid))
     with pytest.raises(InvalidObject, match=f"{oid} has folders .* deep"):
         taken_back(replica, tmp_path / "back")
 
@@ -333,7 +333,7 @@ def test_a_history_that_only_an_annotated_tag_reaches_is_known_again(tmp_path: P
     git.git("branch", "-D", "aside")
     replica = new(tmp_path / "ours")
     assert brought(replica, git).commits == 2
-    assert len(known_commits(replica)) == 2
+    assert len(known_commits(replica._replica)) == 2
     assert brought(replica, git).commits == 0
 
 
@@ -354,18 +354,18 @@ def test_a_canonical_merge_says_in_git_whose_changes_it_merges(tmp_path: Path) -
     assert title in (f"Merge changes by {a.name} and {b.name}" for a, b in ((ADA, BOB), (BOB, ADA)))
     assert sorted(changes) == sorted([f"* leek ({ADA.name})", f"* guests ({BOB.name})"])
     eve = new(tmp_path / "eve")
-    import_git(eve, back)
-    assert eve.refs.tips == ada.refs.tips
+    import_git(eve._replica, back)
+    assert eve._replica.refs.tips == ada._replica.refs.tips
 
 
 def test_a_commit_that_was_amended_in_git_is_another_one(tmp_path: Path) -> None:
     ada = new(tmp_path / "ada")
     ada.commit("made here", changes={"a": b"1\n"}, author=ADA)
     git = GitHistory(tmp_path / "git")
-    export_git(ada, GitRepository.at(os.fspath(git.folder)))
+    export_git(ada._replica, GitRepository.at(os.fspath(git.folder)))
     git.git("commit", "--amend", "--quiet", "--author", "Eve <eve@x>", "-m", "better")
     eve = new(tmp_path / "eve")
     brought(eve, git)
-    commit = eve.store.commit(eve.resolve("main"))
+    commit = eve._replica.store.commit(eve.resolve("main"))
     assert (str(commit.author), commit.message) == ("Eve <eve@x>", "better\n")
     assert refs_of(taken_back(eve, tmp_path / "back")) == git.refs()

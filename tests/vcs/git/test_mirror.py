@@ -26,20 +26,20 @@ def test_a_git_server_is_one_more_replica(tmp_path: Path) -> None:
         Repository.init(tmp_path / "bob", bare=True),
     )
     for each in (ada, bob):
-        import_git(each, fetched(each, server))
+        import_git(each._replica, fetched(each._replica, server))
     ada.commit("a", changes={"a": b"one\n2\n3\n4\n5\n"}, author=ADA)
     bob.commit("b", changes={"a": b"1\n2\n3\n4\nfive\n"}, author=ADA)
 
     def push(replica: Repository) -> None:
-        mirror = mirror_of(replica)
-        pushed(mirror, server, export_git(replica, mirror).refs)
+        mirror = mirror_of(replica._replica)
+        pushed(mirror, server, export_git(replica._replica, mirror).refs)
 
     push(ada)
     with pytest.raises(Refused, match="rejected the push"):
         push(bob)
-    import_git(bob, fetched(bob, server))
+    import_git(bob._replica, fetched(bob._replica, server))
     push(bob)
-    import_git(ada, fetched(ada, server))
+    import_git(ada._replica, fetched(ada._replica, server))
     assert ada.tip() == bob.tip()
     assert ada.read("main", "a") == b"one\n2\n3\n4\nfive\n"
     git.git("pull", "--quiet", server, "main")
@@ -49,7 +49,7 @@ def test_a_git_server_is_one_more_replica(tmp_path: Path) -> None:
 @pytest.mark.parametrize("url", ["--upload-pack=touch x", "ext::sh -c x", "-x:y", "nothing"])
 def test_an_address_that_git_might_misread_is_refused(tmp_path: Path, url: str) -> None:
     with pytest.raises(Usage):
-        fetched(Repository.init(tmp_path / "ours", bare=True), url)
+        fetched(Repository.init(tmp_path / "ours", bare=True)._replica, url)
 
 
 def test_what_is_fetched_is_what_the_server_has_now(tmp_path: Path) -> None:
@@ -60,7 +60,7 @@ def test_what_is_fetched_is_what_the_server_has_now(tmp_path: Path) -> None:
     replica = Repository.init(tmp_path / "ours", bare=True)
 
     def names() -> list[str]:
-        mirror = fetched(replica, os.fspath(git.folder))
+        mirror = fetched(replica._replica, os.fspath(git.folder))
         return mirror.run("for-each-ref", "--format=%(refname)").decode().split()
 
     assert len(names()) == 3

@@ -37,7 +37,7 @@ def test_it_says_what_the_sets_of_ancestors_say(seed: int) -> None:
         if rng.random() < 0.4:
             team.replicas[at].sync(team.replicas[(at + 1) % 3])
     settle(team.replicas)
-    history = team.replicas[0].history
+    history = team.replicas[0]._replica.history
     above = {oid: set(history.latest_first([oid])) for oid in made}
     for one in made:
         for other in made:

@@ -13,9 +13,9 @@ from pyvcs.history.virtual_base_cache import KEY, MAGIC, VirtualBaseCache
 from pyvcs.merge.canonical import ENGINE, canonical_merge
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
-from pyvcs.porcelain.gc import collect
+from pyvcs.operations.gc import collect
 from pyvcs.repository import Repository
-from pyvcs.storage.cache_file import checked, with_checksum
+from pyvcs.state.cache_file import checked, with_checksum
 
 
 class Counting(VirtualBaseCache):
@@ -44,23 +44,23 @@ def busy() -> list[Repository]:
 
 def made_anew(replica: Repository) -> tuple[Oid, int]:
     """The tip, merged from its heads over what is kept, and how many folds had to be made."""
-    draft = Draft(replica.store)
-    made = Counting(replica.backend, draft)
-    heads = replica.refs.branch("main").oids
-    tip = canonical_merge(draft, replica.history, heads, virtual_bases=made)
-    made.save(replica.store.has)
+    draft = Draft(replica._replica.store)
+    made = Counting(replica._replica.backend, draft)
+    heads = replica._replica.refs.branch("main").oids
+    tip = canonical_merge(draft, replica._replica.history, heads, virtual_bases=made)
+    made.save(replica._replica.store.has)
     return tip, made.folds
 
 
 def needs_bases(replica: Repository) -> bool:
-    content = replica.backend.read(KEY)
+    content = replica._replica.backend.read(KEY)
     try:
-        replica.backend.delete(KEY)
+        replica._replica.backend.delete(KEY)
         return made_anew(replica)[1] > 1
     finally:
-        replica.backend.delete(KEY)
+        replica._replica.backend.delete(KEY)
         if content is not None:
-            replica.backend.swap(KEY, expected=None, new=content)
+            replica._replica.backend.swap(KEY, expected=None, new=content)
 
 
 def test_a_merge_takes_what_earlier_ones_made(busy: list[Repository]) -> None:
@@ -71,7 +71,7 @@ def test_a_merge_takes_what_earlier_ones_made(busy: list[Repository]) -> None:
 
 def test_replicas_with_and_without_them_agree(busy: list[Repository]) -> None:
     for replica in busy[::2]:
-        replica.backend.delete(KEY)
+        replica._replica.backend.delete(KEY)
     settle(busy)
     assert len(set(tips(busy))) == 1
     assert_whole(busy)
@@ -81,7 +81,7 @@ def test_replicas_with_and_without_them_agree(busy: list[Repository]) -> None:
 def test_what_cannot_be_believed_is_made_anew(busy: list[Repository], harm: str) -> None:
     replica = next(filter(needs_bases, busy))
     made_anew(replica)
-    content = replica.backend.read(KEY)
+    content = replica._replica.backend.read(KEY)
     assert content is not None
     engine, *rest = checked(MAGIC, content)
     assert engine == ENGINE
@@ -90,7 +90,7 @@ def test_what_cannot_be_believed_is_made_anew(busy: list[Repository], harm: str)
         "of another engine": with_checksum(MAGIC, (ENGINE + 1, *rest)),
         "of another format": with_checksum(b"pyvcsVB\x00", (ENGINE, *rest)),
     }[harm]
-    replica.backend.swap(KEY, expected=content, new=bad)
+    replica._replica.backend.swap(KEY, expected=content, new=bad)
     tip, folds = made_anew(replica)
     assert tip == replica.tip()
     assert folds > 0
@@ -100,25 +100,27 @@ def test_what_cannot_be_believed_is_made_anew(busy: list[Repository], harm: str)
 def test_objects_that_a_gc_has_pruned_are_not_missed(busy: list[Repository]) -> None:
     replica = next(filter(needs_bases, busy))
     made_anew(replica)
-    collect(replica, prune=True)
+    collect(replica._replica, prune=True)
     assert made_anew(replica)[0] == replica.tip()
 
 
 def test_there_is_a_bound_and_the_oldest_go_first(busy: list[Repository]) -> None:
     replica = next(filter(needs_bases, busy))
-    heads = replica.refs.branch("main").oids
-    replica.backend.delete(KEY)
+    heads = replica._replica.refs.branch("main").oids
+    replica._replica.backend.delete(KEY)
     made_anew(replica)
-    before = replica.backend.read(KEY)
+    before = replica._replica.backend.read(KEY)
     assert before is not None
-    replica.backend.delete(KEY)
+    replica._replica.backend.delete(KEY)
     all_kept, all_lengths = checked(MAGIC, before)[1:3]
     bound = sum(all_lengths.values()) // 2
-    draft = Draft(replica.store)
-    made = VirtualBaseCache(replica.backend, draft, max_bytes=bound)
-    assert canonical_merge(draft, replica.history, heads, virtual_bases=made) == replica.tip()
-    made.save(replica.store.has)
-    content = replica.backend.read(KEY)
+    draft = Draft(replica._replica.store)
+    made = VirtualBaseCache(replica._replica.backend, draft, max_bytes=bound)
+    assert (
+        canonical_merge(draft, replica._replica.history, heads, virtual_bases=made) == replica.tip()
+    )
+    made.save(replica._replica.store.has)
+    content = replica._replica.backend.read(KEY)
     assert content is not None
     _, kept, lengths, _ = checked(MAGIC, content)
     assert 0 < sum(lengths.values()) <= bound

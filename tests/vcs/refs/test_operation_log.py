@@ -11,8 +11,8 @@ import pytest
 from people import ADA, commit, files_in, new_repository
 
 from pyvcs.objects.errors import Corrupt, NotFound, Refused
-from pyvcs.porcelain.fsck import check
-from pyvcs.porcelain.gc import collect
+from pyvcs.operations.fsck import check
+from pyvcs.operations.gc import collect
 from pyvcs.refs.ref_codec import add_checksum, encode_refs, remove_checksum
 from pyvcs.refs.ref_store import LOG_KEY
 from pyvcs.repository import Repository
@@ -31,7 +31,7 @@ def reopened(folder: Path) -> Repository:
 def test_each_state_follows_from_the_one_after_it(tmp_path: Path) -> None:
     repository = new_repository(tmp_path)
     oids = [str(commit(repository, {"a": str(number)})) for number in range(3)]
-    newest, *earlier = repository.ref_store.operations()
+    newest, *earlier = repository._replica.ref_store.operations()
     assert [each.number for each in (newest, *earlier)] == [3, 2, 1]
     assert [each.after["tips"]["main"] for each in (newest, *earlier)] == oids[::-1]
     assert [each.before["tips"]["main"] for each in (newest, *earlier)] == [*oids[1::-1], None]
@@ -49,7 +49,7 @@ def test_live_edits_of_a_minute_are_one_operation() -> None:
             board["n"] += 1
             board.flush()
         ends.append(repository.tip())
-    assert [each.number for each in repository.ref_store.operations()] == [3, 2, 1]
+    assert [each.number for each in repository._replica.ref_store.operations()] == [3, 2, 1]
     repository.undo()
     assert repository.tip() == ends[1]
     repository.undo()
@@ -83,7 +83,7 @@ def test_an_operation_in_between_ends_a_run_of_edits() -> None:
     board.flush()
     repository.undo()
     assert repository.tip() == first
-    assert "v1" in repository.refs.tags
+    assert "v1" in repository._replica.refs.tags
 
 
 def test_refs_come_back_with_all_edits_of_a_run(tmp_path: Path) -> None:
@@ -93,10 +93,10 @@ def test_refs_come_back_with_all_edits_of_a_run(tmp_path: Path) -> None:
     for _ in range(10):
         board["n"] += 1
         board.flush()
-    refs = repository.refs
+    refs = repository._replica.refs
     (tmp_path / ".pyvcs" / "refs").unlink()
-    reopened(tmp_path).ref_store.repair()
-    assert reopened(tmp_path).refs == refs
+    reopened(tmp_path)._replica.ref_store.repair()
+    assert reopened(tmp_path)._replica.refs == refs
 
 
 def test_a_log_that_was_lost_begins_anew(tmp_path: Path) -> None:
@@ -105,13 +105,13 @@ def test_a_log_that_was_lost_begins_anew(tmp_path: Path) -> None:
     second = commit(repository, {"a": "2"})
     log_file(tmp_path).unlink()
     repository = reopened(tmp_path)
-    assert list(repository.ref_store.operations()) == []
+    assert list(repository._replica.ref_store.operations()) == []
     with pytest.raises(Refused, match="no operation to undo"):
         repository.undo()
     with pytest.raises(NotFound, match="no operation 1"):
         repository.restore_operation(1)
     third = commit(repository, {"a": "3"})
-    assert [each.number for each in repository.ref_store.operations()] == [1]
+    assert [each.number for each in repository._replica.ref_store.operations()] == [1]
     repository.undo()
     assert repository.tip() == second
     repository.redo()
@@ -128,11 +128,11 @@ def test_refs_from_a_backup_lose_no_later_operation(tmp_path: Path) -> None:
     commit(repository, {"a": "2"})
     newest = commit(repository, {"a": "3"})
     refs.write_bytes(backup)
-    assert [problem.kind for problem in check(reopened(tmp_path)).problems] == ["refs"]
+    assert [problem.kind for problem in check(reopened(tmp_path)._replica).problems] == ["refs"]
     commit(reopened(tmp_path), {"b": "after the restore"})
     repository = reopened(tmp_path)
-    assert check(repository).is_clean
-    assert [each.number for each in repository.ref_store.operations()] == [4, 3, 2, 1]
+    assert check(repository._replica).is_clean
+    assert [each.number for each in repository._replica.ref_store.operations()] == [4, 3, 2, 1]
     repository.restore_operation(3)
     assert repository.tip() == newest
 
@@ -144,27 +144,29 @@ def test_a_repair_restores_the_newest_refs(tmp_path: Path) -> None:
         commit(repository, {"a": str(number)})
     newest = refs.read_bytes()
     refs.write_bytes(backup)
-    assert reopened(tmp_path).ref_store.repair()
+    assert reopened(tmp_path)._replica.ref_store.repair()
     assert refs.read_bytes() == newest
-    assert not reopened(tmp_path).ref_store.repair()
+    assert not reopened(tmp_path)._replica.ref_store.repair()
 
 
 def test_a_clock_before_1970_leaves_a_readable_log() -> None:
     repository = Repository.in_memory(now_ms=lambda: -86_400_000)
     repository.commit("at night", changes={"a": b"1"}, author=ADA)
-    assert [each.milliseconds for each in repository.ref_store.operations()] == [-86_400_000]
+    assert [each.milliseconds for each in repository._replica.ref_store.operations()] == [
+        -86_400_000
+    ]
 
 
 def test_a_log_that_was_cut_is_told_and_nothing_moves(tmp_path: Path) -> None:
     repository = new_repository(tmp_path)
     first = commit(repository, {"a": "1"})
-    size = repository.refs.log_bytes
+    size = repository._replica.refs.log_bytes
     log_file(tmp_path).write_bytes(log_file(tmp_path).read_bytes()[: size - 1])
     repository = reopened(tmp_path)
     for act in (
         lambda: commit(repository, {"a": "2"}),
         repository.undo,
-        lambda: list(repository.ref_store.operations()),
+        lambda: list(repository._replica.ref_store.operations()),
     ):
         with pytest.raises(Corrupt, match="`operations`") as caught:
             act()
@@ -189,18 +191,18 @@ WRONG: list[Any] = [
 def test_a_line_that_is_damaged_is_told(tmp_path: Path, wrong: dict[str, Any] | bytes) -> None:
     repository = new_repository(tmp_path)
     commit(repository, {"a": "1"})
-    content = remove_checksum(log_file(tmp_path).read_bytes()[: repository.refs.log_bytes])
+    content = remove_checksum(log_file(tmp_path).read_bytes()[: repository._replica.refs.log_bytes])
     line = (
         wrong if isinstance(wrong, bytes) else json.dumps({**json.loads(content), **wrong}).encode()
     )
     log_file(tmp_path).write_bytes(add_checksum(line + b"\n"))
-    refs = replace(repository.refs, log_bytes=log_file(tmp_path).stat().st_size)
+    refs = replace(repository._replica.refs, log_bytes=log_file(tmp_path).stat().st_size)
     (tmp_path / ".pyvcs" / "refs").write_bytes(encode_refs(refs))
     repository = reopened(tmp_path)
     for act in (
         repository.undo,
         lambda: repository.restore_operation(0),
-        lambda: collect(repository, prune=True),
+        lambda: collect(repository._replica, prune=True),
     ):
         with pytest.raises(Corrupt, match="operations") as caught:
             act()

@@ -13,11 +13,11 @@ from people import ADA
 from pyvcs import Repository
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.oid import Oid
-from pyvcs.plumbing.update_refs import merge_branch
+from pyvcs.operations.heads import merge_branch
 from pyvcs.refs.ref import Position, Ref
 from pyvcs.refs.ref_codec import decode_refs, encode_refs, remove_checksum
 from pyvcs.refs.ref_store import LOG_KEY, RefStore
-from pyvcs.storage.location import FORMAT, REFS_KEY
+from pyvcs.state.location import FORMAT, REFS_KEY
 
 
 def test_the_examples_of_refs_and_of_the_log_belong_together() -> None:
@@ -67,9 +67,9 @@ def test_the_rows_on_joining_are_what_a_join_gives() -> None:
         (start.moved([b]), start.moved([c]), tuple(sorted([b, c]))),
     ]
     for here, there, heads in rows:
-        assert merge_branch(replica, here, there).oids == heads
-        assert merge_branch(replica, there, here).oids == heads
-    assert merge_branch(replica, start, again).heads == {a: 1}
+        assert merge_branch(replica._replica, here, there).oids == heads
+        assert merge_branch(replica._replica, there, here).oids == heads
+    assert merge_branch(replica._replica, start, again).heads == {a: 1}
 
 
 def test_the_format_of_a_repository_is_the_line_on_the_page() -> None:
@@ -80,7 +80,7 @@ def test_every_file_of_a_repository_is_on_the_page(tmp_path: Path) -> None:
     repository = Repository.init(str(tmp_path))
     (tmp_path / "a").write_text("content")
     repository.commit("m", author=ADA)
-    repository.config.set("user.name", "Ada")
+    repository._replica.config.set("user.name", "Ada")
     files = {path.relative_to(tmp_path / ".pyvcs") for path in tmp_path.glob(".pyvcs/**/*.*")}
     files |= {path.relative_to(tmp_path / ".pyvcs") for path in tmp_path.glob(".pyvcs/*")}
     rows = set(re.findall(r"^\| `([^`]+)` \|", format_page("repository.md"), re.MULTILINE))

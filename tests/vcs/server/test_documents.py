@@ -145,7 +145,7 @@ def test_a_conflict_is_settled_for_all(ada: httpx.Client) -> None:
 
 
 def test_the_server_shows_a_suggestion_and_never_accepts_it(repository: Repository) -> None:
-    repository.config.set("merge.accept", "words")
+    repository._replica.config.set("merge.accept", "words")
     with Server(root_of(repository)) as server, client_of(server, new_token(repository)) as ada:
         seen = edit(ada, "1", read(ada)["rev"], replace("/title", "Old north Dock"))["rev"]
         edit(ada, "2", seen, replace("/title", "New north Dock"))
@@ -347,8 +347,8 @@ def test_another_site_cannot_edit(ada: httpx.Client) -> None:
 def test_a_tag_with_a_message_does_not_stop_edits(
     repository: Repository, ada: httpx.Client
 ) -> None:
-    repository.config.set("user.name", "Ada")
-    repository.config.set("user.email", "ada@example.org")
+    repository._replica.config.set("user.name", "Ada")
+    repository._replica.config.set("user.email", "ada@example.org")
     repository.tag("v1", message="the first release")
     operation = {"op": "replace", "path": "/title", "value": "Dock"}
     edit = {"id": "1", "rev": str(repository.tip()), "ops": [operation]}

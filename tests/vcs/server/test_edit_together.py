@@ -15,7 +15,7 @@ from pyvcs.objects.errors import InvalidObject, PyvcsError
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import apply_changes
-from pyvcs.plumbing.update_refs import update_refs, with_heads
+from pyvcs.operations.heads import update_refs, with_heads
 from pyvcs.repository import Repository
 from pyvcs.server.documents import Documents
 from pyvcs.server.edit_together import EditRequest, edit_together
@@ -27,14 +27,14 @@ BOARD = {"title": "Harbour", "cards": [{"id": n, "text": f"card {n}"} for n in r
 @pytest.fixture
 def repository() -> Repository:
     repository = Repository.in_memory()
-    repository.is_server = True
+    repository._replica.is_server = True
     repository.commit("first", changes={"board.json": json.dumps(BOARD).encode()}, author=ADA)
     return repository
 
 
 def send(repository: Repository, *edits: tuple[str, str, Json]) -> list[Any]:
     """Send edits at once: the id, the pointer and the new value of each."""
-    reader, seen = DocumentReader(repository), str(repository.tip())
+    reader, seen = DocumentReader(repository._replica), str(repository.tip())
     documents = Documents(reader, ALL_RIGHTS, "ada")
     bodies: list[Json] = [
         {"id": number, "rev": seen, "ops": [{"op": "replace", "path": pointer, "value": value}]}
@@ -50,8 +50,8 @@ def test_each_page_receives_the_edits_of_the_others(repository: Repository) -> N
         assert [each["value"] for each in response["ops"]] == [
             f"by {m}" for m in range(5) if m != n
         ]
-    assert len(repository.refs.branch("main").heads) == 1
-    assert len(list(repository.ref_store.operations())) == 2
+    assert len(repository._replica.refs.branch("main").heads) == 1
+    assert len(list(repository._replica.ref_store.operations())) == 2
 
 
 def test_an_invalid_edit_does_not_stop_the_others(repository: Repository) -> None:
@@ -62,9 +62,9 @@ def test_an_invalid_edit_does_not_stop_the_others(repository: Repository) -> Non
 
 
 def test_if_all_are_invalid_nothing_is_committed(repository: Repository) -> None:
-    before = repository.refs
+    before = repository._replica.refs
     assert all(isinstance(each, PyvcsError) for each in send(repository, ("1", "/a/b", 1)))
-    assert repository.refs == before
+    assert repository._replica.refs == before
 
 
 def test_an_edit_sent_twice_at_once_has_one_effect(repository: Repository) -> None:
@@ -81,18 +81,25 @@ def test_other_edits_with_the_same_id_have_their_effect(repository: Repository) 
 
 def test_an_edit_of_a_version_a_thousand_commits_ago_merges(repository: Repository) -> None:
     seen = repository.resolve("main")
-    tip, first = seen, repository.store.commit(seen)
-    with StoreWriter(repository.store) as writer:
+    tip, first = seen, repository._replica.store.commit(seen)
+    with StoreWriter(repository._replica.store) as writer:
         for number in range(1_000):
             value = {**BOARD, "cards": [{"id": 0, "text": f"edit {number}"}]}
             file = Mode.FILE, writer.put(json.dumps(value).encode())
-            tree = apply_changes(repository.store, writer, first.tree, {b"board.json": file})
+            tree = apply_changes(
+                repository._replica.store, writer, first.tree, {b"board.json": file}
+            )
             clock = replace(first.clock, counter=number + 1)
             tip = writer.put(replace(first, tree=tree, parents=(tip,), clock=clock))
         writer.publish()
-    refs = repository.refs
-    update_refs(repository, refs, with_heads(repository, refs, "main", [tip]), "a thousand edits")
-    reader = DocumentReader(repository)
+    refs = repository._replica.refs
+    update_refs(
+        repository._replica,
+        refs,
+        with_heads(repository._replica, refs, "main", [tip]),
+        "a thousand edits",
+    )
+    reader = DocumentReader(repository._replica)
     patch: Json = {"op": "replace", "path": "/title", "value": "Dock"}
     body: Json = {"id": "1", "rev": str(seen), "ops": [patch]}
     documents = Documents(reader, ALL_RIGHTS, "ada")

@@ -12,7 +12,7 @@ from hypothesis import HealthCheck, given, settings
 from people import ADA, new_repository, root_of
 from servers import Server, new_token
 
-from pyvcs.porcelain.fsck import check
+from pyvcs.operations.fsck import check
 from pyvcs.repository import Repository
 
 schemathesis = pytest.importorskip("schemathesis")
@@ -43,7 +43,7 @@ def repository(tmp_path_factory: pytest.TempPathFactory) -> Repository:
 def server(repository: Repository) -> Iterator[tuple[str, dict[str, str]]]:
     with Server(root_of(repository), "--max-rate", "1000000") as server:
         yield server.url.rstrip("/"), {"Authorization": f"Bearer {new_token(repository)}"}
-    assert check(Repository.open(root_of(repository))).is_clean
+    assert check(Repository.open(root_of(repository))._replica).is_clean
 
 
 @pytest.mark.parametrize("name", OPERATIONS)

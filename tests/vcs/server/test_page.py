@@ -127,7 +127,7 @@ def test_an_edit_made_offline_merges_and_a_conflict_is_settled_for_all(
         sync_api.expect(page.locator(".conflict")).to_have_count(0, timeout=60_000)
     ada.sees("/title", "Pier")
     assert board_of(repository)["title"] == "Pier"
-    assert repository.store.commit(repository.resolve("main")).conflicts == ()
+    assert repository._replica.store.commit(repository.resolve("main")).conflicts == ()
 
 
 def test_a_suggestion_waits_until_a_person_accepts_it(

@@ -13,7 +13,7 @@ import pytest
 from people import new_repository, root_of
 from servers import Server, new_token
 
-from pyvcs.storage.location import TOKENS_KEY
+from pyvcs.state.location import TOKENS_KEY
 
 on_glibc = pytest.mark.skipif(
     sys.platform != "linux" or not hasattr(ctypes.CDLL(None), "malloc_stats"),

@@ -7,7 +7,7 @@ from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.errors import Corrupt, NotFound, Refused, UnsupportedFormat, Usage
 from pyvcs.server.limits import RateLimit
 from pyvcs.server.tokens import TokenStore
-from pyvcs.storage.location import TOKENS_KEY
+from pyvcs.state.location import TOKENS_KEY
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS, READ_ONLY, Rights
 
 

@@ -14,7 +14,7 @@ from waiting import wait_until
 
 from pyvcs.cli.main import run
 from pyvcs.objects.errors import Corrupt
-from pyvcs.porcelain.gc import collect
+from pyvcs.operations.gc import collect
 from pyvcs.repository import Repository
 from pyvcs.sync.transports.bucket_index import decode_index
 
@@ -74,7 +74,7 @@ def test_every_file_can_be_read_edited_and_passed_on(
 def test_files_that_a_repack_moved_are_found(server: StorageServer, ada: Repository) -> None:
     opened = Repository.open(server.address())
     ada.commit("edit", changes={"07": FILES["07"][1:]}, author=ADA)
-    collect(ada)
+    collect(ada._replica)
     ada.sync(server.address(), repack=True)
     wait_until(lambda: opened.tip() == ada.tip(), "the edit")  # it asks twice a second at most
     for _ in range(2):
@@ -89,7 +89,7 @@ def test_a_file_can_be_read_while_another_process_syncs(
 ) -> None:
     first = Repository.open(server.address())
     assert first.tip() == ada.tip()
-    with first.locked("sync"):
+    with first._replica.locked("sync"):
         assert Repository.open(server.address()).read("HEAD", "07") == FILES["07"]
 
 

@@ -162,7 +162,7 @@ def test_paths_of_a_command_there_start_here(
 
 
 def test_of_two_servers_any_can_die(machines: Machines, server: StorageServer) -> None:
-    tokens = TokenStore(machines.open("one").backend)
+    tokens = TokenStore(machines.open("one")._replica.backend)
     token = tokens.add("ada", ALL_RIGHTS, now_ms=0)[1]
     team = Team(2)
     with Server(server.address()) as first:
@@ -178,7 +178,7 @@ def test_of_two_servers_any_can_die(machines: Machines, server: StorageServer) -
 
 
 def test_a_server_without_its_storage_says_so(machines: Machines, server: StorageServer) -> None:
-    token = TokenStore(machines.open("one").backend).add("ada", ALL_RIGHTS, now_ms=0)[1]
+    token = TokenStore(machines.open("one")._replica.backend).add("ada", ALL_RIGHTS, now_ms=0)[1]
     team = Team(1)
     with Server(server.address()) as serving:
         server.fault = lambda request: request.fail(403, "AccessDenied")

@@ -18,8 +18,8 @@ from transport_contract import Exchange, ExchangeContract
 
 from pyvcs.cli.main import run
 from pyvcs.objects.errors import Corrupt, NotARepository, ObjectMissing, Refused
-from pyvcs.plumbing.remotes import add_remote
-from pyvcs.porcelain.branch import delete_branch
+from pyvcs.operations.branch import delete_branch
+from pyvcs.operations.remotes import add_remote
 from pyvcs.repository import Repository
 from pyvcs.sync.bucket_sync import prepare_bucket
 from pyvcs.sync.bundle import commits_since
@@ -70,7 +70,7 @@ class TestService(ExchangeContract):
 def test_a_sync_needs_few_requests(server: StorageServer) -> None:
     team = Team(2)
     ada, bob = team.replicas
-    prepare_bucket(ada, server.address())
+    prepare_bucket(ada._replica, server.address())
     team.commit(0, {"a": b"1"})
     assert requests(server, ada) == ["GET index", "PUT parts", "PUT index"]
     assert requests(server, ada) == ["GET index"]
@@ -121,7 +121,7 @@ def test_all_who_write_at_once_are_kept(server: StorageServer) -> None:
 
 def test_a_sync_whose_reply_was_lost_is_done(server: StorageServer) -> None:
     team = Team(2)
-    prepare_bucket(team.replicas[0], server.address())
+    prepare_bucket(team.replicas[0]._replica, server.address())
     team.commit(0, {"a": b"1"})
     lose = lose_next_reply(server)
     server.fault = lambda request: request.key.endswith("index") and lose(request)
@@ -162,7 +162,7 @@ def sync_and_delete_a_branch(team: Team, server: StorageServer) -> None:
     team.commit(0, {"large": os.urandom(5_000_000)})
     ada.sync(server.address())
     ada.switch("main")
-    delete_branch(ada, "large")
+    delete_branch(ada._replica, "large")
 
 
 def test_a_deleted_branch_is_not_downloaded(server: StorageServer) -> None:
@@ -251,7 +251,7 @@ def test_a_repack_stores_similar_versions_together(server: StorageServer) -> Non
 
 def test_a_push_that_was_killed_half_way_continues(server: StorageServer, tmp_path: Path) -> None:
     ada = Repository.init(os.fspath(tmp_path), bare=True)
-    prepare_bucket(ada, server.address())
+    prepare_bucket(ada._replica, server.address())
     files: dict[str, bytes | None] = {f"{n:03}": os.urandom(400_000) for n in range(100)}
     ada.commit("large", changes=files, author=ADA)
     command = [sys.executable, "-m", "pyvcs", "-C", os.fspath(tmp_path), "sync", server.address()]
@@ -281,7 +281,7 @@ def test_a_push_that_was_killed_half_way_continues(server: StorageServer, tmp_pa
 @pytest.mark.parametrize("status", [409, 412])
 def test_a_lost_race_is_run_again(server: StorageServer, status: int) -> None:
     team = Team(2)
-    prepare_bucket(team.replicas[0], server.address())
+    prepare_bucket(team.replicas[0]._replica, server.address())
     for at in (0, 1):
         team.commit(at, {f"{at}": b"1"})
 
@@ -315,8 +315,8 @@ def test_one_prefix_may_be_inside_another(server: StorageServer) -> None:
 def test_copies_with_one_id_lose_nothing(server: StorageServer) -> None:
     team = Team(3)
     for at, replica in enumerate(team.replicas[:2]):
-        replica.backend.append("replica", b"0" * 32 + b"\nmemory\n", at=0)
-        assert replica.id == "0" * 32
+        replica._replica.backend.append("replica", b"0" * 32 + b"\nmemory\n", at=0)
+        assert replica._replica.id == "0" * 32
         team.commit(at, {f"{at}": b"1"})
         replica.sync(server.address(), allow_unrelated=True)
     team.replicas[2].sync(server.address())
@@ -344,7 +344,7 @@ def test_a_damaged_index_is_named_and_stays(server: StorageServer) -> None:
 def test_a_vanished_index_is_written_again(server: StorageServer, tmp_path: Path) -> None:
     ada, bob = (Repository.init(os.fspath(tmp_path / name), bare=True) for name in ("ada", "bob"))
     for replica, name in ((ada, "a"), (bob, "b")):
-        add_remote(replica, "cloud", server.address())
+        add_remote(replica._replica, "cloud", server.address())
         assert replica.sync("cloud").notes == ()
         replica.commit(name, changes={name: b"1"}, author=ADA)
         replica.sync("cloud", allow_unrelated=True)
@@ -391,8 +391,8 @@ def test_the_command_says_what_is_missing(server: StorageServer, tmp_path: Path)
 def test_a_bundle_can_leave_out_what_a_bucket_has(server: StorageServer, tmp_path: Path) -> None:
     ada = Repository.init(os.fspath(tmp_path / "ada"), bare=True)
     first = ada.commit("first", changes={"a": b"1"}, author=ADA)
-    add_remote(ada, "cloud", server.address())
-    assert commits_since(ada, ["cloud"]) == set()
+    add_remote(ada._replica, "cloud", server.address())
+    assert commits_since(ada._replica, ["cloud"]) == set()
     ada.sync("cloud")
     ada.commit("second", changes={"a": b"2"}, author=ADA)
-    assert commits_since(ada, ["cloud"]) == {first}
+    assert commits_since(ada._replica, ["cloud"]) == {first}

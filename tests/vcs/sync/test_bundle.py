@@ -24,8 +24,8 @@ from pyvcs.objects.errors import (
     UnsupportedFormat,
     WouldOverwrite,
 )
-from pyvcs.plumbing.remotes import add_remote
-from pyvcs.porcelain.branch import create_branch
+from pyvcs.operations.branch import create_branch
+from pyvcs.operations.remotes import add_remote
 from pyvcs.repository import Repository
 from pyvcs.sync.bundle import verify_bundle
 from pyvcs.sync.transports.bundle import MAGIC, Bundle, decode_header, encode_header
@@ -39,7 +39,7 @@ def ada(tmp_path: Path) -> Repository:
     commit(made, {"a": "1\n", "d/b": "2\n"}, "first")
     made.tag("v1")
     commit(made, {"a": "2\n"}, "second")
-    create_branch(made, "topic")
+    create_branch(made._replica, "topic")
     commit(made, {"d/b": "3\n"}, "third")
     return made
 
@@ -78,12 +78,15 @@ def test_a_bundle_replaces_a_bundle_and_no_other_file(tmp_path: Path, ada: Repos
     assert (tmp_path / "notes").read_text() == "my only copy"
     for _ in range(2):
         ada.bundle(os.fspath(tmp_path / "backup"))
-    assert verify_bundle(Bundle.open(os.fspath(tmp_path / "backup")), ada).objects
+    assert verify_bundle(Bundle.open(os.fspath(tmp_path / "backup")), ada._replica).objects
 
 
 def test_a_clone_of_a_bundle_is_a_clone(tmp_path: Path, ada: Repository) -> None:
     bob = Repository.clone(bundle_of(ada), os.fspath(tmp_path / "bob"))
-    assert (bob.refs.tips, bob.refs.tags) == (ada.refs.tips, ada.refs.tags)
+    assert (bob._replica.refs.tips, bob._replica.refs.tags) == (
+        ada._replica.refs.tips,
+        ada._replica.refs.tags,
+    )
     assert files_in(tmp_path / "bob") == files_in(tmp_path / "ada")
     assert_whole([bob])
     commit(bob, {"b": "1"})
@@ -102,7 +105,7 @@ def test_a_bundle_since_a_commit_brings_only_what_is_new(ada: Repository) -> Non
     assert os.path.getsize(path) < 5000 < os.path.getsize(before)
     bundle = Bundle.open(path)
     assert bundle.header.prerequisites == (ada.resolve("HEAD~1"),)
-    assert verify_bundle(bundle, ada).objects == 3  # a blob, a tree, a commit
+    assert verify_bundle(bundle, ada._replica).objects == 3  # a blob, a tree, a commit
     with pytest.raises(Refused, match=str(ada.resolve("HEAD~1"))):
         bob.apply_bundle(path)
     assert bob.tip() == old
@@ -116,7 +119,7 @@ def test_old_tags_bring_no_history_along(ada: Repository) -> None:
     ada.tag("old", "HEAD~2")
     path = bundle_of(ada, since=("HEAD",))
     bundle = Bundle.open(path)
-    assert verify_bundle(bundle, ada).objects == 0
+    assert verify_bundle(bundle, ada._replica).objects == 0
     assert set(bundle.header.prerequisites) == {
         ada.resolve(name) for name in ("main", "topic", "old")
     }
@@ -128,14 +131,14 @@ def test_old_tags_bring_no_history_along(ada: Repository) -> None:
 
 def test_since_a_remote_leaves_out_what_that_has(tmp_path: Path, ada: Repository) -> None:
     bob = clone_of(ada, "bob")
-    add_remote(ada, "bob", "../bob")
+    add_remote(ada._replica, "bob", "../bob")
     stick = Folder.make(os.fspath(tmp_path / "stick")).root
     ada.sync(os.fspath(stick))
-    add_remote(ada, "stick", os.fspath(stick))
+    add_remote(ada._replica, "stick", os.fspath(stick))
     commit(ada, {"a": "9\n"})
     for name in ("bob", "stick"):
         path = bundle_of(ada, since=(name,))
-        assert verify_bundle(Bundle.open(path), ada).objects == 3
+        assert verify_bundle(Bundle.open(path), ada._replica).objects == 3
     bob.apply_bundle(path)
     assert bob.tip() == ada.tip()
 
@@ -144,14 +147,14 @@ def test_since_a_remote_that_is_away_counts_from_the_last_sync(
     tmp_path: Path, ada: Repository
 ) -> None:
     bob = clone_of(ada, "bob")
-    add_remote(ada, "bob", "../bob")
-    add_remote(ada, "nobody", "../nobody")
+    add_remote(ada._replica, "bob", "../bob")
+    add_remote(ada._replica, "nobody", "../nobody")
     commit(ada, {"a": "8\n"})
     ada.sync("bob")
     commit(ada, {"a": "9\n"})
     (tmp_path / "bob").rename(tmp_path / "on a journey")
     path = bundle_of(ada, since=("bob",))
-    assert verify_bundle(Bundle.open(path), ada).objects == 3
+    assert verify_bundle(Bundle.open(path), ada._replica).objects == 3
     with pytest.raises(NotFound, match="no sync with it yet"):
         bundle_of(ada, since=("nobody",))
     bob = Repository.open(os.fspath(tmp_path / "on a journey"))
@@ -174,14 +177,14 @@ def test_a_bundle_cut_off_anywhere_is_refused_and_nothing_is_seen(
 ) -> None:
     content = Path(bundle_of(ada)).read_bytes()
     bob = Repository.in_memory()
-    before = bob.refs
+    before = bob._replica.refs
     path = tmp_path / "cut.bundle"
     for length in [*range(0, len(content), 97), len(content) - 1]:
         path.write_bytes(content[:length])
         with pytest.raises(PyvcsError):
             bob.apply_bundle(os.fspath(path))
-    assert bob.refs == before
-    assert list(bob.store.oids()) == []
+    assert bob._replica.refs == before
+    assert list(bob._replica.store.oids()) == []
     path.write_bytes(content)
     bob.apply_bundle(os.fspath(path))
     assert bob.tip() == ada.tip()
@@ -193,10 +196,10 @@ def test_a_bundle_that_is_cut_while_it_is_read_is_refused(tmp_path: Path) -> Non
         commit(ada, {f"{number}": os.urandom(500_000)})
     path = bundle_of(ada)
     size = os.path.getsize(path)
-    eve.progress = lambda *_: os.truncate(path, size // 3)
+    eve._replica.progress = lambda *_: os.truncate(path, size // 3)
     with pytest.raises(Corrupt, match="damaged or incomplete"):
         eve.apply_bundle(path)
-    assert eve.refs.tips == {}
+    assert eve._replica.refs.tips == {}
 
 
 def test_a_changed_byte_never_changes_what_is_taken_in(tmp_path: Path, ada: Repository) -> None:
@@ -211,9 +214,9 @@ def test_a_changed_byte_never_changes_what_is_taken_in(tmp_path: Path, ada: Repo
             bob.apply_bundle(os.fspath(path))
         except PyvcsError:
             refused += 1
-            assert bob.refs.tips == {}
+            assert bob._replica.refs.tips == {}
         else:
-            assert bob.refs.tips == ada.refs.tips
+            assert bob._replica.refs.tips == ada._replica.refs.tips
             assert_whole([bob])
     assert refused > len(content) // 53 // 2
 
@@ -227,8 +230,8 @@ def test_a_bundle_that_lacks_an_object_is_refused_by_name(tmp_path: Path, ada: R
     with pytest.raises(Corrupt, match="incomplete: the other side did not send the object"):
         bob.apply_bundle(os.fspath(path))
     with pytest.raises(Corrupt, match="incomplete"):
-        verify_bundle(Bundle.open(os.fspath(path)), bob)
-    assert list(bob.store.oids()) == []
+        verify_bundle(Bundle.open(os.fspath(path)), bob._replica)
+    assert list(bob._replica.store.oids()) == []
 
 
 def test_what_is_no_bundle_is_refused_in_a_sentence(tmp_path: Path, ada: Repository) -> None:
@@ -263,9 +266,9 @@ def test_only_names_can_be_bundled(ada: Repository) -> None:
 def test_an_empty_repository_can_be_bundled_and_cloned(tmp_path: Path) -> None:
     empty = new_repository(tmp_path / "empty")
     path = bundle_of(empty)
-    assert verify_bundle(Bundle.open(path), empty).objects == 0
+    assert verify_bundle(Bundle.open(path), empty._replica).objects == 0
     bob = Repository.clone(path, os.fspath(tmp_path / "bob"))
-    assert bob.refs.tips == {}
+    assert bob._replica.refs.tips == {}
 
 
 def test_the_commands_of_bundles(tmp_path: Path, ada: Repository) -> None:
@@ -308,5 +311,5 @@ def test_the_example_on_the_page_is_read_and_written(tmp_path: Path) -> None:
     assert decode_header(header, "x") == bundle.header
     assert int(length) == len(header)
     assert len(bundle.header.prerequisites) == 1
-    found = verify_bundle(bundle, Repository.in_memory())
+    found = verify_bundle(bundle, Repository.in_memory()._replica)
     assert found.missing == bundle.header.prerequisites

@@ -36,7 +36,7 @@ def by_bundle(sender: Repository, receiver: Repository, folder: Path) -> None:
 
 WAYS: dict[str, Way] = {
     "path": lambda sender, receiver, _: sender.sync(receiver),
-    "session": lambda sender, receiver, _: run_session(receiver, sender),
+    "session": lambda sender, receiver, _: run_session(receiver._replica, sender._replica),
     "folder": by_folder,
     "bundle": by_bundle,
 }
@@ -48,7 +48,7 @@ def test_a_fast_clock_cuts_nobody_off(tmp_path: Path, way: str, ahead_ms: int) -
     ada = new_repository(tmp_path / "ada")
     commit(ada, {"a": "1"})
     bo = Repository.clone(os.fspath(tmp_path / "ada"), os.fspath(tmp_path / "bo"))
-    ada.now_ms = lambda: wall_clock_ms() + ahead_ms
+    ada._replica.now_ms = lambda: wall_clock_ms() + ahead_ms
     fast = ada.commit("fast", changes={"b": b"1"}, author=ADA)
     ada = Repository.open(os.fspath(tmp_path / "ada"))
     ada.merge()
@@ -69,7 +69,7 @@ def test_after_the_last_clock_of_all_people_go_on_working(
     ada = new_repository(tmp_path / "ada")
     monkeypatch.setattr(ada, "clock_after", lambda _: LAST)
     forged = commit(ada, {"a": "1"})
-    assert ada.store.commit(forged).clock == LAST
+    assert ada._replica.store.commit(forged).clock == LAST
     bo = Repository.clone(os.fspath(tmp_path / "ada"), os.fspath(tmp_path / "bo"))
     made = [commit(bo, {"a": str(number)}) for number in range(2, 5)]
     assert [entry.oid for entry in bo.log()] == [*reversed(made), forged]

@@ -14,8 +14,8 @@ from transport_contract import Exchange, ExchangeContract
 
 from pyvcs.objects.errors import Corrupt, NotARepository, Refused, UnsupportedFormat, Usage
 from pyvcs.objects.store.pack_list import MANY_PACKS
-from pyvcs.porcelain.branch import create_branch
-from pyvcs.porcelain.commit import commit_worktree
+from pyvcs.operations.branch import create_branch
+from pyvcs.operations.commit import commit_worktree
 from pyvcs.repository import Repository
 from pyvcs.sync.report import SyncReport
 from pyvcs.sync.transports.folder import Folder
@@ -98,12 +98,12 @@ def test_a_part_that_has_not_arrived_completely_is_taken_later(
         new.unlink()
     else:
         new.write_bytes(whole[: int(len(whole) * part)])
-    refs = bob.refs
+    refs = bob._replica.refs
     report = bob.sync(os.fspath(stick))
-    assert bob.refs.tips == refs.tips
+    assert bob._replica.refs.tips == refs.tips
     (note,) = report.notes
     assert "have not arrived yet" in note
-    assert ada.id in note
+    assert ada._replica.id in note
     new.write_bytes(whole)
     assert bob.sync(os.fspath(stick)).notes == ()
     assert bob.tip() == ada.tip()
@@ -135,13 +135,13 @@ def test_a_damaged_part_is_refused_by_name_and_its_owner_heals_it(
 def test_copies_that_tools_make_of_files_are_left_alone(tmp_path: Path, stick: Path) -> None:
     ada = replica_in(tmp_path / "ada", stick, {"a": "1"})
     through(stick, ada)
-    heads = stick / "heads" / f"{ada.id}.json"
+    heads = stick / "heads" / f"{ada._replica.id}.json"
     part = parts(stick)[0]
     for copy in [
-        heads.with_name(f"{ada.id} (1).json"),
-        heads.with_name(f"{ada.id}.sync-conflict-20260101-000000-ABCDEFG.json"),
-        heads.with_name(f"{ada.id} (Ada's conflicted copy 2026-01-01).json"),
-        heads.with_name(f"~{ada.id}.json"),
+        heads.with_name(f"{ada._replica.id} (1).json"),
+        heads.with_name(f"{ada._replica.id}.sync-conflict-20260101-000000-ABCDEFG.json"),
+        heads.with_name(f"{ada._replica.id} (Ada's conflicted copy 2026-01-01).json"),
+        heads.with_name(f"~{ada._replica.id}.json"),
         part.with_name(f"{part.name}.sync-conflict-20260101-000000-ABCDEFG"),
         part.with_name(f"{part.name} (1)"),
         stick / ".stfolder",
@@ -181,17 +181,17 @@ def test_copies_with_one_id_get_heads_files_of_their_own(tmp_path: Path, stick: 
     ada = replica_in(tmp_path / "ada", stick, {"a": "1"})
     through(stick, ada)
     copy = Repository.clone(os.fspath(tmp_path / "ada"), os.fspath(tmp_path / "copy"))
-    copy.__dict__["id"] = ada.id  # as in a container of the same image
+    copy.__dict__["id"] = ada._replica.id  # as in a container of the same image
     ours, theirs = commit(ada, {"b": "1"}), commit(copy, {"c": "1"})
     through(stick, ada, copy, ada)
-    assert copy.id != ada.id
+    assert copy._replica.id != ada._replica.id
     assert set(ada.heads()) == {ours, theirs} == set(copy.heads())
 
 
 def test_a_changed_byte_in_a_heads_file_is_seen(tmp_path: Path, stick: Path) -> None:
     ada = replica_in(tmp_path / "ada", stick, {"a": "1"})
     through(stick, ada)
-    path = stick / "heads" / f"{ada.id}.json"
+    path = stick / "heads" / f"{ada._replica.id}.json"
     content = path.read_bytes()
     bob = new_repository(tmp_path / "bob")
     digit = content.index(b'"heads"') + 20
@@ -202,8 +202,8 @@ def test_a_changed_byte_in_a_heads_file_is_seen(tmp_path: Path, stick: Path) -> 
     ):
         path.write_bytes(wrong)
         assert len(bob.sync(os.fspath(stick), push=False).notes) == 1
-        assert bob.refs.tips == {}
-        with pytest.raises(Corrupt, match=f"heads/{ada.id}.json|bad name"):
+        assert bob._replica.refs.tips == {}
+        with pytest.raises(Corrupt, match=f"heads/{ada._replica.id}.json|bad name"):
             Repository.clone(os.fspath(stick), os.fspath(tmp_path / "clone"))
     assert encode_heads(decode_heads(content, "x")) == content
     path.write_bytes(content)
@@ -228,7 +228,7 @@ def test_a_forged_heads_file_removes_nothing(tmp_path: Path, stick: Path, forged
     victims = [stick.parent / "victim", stick / "parts" / f"{'a' * 32}-{'b' * 16}"]
     for victim in victims:
         victim.write_bytes(b"dear to somebody")
-    path = stick / "heads" / f"{ada.id}.json"
+    path = stick / "heads" / f"{ada._replica.id}.json"
     document = {**json.loads(path.read_bytes()), "parts": forged}
     del document["check"]
     path.write_bytes(document_with_check(document))
@@ -239,7 +239,7 @@ def test_a_forged_heads_file_removes_nothing(tmp_path: Path, stick: Path, forged
 
 def test_many_parts_become_one_and_nothing_is_missed(tmp_path: Path, stick: Path) -> None:
     ada, bob = (replica_in(tmp_path / name, stick, {name: "1"}) for name in ("ada", "bob"))
-    create_branch(ada, "topic")
+    create_branch(ada._replica, "topic")
     for number in range(5):
         commit(ada, {"a": f"{number}"})
         through(stick, ada)
@@ -254,7 +254,7 @@ def test_many_parts_become_one_and_nothing_is_missed(tmp_path: Path, stick: Path
         assert theirs < set(parts(stick))
         assert len(parts_of(stick, ada)) == 1
         clone = Repository.clone(os.fspath(stick), os.fspath(tmp_path / f"clone{_}"))
-        assert clone.refs.tips == ada.refs.tips
+        assert clone._replica.refs.tips == ada._replica.refs.tips
         assert_whole([clone])
 
 
@@ -269,9 +269,9 @@ def test_packs_are_merged_while_many_parts_arrive(tmp_path: Path, stick: Path) -
 
     def count(_what: str, _done: int) -> None:
         nonlocal most
-        most = max(most, len(bob.store.packs))
+        most = max(most, len(bob._replica.store.packs))
 
-    bob.progress = count
+    bob._replica.progress = count
     through(stick, bob)
     assert bob.tip() == ada.tip()
     assert 0 < most <= MANY_PACKS
@@ -285,9 +285,9 @@ def test_a_part_that_no_heads_file_lists_is_removed_once_it_is_old(
 ) -> None:
     """As a process leaves one that was killed between its part and its heads file."""
     ada, bob = (replica_in(tmp_path / name, stick, {name: "1"}) for name in ("ada", "bob"))
-    told, before = (stick / "heads" / f"{ada.id}.json").read_bytes(), set(parts(stick))
+    told, before = (stick / "heads" / f"{ada._replica.id}.json").read_bytes(), set(parts(stick))
     through(stick, ada)
-    (stick / "heads" / f"{ada.id}.json").write_bytes(told)
+    (stick / "heads" / f"{ada._replica.id}.json").write_bytes(told)
     (left,) = set(parts(stick)) - before
     through(stick, ada)
     assert left.exists(), "it may be on its way"
@@ -311,7 +311,7 @@ def test_the_repository_is_free_while_a_part_is_written(tmp_path: Path, stick: P
         if what.startswith("sending") and not made:
             made.append(commit(Repository.open(os.fspath(tmp_path / "ada")), {"b": "2"}))
 
-    ada.progress = commit_meanwhile
+    ada._replica.progress = commit_meanwhile
     ada.sync(os.fspath(stick), repack=True)
     assert made
     assert Repository.open(os.fspath(tmp_path / "ada")).tip() == made[0]
@@ -329,11 +329,11 @@ def test_what_goes_out_when_a_lost_part_is_written_anew_is_told_and_counts_as_sh
     assert [move.heads for move in report.pushed.moved] == [(news,)]
     assert report.pushed.commits == 3, "the folder had none of them"
     with pytest.raises(Refused, match="already synced"):
-        commit_worktree(ada, "other words", amend=True)
+        commit_worktree(ada._replica, "other words", amend=True)
 
 
 def parts_of(stick: Path, replica: Repository) -> list[str]:
-    content = (stick / "heads" / f"{replica.id}.json").read_bytes()
+    content = (stick / "heads" / f"{replica._replica.id}.json").read_bytes()
     return sorted(part.name for part in decode_heads(content, "x").parts)
 
 
@@ -359,7 +359,7 @@ def test_edits_are_carried_and_a_branch_is_found(tmp_path: Path, stick: Path) ->
     commit(ada, {"a": "1\n2\n3\n4\n5\n"})
     through(stick, ada)
     bob = Repository.clone(os.fspath(stick), os.fspath(tmp_path / "bob"))
-    assert bob.refs.position.branch == "trunk"
+    assert bob._replica.refs.position.branch == "trunk"
     commit(ada, {"a": "one\n2\n3\n4\n5\n"})
     write(tmp_path / "bob", {"a": "1\n2\n3\n4\nfive\n"})
     through(stick, ada)

@@ -32,7 +32,7 @@ GROUP_SECRET = "gossip.token"
 
 
 def peers_of(repository: Repository) -> list[str]:
-    return [peer.address for peer in PeerStore(repository.backend).read().live()]
+    return [peer.address for peer in PeerStore(repository._replica.backend).read().live()]
 
 
 def opener(repository: Repository) -> partial[Replica]:
@@ -41,8 +41,8 @@ def opener(repository: Repository) -> partial[Replica]:
 
 def test_lists_of_peers_travel_with_a_sync(tmp_path: Path) -> None:
     ada, bob = new_repository(tmp_path / "ada"), new_repository(tmp_path / "bob")
-    add_peer(ada, "https://a.example/")
-    add_peer(bob, "https://b.example/")
+    add_peer(ada._replica, "https://a.example/")
+    add_peer(bob._replica, "https://b.example/")
     ada.sync(bob)
     assert peers_of(ada) == peers_of(bob) == ["https://a.example/", "https://b.example/"]
     removed = Terminal(tmp_path / "bob").run("peers", "remove", "https://a.example/")
@@ -55,20 +55,20 @@ def test_lists_of_peers_travel_with_a_sync(tmp_path: Path) -> None:
 def test_a_secret_never_gets_into_the_shared_list(login: str, tmp_path: Path) -> None:
     ada = new_repository(tmp_path)
     with pytest.raises(Usage, match=r"address of b\.example:8080 contains a secret"):
-        add_peer(ada, f"{login}@b.example:8080/notes")
-    add_peer(ada, "ssh://ada@b.example/notes")
+        add_peer(ada._replica, f"{login}@b.example:8080/notes")
+    add_peer(ada._replica, "ssh://ada@b.example/notes")
     assert peers_of(ada) == ["ssh://ada@b.example/notes"]
 
 
 def test_only_news_of_peers_travel(tmp_path: Path) -> None:
     ada, bob = new_repository(tmp_path / "ada"), new_repository(tmp_path / "bob")
     for number in range(100):
-        add_peer(ada, f"https://{number**9}.example/")
+        add_peer(ada._replica, f"https://{number**9}.example/")
     sizes: list[int] = []
 
     for _ in range(3):
-        wire = Wire(bob)
-        Client(ada, wire, SyncOptions()).run()
+        wire = Wire(bob._replica)
+        Client(ada._replica, wire, SyncOptions()).run()
         sizes.append(wire.sent + wire.received)
     assert sizes[0] > 3 * sizes[1]
     assert sizes[1] == sizes[2] < 1_000
@@ -77,8 +77,8 @@ def test_only_news_of_peers_travel(tmp_path: Path) -> None:
 def test_who_may_only_read_tells_and_learns_nothing_of_peers(tmp_path: Path) -> None:
     there, here = new_repository(tmp_path / "there"), new_repository(tmp_path / "here")
     commit(there, {"a": "1"})
-    add_peer(there, "https://there.example/")
-    add_peer(here, "https://here.example/")
+    add_peer(there._replica, "https://there.example/")
+    add_peer(here._replica, "https://here.example/")
     with Server(root_of(there), "--public-read") as server:
         here.sync(server.url, push=False)
     assert here.tip() == there.tip()
@@ -89,7 +89,7 @@ def test_who_may_only_read_tells_and_learns_nothing_of_peers(tmp_path: Path) -> 
 def test_a_peer_that_fails_is_left_alone_and_told_of(tmp_path: Path) -> None:
     here = new_repository(tmp_path / "here")
     address = "http://127.0.0.1:1/"
-    add_peer(here, address)
+    add_peer(here._replica, address)
     gossip = Gossip(opener(here), random.Random(1), every=3600.0)
     meeting = gossip.step()
     assert meeting is not None
@@ -107,16 +107,16 @@ def test_addresses_that_others_told_are_met_only_where_the_settings_allow_it(
     here, other = new_repository(tmp_path / "here"), new_repository(tmp_path / "other")
     inner = ("http://127.0.0.1:1/latest", "http://evil.example/?http://127.0.0.1:1/")
     for address in (*inner, "ssh://evil.example/x", os.fspath(tmp_path / "other")):
-        add_peer(other, address)
+        add_peer(other._replica, address)
     here.sync(other)
     assert len(peers_of(here)) == 4
     assert Gossip(opener(here), random.Random(1)).step() is None
-    here.config.set("gossip.learn", "http://127.0.0.1:*")
+    here._replica.config.set("gossip.learn", "http://127.0.0.1:*")
     assert {met_by(here, seed) for seed in range(8)} == {inner[0]}
-    here.config.set("gossip.learn", "")
-    add_peer(here, inner[0])  # somebody names it here
+    here._replica.config.set("gossip.learn", "")
+    add_peer(here._replica, inner[0])  # somebody names it here
     assert met_by(here, 1) == inner[0]
-    here.config.set("gossip.learn", "ssh://*")
+    here._replica.config.set("gossip.learn", "ssh://*")
     assert met_by(here, 1) == "this repository"
 
 
@@ -159,11 +159,11 @@ def test_what_is_no_pattern_is_refused(text: str) -> None:
 def test_meetings_are_recorded(tmp_path: Path) -> None:
     here, there = new_repository(tmp_path / "here"), new_repository(tmp_path / "there")
     commit(there, {"a": "1"})
-    add_peer(here, os.fspath(tmp_path / "there"))
+    add_peer(here._replica, os.fspath(tmp_path / "there"))
     meeting = Gossip(opener(here), random.Random(1)).step()
     assert meeting is not None
     assert meeting.report is not None
-    record = PeerStore(here.backend).records()[os.fspath(tmp_path / "there")]
+    record = PeerStore(here._replica.backend).records()[os.fspath(tmp_path / "there")]
     assert (record.ahead, record.behind, record.error, record.failures) == (1, 0, "", 0)
     assert record.seen_ms is not None
     assert files_in(tmp_path / "here") == {"a": b"1"}
@@ -182,7 +182,7 @@ def team(tmp_path: Path) -> list[Repository]:
         for number in range(1, 4)
     ]
     for clone in others:
-        clone.config.unset("remote.origin.url")
+        clone._replica.config.unset("remote.origin.url")
     return [first, *others]
 
 
@@ -200,8 +200,8 @@ def test_a_chain_of_servers_keeps_in_step_and_learns_of_all(
     servers: list[Server] = []
     try:
         for repository, port in zip(team, ports, strict=True):
-            repository.config.set(GROUP_SECRET, secret)
-            repository.config.set("gossip.learn", "http://127.0.0.1:*")
+            repository._replica.config.set(GROUP_SECRET, secret)
+            repository._replica.config.set("gossip.learn", "http://127.0.0.1:*")
             before = [servers[-1].url] if servers else []
             options = [word for url in before for word in ("--peer", url)]
             servers.append(
@@ -237,10 +237,10 @@ def test_a_chain_of_servers_keeps_in_step_and_learns_of_all(
 def test_one_secret_lets_a_group_of_peers_meet(team: list[Repository]) -> None:
     secret = "a-secret-of-all-three"
     for repository in team[:3]:
-        repository.config.set(GROUP_SECRET, secret)
+        repository._replica.config.set(GROUP_SECRET, secret)
     with Server(root_of(team[1])) as first, Server(root_of(team[2])) as second:
         for server in (first, second):
-            add_peer(team[0], server.url)
+            add_peer(team[0]._replica, server.url)
         team[0].sync(first.url)  # as by hand
         commit(team[0], {"news": "1"})
         gossip = Gossip(opener(team[0]), random.Random(1))
@@ -250,7 +250,7 @@ def test_one_secret_lets_a_group_of_peers_meet(team: list[Repository]) -> None:
             assert not meeting.error
         with pytest.raises(Refused, match="unknown"):
             team[3].sync(first.url, token=secret[:-1])
-        team[1].config.set(GROUP_SECRET, "short")
+        team[1]._replica.config.set(GROUP_SECRET, "short")
         with pytest.raises(Refused, match="unknown"):  # it could be guessed
             team[3].sync(first.url, token="short")
 
@@ -261,9 +261,9 @@ def test_our_token_is_for_peers_that_somebody_named_here(tmp_path: Path) -> None
     with Server(root_of(there)) as server:
         token = new_token(there)
         named, learned = (new_repository(tmp_path / name) for name in ("named", "learned"))
-        add_peer(named, server.url)
+        add_peer(named._replica, server.url)
         named.sync(learned)
-        learned.config.set("gossip.learn", "http://127.0.0.1:*")
+        learned._replica.config.set("gossip.learn", "http://127.0.0.1:*")
         met = Gossip(opener(named), random.Random(1), token=token).step()
         assert met is not None
         assert met.report is not None

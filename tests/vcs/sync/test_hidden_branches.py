@@ -49,7 +49,9 @@ def ask(there: Repository, *messages: object) -> list[object]:
     hello = Hello(1, 1, ReplicaId("ab" * 16))
     session = Session(Role.CLIENT)
     request = [session.send(each) for each in (hello, *messages, Over())]  # type: ignore[arg-type]
-    answer = Server(Repository.open(os.fspath(root_of(there))), rights=GUEST).answer(request)
+    answer = Server(Repository.open(os.fspath(root_of(there)))._replica, rights=GUEST).answer(
+        request
+    )
     return [event for data in answer for event in session.receive(data)]
 
 
@@ -60,7 +62,9 @@ def push(there: Repository, head: Oid, *blocks: bytes) -> None:
 
 
 def with_parent(there: Repository, plan: Commit) -> None:
-    made = replace(there.store.commit(there.resolve("main")), parents=(there.resolve("plans"),))
+    made = replace(
+        there._replica.store.commit(there.resolve("main")), parents=(there.resolve("plans"),)
+    )
     push(there, codec.oid_of(codec.encode(made)), encode_block(codec.encode(made)))
 
 
@@ -101,9 +105,9 @@ ATTACKS: dict[str, Callable[[Repository, Commit], None]] = {
 
 @pytest.mark.parametrize("attack", ATTACKS)
 def test_a_hidden_object_can_not_be_named(there: Repository, attack: str) -> None:
-    before = there.refs
-    ATTACKS[attack](there, there.store.commit(there.resolve("plans")))
-    assert Repository.open(os.fspath(root_of(there))).refs == before
+    before = there._replica.refs
+    ATTACKS[attack](there, there._replica.store.commit(there.resolve("plans")))
+    assert Repository.open(os.fspath(root_of(there)))._replica.refs == before
 
 
 def test_nobody_learns_whether_a_hidden_commit_exists(there: Repository) -> None:

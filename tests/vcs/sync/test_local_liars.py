@@ -27,7 +27,7 @@ def has_other_bytes(sender: Repository) -> None:
 
 
 def has_a_tree_of_another_form(sender: Repository) -> None:
-    (blob,) = put_all(sender.store, [b"out of order"])
+    (blob,) = put_all(sender._replica.store, [b"out of order"])
     body = b"f b\0" + blob + b"f a\0" + blob
     record = codec.header(Kind.TREE, len(body)) + body
     with_tree(sender, packed(sender, codec.oid_of(record), Kind.TREE, record, chunked=False))
@@ -65,7 +65,7 @@ def packed_blob(sender: Repository, content: bytes) -> Oid:
 def has_a_head_that_is_no_commit(sender: Repository) -> None:
     tip = sender.tip()
     assert tip is not None
-    points_to(sender, sender.store.commit(tip).tree)
+    points_to(sender, sender._replica.store.commit(tip).tree)
 
 
 @pytest.mark.parametrize(
@@ -86,19 +86,19 @@ def test_a_lie_is_found_and_nothing_of_it_kept(
 ) -> None:
     here, there = two_replicas({"a": b"2"})
     lie(there)
-    before = here.refs, list(here.store.oids())
+    before = here._replica.refs, list(here._replica.store.oids())
     with pytest.raises(error, match=told):
         here.sync(there, push=False)
-    assert (here.refs, list(here.store.oids())) == before
+    assert (here._replica.refs, list(here._replica.store.oids())) == before
     with pytest.raises(PyvcsError, match=" says: "):
         there.sync(here, pull=False)
-    assert (here.refs, list(here.store.oids())) == before
+    assert (here._replica.refs, list(here._replica.store.oids())) == before
 
 
 def test_a_branch_with_a_missing_file_is_left_out() -> None:
     here, there = two_replicas({"a": b"2"})
     lacks_a_file(there)
-    before = here.refs, list(here.store.oids())
+    before = here._replica.refs, list(here._replica.store.oids())
     assert "lost commits of main" in here.sync(there, push=False).notes[0]
     assert "main could not be sent" in there.sync(here, pull=False).notes[0]
-    assert (here.refs, list(here.store.oids())) == before
+    assert (here._replica.refs, list(here._replica.store.oids())) == before

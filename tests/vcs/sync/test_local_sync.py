@@ -17,10 +17,10 @@ from wires import run_session
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.errors import ObjectsLacking, PyvcsError
-from pyvcs.porcelain.branch import create_branch, delete_branch
-from pyvcs.porcelain.gc import collect
+from pyvcs.operations.branch import create_branch, delete_branch
+from pyvcs.operations.gc import collect
 from pyvcs.refs.ref import Position, Refs
-from pyvcs.replica import BYTES
+from pyvcs.replica import BYTES, Replica
 from pyvcs.repository import Repository
 from pyvcs.sync.client import Client
 from pyvcs.sync.exchange import exchange
@@ -54,11 +54,11 @@ def played(seed: int, sync: Sync) -> list[Repository]:
         replica = team[one]
         act = rng.choice(["edit", "edit", "large", "branch", "delete", "tag"])
         if act == "branch":
-            create_branch(replica, f"b{step}")
+            create_branch(replica._replica, f"b{step}")
         elif act == "delete":
-            create_branch(replica, f"b{step}")
+            create_branch(replica._replica, f"b{step}")
             sync(replica, team[other])
-            delete_branch(replica, f"b{step}")
+            delete_branch(replica._replica, f"b{step}")
         elif act == "tag":
             replica.tag(f"t{step}")
         else:
@@ -75,21 +75,32 @@ def test_only_a_network_is_worth_compressing_against_common_versions() -> None:
     here, there = two_replicas({"data": text})
     here.sync(there)
     there.commit("edit", changes={"data": text + b"more"}, author=ADA)
-    client = Client(here, LocalTransport(there), SyncOptions(push=False), thin=False)
+    client = Client(
+        here._replica, LocalTransport(there._replica), SyncOptions(push=False), thin=False
+    )
     client.run()
     assert client.session.received_bytes > len(text)
     there.commit("edit", changes={"data": text + b"even more"}, author=ADA)
-    assert run_session(here, there).received < len(text) // 10
-    assert here.refs.tips == there.refs.tips
+    assert run_session(here._replica, there._replica).received < len(text) // 10
+    assert here._replica.refs.tips == there._replica.refs.tips
 
 
 @pytest.mark.parametrize("seed", range(6))
 def test_replicas_end_as_after_talks(seed: int) -> None:
-    for disk, wire in zip(played(seed, by_disk), played(seed, run_session), strict=True):
-        assert (disk.refs.branches, disk.refs.tags) == (wire.refs.branches, wire.refs.tags)
-        assert disk.refs.tips == wire.refs.tips
-        assert {oid for oid, _ in disk.store.oids()} == {oid for oid, _ in wire.store.oids()}
-        assert disk.backend.read("shared") == wire.backend.read("shared")
+    for disk, wire in zip(
+        played(seed, by_disk),
+        played(seed, lambda one, other: run_session(one._replica, other._replica)),
+        strict=True,
+    ):
+        assert (disk._replica.refs.branches, disk._replica.refs.tags) == (
+            wire._replica.refs.branches,
+            wire._replica.refs.tags,
+        )
+        assert disk._replica.refs.tips == wire._replica.refs.tips
+        assert {oid for oid, _ in disk._replica.store.oids()} == {
+            oid for oid, _ in wire._replica.store.oids()
+        }
+        assert disk._replica.backend.read("shared") == wire._replica.backend.read("shared")
         assert_whole([disk])
 
 
@@ -107,10 +118,10 @@ def test_packs_of_the_other_end_may_be_merged_meanwhile(tmp_path: Path) -> None:
     def gc(what: str, done: int) -> None:
         del done
         if not calls:
-            collect(Repository.open(os.fspath(tmp_path / "there")), prune=True)
+            collect(Repository.open(os.fspath(tmp_path / "there"))._replica, prune=True)
         calls.append(what)
 
-    here.progress = gc
+    here._replica.progress = gc
     assert here.sync("origin").pulled.commits == 5
     assert len(calls) > 5
     assert_whole([here])
@@ -120,12 +131,12 @@ def test_what_a_gc_takes_away_between_looking_and_publishing_is_missed(tmp_path:
     there, here = new_repository(tmp_path / "there"), new_repository(tmp_path / "here")
     commit(there, {"a": "1"})
     commit(here, {"b": "2"})
-    (blob,) = put_all(here.store, [b"1"])  # no ref of ours needs it
-    tree = there.store.commit(there.heads()[0]).tree
-    with object_receiver(here) as receiver:
-        for block in blocks_from(there.store, [tree], skip=here.store.has):
+    (blob,) = put_all(here._replica.store, [b"1"])  # no ref of ours needs it
+    tree = there._replica.store.commit(there.heads()[0]).tree
+    with object_receiver(here._replica) as receiver:
+        for block in blocks_from(there._replica.store, [tree], skip=here._replica.store.has):
             receiver.add(block)
-        collect(Repository.open(os.fspath(tmp_path / "here")), prune=True)
+        collect(Repository.open(os.fspath(tmp_path / "here"))._replica, prune=True)
         with pytest.raises(ObjectsLacking, match=f"did not send the object {blob}"):
             receiver.check_whole([tree], commits=())
 
@@ -143,7 +154,7 @@ def test_what_is_committed_here_meanwhile_goes_along(tmp_path: Path) -> None:
             other = Repository.open(os.fspath(tmp_path / "here"))
             other.commit("meanwhile", changes=edits.pop(), author=ADA)
 
-    here.progress = edit
+    here._replica.progress = edit
     here.sync("origin")
     there = Repository.open(os.fspath(tmp_path / "there"))
     assert here.tip() == there.tip()
@@ -159,11 +170,11 @@ def test_objects_are_written_after_all_that_they_name() -> None:
         names = {f"{number}/{rng.randbytes(60).hex()}": b"x" for _ in range(1000)}
         changes = {**names, f"{number}/big": rng.randbytes(700_000), "text": b"%d" % number}
         there.commit("many", changes=changes, author=ADA)
-    create_branch(there, "side")
-    assert len(here.store.packs) == 1
+    create_branch(there._replica, "side")
+    assert len(here._replica.store.packs) == 1
     here.sync(there)
-    assert len(here.store.packs) == 2
-    full = FullHistory(here.store, here.history, [*here.heads()])
+    assert len(here._replica.store.packs) == 2
+    full = FullHistory(here._replica.store, here._replica.history, [*here.heads()])
     assert len(list(full.blocks())) > 10
     assert list(full.rest()) == []
     assert_whole([here])
@@ -184,16 +195,16 @@ def test_what_can_only_be_read_can_be_pulled_from() -> None:
     here = Repository.in_memory()
     here.commit("first", changes={"a": b"1"}, author=ADA)
     backend = Sealed()
-    there = Repository(backend, None)
-    there.ref_store.create(Refs(Position("main")))
+    there = Repository(Replica(backend, None))
+    there._replica.ref_store.create(Refs(Position("main")))
     there.sync(here)
     there.commit("second", changes={"a": b"2"}, author=ADA)
-    add_peer(here, "https://here.example")
-    add_peer(there, "https://there.example")
-    there.history.graph.ensure(there.heads()[0])
+    add_peer(here._replica, "https://here.example")
+    add_peer(there._replica, "https://there.example")
+    there._replica.history.graph.ensure(there.heads()[0])
     backend.is_sealed = True
     assert here.sync(there, push=False).pulled.commits == 1
-    assert len(PeerStore(here.backend).read().live()) == 2
+    assert len(PeerStore(here._replica.backend).read().live()) == 2
     here.commit("third", changes={"a": b"3"}, author=ADA)
     with pytest.raises(PyvcsError, match="says: read-only"):
         here.sync(there)
@@ -219,14 +230,14 @@ def test_objects_come_in_blocks_and_an_interrupted_try_is_gone_on_from() -> None
             raise KeyboardInterrupt
 
     def take(progress: Callable[[str, int], None]) -> int:
-        here.progress = progress
-        return exchange(here, there, SyncOptions(push=False), [])[0].commits
+        here._replica.progress = progress
+        return exchange(here._replica, there._replica, SyncOptions(push=False), [])[0].commits
 
     with pytest.raises(KeyboardInterrupt):
         take(interrupt)
-    assert list(here.backend.keys("partial/"))
+    assert list(here._replica.backend.keys("partial/"))
     assert take(note) == 4
     assert sizes[-1] < 2_000_000
     assert here.tip() == there.tip()
-    assert not list(here.backend.keys("partial/"))
+    assert not list(here._replica.backend.keys("partial/"))
     assert_whole([here])

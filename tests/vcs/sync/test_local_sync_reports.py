@@ -17,10 +17,10 @@ from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.errors import Corrupt, InvalidObject
 from pyvcs.objects.graph import commit_graph_format
 from pyvcs.objects.graph.commit_graph import KEY
-from pyvcs.porcelain.branch import create_branch
-from pyvcs.porcelain.gc import collect
+from pyvcs.operations.branch import create_branch
+from pyvcs.operations.gc import collect
 from pyvcs.refs.ref_codec import encode_refs
-from pyvcs.replica import BYTES
+from pyvcs.replica import BYTES, Replica
 from pyvcs.repository import Repository
 from pyvcs.sync.peers.peer_exchange import add_peer
 
@@ -28,7 +28,7 @@ from pyvcs.sync.peers.peer_exchange import add_peer
 def test_a_push_of_few_commits_shows_the_bytes_that_go() -> None:
     here, there = two_replicas({"big": random.Random(9).randbytes(900_000)})
     shown: list[tuple[str, int]] = []
-    there.progress = lambda what, done: shown.append((what, done))
+    there._replica.progress = lambda what, done: shown.append((what, done))
     there.sync(here, pull=False)
     bytes_shown = [done for what, done in shown if what == BYTES]
     assert bytes_shown == sorted(bytes_shown)
@@ -38,7 +38,7 @@ def test_a_push_of_few_commits_shows_the_bytes_that_go() -> None:
 
 def test_what_is_lost_here_stops_no_push_of_the_rest() -> None:
     here, there = two_replicas({"a": b"2"})
-    create_branch(there, "side")
+    create_branch(there._replica, "side")
     there.commit("whole", changes={"b": b"1"}, onto="side", author=ADA)
     lacks_a_file(there)
     report = there.sync(here, pull=False)
@@ -49,8 +49,8 @@ def test_what_is_lost_here_stops_no_push_of_the_rest() -> None:
 
 def test_a_damaged_list_of_peers_is_told_as_whose_it_is() -> None:
     here, there = two_replicas({"a": b"2"})
-    add_peer(there, "https://there.example")
-    there.backend.swap("peers", expected=there.backend.read("peers"), new=b"{")
+    add_peer(there._replica, "https://there.example")
+    there._replica.backend.swap("peers", expected=there._replica.backend.read("peers"), new=b"{")
     with pytest.raises(Corrupt, match=r"^the list of peers cannot be read"):
         there.sync(here)
     with pytest.raises(Corrupt, match="says: the list of peers cannot be read"):
@@ -102,15 +102,23 @@ def test_a_copy_that_can_only_be_read_is_taken_from(
 @pytest.mark.parametrize(("pull", "push"), [(False, True), (True, False), (True, True)])
 def test_refs_that_may_not_be_ours_are_refused_and_not_noted(pull: bool, push: bool) -> None:
     here, there = two_replicas({"a": b"2"})
-    create_branch(there, "side")
-    refs = there.refs
+    create_branch(there._replica, "side")
+    refs = there._replica.refs
     branches = {**refs.branches, "a\x1b[31m": refs.branches["side"]}
     document = encode_refs(replace(refs, branches=branches))
-    there.backend.swap("refs", expected=there.backend.read("refs"), new=document)
-    before = here.refs, there.backend.read("refs"), here.backend.read("remote-branches")
+    there._replica.backend.swap("refs", expected=there._replica.backend.read("refs"), new=document)
+    before = (
+        here._replica.refs,
+        there._replica.backend.read("refs"),
+        here._replica.backend.read("remote-branches"),
+    )
     with pytest.raises(InvalidObject, match="the other side sent a ref with a bad name"):
         here.sync(there, pull=pull, push=push)
-    after = here.refs, there.backend.read("refs"), here.backend.read("remote-branches")
+    after = (
+        here._replica.refs,
+        there._replica.backend.read("refs"),
+        here._replica.backend.read("remote-branches"),
+    )
     assert after == before
 
 
@@ -118,24 +126,24 @@ def lies(replica: Repository, parents: list[int], generation: int = 2) -> None:
     """Let the commit graph name such parents of the head, at its first position or behind."""
     head = replica.heads()[0]
     lines = commit_graph_format.lines_of_commit(
-        head, replica.store.commit(head).facts, parents=parents, generation=generation
+        head, replica._replica.store.commit(head).facts, parents=parents, generation=generation
     )
     header = commit_graph_format.header()
     forged = header + commit_graph_format.with_checksums(
         lines, commit_graph_format.checksum(header)
     )
-    replica.backend.swap(KEY, expected=replica.backend.read(KEY), new=forged)
+    replica._replica.backend.swap(KEY, expected=replica._replica.backend.read(KEY), new=forged)
 
 
 @pytest.mark.parametrize("parents", [[5000], [0], [0, 1, 2**31], [2**32 - 2] * 40])
 def test_a_commit_graph_that_lies_is_told_and_made_anew_by_a_gc(parents: list[int]) -> None:
     here, there = two_replicas({"a": b"2"})
     lies(there, parents)
-    there = Repository(there.backend, None)
+    there = Repository(Replica(there._replica.backend, None))
     with pytest.raises(Corrupt, match="says: the commit graph has impossible parents"):
         here.sync(there, push=False)
-    collect(there)
-    assert here.sync(Repository(there.backend, None)).pulled.commits == 1
+    collect(there._replica)
+    assert here.sync(Repository(Replica(there._replica.backend, None))).pulled.commits == 1
     assert_whole([here])
 
 
@@ -147,9 +155,9 @@ def test_a_commit_graph_that_lets_nothing_come_after_a_commit_is_told() -> None:
     lies(there, [], 2**32 - 1)
     team.commit(0, {"a": b"2"})
     with pytest.raises(Corrupt, match="says: the commit graph has an impossible generation"):
-        here.sync(Repository(there.backend, None))
-    collect(there)
-    assert here.sync(Repository(there.backend, None)).pushed.moved
+        here.sync(Repository(Replica(there._replica.backend, None)))
+    collect(there._replica)
+    assert here.sync(Repository(Replica(there._replica.backend, None))).pushed.moved
     assert_whole([here, there])
 
 

@@ -33,7 +33,7 @@ def test_whoever_pushes_leaves_our_files_alone(tmp_path: Path, push: Push) -> No
     before = files_in(tmp_path / "ada")
     push(bo, ada)
     assert files_in(tmp_path / "ada") == before
-    assert ada.refs.position.commit == ours
+    assert ada._replica.refs.position.commit == ours
     assert ada.tip() == bo.tip()
     assert ada.status().waiting == 1
 
@@ -45,12 +45,12 @@ def test_a_commit_made_before_the_update_joins_the_branch(tmp_path: Path) -> Non
     theirs = commit(bo, {"a": "2\n"})
     bo.sync(ada)
     ours = commit(ada, {"b": "2\n"})
-    assert ada.store.commit(ours).parents == (base,)
+    assert ada._replica.store.commit(ours).parents == (base,)
     assert set(ada.heads()) == {ours, theirs}
     assert files_in(tmp_path / "ada") == {"a": b"1\n", "b": b"2\n"}
     ada.merge()
     assert files_in(tmp_path / "ada") == {"a": b"2\n", "b": b"2\n"}
-    assert ada.refs.position.commit == ada.tip()
+    assert ada._replica.refs.position.commit == ada.tip()
 
 
 def test_status_and_commit_tell_what_waits_and_the_command_works(tmp_path: Path) -> None:
@@ -111,7 +111,7 @@ def test_undoing_an_update_of_our_files_leaves_our_commit(tmp_path: Path) -> Non
     ada.sync(bo)
     assert set(files_in(tmp_path / "ada")) == {"a", "b", "c"}
     ada.undo()
-    assert ada.refs.position.commit == ours
+    assert ada._replica.refs.position.commit == ours
     assert set(files_in(tmp_path / "ada")) == {"a", "c"}
 
 
@@ -120,7 +120,7 @@ def test_an_owner_may_let_the_files_follow(tmp_path: Path, push: Push) -> None:
     ada = new_repository(tmp_path / "ada")
     commit(ada, {"a": "1\n2\n3\n", "b": "1\n"})
     bo = Repository.clone(os.fspath(tmp_path / "ada"), os.fspath(tmp_path / "bo"))
-    ada.config.set("sync.follow", True)
+    ada._replica.config.set("sync.follow", True)
     write(tmp_path / "ada", {"a": "1\n2\nmine\n"})
     commit(bo, {"b": "2\n"})
     push(bo, ada)

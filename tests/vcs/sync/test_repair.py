@@ -13,9 +13,8 @@ from terminal import Terminal
 
 from pyvcs.objects.errors import Corrupt, NotARepository, PyvcsError
 from pyvcs.objects.oid import Oid
-from pyvcs.porcelain.branch import create_branch
-from pyvcs.porcelain.fsck import check
-from pyvcs.porcelain.switch import switch
+from pyvcs.operations.branch import create_branch, switch
+from pyvcs.operations.fsck import check
 from pyvcs.refs.ref_codec import encode_refs
 from pyvcs.replica import Replica
 from pyvcs.repository import Repository
@@ -38,10 +37,10 @@ def work(tmp_path: Path) -> Path:
     """A repository with three commits, one of them on another branch."""
     repository = new_repository(tmp_path / "work")
     commit(repository, {"a": "1"})
-    create_branch(repository, "side")
-    switch(repository, "side")
+    create_branch(repository._replica, "side")
+    switch(repository._replica, "side")
     commit(repository, {"side/b": "on the side"})
-    switch(repository, "main")
+    switch(repository._replica, "main")
     commit(repository, {"a": "2"})
     Repository.clone(os.fspath(tmp_path / "work"), os.fspath(tmp_path / "good"))
     return tmp_path / "work"
@@ -49,41 +48,41 @@ def work(tmp_path: Path) -> Path:
 
 @pytest.mark.parametrize("name", ["refs", "operations"])
 def test_every_flipped_bit_is_found_and_repaired(work: Path, name: str) -> None:
-    path, refs = work / ".pyvcs" / name, reopened(work).refs
+    path, refs = work / ".pyvcs" / name, reopened(work)._replica.refs
     content = path.read_bytes()
     for part in range(10):
         path.write_bytes(content)
         size = len(content) if name == "refs" else refs.log_bytes
         flip(path, random.Random(part).randrange(8 * size))
-        assert "refs" in [problem.kind for problem in check(reopened(work)).problems]
-        assert repair(reopened(work))
+        assert "refs" in [problem.kind for problem in check(reopened(work)._replica).problems]
+        assert repair(reopened(work)._replica)
         healed = reopened(work)
-        assert check(healed).is_clean
-        assert healed.refs.tips == refs.tips
-        assert name == "operations" or healed.refs == refs
+        assert check(healed._replica).is_clean
+        assert healed._replica.refs.tips == refs.tips
+        assert name == "operations" or healed._replica.refs == refs
         (work / ".pyvcs" / "refs").write_bytes(encode_refs(refs))
 
 
 def test_lost_refs_come_back_from_the_log(work: Path) -> None:
-    tips = reopened(work).refs.tips
+    tips = reopened(work)._replica.refs.tips
     (work / ".pyvcs" / "refs").unlink()
     with pytest.raises(Corrupt) as caught:
         reopened(work).tip()
     assert "fsck --repair" in caught.value.hint
-    repair(reopened(work))
-    assert reopened(work).refs.tips == tips
+    repair(reopened(work)._replica)
+    assert reopened(work)._replica.refs.tips == tips
 
 
 def test_branches_are_found_by_their_commits_if_the_log_is_lost_too(work: Path) -> None:
-    before = reopened(work).refs
+    before = reopened(work)._replica.refs
     for name in ("refs", "operations"):
         (work / ".pyvcs" / name).write_bytes(b"")
-    assert "created recovered-1, recovered-2 from the commits" in repair(reopened(work))[0]
+    assert "created recovered-1, recovered-2 from the commits" in repair(reopened(work)._replica)[0]
     repository = reopened(work)
-    assert {*repository.refs.tips.values()} == {*before.tips.values()}
-    assert repository.refs.position.commit == before.position.commit
+    assert {*repository._replica.refs.tips.values()} == {*before.tips.values()}
+    assert repository._replica.refs.position.commit == before.position.commit
     assert repository.status().changes == ()
-    assert check(repository).is_clean
+    assert check(repository._replica).is_clean
     Terminal(work).commit("on", {"a": "3"})
 
 
@@ -93,10 +92,10 @@ def test_branches_are_found_although_their_older_commits_are_lost(work: Path) ->
     lose(repository, older)
     for name in ("refs", "operations", "commit-graph"):
         (work / ".pyvcs" / name).unlink()
-    repair(reopened(work))
+    repair(reopened(work)._replica)
     assert reopened(work).tip() == tip
-    assert repair(reopened(work), source=os.fspath(work.parent / "good"))
-    assert check(reopened(work)).is_clean
+    assert repair(reopened(work)._replica, source=os.fspath(work.parent / "good"))
+    assert check(reopened(work)._replica).is_clean
     assert older in [entry.oid for entry in reopened(work).log()]
 
 
@@ -104,7 +103,7 @@ def test_undo_of_a_repair_that_left_a_lost_commit_says_what_to_do(work: Path) ->
     person = Terminal(work)
     person.commit("new", {"new": "1"})
     lose(reopened(work), reopened(work).resolve("main"))
-    repair(reopened(work))
+    repair(reopened(work)._replica)
     refused = person.run("undo", check=False)
     assert "`pyvcs op log` lists older ones to restore" in refused.err
 
@@ -122,27 +121,27 @@ def test_a_repository_without_its_format_is_not_overwritten(work: Path) -> None:
 
 def test_a_damaged_pack_hides_only_what_it_holds(work: Path) -> None:
     repository = reopened(work)
-    side = repository.refs.tips["side"]
+    side = repository._replica.refs.tips["side"]
     for pack in (work / ".pyvcs" / "objects").iterdir():
-        if side in dict(repository.store.packs[f"objects/{pack.name}"].index.items()):
+        if side in dict(repository._replica.store.packs[f"objects/{pack.name}"].index.items()):
             pack.write_bytes(pack.read_bytes()[:-1])
     repository = reopened(work)
     assert repository.read("main", "a") == b"2"
     with pytest.raises(PyvcsError) as caught:
         repository.read("side", "side/b")
     assert "fsck --repair" in caught.value.hint
-    assert {"pack", "lost"} <= {problem.kind for problem in check(repository).problems}
-    repair(repository)
-    assert check(repository).is_clean
+    assert {"pack", "lost"} <= {problem.kind for problem in check(repository._replica).problems}
+    repair(repository._replica)
+    assert check(repository._replica).is_clean
     assert repository.read("side", "side/b") == b"on the side"
 
 
 def test_lost_packs_come_back_from_another_replica(work: Path) -> None:
     for pack in (work / ".pyvcs" / "objects").iterdir():
         pack.unlink()
-        assert not check(reopened(work)).is_clean
-        assert repair(reopened(work), source=os.fspath(work.parent / "good"))
-        assert check(reopened(work)).is_clean
+        assert not check(reopened(work)._replica).is_clean
+        assert repair(reopened(work)._replica, source=os.fspath(work.parent / "good"))
+        assert check(reopened(work)._replica).is_clean
 
 
 @pytest.mark.parametrize("kind", ["bundle", "folder"])
@@ -155,8 +154,8 @@ def test_lost_packs_come_back_from_a_bundle_and_a_plain_folder(work: Path, kind:
         reopened(work).sync(source)
     for pack in (work / ".pyvcs" / "objects").iterdir():
         pack.unlink()
-    assert repair(reopened(work), source=source)
-    assert check(reopened(work)).is_clean
+    assert repair(reopened(work)._replica, source=source)
+    assert check(reopened(work)._replica).is_clean
 
 
 def test_what_is_lost_is_named_by_path_and_commit(tmp_path: Path) -> None:
@@ -165,7 +164,9 @@ def test_what_is_lost_is_named_by_path_and_commit(tmp_path: Path) -> None:
     [first] = (tmp_path / ".pyvcs" / "objects").iterdir()
     commit(repository, {"b": "1"})
     first.unlink()
-    lost = [each.message for each in check(reopened(tmp_path)).problems if each.kind == "lost"]
+    lost = [
+        each.message for each in check(reopened(tmp_path)._replica).problems if each.kind == "lost"
+    ]
     assert any(re.match(r"'d' in the commit \w+ \(", message) for message in lost)
     assert any(message.endswith("and all before it") for message in lost)
 
@@ -174,27 +175,27 @@ def test_a_pack_cut_short_is_replaced_by_the_same_pack(work: Path, tmp_path: Pat
     repository = reopened(work)
     tip = repository.commit("one file", changes={"new": b"new\n"})
     Repository.clone(os.fspath(work), os.fspath(tmp_path / "other"))
-    (key,) = (key for key, pack in repository.store.packs.items() if pack.index.find(tip))
+    (key,) = (key for key, pack in repository._replica.store.packs.items() if pack.index.find(tip))
     path = work / ".pyvcs" / key
     path.write_bytes(path.read_bytes()[:-1])
     reopened(work).sync(os.fspath(tmp_path / "other"))
-    assert check(reopened(work)).is_clean
+    assert check(reopened(work)._replica).is_clean
 
 
 def test_a_sync_restores_a_lost_head(work: Path) -> None:
     repository = reopened(work)
-    tip = repository.refs.tips["main"]
-    for key, pack in repository.store.packs.items():
+    tip = repository._replica.refs.tips["main"]
+    for key, pack in repository._replica.store.packs.items():
         if pack.index.find(tip) is not None:
             (work / ".pyvcs" / key).unlink()
     report = reopened(work).sync(os.fspath(work.parent / "good"))
     assert "missing here" in report.notes[0]
-    assert check(reopened(work)).is_clean
+    assert check(reopened(work)._replica).is_clean
 
 
 def lose(repository: Repository, *commits: Oid) -> None:
     """Remove the packs with these commits, and with them the objects that came at the same time."""
-    for key, pack in repository.store.packs.items():
+    for key, pack in repository._replica.store.packs.items():
         if any(pack.index.find(oid) is not None for oid in commits):
             (root_of(repository) / ".pyvcs" / key).unlink()
 
@@ -202,14 +203,16 @@ def lose(repository: Repository, *commits: Oid) -> None:
 @pytest.mark.parametrize("source", ["", "good"])
 def test_a_branch_goes_back_to_what_is_left_and_the_files_stay(work: Path, source: str) -> None:
     repository, person = reopened(work), Terminal(work)
-    synced = repository.refs.tips["main"]
+    synced = repository._replica.refs.tips["main"]
     for name in ("new", "newer"):
         person.commit(name, {name: f"{name}\n"})
     lose(repository, *map(repository.resolve, ["main", "main~1", *(["main~2"] if source else [])]))
     assert person.run("commit", "-m", "not yet", check=False).code != 0
-    told = repair(reopened(work), source=os.fspath(work.parent / source) if source else None)
+    told = repair(
+        reopened(work)._replica, source=os.fspath(work.parent / source) if source else None
+    )
     assert told[-1] == f"main is back at {synced.short()}: newer commits are lost here"
-    assert check(reopened(work)).is_clean
+    assert check(reopened(work)._replica).is_clean
     person.run("commit", "-m", "again")
     assert reopened(work).files() == ["a", "new", "newer"]
 
@@ -222,13 +225,13 @@ def test_a_tag_of_a_lost_commit_is_left_out_until_a_sync_brings_it_back(work: Pa
     tags = person.run("tag").out
     person.run("sync", good)
     lose(reopened(work), reopened(work).resolve("main"))
-    told = repair(reopened(work))
+    told = repair(reopened(work)._replica)
     assert told[-1] == "left out the tag plain: its commit is lost here"
     assert person.run("tag").out == ""
     person.run("log")
     person.run("sync", good)
     assert person.run("tag").out == tags
-    assert check(reopened(work)).is_clean
+    assert check(reopened(work)._replica).is_clean
 
 
 def test_lost_files_and_folders_come_back_from_the_working_tree(tmp_path: Path) -> None:
@@ -237,7 +240,7 @@ def test_lost_files_and_folders_come_back_from_the_working_tree(tmp_path: Path) 
     commit(repository, {"new": "1"})
     lose(repository, first)
     (tmp_path / "edited").write_text("4")
-    assert repair(reopened(tmp_path)) == ["restored 4 objects from your files"]
+    assert repair(reopened(tmp_path)._replica) == ["restored 4 objects from your files"]
     repository = reopened(tmp_path)
     assert [repository.read("main", name) for name in ("whole", "d/e/f")] == [b"1", b"3"]
     assert [change.path for change in repository.status().changes] == [b"edited"]
@@ -249,11 +252,11 @@ def test_a_lost_canonical_merge_is_computed_again(work: Path) -> None:
     commit(theirs, {"theirs": "1"})
     commit(reopened(work), {"ours": "1"})
     reopened(work).sync(os.fspath(root_of(theirs)))
-    refs = reopened(work).refs
+    refs = reopened(work)._replica.refs
     lose(reopened(work), refs.tips["main"])
-    assert repair(reopened(work)) == []
-    assert check(reopened(work)).is_clean
-    assert reopened(work).refs.tips == refs.tips
+    assert repair(reopened(work)._replica) == []
+    assert check(reopened(work)._replica).is_clean
+    assert reopened(work)._replica.refs.tips == refs.tips
 
 
 def test_files_that_wait_for_a_merge_are_not_removed_by_a_repair(work: Path) -> None:
@@ -262,7 +265,7 @@ def test_files_that_wait_for_a_merge_are_not_removed_by_a_repair(work: Path) -> 
     ours = commit(reopened(work), {"ours": "1"})
     theirs.sync(os.fspath(work))  # our files stay as they are
     lose(reopened(work), ours)
-    repair(reopened(work))
+    repair(reopened(work)._replica)
     person = Terminal(work)
     person.run("commit", "-m", "again")
     person.run("merge")
@@ -274,4 +277,4 @@ def test_the_source_is_relative_to_the_folder_of_the_command(work: Path) -> None
     for pack in (work / ".pyvcs/objects").glob("*.pack"):
         pack.unlink()
     person.run("-C", "work", "fsck", "--repair", "--from", "../good")
-    assert check(reopened(work)).is_clean
+    assert check(reopened(work)._replica).is_clean

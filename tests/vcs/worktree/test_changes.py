@@ -44,13 +44,13 @@ def age(folder: Path, *names: str) -> None:
 
 def look(repository: Repository) -> tuple[list[tuple[bytes, ChangeKind]], list[bytes]]:
     """The changes, and the files that had to be read to see them."""
-    assert repository.location is not None
-    assert repository.location.root is not None
-    worktree = CountingWorktree(repository.location.root)
-    cache = repository.stat_cache(repository.refs.position.commit)
+    assert repository._replica.location is not None
+    assert repository._replica.location.root is not None
+    worktree = CountingWorktree(repository._replica.location.root)
+    cache = repository._replica.stat_cache(repository._replica.refs.position.commit)
     cache.begun += 10**12  # what was seen now is old enough to be trusted
     found = [(change.path, change.kind) for change in changes(worktree, cache)]
-    cache.save(repository.backend)
+    cache.save(repository._replica.backend)
     return found, worktree.opened
 
 

@@ -14,7 +14,7 @@ from people import commit, files_in, new_repository
 from replicas import assert_whole
 
 from pyvcs.objects.errors import Corrupt, NotARepository
-from pyvcs.replica import quiet
+from pyvcs.replica import Replica, quiet
 from pyvcs.repository import Repository
 from pyvcs.worktree import initial_checkout, open_folders
 
@@ -36,7 +36,7 @@ def with_all_sorts(folder: Path) -> Repository:
 
 BY_TWO = """
 import os
-from pyvcs.storage import parallel as both_ends
+from pyvcs.state import parallel as both_ends
 from pyvcs.worktree import initial_checkout as worktree_filling
 from pyvcs.repository import Repository
 worktree_filling._MIN_PARALLEL = 0
@@ -108,10 +108,10 @@ def test_a_clone_has_the_files_of_its_source(
 
 
 def test_what_is_begun_is_no_repository_until_it_is_complete(tmp_path: Path) -> None:
-    begun = Repository.begin(os.fspath(tmp_path / "r"))
+    begun = Repository(Replica.begin(os.fspath(tmp_path / "r")))
     with pytest.raises(NotARepository):
         Repository.open(os.fspath(tmp_path / "r"), search=False)
-    begun.complete()
+    begun._replica.complete()
     assert Repository.open(os.fspath(tmp_path / "r"), search=False).tip() is None
 
 
@@ -155,8 +155,8 @@ def test_a_folder_that_became_a_symlink_is_not_entered(tmp_path: Path) -> None:
         root, outside = tmp_path / folder.replace("/", "-"), tmp_path / "outside"
         root.mkdir()
         outside.mkdir(exist_ok=True)
-        filling = initial_checkout._TreeWriter(ada.store, os.fsencode(root), (), quiet)
-        folders = filling.make_folders(ada.store.commit(oid).tree)
+        filling = initial_checkout._TreeWriter(ada._replica.store, os.fsencode(root), (), quiet)
+        folders = filling.make_folders(ada._replica.store.commit(oid).tree)
         (root / folder).rename(root / "was")
         (root / folder).symlink_to(outside)
         with pytest.raises(OSError, match=r"ymbolic|irectory"):

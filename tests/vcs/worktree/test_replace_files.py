@@ -17,13 +17,13 @@ from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.errors import ChangedWhileRead, PyvcsError, WouldOverwrite
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import File
-from pyvcs.plumbing.change_files import change_files, replaced_files, save_files
-from pyvcs.plumbing.diff import FileDiff, diff_worktree
-from pyvcs.plumbing.update_refs import publish_object
-from pyvcs.porcelain.gc import collect
-from pyvcs.porcelain.resolve import resolve
-from pyvcs.porcelain.status import status
-from pyvcs.porcelain.tag import create_tag
+from pyvcs.operations.checkout import change_files, replaced_files, save_files
+from pyvcs.operations.gc import collect
+from pyvcs.operations.heads import publish_object
+from pyvcs.operations.resolve import resolve
+from pyvcs.operations.status import status
+from pyvcs.operations.tag import create_tag
+from pyvcs.queries.diff import FileDiff, diff_worktree
 from pyvcs.repository import Repository
 from pyvcs.sync.repair import repair
 from pyvcs.worktree import open_folders
@@ -41,16 +41,16 @@ def repository(
 
 def replace_all(repository: Repository, meanwhile: Callable[[], object]) -> None:
     """Give each file new content, and `c` none; `meanwhile` happens before the first one goes."""
-    new = Mode.FILE, publish_object(repository, b"new")
+    new = Mode.FILE, publish_object(repository._replica, b"new")
 
     def tell(_what: str, done: int) -> None:
         if done == len(files) - 1:
             meanwhile()
 
-    repository.progress = tell
-    refs = repository.refs
+    repository._replica.progress = tell
+    refs = repository._replica.refs
     files = {b"a": new, b"d/b": new, b"d/c": None, b"z": new}
-    change_files(repository, refs, refs, "test", files)
+    change_files(repository._replica, refs, refs, "test", files)
 
 
 def test_files_are_replaced_and_removed(repository: Repository, tmp_path: Path) -> None:
@@ -62,11 +62,11 @@ def test_files_are_replaced_and_removed(repository: Repository, tmp_path: Path) 
 def test_a_file_saved_at_the_last_moment_stays_and_so_do_all_others(
     repository: Repository, tmp_path: Path, edited: str
 ) -> None:
-    before, refs = files_in(tmp_path / "here"), repository.refs
+    before, refs = files_in(tmp_path / "here"), repository._replica.refs
     with pytest.raises(ChangedWhileRead, match=edited):
         replace_all(repository, lambda: write(tmp_path / "here", {edited: "edited"}))
     assert files_in(tmp_path / "here") == {**before, edited: b"edited"}
-    assert repository.refs == refs
+    assert repository._replica.refs == refs
     assert [name for name in os.listdir(tmp_path / "here/.pyvcs") if name.startswith("tmp-")] == []
 
 
@@ -88,11 +88,13 @@ def test_nothing_is_written_outside_through_a_new_symlink(
 def test_an_edit_is_named_in_the_operation_log(repository: Repository, tmp_path: Path) -> None:
     write(tmp_path / "here", {"a": "edited"})
     (tmp_path / "here/link").symlink_to("target")
-    refs = repository.refs
-    old = change_files(repository, refs, refs, "test", {b"a": None, b"link": None})
-    operation = next(repository.ref_store.operations())
+    refs = repository._replica.refs
+    old = change_files(repository._replica, refs, refs, "test", {b"a": None, b"link": None})
+    operation = next(repository._replica.ref_store.operations())
     assert operation.files(before=True) == old
-    contents = [repository.store.blob(file[1]) for file in old.values() if file is not None]
+    contents = [
+        repository._replica.store.blob(file[1]) for file in old.values() if file is not None
+    ]
     assert contents == [b"edited", b"target"]
     repository.undo()
     assert (tmp_path / "here/a").read_text() == "edited"
@@ -102,7 +104,9 @@ def test_an_edit_is_named_in_the_operation_log(repository: Repository, tmp_path:
 def replace_and_die(repository: Repository, files: dict[bytes, File | None]) -> None:
     """Let another process replace files, and end before it updates the refs."""
     if not os.fork():
-        with replaced_files(repository, save_files(repository, repository.refs, files)):
+        with replaced_files(
+            repository._replica, save_files(repository._replica, repository._replica.refs, files)
+        ):
             os._exit(0)
     os.wait()
 
@@ -118,18 +122,18 @@ def test_the_next_command_restores_the_files_of_a_killed_one_but_not_later_edits
     replace_and_die(repository, dict.fromkeys([b"a", b"d/b", b"z"]))
     assert files_in(tmp_path / "here") == {"d/c": b"three"}
     write(tmp_path / "here", {"a": "a later edit"})
-    collect(repository, prune=True)
-    create_tag(repository, "any-change")
+    collect(repository._replica, prune=True)
+    create_tag(repository._replica, "any-change")
     after = {"a": b"a later edit", "d/b": b"another edit", "d/c": b"three", "z": b"four"}
     assert files_in(tmp_path / "here") == after
-    _, interrupted, *_ = repository.ref_store.operations()
+    _, interrupted, *_ = repository._replica.ref_store.operations()
     [old] = interrupted.files(before=True).values()
     assert old is not None
-    assert repository.store.blob(old[1]) == b"an edit"
+    assert repository._replica.store.blob(old[1]) == b"an edit"
 
 
 def differing(repository: Repository) -> list[FileDiff]:
-    return list(diff_worktree(repository, repository.refs.position.commit))
+    return list(diff_worktree(repository._replica, repository._replica.refs.position.commit))
 
 
 @CAN_FORK
@@ -148,11 +152,11 @@ def test_a_later_edit_is_merged_with_the_file_that_a_killed_command_replaced(
     repository: Repository, tmp_path: Path
 ) -> None:
     write(tmp_path / "here", {"a": "one\n2\n3\n4\nan edit\n"})
-    new = publish_object(repository, b"new\n2\n3\n4\n5\n")
+    new = publish_object(repository._replica, b"new\n2\n3\n4\n5\n")
     replace_and_die(repository, {b"a": (Mode.FILE, new), b"z": None})
     write(tmp_path / "here", {"a": "new\n2\na later edit\n4\n5\n"})
-    collect(repository, prune=True)
-    create_tag(repository, "any-change")
+    collect(repository._replica, prune=True)
+    create_tag(repository._replica, "any-change")
     assert (tmp_path / "here/a").read_text() == "one\n2\na later edit\n4\nan edit\n"
     assert (tmp_path / "here/z").read_text() == "four"
 
@@ -163,10 +167,10 @@ def test_what_took_the_place_of_a_removed_file_blocks_no_command(
 ) -> None:
     replace_and_die(repository, dict.fromkeys([b"a", b"d/b", b"d/c", b"z"]))
     write(tmp_path / "here", {"a/new": "a folder", "d": "a file"})
-    create_tag(repository, "any-change")
+    create_tag(repository._replica, "any-change")
     after = {"a/new": b"a folder", "d": b"a file", "z": b"four"}
     assert files_in(tmp_path / "here") == after
-    _, interrupted, *_ = repository.ref_store.operations()
+    _, interrupted, *_ = repository._replica.ref_store.operations()
     assert interrupted.files(before=True).keys() == {b"a", b"d/b", b"d/c"}
 
 
@@ -178,7 +182,9 @@ def test_an_import_from_git_restores_the_files_of_a_killed_command(
     history.commit({"theirs": b"1"}, "theirs")
     before = files_in(tmp_path / "here")
     replace_and_die(repository, dict.fromkeys([b"a", b"d/b"]))
-    import_git(repository, GitRepository.at(os.fspath(history.folder)), allow_unrelated=True)
+    import_git(
+        repository._replica, GitRepository.at(os.fspath(history.folder)), allow_unrelated=True
+    )
     assert files_in(tmp_path / "here") == before
 
 
@@ -195,13 +201,13 @@ def test_a_new_branch_of_git_keeps_no_file_of_a_killed_command_away(tmp_path: Pa
 def test_a_lost_edit_blocks_no_command(repository: Repository, tmp_path: Path) -> None:
     packs = set((tmp_path / "here/.pyvcs/objects").iterdir())
     write(tmp_path / "here", {"a": "an edit", "d/b": "another edit"})
-    new = Mode.FILE, publish_object(repository, b"new")
+    new = Mode.FILE, publish_object(repository._replica, b"new")
     replace_and_die(repository, {b"a": None, b"d/b": new, b"z": None})
     for pack in set((tmp_path / "here/.pyvcs/objects").iterdir()) - packs:
         pack.unlink()
     write(tmp_path / "here", {"d/b": "a later edit"})
-    collect(Repository.open(tmp_path / "here"), prune=True)
-    create_tag(Repository.open(tmp_path / "here"), "any-change")
+    collect(Repository.open(tmp_path / "here")._replica, prune=True)
+    create_tag(Repository.open(tmp_path / "here")._replica, "any-change")
     assert files_in(tmp_path / "here") == {"d/b": b"a later edit", "d/c": b"three", "z": b"four"}
 
 
@@ -218,8 +224,8 @@ def test_damage_is_repaired_before_the_files_of_a_killed_command(
     for pack in (tmp_path / "here/.pyvcs/objects").glob("*.pack"):
         pack.unlink()
     damaged = Repository.open(tmp_path / "here")
-    repair(damaged, source=good)
-    create_tag(damaged, "any-change")
+    repair(damaged._replica, source=good)
+    create_tag(damaged._replica, "any-change")
     assert files_in(tmp_path / "here") == before
 
 
@@ -236,20 +242,20 @@ def test_a_conflict_stays_open_if_its_file_is_saved_while_it_is_resolved(
     repository.switch("main")
     commit(repository, {"a": "ours"})
     repository.merge("other")
-    repository.progress = save_meanwhile
+    repository._replica.progress = save_meanwhile
     with pytest.raises(ChangedWhileRead, match="'a'"):
-        resolve(repository, b"a", take="theirs")
+        resolve(repository._replica, b"a", take="theirs")
     assert (here / "a").read_text() == "saved meanwhile"
-    assert repository.refs.position.resolved == ()
+    assert repository._replica.refs.position.resolved == ()
 
 
 def test_a_folder_with_files_is_not_replaced(repository: Repository, tmp_path: Path) -> None:
     write(tmp_path / "here", {"new/file": "x"})
-    file = Mode.FILE, publish_object(repository, b"new")
-    refs = repository.refs
+    file = Mode.FILE, publish_object(repository._replica, b"new")
+    refs = repository._replica.refs
     with pytest.raises(PyvcsError, match="'new'"):
-        change_files(repository, refs, refs, "test", {b"new": file})
+        change_files(repository._replica, refs, refs, "test", {b"new": file})
     assert (tmp_path / "here/new/file").read_text() == "x"
     (tmp_path / "here/new/file").unlink()
-    change_files(repository, refs, refs, "test", {b"new": file})
+    change_files(repository._replica, refs, refs, "test", {b"new": file})
     assert (tmp_path / "here/new").read_text() == "new"

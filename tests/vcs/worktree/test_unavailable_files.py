@@ -14,8 +14,8 @@ from pyvcs.objects.commit import Commit
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.tree import Tree, TreeEntry
-from pyvcs.plumbing.diff import diff_commits
-from pyvcs.plumbing.update_refs import update_refs, with_heads
+from pyvcs.operations.heads import update_refs, with_heads
+from pyvcs.queries.diff import diff_commits
 from pyvcs.repository import Repository
 from pyvcs.worktree.repeated_folders import repeated_folders
 
@@ -52,18 +52,23 @@ def with_repeated_folder(repository: Repository, *, width: int, depth: int) -> N
     """Commit `big`: a folder of folders of ..., all of them alike."""
     tip = repository.tip()
     assert tip is not None
-    before: Commit = repository.store.commit(tip)
-    with StoreWriter(repository.store) as writer:
+    before: Commit = repository._replica.store.commit(tip)
+    with StoreWriter(repository._replica.store) as writer:
         oid, mode = writer.put(b"x"), Mode.FILE
         for _ in range(depth):
             names = (b"%02d" % number for number in range(width))
             oid, mode = writer.put(Tree.of(TreeEntry(name, mode, oid) for name in names)), Mode.TREE
-        entries = [*repository.store.tree(before.tree), TreeEntry(b"big", mode, oid)]
+        entries = [*repository._replica.store.tree(before.tree), TreeEntry(b"big", mode, oid)]
         made = replace(before, tree=writer.put(Tree.of(entries)), parents=(tip,))
         new = writer.put(made)
         writer.publish()
-    refs = repository.refs
-    update_refs(repository, refs, with_heads(repository, refs, "main", [new]), "commit big")
+    refs = repository._replica.refs
+    update_refs(
+        repository._replica,
+        refs,
+        with_heads(repository._replica, refs, "main", [new]),
+        "commit big",
+    )
 
 
 @pytest.fixture
@@ -81,16 +86,18 @@ def test_billions_of_files_in_a_small_commit_stop_nobody(
     commit(bob, {"c": "3"})
     bob.sync(ada)
     assert files_in(tmp_path / "bob") == {"a": b"1", "c": b"3"}
-    assert [each.path for each in diff_commits(bob, None, bob.resolve())] == [b"a", b"c"]
+    assert [each.path for each in diff_commits(bob._replica, None, bob.resolve())] == [b"a", b"c"]
     clone = Repository.clone(os.fspath(tmp_path / "bob"), os.fspath(tmp_path / "clone"))
     for repository in (bob, clone):
         (tmp_path / "bob/.pyvcs/stat-cache").unlink(missing_ok=True)
         assert repository.status().is_clean
         assert repository.status().unavailable[0].path.startswith(b"big/")
         commit(repository, {"c": "edited"})
-        big = repository.store.tree(repository.store.commit(repository.resolve()).tree).get(b"big")
+        big = repository._replica.store.tree(
+            repository._replica.store.commit(repository.resolve()).tree
+        ).get(b"big")
         assert big is not None
-        assert len(repository.store.tree(big.oid)) == width
+        assert len(repository._replica.store.tree(big.oid)) == width
 
 
 def test_endless_folders_stop_nobody(tmp_path: Path) -> None:
@@ -133,12 +140,12 @@ def test_no_rename_is_looked_for_among_billions_of_files(tmp_path: Path, few_fil
 
 def test_a_large_folder_in_fifty_copies_is_checked_out(tmp_path: Path) -> None:
     repository = new_repository(tmp_path)
-    with StoreWriter(repository.store) as writer:
+    with StoreWriter(repository._replica.store) as writer:
         file = writer.put(b"x")
         names = [b"%04d" % number for number in range(3000)]
         folder = writer.put(Tree.of(TreeEntry(name, Mode.FILE, file) for name in names))
         copies = writer.put(Tree.of(TreeEntry(name, Mode.TREE, folder) for name in names[:50]))
         many = writer.put(Tree.of(TreeEntry(name, Mode.TREE, folder) for name in names[:500]))
         writer.publish()
-    assert repeated_folders(repository.store, copies) == set()
-    assert repeated_folders(repository.store, many) == {folder}
+    assert repeated_folders(repository._replica.store, copies) == set()
+    assert repeated_folders(repository._replica.store, many) == {folder}

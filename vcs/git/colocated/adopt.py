@@ -4,27 +4,24 @@ from __future__ import annotations
 
 import os
 from dataclasses import replace
-from typing import TypeVar
 
 from pyvcs.git.colocated.agreed_refs import NOTHING, save_agreed
 from pyvcs.git.colocated.keep_in_step import exchange_refs
 from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.errors import Refused
 from pyvcs.objects.tree import display
-from pyvcs.plumbing.worktree_snapshot import WorktreeSnapshot
+from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.refs.ref_store import LOG_KEY
 from pyvcs.replica import Replica
-from pyvcs.storage.atomic_write import replace_file
-from pyvcs.storage.git_folder import GitFolder
-from pyvcs.storage.location import FOLDER, IN_GIT, is_repository
+from pyvcs.state.atomic_write import replace_file
+from pyvcs.state.git_folder import GitFolder
+from pyvcs.state.location import FOLDER, IN_GIT, is_repository
 from pyvcs.worktree.path_text import some_of
-
-AnyReplica = TypeVar("AnyReplica", bound=Replica)
 
 _HOOKS = ("pre-commit", "prepare-commit-msg", "commit-msg", "post-commit")
 
 
-def init_in_git(kind: type[AnyReplica], root: str) -> AnyReplica:
+def init_in_git(root: str) -> Replica:
     """Create a repository for a git working tree, or use the empty one that exists.
 
     It is in `.git`, where `git clean` doesn't remove it, unless git keeps its own data elsewhere,
@@ -35,8 +32,8 @@ def init_in_git(kind: type[AnyReplica], root: str) -> AnyReplica:
     if is_repository(beside) and may_move:
         os.rename(beside, in_git)
     elif not is_repository(beside) and not is_repository(in_git):
-        kind.init(in_git if may_move else root, bare=may_move)
-    return kind.open(root, search=False)
+        Replica.init(in_git if may_move else root, bare=may_move)
+    return Replica.open(root, search=False)
 
 
 def adopt(replica: Replica) -> tuple[str, ...]:

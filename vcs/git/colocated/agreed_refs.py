@@ -14,8 +14,8 @@ from pyvcs.objects.errors import DECODE_ERRORS
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref_codec import add_checksum, remove_checksum
 from pyvcs.replica import Replica
-from pyvcs.storage.git_folder import GitRefs
-from pyvcs.storage.location import GIT_REFS_KEY
+from pyvcs.state.git_folder import GitRefs
+from pyvcs.state.location import GIT_REFS_KEY
 
 
 class AgreedRefs(NamedTuple):

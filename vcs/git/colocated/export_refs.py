@@ -13,7 +13,7 @@ from pyvcs.objects.errors import Refused
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
-from pyvcs.storage.git_folder import HEAD, HEADS, TAGS, GitRefs
+from pyvcs.state.git_folder import HEAD, HEADS, TAGS, GitRefs
 
 _EMPTY_TREE = "4b825dc642cb6eb9a060e54bf8d69288fbee4904"
 

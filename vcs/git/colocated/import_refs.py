@@ -10,13 +10,13 @@ from pyvcs.git.import_commits import importing
 from pyvcs.git.import_history import with_ref
 from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.oid import Oid
-from pyvcs.plumbing.git_ids import known_commits
-from pyvcs.plumbing.move_head import with_head
-from pyvcs.plumbing.update_refs import update_refs
-from pyvcs.porcelain.undo import COMMIT
+from pyvcs.operations.checkout import with_head
+from pyvcs.operations.heads import update_refs
+from pyvcs.operations.undo import COMMIT
+from pyvcs.queries.git_ids import known_commits
 from pyvcs.refs.ref import Position, check_ref_name
 from pyvcs.replica import Replica
-from pyvcs.storage.git_folder import HEAD, HEADS, TAGS, GitRefs
+from pyvcs.state.git_folder import HEAD, HEADS, TAGS, GitRefs
 
 
 def import_refs(

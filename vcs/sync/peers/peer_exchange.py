@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from pyvcs.objects.errors import NotFound
-from pyvcs.plumbing.remotes import check_no_secret
+from pyvcs.operations.remotes import check_no_secret
 from pyvcs.replica import Replica
 from pyvcs.sync.peers.peer_cache import PeerCache
 from pyvcs.sync.peers.peer_store import PeerStore

@@ -35,7 +35,7 @@ from pyvcs.objects.packs.pack_index import CHUNK_LIST, CODES, PLAIN_BLOB
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.untrusted_objects import decode_untrusted
 from pyvcs.replica import BYTES, Replica
-from pyvcs.storage.parallel import in_two_processes
+from pyvcs.state.parallel import in_two_processes
 from pyvcs.sync.transfer.chunk_lists import check_oid, join_chunks, missing
 
 MAX_PACKS = 8
@@ -88,12 +88,12 @@ def can_copy_packs(sender: ObjectStore) -> bool:
 class PackCopier:
     """A context: `add` each pack, then `check_whole`, then `publish`."""
 
-    def __init__(self, here: Replica) -> None:
-        self._receiver = here.store
-        self._progress = here.progress
-        self._may_fork = here.may_fork
-        self._cache = here.store.block_cache  # the checkout reads them again
-        if not here.has_worktree:
+    def __init__(self, replica: Replica) -> None:
+        self._receiver = replica.store
+        self._progress = replica.progress
+        self._may_fork = replica.may_fork
+        self._cache = replica.store.block_cache  # the checkout reads them again
+        if not replica.has_worktree:
             self._cache = BlockCache(MAX_STEPS * BLOCK_BYTES)  # the bases of the current block
         self._streams = ExitStack()
         self._written: list[tuple[str, BackendWriter]] = []

@@ -9,7 +9,7 @@ from pyvcs.objects.errors import InvalidObject, Refused, Usage
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.plumbing.update_refs import merge_branch, with_ref
+from pyvcs.operations.heads import merge_branch, with_ref
 from pyvcs.refs.ref import Ref, Refs, check_ref_name
 from pyvcs.replica import Replica
 
@@ -49,7 +49,7 @@ def check_refs(refs: Refs) -> None:
             ) from None
 
 
-def merge_refs(receiver: Replica, refs: Refs, *theirs: Refs) -> Refs:
+def merge_refs(replica: Replica, refs: Refs, *theirs: Refs) -> Refs:
     """Merge `refs` with `theirs`, whose commits are in the receiver's store.
 
     `Ref.join` merges the heads of each branch. Its tip is computed again. A branch with a head that
@@ -57,18 +57,18 @@ def merge_refs(receiver: Replica, refs: Refs, *theirs: Refs) -> Refs:
     """
     merged = refs
     for each in theirs:
-        merged = merge_known(receiver, merged, each)
+        merged = merge_known(replica, merged, each)
     result = replace(refs, tags=merged.tags)
     for name, ref in merged.branches.items():
-        if refs.branches.get(name) != ref and all(map(receiver.store.has, ref.heads)):
-            result = with_ref(receiver, result, name, ref)
+        if refs.branches.get(name) != ref and all(map(replica.store.has, ref.heads)):
+            result = with_ref(replica, result, name, ref)
     return result
 
 
-def merge_known(receiver: Replica, refs: Refs, theirs: Refs) -> Refs:
+def merge_known(replica: Replica, refs: Refs, theirs: Refs) -> Refs:
     """Merge the states of refs, whether or not their commits exist here. Returns no tips."""
     branches = {
-        name: merge_branch(receiver, refs.branch(name), ref)
+        name: merge_branch(replica, refs.branch(name), ref)
         for name, ref in theirs.branches.items()
         if ref != Ref()
     }
@@ -76,9 +76,9 @@ def merge_known(receiver: Replica, refs: Refs, theirs: Refs) -> Refs:
     return Refs(refs.position, branches={**refs.branches, **branches}, tags={**refs.tags, **tags})
 
 
-def has_news(receiver: Replica, theirs: Refs, *, to: Refs) -> bool:
+def has_news(replica: Replica, theirs: Refs, *, to: Refs) -> bool:
     """Return whether `theirs` would change a head, or delete something that still exists."""
-    merged = merge_known(receiver, to, theirs)
+    merged = merge_known(replica, to, theirs)
     return any(
         merged_refs.get(name, Ref()).heads != (ours := known.get(name, Ref())).heads
         or any(epoch > ours.deleted.get(oid, -1) for oid, epoch in ref.deleted.items())
@@ -90,10 +90,12 @@ def has_news(receiver: Replica, theirs: Refs, *, to: Refs) -> bool:
     )
 
 
-def are_related(here: Replica, theirs: Collection[Oid]) -> bool:
+def are_related(replica: Replica, theirs: Collection[Oid]) -> bool:
     """Return whether these heads and ours have a commit in common, as far as they are here."""
-    ours, others = (commits_here(here.store, heads) for heads in (heads_of(here.refs), theirs))
-    return not (ours and theirs) or bool(others and here.history.merge_bases(ours, others))
+    ours, others = (
+        commits_here(replica.store, heads) for heads in (heads_of(replica.refs), theirs)
+    )
+    return not (ours and theirs) or bool(others and replica.history.merge_bases(ours, others))
 
 
 def unrelated() -> Refused:

@@ -16,10 +16,10 @@ from pyvcs.sync.transfer.merge_refs import commits_here
 from pyvcs.sync.transfer.receive import object_receiver
 
 
-def lacking(here: Replica, heads: Collection[Oid], known: Collection[Oid]) -> list[Oid]:
+def lacking(replica: Replica, heads: Collection[Oid], known: Collection[Oid]) -> list[Oid]:
     """Return the commits that `heads` reach and these tops don't, and the tags among `heads`."""
-    store = here.store
-    commits = here.history.missing(
+    store = replica.store
+    commits = replica.history.missing(
         wants=commits_here(store, heads), haves=commits_here(store, known)
     )
     others = {oid for oid in heads if store.kind(oid) is not Kind.COMMIT}
@@ -27,42 +27,44 @@ def lacking(here: Replica, heads: Collection[Oid], known: Collection[Oid]) -> li
 
 
 def new_part(
-    here: Replica, heads: Collection[Oid], known: Collection[Oid]
+    replica: Replica, heads: Collection[Oid], known: Collection[Oid]
 ) -> tuple[tuple[Oid, ...], Iterator[bytes]]:
     """Return the tops and blocks of a part with what `heads` reach and these tops don't."""
-    store, history = here.store, here.history
+    store, history = replica.store, replica.history
     common = commits_here(store, known)
     commits = {oid for oid in heads if store.kind(oid) is Kind.COMMIT}
     new = {*history.heads({*commits, *common})}.difference(common)
     tops = (*sorted(new), *sorted({*heads}.difference(commits, known)))
-    return tops, blocks_to_send(store, history, wants=tops, common=common, progress=here.progress)
+    return tops, blocks_to_send(
+        store, history, wants=tops, common=common, progress=replica.progress
+    )
 
 
 def receive_part(
-    here: Replica, blocks: Iterable[bytes | Collection[Oid]], tops: Collection[Oid]
+    replica: Replica, blocks: Iterable[bytes | Collection[Oid]], tops: Collection[Oid]
 ) -> int:
     """Receive a part, and return the number of new commits.
 
     Instead of a block that stays in object storage, `blocks` has the oids in it.
     """
     size = 0
-    with object_receiver(here) as receiver:
+    with object_receiver(replica) as receiver:
         for block in blocks:
             if isinstance(block, bytes):
                 receiver.add(block)
                 size += len(block)
-                here.progress(BYTES, size)
+                replica.progress(BYTES, size)
             else:
                 receiver.leave_out(block)
-        with here.locked("sync"):
+        with replica.locked("sync"):
             receiver.check_whole(tops, commits=())
             commits = receiver.publish()
-            here.history.graph.extend(commits, receiver.commits)
-            here.collect_if_many()
-    return count_commits(here, commits)
+            replica.history.graph.extend(commits, receiver.commits)
+            replica.collect_if_many()
+    return count_commits(replica, commits)
 
 
-def count_commits(here: Replica, oids: Iterable[Oid]) -> int:
+def count_commits(replica: Replica, oids: Iterable[Oid]) -> int:
     """Count the commits among these objects, without automatic merges."""
-    store, is_automatic = here.store, here.history.graph.is_automatic
+    store, is_automatic = replica.store, replica.history.graph.is_automatic
     return sum(store.kind(oid) is Kind.COMMIT and not is_automatic(oid) for oid in oids)

@@ -8,9 +8,9 @@ from contextlib import contextmanager
 
 from pyvcs.objects.commit import CommitFacts
 from pyvcs.objects.oid import Oid
-from pyvcs.plumbing.remote_tracking import note_shared
-from pyvcs.plumbing.update_refs import update_refs
-from pyvcs.plumbing.update_worktree import follow_if_allowed
+from pyvcs.operations.checkout import follow_if_allowed
+from pyvcs.operations.heads import update_refs
+from pyvcs.operations.remote_tracking import note_shared
 from pyvcs.refs.branch_update import BranchUpdate, branch_updates
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
@@ -25,9 +25,9 @@ from pyvcs.sync.transfer.merge_refs import (
 from pyvcs.sync.transfer.quarantine import ObjectReceiver
 
 
-def object_receiver(receiver: Replica) -> ObjectReceiver:
+def object_receiver(replica: Replica) -> ObjectReceiver:
     """Return a context that checks arriving objects; `publish` makes them visible."""
-    return ObjectReceiver(receiver.store, progress=receiver.progress)
+    return ObjectReceiver(replica.store, progress=replica.progress)
 
 
 class Push:
@@ -135,10 +135,10 @@ def _count(commits: Collection[Oid], facts: Mapping[Oid, CommitFacts]) -> int:
     return sum(not (oid in facts and facts[oid].is_automatic) for oid in commits)
 
 
-def _merge(receiver: Replica, theirs: Sequence[Refs], command: str) -> tuple[BranchUpdate, ...]:
+def _merge(replica: Replica, theirs: Sequence[Refs], command: str) -> tuple[BranchUpdate, ...]:
     """Merge refs whose objects are in the store, and return the branches that changed."""
-    refs = receiver.refs
-    known = merge_refs(receiver, refs, *theirs)
-    update_refs(receiver, refs, known, command)
-    note_shared(receiver, {oid for each in theirs for oid in commits_of(receiver.store, each)})
+    refs = replica.refs
+    known = merge_refs(replica, refs, *theirs)
+    update_refs(replica, refs, known, command)
+    note_shared(replica, {oid for each in theirs for oid in commits_of(replica.store, each)})
     return branch_updates(refs, known)

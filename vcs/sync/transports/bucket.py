@@ -24,7 +24,7 @@ from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.errors import Corrupt, NotARepository
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Position, Refs
-from pyvcs.storage.parallel import in_threads
+from pyvcs.state.parallel import in_threads
 from pyvcs.sync.transports.bucket_index import (
     MAX_DELAY,
     BucketIndex,

@@ -20,7 +20,7 @@ from pyvcs.objects.errors import (
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Refs
 from pyvcs.refs.ref_codec import decode_branches_and_tags, encode_branches_and_tags
-from pyvcs.storage.atomic_write import replacing_file
+from pyvcs.state.atomic_write import replacing_file
 from pyvcs.sync.transports.bucket_pieces import blocks_in
 from pyvcs.sync.transports.heads_file import MAX_BYTES, checked_document, document_with_check
 

@@ -18,7 +18,7 @@ from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.errors import NotARepository, UnsupportedFormat
 from pyvcs.objects.oid import Oid
-from pyvcs.storage.location import FOLDER_MARK
+from pyvcs.state.location import FOLDER_MARK
 from pyvcs.sync.transports.bucket_pieces import blocks_in
 from pyvcs.sync.transports.heads_file import MAX_BYTES, HeadsFile, Part, encode_heads
 

@@ -22,7 +22,7 @@ from pyvcs.objects.errors import (
     RemoteProtocolError,
     Usage,
 )
-from pyvcs.plumbing.remotes import check_no_secret
+from pyvcs.operations.remotes import check_no_secret
 from pyvcs.sync.transports.base import MEDIA_TYPE, SILENT_SECONDS
 
 _CONNECT_SECONDS = 20.0

@@ -5,7 +5,7 @@ from __future__ import annotations
 from contextlib import AbstractContextManager
 
 from pyvcs.objects.errors import InvalidConfig, Usage
-from pyvcs.plumbing.remotes import remotes
+from pyvcs.operations.remotes import remotes
 from pyvcs.replica import Replica
 from pyvcs.sync.peers.peer_store import PeerStore
 from pyvcs.sync.transports.base import SILENT_SECONDS, Transport
@@ -18,15 +18,15 @@ _HTTP = ("http://", "https://")
 
 
 def open_transport(
-    here: Replica, url: str, *, token: str | None = None
+    replica: Replica, url: str, *, token: str | None = None
 ) -> AbstractContextManager[Transport]:
     """Return a context with the transport to a URL. A server receives the token of `token_for`."""
     if url.startswith(_SSH):
-        return ssh_transport(url, here.environ, seconds=_patience(here))
+        return ssh_transport(url, replica.environ, seconds=_patience(replica))
     if is_http(url):
         from pyvcs.sync.transports.http import HttpTransport
 
-        return HttpTransport(url, token_for(here, url, token), seconds=_patience(here))
+        return HttpTransport(url, token_for(replica, url, token), seconds=_patience(replica))
     raise Usage(
         f"{url.partition('://')[0]}:// is not a protocol that pyvcs supports",
         hint="use https://HOST[:PORT]/, ssh://[USER@]HOST[:PORT]/PATH, s3://BUCKET/PREFIX, gs://,"
@@ -34,9 +34,9 @@ def open_transport(
     )
 
 
-def _patience(here: Replica) -> float:
+def _patience(replica: Replica) -> float:
     """Return how many seconds the other side may be silent."""
-    found = here.config.get("sync.timeout")
+    found = replica.config.get("sync.timeout")
     if found is None:
         return SILENT_SECONDS
     if isinstance(found, bool) or not isinstance(found, int | float) or not found > 0:
@@ -47,31 +47,31 @@ def _patience(here: Replica) -> float:
     return min(found, _A_DAY)  # larger numbers would be too large for the system calls
 
 
-def token_for(here: Replica, url: str, given: str | None) -> str | None:
+def token_for(replica: Replica, url: str, given: str | None) -> str | None:
     """Return the token for the server at a URL.
 
     This is the token of the remote with exactly this URL, else the given one, else the secret of
     the group if the URL is one of our peers.
     """
-    return _token_of(here, url) or given or _group_secret(here, url)
+    return _token_of(replica, url) or given or _group_secret(replica, url)
 
 
-def _token_of(here: Replica, url: str) -> str | None:
+def _token_of(replica: Replica, url: str) -> str | None:
     """Return the token of a remote. It is only sent to the server that it was set for."""
-    for remote in remotes(here):
-        found = here.config.get(f"remote.{remote.name}.token")
+    for remote in remotes(replica):
+        found = replica.config.get(f"remote.{remote.name}.token")
         if remote.url == url and found is not None:
             return str(found)
     return None
 
 
-def _group_secret(here: Replica, url: str) -> str | None:
+def _group_secret(replica: Replica, url: str) -> str | None:
     """Return the setting `gossip.token` if the URL is a peer or a remote, else None."""
-    found = here.config.get(GROUP_SECRET_KEY)
+    found = replica.config.get(GROUP_SECRET_KEY)
     if found is None:
         return None
-    peers = PeerStore(here.backend).read().live()
-    known = [*(peer.address for peer in peers), *(remote.url for remote in remotes(here))]
+    peers = PeerStore(replica.backend).read().live()
+    known = [*(peer.address for peer in peers), *(remote.url for remote in remotes(replica))]
     return str(found) if url in known else None
 
 

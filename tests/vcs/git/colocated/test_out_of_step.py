@@ -14,7 +14,6 @@ from shared_project import Project
 from pyvcs.git.colocated.adopt import init_in_git
 from pyvcs.git.import_history import import_git
 from pyvcs.git.run_git import GitRepository
-from pyvcs.replica import Replica
 
 
 @pytest.fixture
@@ -25,7 +24,7 @@ def project(tmp_path: Path) -> Project:
 @pytest.mark.parametrize("has_history", [False, True])
 def test_an_interrupted_import_is_made_again(project: Project, has_history: bool) -> None:
     shutil.rmtree(project.history.folder / ".git/pyvcs")
-    replica = init_in_git(Replica, os.fspath(project.history.folder))
+    replica = init_in_git(os.fspath(project.history.folder))
     if has_history:
         import_git(replica, GitRepository(os.fspath(project.history.folder)))
     project.person.write("new", "1\n")

@@ -21,8 +21,8 @@ from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.packs.pack import PackWriter, encode_chunk_list
 from pyvcs.objects.store.pack_list import pack_key
 from pyvcs.objects.tree import Tree, TreeEntry
-from pyvcs.plumbing.remote_tracking import is_shared
-from pyvcs.porcelain.branch import create_branch
+from pyvcs.operations.branch import create_branch
+from pyvcs.operations.remote_tracking import is_shared
 from pyvcs.repository import Repository
 from pyvcs.sync.peers.peer_cache import PeerCache
 from pyvcs.sync.peers.peer_exchange import add_peer
@@ -36,8 +36,10 @@ def clone(source: Path, name: str = "clone", *, bare: bool = True) -> Repository
 
 
 def packs(repository: Repository) -> dict[str, bytes]:
-    repository.store.refresh()
-    return {key: repository.backend.read(key) or b"" for key in repository.store.packs}
+    repository._replica.store.refresh()
+    return {
+        key: repository._replica.backend.read(key) or b"" for key in repository._replica.store.packs
+    }
 
 
 def test_the_packs_come_as_they_are_and_with_them_all_that_refs_say(tmp_path: Path) -> None:
@@ -45,10 +47,13 @@ def test_the_packs_come_as_they_are_and_with_them_all_that_refs_say(tmp_path: Pa
     commit(ada, {"a": "1", "d/b": "2" * 5000})
     commit(ada, {"big": os.urandom(1_500_000)})
     ada.tag("v1", message="one")
-    create_branch(ada, "side")
+    create_branch(ada._replica, "side")
     bob = clone(tmp_path / "ada")
     assert packs(bob) == packs(ada)
-    assert (bob.refs.branches, bob.refs.tags) == (ada.refs.branches, ada.refs.tags)
+    assert (bob._replica.refs.branches, bob._replica.refs.tags) == (
+        ada._replica.refs.branches,
+        ada._replica.refs.tags,
+    )
     assert [entry.oid for entry in bob.log()] == [entry.oid for entry in ada.log()]
     assert_whole([bob])
     assert bob.sync("origin").pulled.commits == 0
@@ -57,28 +62,28 @@ def test_the_packs_come_as_they_are_and_with_them_all_that_refs_say(tmp_path: Pa
 def test_both_ends_remember_the_other_as_after_a_sync(tmp_path: Path) -> None:
     ada = new_repository(tmp_path / "ada")
     commit(ada, {"a": "1"})
-    create_branch(ada, "side")
-    add_peer(ada, "https://peer.example", "peer")
+    create_branch(ada._replica, "side")
+    add_peer(ada._replica, "https://peer.example", "peer")
     bob = clone(tmp_path / "ada")
     address = os.fspath(tmp_path / "ada")
-    copied = PeerCache.load(bob.backend, address)
-    assert PeerStore(bob.backend).read() == PeerStore(ada.backend).read()
+    copied = PeerCache.load(bob._replica.backend, address)
+    assert PeerStore(bob._replica.backend).read() == PeerStore(ada._replica.backend).read()
     bob.sync(address)
     assert copied is not None
-    assert PeerCache.load(bob.backend, address) == copied
+    assert PeerCache.load(bob._replica.backend, address) == copied
     tip = ada.tip()
     assert tip is not None
-    assert is_shared(ada, tip)
-    assert is_shared(bob, tip)
+    assert is_shared(ada._replica, tip)
+    assert is_shared(bob._replica, tip)
 
 
 def test_what_no_ref_reaches_does_not_stay(tmp_path: Path) -> None:
     ada = new_repository(tmp_path / "ada")
     commit(ada, {"a": "1"})
-    (secret,) = put_all(ada.store, [b"nobody names me"])
+    (secret,) = put_all(ada._replica.store, [b"nobody names me"])
     bob = clone(tmp_path / "ada")
     assert bob.tip() == ada.tip()
-    assert not bob.store.has(secret)
+    assert not bob._replica.store.has(secret)
     assert_whole([bob])
 
 
@@ -98,8 +103,8 @@ def honest(tmp_path: Path) -> tuple[Repository, Path]:
     ada = new_repository(tmp_path / "ada")
     commit(ada, {"a": "honest"})
     (key,) = packs(ada)
-    assert ada.location is not None
-    return ada, Path(os.fsdecode(ada.location.folder), key)
+    assert ada._replica.location is not None
+    return ada, Path(os.fsdecode(ada._replica.location.folder), key)
 
 
 def forged(ada: Repository, change: str) -> bytes:
@@ -107,8 +112,8 @@ def forged(ada: Repository, change: str) -> bytes:
     backend = MemoryBackend()
     with backend.writer() as out:
         writer = PackWriter(out)
-        for oid, kind in sorted(ada.store.oids()):
-            record = ada.store.record(oid)[1]
+        for oid, kind in sorted(ada._replica.store.oids()):
+            record = ada._replica.store.record(oid)[1]
             if kind is Kind.BLOB and change == "a missing blob":
                 continue
             if kind is Kind.BLOB and change == "another kind":
@@ -127,11 +132,11 @@ def forged(ada: Repository, change: str) -> bytes:
 def test_of_two_copies_in_chunks_each_is_checked_by_itself(tmp_path: Path) -> None:
     """The first copy found is a whole, honest one; the second is a chunk list of other bytes."""
     ada, path = honest(tmp_path)
-    (other,) = put_all(ada.store, [bytes(300_000)])
+    (other,) = put_all(ada._replica.store, [bytes(300_000)])
     blob = codec.oid_of(codec.encode(b"honest"))
     record = encode_chunk_list(blob, 600_000, 2 * [(300_000, other)])
     for name in ("0" * 32, "f" * 32):  # wherever it lies among the packs
-        with ada.backend.writer() as out:
+        with ada._replica.backend.writer() as out:
             writer = PackWriter(out)
             writer.add(blob, Kind.BLOB, record, chunked=True)
             writer.finish()
@@ -147,16 +152,16 @@ def test_an_object_without_a_header_is_refused(tmp_path: Path) -> None:
     ada, _ = honest(tmp_path)
     record = bytes(17)
     blob = codec.oid_of(record)
-    with ada.backend.writer() as out:
+    with ada._replica.backend.writer() as out:
         writer = PackWriter(out)
         writer.add(blob, Kind.BLOB, record)
         writer.finish()
         out.publish(pack_key("0" * 32))
-    ada.store.refresh()
-    (tree,) = put_all(ada.store, [Tree((TreeEntry(b"a", Mode.FILE, blob),))])
-    head = ada.store.commit(ada.resolve("HEAD"))
-    (head_oid,) = put_all(ada.store, [replace(head, tree=tree)])
-    create_branch(ada, "forged", str(head_oid))
+    ada._replica.store.refresh()
+    (tree,) = put_all(ada._replica.store, [Tree((TreeEntry(b"a", Mode.FILE, blob),))])
+    head = ada._replica.store.commit(ada.resolve("HEAD"))
+    (head_oid,) = put_all(ada._replica.store, [replace(head, tree=tree)])
+    create_branch(ada._replica, "forged", str(head_oid))
     with pytest.raises(Corrupt, match="wrong kind"):
         clone(tmp_path / "ada")
 
@@ -205,11 +210,11 @@ def test_two_processes_check_a_large_pack_and_either_refuses_damage(
     """Half of its blocks each: the first and the second one lie in different halves."""
     ada = new_repository(tmp_path / "ada")
     commit(ada, {f"f{number}": os.urandom(300_000).hex() for number in range(12)})
-    ((key, pack),) = ada.store.packs.items()
+    ((key, pack),) = ada._replica.store.packs.items()
     if damaged is not None:
         blocks = sorted({place.block for _, place in pack.index.items()})
-        assert ada.location is not None
-        path = Path(os.fsdecode(ada.location.folder), key)
+        assert ada._replica.location is not None
+        path = Path(os.fsdecode(ada._replica.location.folder), key)
         content = bytearray(path.read_bytes())
         content[blocks[damaged] + 5000] ^= 1
         path.chmod(0o666)

@@ -40,18 +40,19 @@ def test_a_push_that_lacks_objects_fails_alone_and_the_others_are_one_operation(
     there, *writers = team.replicas
     team.commit(0, {"a": b"1"})
     for number, writer in enumerate(writers, 1):
-        pull_from(writer, there)
+        pull_from(writer._replica, there._replica)
         team.commit(number, {f"{number}": b"mine"})
-    there.is_server = True
-    before = there.refs.operation
+    there._replica.is_server = True
+    before = there._replica.refs.operation
     pushes = [
-        received(writer, there, is_whole=number != 2) for number, writer in enumerate(writers)
+        received(writer._replica, there._replica, is_whole=number != 2)
+        for number, writer in enumerate(writers)
     ]
-    publish_together(there, pushes)
+    publish_together(there._replica, pushes)
     with pytest.raises(ObjectsLacking):
         pushes.pop(2).result  # noqa: B018 - it raises
     assert [push.result.commits for push in pushes] == [1, 1, 1]
-    assert there.refs.operation == before + 1
+    assert there._replica.refs.operation == before + 1
     assert [there.read("main", name) for name in "124"] == [b"mine"] * 3
     assert len(there.heads()) == 1
     assert_whole([there])
@@ -64,7 +65,7 @@ def test_threads_that_push_at_once_all_get_their_work_in(tmp_path: Path) -> None
     count = 8
     writers = Team(count)
     for number, writer in enumerate(writers.replicas):
-        pull_from(writer, there)
+        pull_from(writer._replica, there._replica)
         writers.commit(number, {f"{number}": b"mine"})
     queue, start = PublishQueue(), Barrier(count)
 

@@ -26,8 +26,8 @@ from pyvcs.objects.errors import (
     RemoteProtocolError,
     Usage,
 )
-from pyvcs.plumbing.remotes import add_remote
-from pyvcs.porcelain.branch import create_branch
+from pyvcs.operations.branch import create_branch
+from pyvcs.operations.remotes import add_remote
 from pyvcs.repository import Repository
 from pyvcs.sync.protocol.permissions import READ_ONLY, Rights
 from pyvcs.sync.transports import http as transport
@@ -43,8 +43,8 @@ class TestHttp(TransportContract):
             root = root_of(there)
             if root not in servers:
                 servers[root] = server = Server(root)
-                here.config.set("remote.there.url", server.url)
-                here.config.set("remote.there.token", new_token(there))
+                here._replica.config.set("remote.there.url", server.url)
+                here._replica.config.set("remote.there.token", new_token(there))
             return servers[root].url
 
         yield reached
@@ -138,11 +138,11 @@ def test_everybody_may_read_what_is_public(here: Repository, there: Repository) 
 
 
 def test_rights_go_by_branch(here: Repository, there: Repository, server: Server) -> None:
-    create_branch(there, "secret/plan")
-    create_branch(there, "topic/a")
+    create_branch(there._replica, "secret/plan")
+    create_branch(there._replica, "topic/a")
     token = new_token(there, rights=Rights(see=("main",), move=("topic/*",)))
     here.sync(server.url, token=token)
-    assert here.refs.live_branches() == ["main", "topic/a"]
+    assert here._replica.refs.live_branches() == ["main", "topic/a"]
     here.switch("topic/a")
     tip = commit(here, {"b": "2"})
     here.sync(server.url, token=token)
@@ -159,7 +159,7 @@ def test_a_secret_in_an_address_is_refused_and_not_repeated(here: Repository) ->
         here.sync("https://ada:pass@host/")
     assert "pass" not in f"{told.value} {told.value.hint}"
     with pytest.raises(Usage, match="the address of host contains a secret"):
-        add_remote(here, "host", "https://pass@host/")
+        add_remote(here._replica, "host", "https://pass@host/")
 
 
 def test_tls_is_checked(here: Repository, there: Repository, tmp_path: Path) -> None:

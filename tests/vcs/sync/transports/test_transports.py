@@ -105,7 +105,7 @@ def test_a_silent_peer_is_given_up(program: str, size: int, told: str) -> None:
 
 def test_how_long_a_peer_may_be_silent_is_a_setting(tmp_path: Path) -> None:
     here = new_repository(tmp_path / "here")
-    here.config.set("sync.timeout", "soon")
+    here._replica.config.set("sync.timeout", "soon")
     with pytest.raises(InvalidConfig, match=r"sync\.timeout is 'soon'"):
         here.sync("ssh://somewhere/x")
 
@@ -114,7 +114,7 @@ def test_how_long_a_peer_may_be_silent_is_a_setting(tmp_path: Path) -> None:
 @pytest.mark.parametrize("url", ["ssh://127.0.0.1:1/x", "http://127.0.0.1:1/x"])
 def test_it_may_be_silent_for_ever(tmp_path: Path, url: str, seconds: float) -> None:
     here = new_repository(tmp_path / "here")
-    here.config.set("sync.timeout", seconds)
+    here._replica.config.set("sync.timeout", seconds)
     with pytest.raises(ConnectionLost):
         here.sync(url)
 

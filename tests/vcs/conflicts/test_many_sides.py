@@ -1,0 +1,112 @@
+"""Three and more sides that disagree: all are shown, none closes unseen, and ours is ours."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from people import commit, files_in, new_repository, write
+
+from pyvcs.conflicts.open_conflict import open_conflicts
+from pyvcs.objects.errors import Refused
+from pyvcs.operations.resolve import resolve
+from pyvcs.repository import Repository
+
+NAMES = ["ada", "bob", "cid", "dan", "eva", "fay", "gus"]
+
+
+def all_disagree(folder: Path, path: str, base: str, versions: list[str]) -> Repository:
+    """A repository on a branch of the first version, into which all the others were merged."""
+    repository = new_repository(folder)
+    commit(repository, {path: base}, "base")
+    for name, version in zip(NAMES, versions, strict=False):
+        repository.switch(name, create=True)
+        commit(repository, {path: version}, name)
+        repository.switch("main")
+    repository.switch(NAMES[0])
+    for name in NAMES[1 : len(versions)]:
+        repository.merge(name)
+    return repository
+
+
+def versions_of_a_line() -> list[str]:
+    return [f"title\n\nby {name}\n\nend\n" for name in NAMES]
+
+
+def test_an_edit_elsewhere_leaves_every_side_open(tmp_path: Path) -> None:
+    repository = all_disagree(tmp_path, "poem", "title\n\nby nobody\n\nend\n", versions_of_a_line())
+    shown = files_in(tmp_path)["poem"].decode()
+    assert all(f"by {name}\n" in shown for name in NAMES)
+    commit(repository, {"poem": shown.replace("end", "The End")}, "elsewhere")
+    assert [len(item.conflict.sides) for item in open_conflicts(repository._replica)] == [
+        len(NAMES)
+    ]
+    commit(repository, {"poem": "title\n\nby all\n\nend\n"}, "settled")
+    assert open_conflicts(repository._replica) == []
+
+
+def test_a_program_that_writes_a_file_leaves_its_conflicts_open_too(tmp_path: Path) -> None:
+    base = {"by": "nobody", "year": 1900}
+    versions = [json.dumps({**base, "by": name}, indent=1) for name in NAMES[:3]]
+    repository = all_disagree(tmp_path, "book.json", json.dumps(base, indent=1), versions)
+    shown = json.loads(repository.read(repository.branches()[0], "book.json"))
+    assert [len(each.others) for each in repository.conflicts()] == [1]
+    repository.commit("year", changes={"book.json": json.dumps({**shown, "year": 2000}).encode()})
+    assert [len(each.others) for each in repository.conflicts()] == [1]
+    repository.commit("by", changes={"book.json": json.dumps({"by": "all three"}).encode()})
+    assert repository.conflicts() == []
+
+
+def test_ours_is_what_stood_here_before(tmp_path: Path) -> None:
+    repository = all_disagree(tmp_path, "poem", "title\n\nby nobody\n\nend\n", versions_of_a_line())
+    resolve(repository._replica, b"poem", take="ours")
+    assert files_in(tmp_path)["poem"].decode() == versions_of_a_line()[0]
+
+
+@pytest.mark.parametrize("path", ["value.json", "value.bin"])
+def test_ours_is_ours_where_one_side_is_shown(tmp_path: Path, path: str) -> None:
+    base, *versions = (
+        json.dumps({"by": name}) + ("" if path.endswith("json") else "\0")
+        for name in ("nobody", *NAMES)
+    )
+    repository = all_disagree(tmp_path, path, base, versions)
+    resolve(repository._replica, path.encode(), take="ours")
+    assert files_in(tmp_path)[path].decode() == versions[0]
+
+
+def test_only_an_answer_closes_a_conflict_that_the_file_does_not_show(tmp_path: Path) -> None:
+    repository = all_disagree(tmp_path, "data", "\0 0", ["\0 1", "\0 2", "\0 3"])
+    write(tmp_path, {"data": files_in(tmp_path)["data"] + b" and more"})
+    repository.commit("more")
+    assert len(open_conflicts(repository._replica)) == 1
+    resolve(repository._replica, b"data")
+    repository.commit("settled")
+    assert open_conflicts(repository._replica) == []
+
+
+def test_both_sides_are_taken_where_they_fit(tmp_path: Path) -> None:
+    lists = [f"list:\n{name}\n" for name in NAMES]
+    guests = all_disagree(tmp_path / "list", "guests", "list:\n", lists)
+    resolve(guests._replica, b"guests", take="both")
+    first, ours, *others = files_in(tmp_path / "list")["guests"].decode().split()
+    assert [first, ours, *sorted(others)] == ["list:", *NAMES]
+    versions = [json.dumps({"by": name}) for name in NAMES[:3]]
+    value = all_disagree(tmp_path / "value", "value.json", versions[2], versions[:2])
+    with pytest.raises(Refused, match="can't have both sides"):
+        resolve(value._replica, b"value.json", take="both")
+
+
+def test_ours_has_our_edit_of_an_item_that_one_deletes_and_another_edits(tmp_path: Path) -> None:
+    """The heads are merged by oid, so try two orders."""
+    for number in range(2):
+        gull = {"boat": "Gull", "berth": 1, "mast": 9, "sails": 2}
+        versions = [[{**gull, "berth": 5}], [], [{**gull, "sails": 3}]]
+        base, *texts = (
+            json.dumps([{"boat": f"Tern {number}"}, *each], indent=1)
+            for each in ([gull], *versions)
+        )
+        repository = all_disagree(tmp_path / str(number), "l.json", base, texts)
+        resolve(repository._replica, b"l.json", take="ours")
+        [_, ours] = json.loads(files_in(tmp_path / str(number))["l.json"])
+        assert ours["berth"] == 5

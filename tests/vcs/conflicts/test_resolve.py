@@ -1,0 +1,343 @@
+"""Conflicts wait, are resolved by editing or by saying so, and their resolution travels."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+from pathlib import Path
+
+import pytest
+from people import ADA, commit, files_in, merged_branches, new_repository, root_of, write
+
+from pyvcs.conflicts.open_conflict import SideName, open_conflicts
+from pyvcs.objects.errors import NotFound, Refused, Usage
+from pyvcs.operations.files import restore
+from pyvcs.operations.resolve import resolve
+from pyvcs.repository import Repository
+
+SIDES: list[SideName] = ["base", "ours", "theirs"]
+
+
+def text_conflict(folder: Path) -> Repository:
+    texts = ["a b c d e", "a B c d e", "a β c d E"]
+    base, ours, theirs = ("".join(f"{line}\n" for line in text.split()) for text in texts)
+    return merged_branches(folder, {"t": base}, {"t": ours}, {"t": theirs})
+
+
+def json_conflict(folder: Path) -> Repository:
+    base, ours, theirs = (
+        json.dumps({"v": value, "list": [{"id": 1, "w": value}], "same": 0}, indent=2) + "\n"
+        for value in (0, 1, 2)
+    )
+    return merged_branches(folder, {"d/x.json": base}, {"d/x.json": ours}, {"d/x.json": theirs})
+
+
+def places(repository: Repository) -> list[tuple[str, str | None]]:
+    return [
+        (item.conflict.path.decode(), item.conflict.pointer)
+        for item in open_conflicts(repository._replica)
+    ]
+
+
+def test_a_text_shows_markers_with_commits_as_labels(tmp_path: Path) -> None:
+    repository = text_conflict(tmp_path)
+    text = files_in(tmp_path)["t"].decode()
+    assert text.startswith("a\n<<<<<<< ")
+    assert text.endswith("c\nd\nE\n")
+    for head in repository.heads():
+        assert f" {head.short()} Ada\n" in text
+    assert places(repository) == [("t", None)]
+    assert len(repository.status().conflicts) == 1
+
+
+def test_editing_the_markers_away_resolves_a_text(tmp_path: Path) -> None:
+    repository = text_conflict(tmp_path)
+    oid = commit(repository, {"t": "a\nB and β\nc\nd\nE\n"}, "both")
+    assert repository._replica.store.commit(oid).conflicts == ()
+    assert places(repository) == []
+
+
+def test_another_edit_of_the_text_leaves_the_conflict_open(tmp_path: Path) -> None:
+    repository = text_conflict(tmp_path)
+    oid = commit(repository, {"t": files_in(tmp_path)["t"] + b"more\n", "new": "1"}, "not yet")
+    assert len(repository._replica.store.commit(oid).conflicts) == 1
+    assert places(repository) == [("t", None)]
+
+
+def test_a_conflict_stays_open_when_an_editor_indents_its_markers(tmp_path: Path) -> None:
+    repository = text_conflict(tmp_path)
+    indented = b"".join(b"\t" + line for line in files_in(tmp_path)["t"].splitlines(True))
+    write(tmp_path, {"t": indented})
+    with pytest.raises(Refused, match="markers in 't' were edited"):
+        resolve(repository._replica, b"t", take="theirs")
+    assert files_in(tmp_path)["t"] == indented
+    oid = repository.commit("indented", author=ADA)
+    assert len(repository._replica.store.commit(oid).conflicts) == 1
+
+
+@pytest.mark.parametrize("take", SIDES)
+def test_a_side_is_taken_only_where_the_markers_are(tmp_path: Path, take: SideName) -> None:
+    repository = text_conflict(tmp_path)
+    [item] = open_conflicts(repository._replica)
+    label = (item.side(take) or item.ours).label
+    subject = repository._replica.store.commit(repository.resolve(label)).subject
+    resolve(repository._replica, b"t", take=take)
+    line = {"base": "b", "ours": "B", "theirs": "β"}[subject]
+    assert files_in(tmp_path)["t"].decode() == f"a\n{line}\nc\nd\nE\n"
+    assert places(repository) == []
+    oid = repository.commit("resolved", author=ADA)
+    assert repository._replica.store.commit(oid).conflicts == ()
+
+
+def test_a_document_stays_valid_and_shows_each_place(tmp_path: Path) -> None:
+    repository = json_conflict(tmp_path)
+    assert json.loads(files_in(tmp_path)["d/x.json"])["same"] == 0
+    assert places(repository) == [("d/x.json", "/list/0/w"), ("d/x.json", "/v")]
+
+
+def test_a_value_is_put_at_its_place_and_nowhere_else(tmp_path: Path) -> None:
+    repository = json_conflict(tmp_path)
+    before = files_in(tmp_path)["d/x.json"].decode()
+    resolve(repository._replica, b"d/x.json", pointer="/v", value=b"7")
+    assert files_in(tmp_path)["d/x.json"].decode() == before.replace('"v": 2', '"v": 7')
+    assert places(repository) == [("d/x.json", "/list/0/w")]
+    oid = repository.commit("one of two", author=ADA)
+    assert len(repository._replica.store.commit(oid).conflicts) == 1
+    resolve(repository._replica, b"d/x.json", take="base")
+    assert json.loads(files_in(tmp_path)["d/x.json"])["list"] == [{"id": 1, "w": 0}]
+
+
+def test_a_key_of_more_digits_than_a_number_has_is_a_key(tmp_path: Path) -> None:
+    key = "9" * 5_000
+    base, ours, theirs = (json.dumps({key: value, "a": [value]}) for value in (0, 1, 2))
+    repository = merged_branches(tmp_path, {"x.json": base}, {"x.json": ours}, {"x.json": theirs})
+    resolve(repository._replica, b"x.json", take="theirs")
+    assert json.loads(files_in(tmp_path)["x.json"]) == {key: 2, "a": [2]}
+
+
+@pytest.mark.parametrize(
+    ("path", "text", "section", "four"),
+    [
+        ("a.yaml", "web:  # ours\n  image: a\n  port: 1\n", "web", b"4"),
+        ("a.toml", "# ours\n[web]\nimage = 'a'\nport = 1\n", "web", b"4"),
+        ("a.ini", "# ours\n[web]\nimage = a\nport = 1\n", "[web]", b'"4"'),
+        ("a.jsonc", '{"web": {  // ours\n  "image": "a",\n  "port": 1\n}}\n', "web", b"4"),
+    ],
+)
+def test_conflicts_of_other_documents_have_places_too(
+    tmp_path: Path, path: str, text: str, section: str, four: bytes
+) -> None:
+    ours, theirs = (
+        re.sub(r"\ba\b", image, text).replace("1", number)
+        for number, image in (("2", "b"), ("3", "c"))
+    )
+    repository = merged_branches(tmp_path, {path: text}, {path: ours}, {path: theirs})
+    image, port = f"/{section}/image", f"/{section}/port"
+    assert places(repository) == [(path, image), (path, port)]
+    resolve(repository._replica, path.encode(), pointer=image, take="theirs")
+    resolve(repository._replica, path.encode(), pointer=port, value=four)
+    assert files_in(tmp_path)[path].decode() == theirs.replace("3", "4")
+    commit(repository, {}, "resolved")
+    assert places(repository) == []
+
+
+def test_editing_the_value_resolves_its_place(tmp_path: Path) -> None:
+    repository = json_conflict(tmp_path)
+    text = files_in(tmp_path)["d/x.json"].decode()
+    oid = commit(repository, {"d/x.json": text.replace('"v": 2', '"v": 9')})
+    left = [
+        repository._replica.store.conflict(c).pointer
+        for c in repository._replica.store.commit(oid).conflicts
+    ]
+    assert left == ["/list/0/w"]
+
+
+def test_saying_so_resolves_what_is_right_as_it_stands(tmp_path: Path) -> None:
+    repository = json_conflict(tmp_path)
+    before = files_in(tmp_path)
+    resolve(repository._replica, b"d/x.json")
+    assert files_in(tmp_path) == before
+    assert repository.status().conflicts == ()
+    oid = repository.commit("as shown", author=ADA)
+    assert repository._replica.store.commit(oid).conflicts == ()
+
+
+def test_a_list_that_became_longer_does_not_resolve_a_place_in_it(tmp_path: Path) -> None:
+    repository = json_conflict(tmp_path)
+    document = json.loads(files_in(tmp_path)["d/x.json"])
+    document["list"].insert(0, {"id": 0, "w": 5})
+    commit(repository, {"d/x.json": json.dumps(document, indent=2)})
+    assert ("d/x.json", "/list/1/w") in places(repository)
+
+
+@pytest.mark.parametrize("take", SIDES[1:])
+def test_a_deleted_file_is_brought_back_or_deleted(tmp_path: Path, take: SideName) -> None:
+    repository = merged_branches(tmp_path, {"f": "1\n"}, {"f": "2\n"}, {"f": None})
+    [item] = open_conflicts(repository._replica)
+    expected = (item.side(take) or item.ours).oid
+    resolve(repository._replica, b"f", take=take)
+    assert ("f" in files_in(tmp_path)) == (expected is not None)
+    assert places(repository) == []
+
+
+def test_a_file_takes_the_place_of_a_folder(tmp_path: Path) -> None:
+    repository = merged_branches(tmp_path, {"z": "1"}, {"x": "file"}, {"x/y": "inside"})
+    assert files_in(tmp_path)["x/y"] == b"inside"
+    [item] = open_conflicts(repository._replica)
+    take: SideName = "ours" if item.ours.mode is not None and item.ours.mode.is_file else "theirs"
+    resolve(repository._replica, b"x", take=take)
+    assert files_in(tmp_path) == {"keep": b"x\n", "x": b"file", "z": b"1"}
+    oid = repository.commit("a file", author=ADA)
+    assert repository._replica.store.commit(oid).conflicts == ()
+
+
+def test_what_is_no_conflict_cannot_be_resolved(tmp_path: Path) -> None:
+    repository = json_conflict(tmp_path)
+    with pytest.raises(NotFound):
+        resolve(repository._replica, b"keep")
+    with pytest.raises(NotFound):
+        resolve(repository._replica, b"d/x.json", pointer="/same")
+    with pytest.raises(Usage):
+        resolve(repository._replica, b"d/x.json", value=b"1")
+    with pytest.raises(Usage, match="value is invalid"):
+        resolve(repository._replica, b"d/x.json", pointer="/v", value=b"{")
+
+
+def test_an_edit_of_the_working_tree_is_kept_when_a_side_is_taken(tmp_path: Path) -> None:
+    repository = text_conflict(tmp_path)
+    write(root_of(repository), {"t": files_in(tmp_path)["t"] + b"precious\n"})
+    resolve(repository._replica, b"t", take="ours")
+    assert files_in(tmp_path)["t"].endswith(b"precious\n")
+
+
+def test_a_mark_is_committed_with_its_path_and_not_before(tmp_path: Path) -> None:
+    repository = json_conflict(tmp_path)
+    resolve(repository._replica, b"d/x.json", take="ours")
+    write(tmp_path, {"keep": "edited\n"})
+    partial = repository.commit("only keep", paths=["keep"], author=ADA)
+    assert len(repository._replica.store.commit(partial).conflicts) == 2
+    assert places(repository) == []
+    whole = repository.commit("and the document", author=ADA)
+    assert repository._replica.store.commit(whole).conflicts == ()
+
+
+def test_restoring_a_file_opens_its_conflicts_again(tmp_path: Path) -> None:
+    repository = text_conflict(tmp_path)
+    resolve(repository._replica, b"t", take="ours")
+    restore(repository._replica, [b"t"])
+    assert places(repository) == [("t", None)]
+
+
+def two_in_one_list(folder: Path) -> Repository:
+    """Of twelve items ours edited 2 and deleted 10, theirs deleted 2 and edited 10."""
+    items = [{"id": number, "v": 0} for number in range(12)]
+
+    def text(edited: int, deleted: int) -> str:
+        kept = [{**item, "v": 1} if item["id"] == edited else item for item in items]
+        return json.dumps([item for item in kept if item["id"] != deleted], indent=1)
+
+    base = json.dumps(items, indent=1)
+    return merged_branches(
+        folder, {"p.json": base}, {"p.json": text(2, 10)}, {"p.json": text(10, 2)}
+    )
+
+
+def test_two_conflicts_of_one_list_do_not_shift_each_other(tmp_path: Path) -> None:
+    repository = two_in_one_list(tmp_path)
+    assert places(repository) == [("p.json", "/10"), ("p.json", "/2")]
+    resolve(repository._replica, b"p.json", take="ours")
+    left = json.loads(files_in(tmp_path)["p.json"])
+    assert [item["id"] for item in left] == [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 11]
+    assert left[2]["v"] == 1
+
+
+def test_a_conflict_follows_its_item_when_an_answer_removes_an_earlier_one(tmp_path: Path) -> None:
+    repository = two_in_one_list(tmp_path)
+    resolve(repository._replica, b"p.json", pointer="/2", take="theirs")
+    resolve(repository._replica, b"p.json", pointer="/10", take="ours")
+    left = json.loads(files_in(tmp_path)["p.json"])
+    assert [item["id"] for item in left] == [0, 1, 3, 4, 5, 6, 7, 8, 9, 11]
+
+
+def test_ours_is_the_side_that_we_had_before_the_merge(tmp_path: Path) -> None:
+    """Whatever the order of the oids: each time the same content, made at another time."""
+    for number in range(4):
+        base, ours, theirs = ({"f": f"{number} {who}\n"} for who in ("base", "ours", "theirs"))
+        repository = merged_branches(tmp_path / str(number), dict(base), dict(ours), dict(theirs))
+        resolve(repository._replica, b"f", take="ours")
+        assert files_in(tmp_path / str(number))["f"] == f"{number} ours\n".encode()
+
+
+def test_a_look_at_the_other_branch_does_not_change_what_is_ours(tmp_path: Path) -> None:
+    for number in range(4):
+        folder = tmp_path / str(number)
+        repository = new_repository(folder)
+        commit(repository, {"song": f"{number}\n"})
+        repository.switch("duet", create=True)
+        commit(repository, {"song": "alto\n"})
+        repository.switch("main")
+        commit(repository, {"song": "bass\n"})
+        repository.merge("duet")
+        repository.switch("duet")
+        repository.switch("main")
+        resolve(repository._replica, b"song", take="ours")
+        assert files_in(folder)["song"] == b"bass\n"
+
+
+def test_three_heads_make_one_conflict(tmp_path: Path) -> None:
+    first = new_repository(tmp_path / "a")
+    commit(first, {"f": "top\n1\n2\nx\n"})
+    others = [
+        Repository.clone(os.fspath(tmp_path / "a"), os.fspath(tmp_path / name)) for name in "bc"
+    ]
+    commit(first, {"f": "TOP\n1\n2\nA\n"})
+    for name, other in zip("BC", others, strict=True):
+        commit(other, {"f": f"top\n1\n2\n{name}\n"})
+    for other in others:
+        first.sync(other)
+    others[0].sync(first)
+    assert [len(item.conflict.sides) for item in open_conflicts(others[0]._replica)] == [3]
+    resolve(others[0]._replica, b"f", take="ours")
+    assert files_in(tmp_path / "b")["f"] == b"TOP\n1\n2\nB\n"
+
+
+def test_a_folder_left_out_by_a_name_clash_can_be_taken(tmp_path: Path) -> None:
+    repository = merged_branches(tmp_path, {}, {"README": "file"}, {"readme/doc": "inside"})
+    [item] = open_conflicts(repository._replica)
+    take: SideName = "ours" if item.ours.label == "readme" else "theirs"
+    resolve(repository._replica, b"README", take=take)
+    assert files_in(tmp_path) == {"keep": b"x\n", "readme/doc": b"inside"}
+
+
+def test_names_that_look_like_oids_are_names(tmp_path: Path) -> None:
+    repository = merged_branches(tmp_path, {}, {"A" * 64: "1"}, {"a" * 64: "2"})
+    assert [item.conflict.kind for item in open_conflicts(repository._replica)] == ["name"]
+
+
+def test_an_added_file_taken_as_the_base_is_gone(tmp_path: Path) -> None:
+    repository = merged_branches(tmp_path, {}, {"f": "1\n"}, {"f": "2\n"})
+    resolve(repository._replica, b"f", take="base")
+    assert files_in(tmp_path) == {"keep": b"x\n"}
+
+
+def test_files_that_are_not_recorded_stop_a_side_before_anything_is_removed(tmp_path: Path) -> None:
+    repository = merged_branches(tmp_path, {"z": "1"}, {"x": "file"}, {"x/y": "inside"})
+    os.mkfifo(tmp_path / "x" / "pipe")
+    [item] = open_conflicts(repository._replica)
+    take: SideName = "ours" if item.ours.mode is not None and item.ours.mode.is_file else "theirs"
+    with pytest.raises(Refused):
+        resolve(repository._replica, b"x", take=take)
+    assert files_in(tmp_path)["x/y"] == b"inside"
+
+
+def test_one_undo_takes_back_all_that_was_resolved_at_once(tmp_path: Path) -> None:
+    names = ["a", "d/b", "d/c"]
+    base, ours, theirs = (dict.fromkeys(names, side) for side in ("base\n", "ours\n", "theirs\n"))
+    repository = merged_branches(tmp_path, {**base}, {**ours}, {**theirs})
+    before = files_in(tmp_path)
+    assert len(resolve(repository._replica, b"a", b"d/b", b"d", take="ours")) == 3
+    assert {files_in(tmp_path)[name] for name in names} == {b"ours\n"}
+    repository.undo()
+    assert files_in(tmp_path) == before
+    assert [path for path, _ in places(repository)] == names

@@ -1,0 +1,158 @@
+"""Answer conflicts in lists. An answer to a conflict of order only reorders."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from people import Files, files_in, merged_branches
+
+from pyvcs.conflicts.open_conflict import Answer, SideName, open_conflicts
+from pyvcs.operations.resolve import resolve
+
+
+@pytest.mark.parametrize(("take", "run"), [("ours", [7, 8]), ("theirs", [8, 7]), ("base", [7, 8])])
+def test_the_side_that_is_taken_of_two_insertions_comes_first(
+    tmp_path: Path, take: SideName, run: list[int]
+) -> None:
+    base, ours, theirs = (json.dumps({"l": [1, 2, *new, 3, 4]}, indent=1) for new in ([], [7], [8]))
+    repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
+    [item] = open_conflicts(repository._replica)
+    assert (item.conflict.kind, item.conflict.pointer) == ("order", "/l")
+    resolve(repository._replica, b"l.json", take=take)
+    assert json.loads(files_in(tmp_path)["l.json"]) == {"l": [1, 2, *run, 3, 4]}
+
+
+@pytest.mark.parametrize(
+    ("take", "expected"),
+    [
+        ("ours", [{"id": 1}, {"id": 7, "b": "x"}, {"id": 8}, {"id": 9}, {"id": 2}]),
+        ("theirs", [{"id": 1}, {"id": 7, "b": "y"}, {"id": 9}, {"id": 8}, {"id": 2}]),
+        ("base", [{"id": 1}, {"id": 8}, {"id": 9}, {"id": 2}]),
+    ],
+)
+def test_a_side_can_be_taken_of_a_list_and_of_items_in_it(
+    tmp_path: Path, take: SideName, expected: list[object]
+) -> None:
+    base, ours, theirs = (
+        json.dumps([{"id": 1}, *new, {"id": 2}])
+        for new in ([], [{"id": 7, "b": "x"}, {"id": 8}], [{"id": 7, "b": "y"}, {"id": 9}])
+    )
+    repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
+    kinds = [str(item.conflict.kind) for item in open_conflicts(repository._replica)]
+    assert sorted(kinds) == ["order", "value"]
+    resolve(repository._replica, b"l.json", take=take)
+    assert json.loads(files_in(tmp_path)["l.json"]) == expected
+
+
+@pytest.mark.parametrize(
+    ("take", "expected"),
+    [
+        ("ours", [7, 8, 1, 2, 9, 6]),
+        ("theirs", [8, 7, 1, 2, 6, 9]),
+        ("both", [7, 8, 1, 2, 9, 6]),
+    ],
+)
+def test_a_side_is_taken_at_every_place_of_a_list(
+    tmp_path: Path, take: Answer, expected: list[int]
+) -> None:
+    base, ours, theirs = (json.dumps(each) for each in ([1, 2], [7, 1, 2, 9], [8, 1, 2, 6]))
+    repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
+    assert [len(item.conflict.sides) for item in open_conflicts(repository._replica)] == [2, 2]
+    resolve(repository._replica, b"l.json", take=take)
+    assert json.loads(files_in(tmp_path)["l.json"]) == expected
+
+
+@pytest.mark.parametrize(
+    ("take", "expected"),
+    [("ours", [1, 7, 8]), ("theirs", [1, 8, 7]), ("base", [1, 7, 8]), ("both", [1, 7, 8])],
+)
+def test_no_answer_restores_what_a_side_removed_beside_two_insertions(
+    tmp_path: Path, take: Answer, expected: list[int]
+) -> None:
+    base, ours, theirs = (
+        json.dumps([{"id": n, "berth": n} for n in ids])
+        for ids in ([1, 2, 3, 5], [1, 2, 3, 7], [1, 5, 8])
+    )
+    repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
+    resolve(repository._replica, b"l.json", take=take)
+    assert [item["id"] for item in json.loads(files_in(tmp_path)["l.json"])] == expected
+
+
+_TOML = "# pier {0}\n[[pier]]\nid = {0}\nberths = '{0}{0}'  # in {0}\n"
+_YAML = "# pier {0}\n- id: {0}\n  berths:\n    - '{0}{0}'  # in {0}\n"
+
+
+@pytest.mark.parametrize(("name", "record"), [("l.toml", _TOML), ("l.yaml", _YAML)])
+@pytest.mark.parametrize(("take", "ids"), [("ours", [1, 7, 8]), ("theirs", [1, 8, 7])])
+def test_records_are_reordered_as_they_were_written(
+    tmp_path: Path, name: str, record: str, take: SideName, ids: list[int]
+) -> None:
+    base, ours, theirs, expected = (
+        "\n".join(map(record.format, each)) for each in ([1, 2, 3, 5], [1, 2, 3, 7], [1, 5, 8], ids)
+    )
+    repository = merged_branches(tmp_path, {name: base}, {name: ours}, {name: theirs})
+    resolve(repository._replica, name.encode(), take=take)
+    assert files_in(tmp_path)[name].decode() == expected
+
+
+@pytest.mark.parametrize("take", ["ours", "theirs", "base"])
+def test_a_list_and_a_word_take_turns_in_yaml(tmp_path: Path, take: SideName) -> None:
+    versions = {"base": "a: {n: 1}\n", "ours": "a:\n  - n: 1\n  - 2\n", "theirs": "a: word\n"}
+    files: list[Files] = [{"l.yaml": each} for each in versions.values()]
+    repository = merged_branches(tmp_path, *files)
+    resolve(repository._replica, b"l.yaml", take=take)
+    assert files_in(tmp_path)["l.yaml"].decode() == versions[take]
+    repository.undo()
+    resolve(repository._replica, b"l.yaml", pointer="/a", value=b"5")
+    assert files_in(tmp_path)["l.yaml"] == b"a: 5\n"
+
+
+def test_a_list_replaces_a_block_mapping_of_yaml(tmp_path: Path) -> None:
+    base, ours, theirs = ("a: x\n", "a:\n  b: y\n", "a:\n  b: z\n")
+    repository = merged_branches(tmp_path, {"l.yaml": base}, {"l.yaml": ours}, {"l.yaml": theirs})
+    resolve(repository._replica, b"l.yaml", pointer="/a", value=b'["p", "q"]')
+    assert files_in(tmp_path)["l.yaml"] == b'a: ["p", "q"]\n'
+
+
+def cards(*names: str) -> str:
+    return json.dumps([{"id": name[0], "title": name} for name in names])
+
+
+@pytest.mark.parametrize(("take", "names"), [("ours", "axb"), ("theirs", "bax")])
+def test_an_insertion_between_two_cards_that_the_other_side_swapped_is_about_order(
+    tmp_path: Path, take: SideName, names: str
+) -> None:
+    base, ours, theirs = cards(*"ab"), cards(*"axb"), cards(*"ba")
+    repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
+    assert [item.conflict.kind for item in open_conflicts(repository._replica)] == ["order"]
+    resolve(repository._replica, b"l.json", take=take)
+    assert files_in(tmp_path)["l.json"].decode() == cards(*names)
+
+
+@pytest.mark.parametrize(("take", "new"), [("ours", ["x"]), ("theirs", [])])
+def test_an_answer_to_a_review_keeps_the_changes_that_are_not_in_doubt(
+    tmp_path: Path, take: SideName, new: list[str]
+) -> None:
+    base, ours, theirs = cards(*"abcd"), cards("a1", *"xcd"), cards(*"ac", "d2")
+    repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
+    assert [item.conflict.kind for item in open_conflicts(repository._replica)] == ["review"]
+    resolve(repository._replica, b"l.json", take=take)
+    assert files_in(tmp_path)["l.json"].decode() == cards("a1", *new, "c", "d2")
+
+
+def test_an_array_of_tables_goes_with_its_last_table(tmp_path: Path) -> None:
+    base, ours, theirs = (
+        "n = 1\n" + "".join(f"\n[[pier]]\nid = {n}\n" for n in ids) for ids in ([1, 2], [1], [2])
+    )
+    repository = merged_branches(tmp_path, {"l.toml": base}, {"l.toml": ours}, {"l.toml": theirs})
+    assert (open_conflicts(repository._replica), files_in(tmp_path)["l.toml"]) == ([], b"n = 1\n")
+
+
+def test_a_table_stays_without_its_last_key(tmp_path: Path) -> None:
+    base, ours, theirs = (
+        f"[a]\n{keys}\n[b]\nn = 1\n" for keys in ("x = 1\ny = 2\n", "x = 1\n", "y = 2\n")
+    )
+    merged_branches(tmp_path, {"l.toml": base}, {"l.toml": ours}, {"l.toml": theirs})
+    assert files_in(tmp_path)["l.toml"] == b"[a]\n\n[b]\nn = 1\n"

@@ -1,0 +1,110 @@
+"""What commands make of a merge that a server committed: it is nobody's own work."""
+
+from __future__ import annotations
+
+import json
+import os
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from people import commit, new_repository
+from terminal import Terminal
+
+from pyvcs.merge.server_merge import server_merge
+from pyvcs.objects.errors import Refused
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.draft import Draft
+from pyvcs.operations.commit import amendable
+from pyvcs.operations.fsck import check
+from pyvcs.operations.heads import publish_object
+from pyvcs.repository import Repository
+
+
+@pytest.fixture
+def server(tmp_path: Path) -> Repository:
+    """A server with two commits that it has merged; the second is also in the clone `ada`."""
+    server = new_repository(tmp_path / "server")
+    commit(server, {"a": "1"}, "start")
+    ada = Repository.clone(os.fspath(tmp_path / "server"), os.fspath(tmp_path / "ada"))
+    commit(server, {"b": "2"}, "theirs")
+    commit(ada, {"c": "3"}, "ours")
+    server._replica.is_server = True
+    server.sync(ada, push=False)
+    return server
+
+
+def tip_of(repository: Repository) -> Oid:
+    tip = repository.tip()
+    assert tip is not None
+    return tip
+
+
+def test_the_branch_has_one_head_that_holds_the_work_of_both(server: Repository) -> None:
+    assert server.heads() == (tip_of(server),)
+    assert [server.read("main", name) for name in "abc"] == [b"1", b"2", b"3"]
+    assert server._replica.store.commit(tip_of(server)).is_server_merge
+    assert check(server._replica).is_clean
+
+
+def test_fsck_finds_a_server_merge_that_is_not_the_merge_of_its_parents(server: Repository) -> None:
+    honest = server._replica.store.commit(tip_of(server))
+    forged = publish_object(
+        server._replica, replace(honest, tree=server._replica.store.commit(honest.parents[0]).tree)
+    )
+    [problem] = check(server._replica).problems
+    assert (problem.kind, problem.oid) == ("merge", forged)
+    assert (
+        str(server_merge(Draft(server._replica.store), server._replica.history, honest.parents))
+        in problem.message
+    )
+
+
+def test_log_marks_it_and_ranges_and_amend_leave_it_alone(server: Repository) -> None:
+    server.merge()
+    with pytest.raises(Refused, match="is a server merge"):
+        amendable(server._replica, server._replica.refs)
+    assert server._replica.location is not None
+    terminal = Terminal(Path(os.fsdecode(server._replica.location.folder)).parent)
+    newest = json.loads(terminal.run("log", "--json", "-1").out)
+    assert newest["kind"] == "server-merge"
+    assert "Kind:   server merge" in terminal.run("log", "-1").out
+    assert terminal.run("log", "--graph", "--oneline", "-1").out.startswith("o")
+    terminal.run("switch", "-c", "topic", "main~2")
+    assert terminal.run("cherry-pick", "main~1..main").code == 0  # one parent, and the merge
+
+
+def test_without_merging_the_files_stay_and_the_heads_of_people_are_listed(
+    server: Repository, tmp_path: Path
+) -> None:
+    ada = Terminal(tmp_path / "ada")
+    stays = ada.run("sync", "../server", "--no-merge", check=False)
+    assert stays.code == 1
+    assert "Heads of main:" in stays.out
+    assert "theirs" in stays.out
+    assert "ours" in stays.out
+    assert not (tmp_path / "ada" / "b").exists()
+    assert "`pyvcs merge`" in stays.err
+    ada.run("merge")
+    assert (tmp_path / "ada" / "b").read_text() == "2"
+    commit(server, {"b": "3"}, "later")
+    assert ada.run("sync", "../server", "--no-merge").code == 0  # nothing was merged since
+    assert (tmp_path / "ada" / "b").read_text() == "3"
+
+
+def test_a_server_merge_takes_in_new_heads_although_another_head_conflicts_with_all() -> None:
+    server = Repository.in_memory()
+    server._replica.is_server = True
+    lines = [b"%d\n" % number for number in range(60)]
+    first = server.commit("start", changes={"a": b"".join(lines)})
+
+    def edit(number: int) -> None:
+        text = b"".join([*lines[:number], b"new\n", *lines[number + 1 :]])
+        server.commit("one line", changes={"a": text}, onto=first)
+
+    edit(0)
+    edit(5)
+    server.commit("all lines", changes={"a": b"other\n"}, onto=first)
+    for number in range(10, 60, 5):
+        edit(number)
+        assert len(server.heads()) == 2

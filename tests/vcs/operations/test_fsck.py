@@ -1,0 +1,201 @@
+"""fsck tells of every damage, and of a merge that is not what its parents make."""
+
+from __future__ import annotations
+
+import random
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from people import commit, new_repository
+from replicas import Team, pull_from
+
+from pyvcs.merge.canonical import ENGINE
+from pyvcs.objects.backends.base import overwrite
+from pyvcs.objects.backends.memory import MemoryBackend
+from pyvcs.objects.errors import PyvcsError
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.operations.fsck import check
+from pyvcs.operations.gc import collect
+from pyvcs.replica import Replica
+from pyvcs.repository import Repository
+
+
+def kinds(replica: Replica) -> list[str]:
+    return [problem.kind for problem in check(replica).problems]
+
+
+def test_a_whole_repository_has_no_problem(tmp_path: Path) -> None:
+    repository = new_repository(tmp_path)
+    commit(repository, {"a": "1", "d/b": "2"})
+    report = check(repository._replica)
+    assert (report.problems, report.notes, report.objects) == ((), (), 5)
+
+
+def is_noticed(folder: Path) -> bool:
+    """Whether fsck finds a problem, or the repository cannot even be read, and says why."""
+    try:
+        return kinds(Repository.open(str(folder))._replica) != []
+    except PyvcsError as error:
+        return error.message != ""
+
+
+def test_every_damaged_byte_of_a_pack_is_noticed(tmp_path: Path) -> None:
+    repository = new_repository(tmp_path)
+    commit(repository, {"a": "some text\n" * 20, "d/b": "2"})
+    [path] = (tmp_path / ".pyvcs" / "objects").iterdir()
+    content = path.read_bytes()
+    for index in range(0, len(content), 7):
+        path.write_bytes(content[:index] + bytes([content[index] ^ 0x55]) + content[index + 1 :])
+        assert is_noticed(tmp_path), index
+    path.write_bytes(content)
+    assert kinds(Repository.open(str(tmp_path))._replica) == []
+
+
+def test_settings_that_stop_a_commit_are_a_problem(tmp_path: Path) -> None:
+    repository = new_repository(tmp_path)
+    commit(repository, {"a": "1"})
+    (tmp_path / ".pyvcs" / "config").write_bytes(bytes(40))  # as after a power failure
+    assert kinds(Repository.open(str(tmp_path))._replica) == ["config"]
+
+
+def test_a_commit_made_during_the_check_is_no_problem(tmp_path: Path) -> None:
+    repository = new_repository(tmp_path)
+    commit(repository, {"a": "1"})
+    other = Repository.open(str(tmp_path))
+
+    def commit_meanwhile(_what: str, done: int) -> None:
+        commit(other, {"a": f"meanwhile {done}"})
+
+    repository._replica.progress = commit_meanwhile
+    assert check(repository._replica).is_clean
+
+
+def test_each_copy_of_an_object_is_read(tmp_path: Path) -> None:
+    """A gc that was killed leaves objects in two packs: nobody knows which copy is read next."""
+    repository = new_repository(tmp_path)
+    commit(repository, {"a": "1"})
+    commit(repository, {"a": "2"})
+    folder = tmp_path / ".pyvcs" / "objects"
+    small = {path: path.read_bytes() for path in folder.iterdir()}
+    collect(repository._replica)
+    for path, content in small.items():
+        path.write_bytes(content)
+    assert kinds(Repository.open(str(tmp_path))._replica) == []
+    for path in folder.iterdir():
+        content = path.read_bytes()
+        path.write_bytes(content[:40] + bytes([content[40] ^ 0x55]) + content[41:])
+        assert "pack" in kinds(Repository.open(str(tmp_path))._replica), path
+        path.write_bytes(content)
+
+
+def test_a_damaged_block_is_named_once_with_all_that_it_takes_with_it() -> None:
+    """Versions of a long text, two in a block, all compressed after the newest one."""
+    team = Team(1)
+    (repository,) = team.replicas
+    text = random.Random(1).randbytes(60_000).hex().encode()
+    trees = [team.commit(0, {"text": b"%d " % number + text}) for number in range(9)]
+    collect(repository._replica)
+    (pack,) = repository._replica.store.packs.values()
+    names = [
+        repository._replica.store.tree(repository._replica.store.commit(oid).tree) for oid in trees
+    ]
+    texts = {entry.oid for tree in names for entry in tree}
+    blocks = sorted({place.block for oid, place in pack.index.items() if oid in texts})
+    assert len(blocks) == 5
+    content = repository._replica.backend.read(pack.key)
+    assert content is not None
+    damaged = content[: blocks[0] + 99] + b"?" + content[blocks[0] + 100 :]
+    backend = MemoryBackend()
+    for key in repository._replica.backend.keys():  # noqa: SIM118 - a backend is no dictionary
+        overwrite(backend, key, repository._replica.backend.read(key) or b"")
+    backend.delete(pack.key)
+    overwrite(backend, pack.key, damaged)
+    there = Repository(Replica(backend, None))
+    first, *lost = check(there._replica).problems
+    said = f"the block at byte {blocks[0]} of {pack.key} is damaged: 9 objects in it, and in 4"
+    assert first.message.startswith(said)
+    assert [problem.kind for problem in lost] == ["lost"] * 9
+    collect(there._replica)
+    assert pack.key in there._replica.store.packs
+
+
+def test_a_missing_pack_is_noticed(tmp_path: Path) -> None:
+    repository = new_repository(tmp_path)
+    commit(repository, {"a": "1"})
+    first = set((tmp_path / ".pyvcs" / "objects").iterdir())
+    commit(repository, {"a": "2"})
+    next(iter(first)).unlink()
+    assert "missing" in kinds(Repository.open(str(tmp_path))._replica)
+
+
+def siblings() -> tuple[Team, Oid]:
+    """A team whose two replicas hold one canonical merge as their tip."""
+    team = Team(2)
+    team.commit(0, {"a": b"1\n"})
+    pull_from(team.replicas[1]._replica, team.replicas[0]._replica)
+    team.commit(0, {"b": b"1\n"})
+    team.commit(1, {"c": b"1\n"})
+    pull_from(team.replicas[0]._replica, team.replicas[1]._replica)
+    tip = team.replicas[0].tip()
+    assert tip is not None
+    return team, tip
+
+
+@pytest.mark.parametrize("engine", [ENGINE, ENGINE + 1])
+def test_a_merge_that_is_not_the_merge_of_its_parents_is_named(engine: int) -> None:
+    """Of another engine nobody here can tell: that is a note, and it is taken as it is."""
+    team, tip = siblings()
+    replica = team.replicas[0]
+    honest = replica._replica.store.commit(tip)
+    other_tree = replica._replica.store.commit(honest.parents[0]).tree
+    with StoreWriter(replica._replica.store) as writer:
+        forged = writer.put(replace(honest, tree=other_tree, engine=engine))
+        writer.publish()
+    refs = replica._replica.refs
+    replica._replica.ref_store.swap(
+        refs, refs.with_branch("main", refs.branch("main"), forged), command="forge", now_ms=0
+    )
+    report = check(replica._replica)
+    if engine == ENGINE:
+        assert {problem.kind for problem in report.problems} == {"merge", "tip"}
+    else:
+        assert [note.kind for note in report.notes] == ["engine"]
+
+
+def test_a_forged_merge_that_is_received_never_becomes_a_tip() -> None:
+    """A tip is always computed: a head that claims to be a canonical merge is flattened."""
+    team, tip = siblings()
+    liar = team.replicas[0]
+    honest = liar._replica.store.commit(tip)
+    with StoreWriter(liar._replica.store) as writer:
+        forged = writer.put(
+            replace(honest, tree=liar._replica.store.commit(honest.parents[0]).tree)
+        )
+        writer.publish()
+    refs = liar._replica.refs
+    ref = refs.branch("main").moved([forged])
+    liar._replica.ref_store.swap(
+        refs, refs.with_branch("main", ref, forged), command="forge", now_ms=0
+    )
+    victim = team.joins()
+    pull_from(victim._replica, liar._replica)
+    assert victim.tip() == tip
+    assert victim.heads() == honest.parents
+
+
+@pytest.mark.parametrize("damage", ["missing", "empty", "cut", "flipped"])
+def test_a_damaged_commit_graph_is_made_anew(tmp_path: Path, damage: str) -> None:
+    repository = new_repository(tmp_path)
+    oids = [commit(repository, {"a": f"{number}"}) for number in range(6)]
+    path = tmp_path / ".pyvcs" / "commit-graph"
+    content = path.read_bytes()
+    if damage == "missing":
+        path.unlink()
+    else:
+        flipped = content[:200] + bytes([content[200] ^ 1]) + content[201:]
+        path.write_bytes({"empty": b"", "cut": content[:-70], "flipped": flipped}[damage])
+    again = Repository.open(str(tmp_path))
+    assert [entry.oid for entry in again.log()] == oids[::-1]
+    assert kinds(again._replica) == []

@@ -1,0 +1,268 @@
+"""After a sync: the working tree follows its branch, and takes its edits along when they merge."""
+
+from __future__ import annotations
+
+import json
+import os
+import random
+from pathlib import Path
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+from people import ADA, commit, files_in, new_repository, write
+from replicas import pull_from
+from terminal import Terminal
+
+from pyvcs.objects.codec import encode, oid_of
+from pyvcs.operations.checkout import WorktreeUpdate, update_worktree
+from pyvcs.operations.merge import MergeKind
+from pyvcs.replica import quiet
+from pyvcs.repository import Repository
+
+LINES = "one\ntwo\nthree\nfour\nfive\nsix\nseven\n"
+
+
+def two(folder: Path, files: dict[str, str | bytes | None]) -> tuple[Repository, Repository]:
+    """A repository with one commit, and its clone."""
+    here = new_repository(folder / "here")
+    commit(here, files)
+    there = Repository.clone(os.fspath(folder / "here"), os.fspath(folder / "there"))
+    return here, there
+
+
+def test_edits_elsewhere_in_the_file_stay_edits_on_top_of_what_came(tmp_path: Path) -> None:
+    here, there = two(tmp_path, {"a": LINES, "d.json": '{\n  "x": 1,\n  "y": 1\n}\n', "b": "b"})
+    tip = commit(
+        there, {"a": LINES.replace("one", "ONE"), "d.json": '{\n  "x": 2,\n  "y": 1\n}\n', "b": "B"}
+    )
+    write(
+        tmp_path / "here",
+        {"a": LINES.replace("seven", "SEVEN"), "d.json": '{\n  "x": 1,\n  "y": 9\n}\n', "new": "n"},
+    )
+    report = here.sync(there)
+    assert report.followed
+    assert report.following == WorktreeUpdate(tip, carried=(b"a", b"d.json"))
+    assert here._replica.refs.position.commit == tip
+    assert files_in(tmp_path / "here") == {
+        "a": LINES.replace("one", "ONE").replace("seven", "SEVEN").encode(),
+        "b": b"B",
+        "d.json": b'{\n  "x": 2,\n  "y": 9\n}\n',
+        "new": b"n",
+    }
+    assert [change.path for change in here.status().changes] == [b"a", b"d.json", b"new"]
+    commit(here, {}, "mine")
+    assert here.read("main", "a") == (tmp_path / "here" / "a").read_bytes()
+
+
+@pytest.mark.parametrize(
+    ("edit", "theirs"),
+    [
+        ({"a": LINES.replace("one", "mine")}, {"a": LINES.replace("one", "theirs")}),
+        ({"a": None}, {"a": LINES + "eight\n"}),
+        ({"a": LINES + "eight\n"}, {"a": None}),
+        ({"new": "mine\n"}, {"new": "theirs\n"}),
+        ({"b": b"\0mine"}, {"b": b"\0theirs"}),
+        ({"new/x": "x"}, {"new": "a file"}),
+        ({"new": "a file"}, {"new/x": "x"}),
+    ],
+)
+def test_an_edit_that_does_not_merge_keeps_everything_as_it_was(
+    tmp_path: Path, edit: dict[str, str | bytes | None], theirs: dict[str, str | bytes | None]
+) -> None:
+    here, there = two(tmp_path, {"a": LINES, "b": b"\0", "other": LINES, "gone": "x"})
+    before = here._replica.refs.position
+    commit(there, {**theirs, "other": LINES.replace("one", "1"), "gone": None, "more": "x"})
+    write(tmp_path / "here", {**edit, "other": LINES.replace("seven", "7")})
+    standing = files_in(tmp_path / "here")
+    report = here.sync(there)
+    assert not report.followed
+    assert len(report.following.in_the_way) == 1
+    assert here._replica.refs.position == before
+    assert files_in(tmp_path / "here") == standing
+    mine = commit(here, {}, "mine")
+    assert mine in here.heads()
+    assert here._replica.refs.position.commit == mine
+    here.merge()
+    assert here._replica.refs.position.commit == here.tip()
+
+
+def test_what_stood_in_a_merged_file_is_in_the_store(tmp_path: Path) -> None:
+    here, there = two(tmp_path, {"a": LINES})
+    commit(there, {"a": LINES.replace("one", "ONE")})
+    edited = LINES.replace("seven", "SEVEN").encode()
+    write(tmp_path / "here", {"a": edited})
+    here.sync(there)
+    assert here._replica.store.blob(oid_of(encode(edited))) == edited
+
+
+def test_an_executable_bit_and_an_edit_meet(tmp_path: Path) -> None:
+    here, there = two(tmp_path, {"a": LINES})
+    (tmp_path / "there" / "a").chmod(0o755)
+    commit(there, {})
+    write(tmp_path / "here", {"a": LINES + "eight\n"})
+    assert here.sync(there).followed
+    assert (tmp_path / "here" / "a").stat().st_mode & 0o100
+    assert (tmp_path / "here" / "a").read_text() == LINES + "eight\n"
+
+
+def test_without_merge_the_heads_stay_apart_and_the_refs_are_the_same(tmp_path: Path) -> None:
+    here, there = two(tmp_path, {"a": LINES})
+    theirs, ours = commit(there, {"b": "1"}), commit(here, {"c": "1"})
+    before = files_in(tmp_path / "here")
+    report = here.sync(there, merge=False)
+    assert report.following.is_apart
+    assert not report.followed
+    assert report.pulled.moved[0].heads == tuple(sorted({ours, theirs}))
+    assert here._replica.refs.position.commit == ours
+    assert files_in(tmp_path / "here") == before
+    assert here._replica.refs.tips == there._replica.refs.tips
+    outcome = here.merge("main")
+    assert (outcome.kind, outcome.before) == (MergeKind.FAST_FORWARD, ours)
+    assert here._replica.refs.position.commit == here.tip()
+    assert "b" in files_in(tmp_path / "here")
+
+
+def test_without_merge_one_head_is_followed(tmp_path: Path) -> None:
+    here, there = two(tmp_path, {"a": LINES})
+    tip = commit(there, {"a": LINES.replace("one", "1"), "b": "1"})
+    write(tmp_path / "here", {"c": "mine"})
+    assert here.sync(there, merge=False).followed
+    assert here._replica.refs.position.commit == tip
+    tip = commit(there, {"a": LINES.replace("one", "2")})
+    write(tmp_path / "here", {"a": LINES.replace("one", "1") + "eight\n"})
+    assert here.sync(there, merge=False).following.in_the_way == (b"a",)
+    assert here.sync(there).following.carried == (b"a",)
+    assert here._replica.refs.position.commit == tip
+
+
+def test_the_terminal_says_what_happened_and_what_to_run(tmp_path: Path) -> None:
+    two(tmp_path, {"a": LINES})
+    ada, bob = Terminal(tmp_path / "here"), Terminal(tmp_path / "there")
+    bob.commit("loud", {"a": LINES.replace("one", "ONE")})
+    ada.write("a", LINES.replace("one", "uno"))
+    stays = ada.run("sync", "../there", check=False)
+    assert stays.code == 1
+    assert "because of edits in a; commit or move them, then `pyvcs merge`" in stays.err
+    ada.write("a", LINES.replace("seven", "SEVEN"))
+    done = json.loads(ada.run("sync", "../there", "--json").out)
+    assert (done["followed"], done["carried"], done["in_the_way"]) == (True, ["a"], [])
+    ada.run("commit", "-m", "louder")
+    bob.commit("more", {"b": "1"})
+    apart = ada.run("sync", "../there", "--no-merge", check=False)
+    assert apart.code == 1
+    assert "Heads of main:" in apart.out
+    assert "louder" in apart.out
+    assert "`pyvcs merge`" in apart.err
+    assert ada.run("merge").out.startswith("Fast-forward to")
+    assert ada.run("sync", "../there").code == 0
+
+
+_TEXTS = st.lists(st.sampled_from("abcdef"), min_size=1, max_size=6).map(
+    lambda lines: "".join(f"{line}\n" for line in lines)
+)
+_FILES = st.dictionaries(st.sampled_from(["x", "y", "z.json", "d/x"]), _TEXTS | st.none())
+
+
+@settings(max_examples=40)
+@given(base=_FILES, edit=_FILES, theirs=_FILES)
+def test_nothing_that_was_not_committed_is_ever_lost(
+    tmp_path_factory: pytest.TempPathFactory,
+    base: dict[str, str | None],
+    edit: dict[str, str | None],
+    theirs: dict[str, str | None],
+) -> None:
+    """Each edited file stands as it was, or its bytes are in the store and its edit in the file."""
+    folder = tmp_path_factory.mktemp("carry")
+    start = {name: text for name, text in base.items() if text is not None}
+    here, there = two(folder, {"keep": "1", **start})
+    root = folder / "here"
+    for side, changes in ((folder / "there", theirs), (root, edit)):
+        for name, text in changes.items():
+            if text is not None or (side / name).exists():
+                write(side, {name: text})
+    if there.status().changes:
+        there.commit("theirs", author=ADA)
+    before, position = files_in(root), here._replica.refs.position.commit
+    edited = {change.path.decode() for change in here.status().changes}
+    report = here.sync(there)
+    after = files_in(root)
+    if not report.followed:
+        assert (after, here._replica.refs.position.commit) == (before, position)
+        return
+    assert here._replica.refs.position.commit == here.tip()
+    for name in edited - {path.decode() for path in report.following.carried}:
+        assert after.get(name) == before.get(name)
+    left = {change.path.decode() for change in here.status().changes}
+    assert left <= edited
+
+
+def test_a_crash_while_edits_are_carried_can_be_gone_on_from(tmp_path: Path) -> None:
+    """The working tree with any part of the files already changed, and the refs of before."""
+    rng = random.Random(1)
+    names = [f"f{number}" for number in range(4)]
+    here, there = two(tmp_path, dict.fromkeys(names, LINES))
+    commit(there, {name: LINES.replace("one", "ONE") for name in names})
+    pull_from(here._replica, there._replica)
+    edited, merged = LINES.replace("seven", "SEVEN"), LINES.replace("one", "ONE")
+    merged = merged.replace("seven", "SEVEN")
+    for _ in range(3):
+        for name in names:
+            write(tmp_path / "here", {name: rng.choice([edited, merged])})
+        position = here._replica.refs
+        assert update_worktree(here._replica).stands_on_tip
+        assert set(files_in(tmp_path / "here").values()) == {merged.encode()}
+        here._replica.ref_store.swap(
+            here._replica.refs,
+            position,
+            command="as before the crash",
+            now_ms=here._replica.now_ms(),
+        )
+
+
+def test_a_file_saved_while_a_sync_writes_is_merged_too(tmp_path: Path) -> None:
+    here, there = two(tmp_path, {"a": LINES, "b": "b"})
+    commit(there, {"a": LINES.replace("one", "ONE"), "b": "B"})
+    saved = LINES.replace("seven", "SEVEN")
+
+    def save(what: str, done: int) -> None:
+        if (what, done) == ("writing files", 1):
+            write(tmp_path / "here", {"a": saved})
+            here._replica.progress = quiet
+
+    here._replica.progress = save
+    assert here.sync(there).following.carried == (b"a",)
+    assert files_in(tmp_path / "here") == {"a": saved.replace("one", "ONE").encode(), "b": b"B"}
+
+
+def test_a_file_that_is_ignored_elsewhere_stays_on_this_disk(tmp_path: Path) -> None:
+    here, there = two(tmp_path, {"a": "1", "local": "port 80", "edited": "port 80"})
+    write(tmp_path / "here", {"edited": "port 81"})
+    commit(there, {".pyvcsignore": "local\nedited\n", "local": None, "edited": None})
+    assert here.sync(there).followed
+    assert (tmp_path / "here/local").read_text() == "port 80"
+    assert (tmp_path / "here/edited").read_text() == "port 81"
+    assert here.status().is_clean
+
+
+@pytest.mark.parametrize("resolution", ["resolved\n", None])
+@pytest.mark.parametrize("command", ["merge later", "switch later", "cherry-pick later"])
+def test_a_moved_file_does_not_stay_behind_as_a_copy_with_markers(
+    tmp_path: Path, command: str, resolution: str | None
+) -> None:
+    here = Terminal.init(tmp_path)
+    here.commit("base", {"a": "0\n"})
+    here.run("switch", "-c", "later")
+    here.commit("theirs", {"a": "2\n"})
+    here.run("switch", "main")
+    here.commit("ours", {"a": "1\n"})
+    here.run("merge", "later", check=False)
+    here.run("switch", "later")
+    here.run("merge", "main", check=False)
+    write(tmp_path, {"a": resolution})
+    here.run("commit", "-m", "resolved")
+    here.run("switch", "main")
+    here.run("mv", "a", "b")
+    assert "would be overwritten: 'a'" in here.run(*command.split(), check=False).err
+    assert list(files_in(tmp_path)) == ["b"]
+    assert "contents: b" in here.run("conflicts").out

@@ -1,0 +1,37 @@
+"""The addresses of remotes."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from people import new_repository
+
+from pyvcs.objects.errors import NotARepository
+from pyvcs.operations.remotes import add_remote, address_of, open_remote
+
+
+@pytest.mark.parametrize(
+    ("url", "address"),
+    [
+        ("https://example.org/notes", "https://example.org/notes"),
+        ("s3://shelf/notes", "s3://shelf/notes"),
+        ("../other", "{here}/../other"),
+        ("/srv/notes", "/srv/notes"),
+    ],
+)
+def test_only_a_relative_path_starts_at_the_repository(
+    tmp_path: Path, url: str, address: str
+) -> None:
+    here = new_repository(tmp_path)
+    add_remote(here._replica, "desk", url)
+    assert address_of(here._replica, "desk") == address.format(here=tmp_path)
+    assert address_of(here._replica, url) == url
+
+
+def test_a_remote_on_a_drive_that_is_not_connected_is_named(tmp_path: Path) -> None:
+    here = new_repository(tmp_path)
+    add_remote(here._replica, "stick", "/media/stick/notes")
+    with pytest.raises(NotARepository, match="'stick' is at /media/stick/notes") as error:
+        open_remote(here._replica, "stick")
+    assert "connect it" in error.value.hint

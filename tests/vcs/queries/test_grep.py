@@ -1,0 +1,45 @@
+"""Searching the files of a commit: line by line, however the pattern is written."""
+
+from __future__ import annotations
+
+import re
+
+from hypothesis import example, given
+from hypothesis import strategies as st
+from packs import put_all
+
+from pyvcs.objects.backends.memory import MemoryBackend
+from pyvcs.objects.kind import Mode
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.tree import Tree, TreeEntry
+from pyvcs.queries.grep import grep
+
+PIECES = ["a", "b", " ", "^", "$", ".", "|", r"\b", r"\B", r"\w", r"\s", r"\W", r"\A", r"\Z"]
+MORE = ["[^a]", "[ab]", "(?!a)", "(?<!b)", "(?=$)", "a*+", "[^b]*+", "(a|b)", r"\n", "\n", "?"]
+
+patterns = st.lists(st.sampled_from(PIECES + MORE), min_size=1, max_size=5).map("".join)
+texts = st.text("ab \r\n", max_size=12)
+
+
+def found_lines(text: str, pattern: re.Pattern[str]) -> list[int]:
+    """The numbers of the lines of a file that `grep` finds."""
+    store = ObjectStore(MemoryBackend())
+    (blob,) = put_all(store, [text.encode()])
+    (tree,) = put_all(store, [Tree((TreeEntry(b"file", Mode.FILE, blob),))])
+    return [line.number for line in grep(store, tree, pattern)]
+
+
+@given(texts, patterns)
+@example("b\na\nb", "(?!a)b$")
+@example("a\nb", r"a\Z")
+@example("a\nb", r"\Ab")
+@example("a\nb", "a[^b]*+$")
+@example("a\nb", r"a(?!\s)")
+def test_finds_the_lines_that_a_search_of_each_finds(text: str, written: str) -> None:
+    try:
+        pattern = re.compile(written)
+    except re.error:
+        return
+    lines = text.removesuffix("\n").split("\n")
+    expected = [number for number, line in enumerate(lines, 1) if pattern.search(line)]
+    assert found_lines(text, pattern) == expected

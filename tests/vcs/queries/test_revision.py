@@ -1,0 +1,104 @@
+"""Revisions: names that lead to commits."""
+
+from __future__ import annotations
+
+from itertools import pairwise
+from pathlib import Path
+
+import pytest
+from people import new_repository, write
+from terminal import Terminal
+
+from pyvcs.objects.codec import encode, oid_of
+from pyvcs.objects.errors import Ambiguous, RevisionUnknown
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.repository import Repository
+
+
+@pytest.fixture
+def made(tmp_path: Path) -> tuple[Repository, list[Oid]]:
+    """Four commits, on main, of which topic has the first two and one of its own."""
+    repository = new_repository(tmp_path)
+    oids = []
+    for number in range(3):
+        write(tmp_path, {"a": str(number)})
+        oids.append(repository.commit(f"main {number}\n\nbody {number}"))
+        if number == 1:
+            repository.switch("topic", create=True)
+            repository.switch("main")
+    repository.switch("topic")
+    write(tmp_path, {"b": "1"})
+    oids.append(repository.commit("topic 0"))
+    return repository, oids
+
+
+@pytest.mark.parametrize(
+    ("revision", "number"),
+    [
+        ("main", 2),
+        ("main~2", 0),
+        ("main@{0}", 2),
+        ("main@{1}", 1),
+        ("main@{2}", 0),
+        ("main@{1}~1", 0),
+        ("@{0}", 3),
+        ("@{1}", 1),
+        ("HEAD@{0}", 3),
+        ("HEAD@{1}", 1),
+        ("HEAD@{2}", 2),
+        (":/main 1", 1),
+        (":/body", 2),
+        (":/topic", 3),
+    ],
+)
+def test_names_lead_to_commits(
+    made: tuple[Repository, list[Oid]], revision: str, number: int
+) -> None:
+    repository, oids = made
+    assert repository.resolve(revision) == oids[number]
+
+
+@pytest.mark.parametrize(
+    ("revision", "why"),
+    [
+        ("main@{3}", "moved 3 times"),
+        ("main@{99}", "goes back too far"),
+        ("nowhere@{0}", "goes back too far"),
+        (":/nothing like it", "no commit has"),
+        (":/", "no commit has"),
+        ("main~9", "goes back too far"),
+        ("main@{x}", "no branch, tag or commit"),
+    ],
+)
+def test_what_leads_nowhere_says_why(
+    made: tuple[Repository, list[Oid]], revision: str, why: str
+) -> None:
+    with pytest.raises(RevisionUnknown, match=why):
+        made[0].resolve(revision)
+
+
+def test_a_prefix_of_several_names_them(tmp_path: Path) -> None:
+    repository = new_repository(tmp_path)
+    blobs = {oid_of(encode(b"blob %d" % number)): b"blob %d" % number for number in range(2_000)}
+    ordered = sorted(blobs)
+    one, other = next((a, b) for a, b in pairwise(ordered) if str(a)[:4] == str(b)[:4])
+    with StoreWriter(repository._replica.store) as writer:
+        writer.put(blobs[one])
+        writer.put(blobs[other])
+        writer.publish()
+    with pytest.raises(Ambiguous, match=rf"2 objects: .*{one.short()}"):
+        repository.resolve(str(one)[:4])
+
+
+def test_a_dash_goes_back_to_the_branch_before(tmp_path: Path) -> None:
+    terminal = Terminal.init(tmp_path)
+    assert terminal.run("switch", "-", check=False).code == 4
+    terminal.commit("1", {"a": "1"})
+    terminal.run("switch", "-c", "topic")
+    assert "On branch main" in terminal.run("switch", "-").out
+    assert "On branch topic" in terminal.run("switch", "-").out
+    terminal.commit("2", {"a": "2"})
+    terminal.run("switch", "@{-1}")
+    assert terminal.run("log", "--format", "%s", "-1", "@{-1}").out == "2\n"
+    assert "Fast-forward" in terminal.run("merge", "-").out

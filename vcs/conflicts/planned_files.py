@@ -1,0 +1,69 @@
+"""Collect the changes that resolving conflicts makes to files, before any is written."""
+
+from __future__ import annotations
+
+from pyvcs.objects.errors import Refused
+from pyvcs.objects.kind import Mode
+from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.objects.store.tree_files import File
+from pyvcs.replica import Replica
+from pyvcs.worktree.changes import store_file
+from pyvcs.worktree.files import is_below
+from pyvcs.worktree.path_text import in_quotes
+from pyvcs.worktree.stat_scan import scan
+
+
+class PlannedFiles:
+    """The working tree with planned changes: reads return the planned content."""
+
+    def __init__(self, replica: Replica) -> None:
+        self.replica = replica
+        self.changes: dict[bytes, File | None] = {}
+
+    def file(self, path: bytes) -> File | None:
+        """Return the file at a path. A file without planned changes is saved to the store."""
+        return self.changes[path] if path in self.changes else self._there(path)
+
+    def below(self, path: bytes) -> list[bytes]:
+        """Return the files at or below a path, sorted.
+
+        Raises Refused if there are files that pyvcs does not record, such as another repository.
+        """
+        known = {*self._listed(path), *(each for each in self.changes if is_below(each, path))}
+        return sorted(each for each in known if self.changes.get(each, True) is not None)
+
+    def read(self, path: bytes) -> bytes | None:
+        """Return the content of a small file, or None if there is no regular file."""
+        if path not in self.changes:
+            return self.replica.worktree.read(path)
+        file = self.changes[path]
+        return None if file is None or not file[0].is_file else self.replica.store.blob(file[1])
+
+    def write(self, path: bytes, content: bytes) -> None:
+        """Plan new content for a file."""
+        file = self.file(path)
+        mode = Mode.FILE if file is None else file[0]
+        with StoreWriter(self.replica.store) as writer:
+            self.changes[path] = mode, writer.put(content)
+            writer.publish()
+
+    def _there(self, path: bytes) -> File | None:
+        found = self.replica.worktree.look(path)
+        if found is None:
+            return None
+        with StoreWriter(self.replica.store) as writer:
+            oid = store_file(self.replica.worktree, writer, found)
+            writer.publish()
+        return found.mode, oid
+
+    def _listed(self, path: bytes) -> list[bytes]:
+        worktree = self.replica.worktree
+        if not worktree.is_folder(path):
+            return [path] if worktree.look(path) is not None else []
+        there = [found.path for found in scan(worktree, lambda _: True, path)]
+        if len(worktree.all_files(path)) > len(there):
+            raise Refused(
+                f"{in_quotes(path)} contains files that pyvcs does not record",
+                hint="move them away, and try again",
+            )
+        return there

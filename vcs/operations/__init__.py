@@ -1,0 +1,1 @@
+"""What commands do to a repository. Each change happens in a transaction."""

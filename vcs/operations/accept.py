@@ -1,0 +1,89 @@
+"""Accept the suggestions for open conflicts. A sync, the watcher and the server never do this."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from contextlib import suppress
+
+from pyvcs.conflicts.open_conflict import OpenConflict, open_conflicts
+from pyvcs.conflicts.suggested import suggestions_for
+from pyvcs.merge.json.value import ABSENT, dump_json
+from pyvcs.merge.result import ConflictKind, Suggestion
+from pyvcs.merge.suggestions.names import NAMES
+from pyvcs.merge.suggestions.suggest_file import position
+from pyvcs.objects.errors import NotFound, Refused
+from pyvcs.objects.oid import Oid
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.resolve import resolve, resolve_with_content
+from pyvcs.queries.snapshot import WorktreeSnapshot
+from pyvcs.replica import Replica
+
+Accepted = list[tuple[OpenConflict, Suggestion]]
+
+
+def accept(
+    replica: Replica, items: Sequence[OpenConflict], names: Collection[str] = NAMES
+) -> Accepted:
+    """Resolve conflicts of the working tree by their suggestions, and return those resolved.
+
+    A conflict stays open if it has no suggestion of these names, or if the file was edited around
+    it. The next commit records the resolutions.
+    """
+    return _accept(replica, items, _suggestions(replica, items, names))
+
+
+def _suggestions(
+    replica: Replica, items: Sequence[OpenConflict], names: Collection[str]
+) -> dict[Oid, Suggestion]:
+    """Return the suggestions of these names, by the oids of their conflicts."""
+    found = suggestions_for(replica.store, items, replica.worktree.read)
+    return {oid: each for oid, each in found.items() if each.name in names}
+
+
+def _accept(
+    replica: Replica, items: Sequence[OpenConflict], found: Mapping[Oid, Suggestion]
+) -> Accepted:
+    places = {(item.conflict.path, item.conflict.pointer): item for item in items}.values()
+    accepted: Accepted = []
+    # Begin at the end, so that removing an item of a list moves no other place.
+    for item in sorted(places, key=_position, reverse=True):
+        if suggestion := found.get(item.oid):
+            with suppress(NotFound, Refused):
+                _put(replica, item, suggestion)
+                accepted.append((item, suggestion))
+    return accepted[::-1]
+
+
+def commit_accepted(replica: Replica, names: Collection[str]) -> tuple[Accepted, Oid | None]:
+    """Accept suggestions of these names in files without edits, and commit only these files.
+
+    Returns them and the commit, if there are any. Raises IdentityUnknown before anything changes.
+    """
+    if not replica.has_worktree:
+        return [], None
+    edited = WorktreeSnapshot(replica, replica.refs.position.commit).changes
+    items = [item for item in open_conflicts(replica) if item.conflict.path not in edited]
+    if not (found := _suggestions(replica, items, names)):
+        return [], None
+    author = replica.identity()
+    if not (accepted := _accept(replica, items, found)):
+        return [], None
+    message = f"Accept suggestions: {', '.join(sorted({each.name for _, each in accepted}))}"
+    paths = {item.conflict.path for item, _ in accepted}
+    return accepted, commit_worktree(replica, message, paths, author=author)
+
+
+def _position(item: OpenConflict) -> tuple[bytes, list[tuple[int, str]]]:
+    return item.conflict.path, position(item.conflict.pointer or "")
+
+
+def _put(replica: Replica, item: OpenConflict, suggestion: Suggestion) -> None:
+    path, pointer = item.conflict.path, item.conflict.pointer
+    if pointer is None:
+        resolve_with_content(replica, path, suggestion.value)
+    elif item.conflict.kind == ConflictKind.ORDER:  # the list already shows the suggestion
+        resolve(replica, path, pointer=pointer)
+    elif suggestion.value is ABSENT:
+        resolve(replica, path, pointer=pointer, take="theirs" if item.ours.oid else "ours")
+    else:
+        resolve(replica, path, pointer=pointer, value=dump_json(suggestion.value))

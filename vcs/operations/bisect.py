@@ -1,0 +1,196 @@
+"""Find the commit that broke something, by testing commits in between.
+
+The state is stored under one key of the repository: docs/formats/bisect.md.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass, replace
+from json import dumps, loads
+
+from pyvcs.history.bisection import choose
+from pyvcs.objects.errors import DECODE_ERRORS, Corrupt, Refused, UnsupportedFormat
+from pyvcs.objects.oid import Oid
+from pyvcs.operations.branch import switch
+from pyvcs.operations.checkout import move_head
+from pyvcs.operations.status import BISECT_KEY
+from pyvcs.refs.ref import Position
+from pyvcs.replica import Replica
+
+FORMAT = 1
+
+
+@dataclass(frozen=True, slots=True)
+class Bisection:
+    """The state of a bisection: commits marked good, bad or skipped, and the earlier branch."""
+
+    branch: str | None
+    commit: Oid | None
+    bad: Oid | None = None
+    good: tuple[Oid, ...] = ()
+    skipped: tuple[Oid, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Progress:
+    """How far a bisection is: `next` is the commit to test, `found` the first bad commit.
+
+    `candidates` may be the first bad commit. If both `next` and `found` are None, a good or bad
+    commit is still missing (then there are no candidates), or all candidates were skipped.
+    """
+
+    state: Bisection
+    candidates: tuple[Oid, ...] = ()
+    next: Oid | None = None
+    found: Oid | None = None
+
+
+def encode_bisection(state: Bisection) -> bytes:
+    """Return the bytes to store under BISECT_KEY."""
+    value = {
+        "format": FORMAT,
+        "start": {
+            "branch": state.branch,
+            "commit": None if state.commit is None else str(state.commit),
+        },
+        "bad": None if state.bad is None else str(state.bad),
+        "good": [str(oid) for oid in state.good],
+        "skipped": [str(oid) for oid in state.skipped],
+    }
+    return dumps(value, sort_keys=True, indent=1).encode() + b"\n"
+
+
+def decode_bisection(content: bytes) -> Bisection:
+    """Decode a bisection. Raises Corrupt or UnsupportedFormat."""
+    try:
+        value = loads(content)
+        if value["format"] != FORMAT:
+            raise UnsupportedFormat(
+                f"the file `bisect` has format {value['format']!r}, but this pyvcs reads {FORMAT}",
+                hint="use a newer pyvcs",
+            )
+        branch, commit = value["start"]["branch"], _oid(value["start"]["commit"])
+        if branch is not None and not isinstance(branch, str):
+            raise ValueError(f"{branch!r} is not a valid branch name")
+        good, skipped = (tuple(map(Oid.from_hex, value[name])) for name in ("good", "skipped"))
+        return Bisection(branch, commit, _oid(value["bad"]), good, skipped)
+    except DECODE_ERRORS as error:
+        raise Corrupt(
+            f"the file `bisect` is damaged: {error}", hint="`pyvcs bisect reset` removes it"
+        ) from None
+
+
+def _oid(text: str | None) -> Oid | None:
+    return None if text is None else Oid.from_hex(text)
+
+
+def start_bisection(replica: Replica, bad: Oid | None, good: Collection[Oid]) -> Progress:
+    """Start to bisect. Raises Refused if a bisection is running."""
+    position = replica.refs.position
+    state = Bisection(position.branch, position.commit, bad, tuple(dict.fromkeys(good)))
+    progress = _progress(replica, state)
+    if not replica.backend.swap(BISECT_KEY, expected=None, new=encode_bisection(state)):
+        raise Refused("you are already bisecting", hint="`pyvcs bisect reset` ends it")
+    return _go(replica, progress)
+
+
+def progress_of(replica: Replica) -> Progress:
+    """Return the state of the bisection. Raises Refused if there is none."""
+    return _progress(replica, decode_bisection(_stored(replica)))
+
+
+def mark(replica: Replica, word: str, commits: Collection[Oid]) -> Progress:
+    """Mark commits as `good`, `bad` or `skip`, and check out the next one to test.
+
+    If that contradicts earlier marks, nothing changes. Raises Refused.
+    """
+    while True:
+        before = _stored(replica)
+        state = decode_bisection(before)
+        if word == "bad":
+            state = replace(state, bad=list(commits)[-1])
+        elif word == "good":
+            state = replace(state, good=tuple(dict.fromkeys([*state.good, *commits])))
+        else:
+            state = replace(state, skipped=tuple(dict.fromkeys([*state.skipped, *commits])))
+        progress = _progress(replica, state)
+        if replica.backend.swap(BISECT_KEY, expected=before, new=encode_bisection(state)):
+            return _go(replica, progress)
+
+
+def reset_bisection(replica: Replica) -> Position:
+    """End the bisection, and check out the earlier branch. Raises Refused if there is none."""
+    stored = _stored(replica)
+    try:
+        state = decode_bisection(stored)
+    except Corrupt:
+        state = Bisection(replica.refs.position.branch, replica.refs.position.commit)
+    with replica.locked("bisect"):
+        refs = replica.refs
+        commit = refs.tips.get(state.branch, state.commit) if state.branch else state.commit
+        is_there = state.branch in refs.tips or state.commit is None
+        position = Position(state.branch if is_there else None, commit)
+        move_head(replica, refs, refs, position, "bisect reset")
+    replica.backend.delete(BISECT_KEY)
+    return position
+
+
+def _stored(replica: Replica) -> bytes:
+    content = replica.backend.read(BISECT_KEY)
+    if content is None:
+        raise Refused("you are not bisecting", hint="`pyvcs bisect start BAD GOOD` starts it")
+    return content
+
+
+def _progress(replica: Replica, state: Bisection) -> Progress:
+    if state.bad is None or not state.good:
+        return Progress(state)
+    history, graph = replica.history, replica.history.graph
+    for good in state.good:
+        if good == state.bad:
+            raise Refused(
+                f"{good.short()} can't be both good and bad",
+                hint="to mark commits again, run `pyvcs bisect reset`, then start again",
+            )
+        if history.is_ancestor(state.bad, good):
+            raise Refused(
+                f"the bad commit {state.bad.short()} comes before the good one {good.short()}: "
+                "something was fixed in between",
+                hint="to find the fix, mark broken commits as good, and fixed ones as bad",
+            )
+    base = _base_to_test(replica, state)
+    if base is not None:
+        return Progress(state, (), base)
+    choice = choose(
+        graph.parent_positions,
+        bad=graph.ensure(state.bad),
+        good=[graph.ensure(oid) for oid in state.good],
+        skipped=[graph.ensure(oid) for oid in state.skipped],
+    )
+    candidates = tuple(map(graph.oid, choice.candidates))
+    best = None if choice.best is None else graph.oid(choice.best)
+    return Progress(state, candidates, best, state.bad if len(candidates) == 1 else None)
+
+
+def _base_to_test(replica: Replica, state: Bisection) -> Oid | None:
+    """Return a merge base to test, if bad is not a descendant of a good commit.
+
+    Only if this merge base is good, too, the first bad commit is among the ancestors of bad.
+    """
+    history = replica.history
+    assert state.bad is not None
+    for good in state.good:
+        for base in history.merge_bases([good], [state.bad]):
+            known = any(history.is_ancestor(base, other) for other in state.good if other != good)
+            if base != good and not known and base not in state.skipped:
+                return base
+    return None
+
+
+def _go(replica: Replica, progress: Progress) -> Progress:
+    """Check out the commit to test, or the first bad one."""
+    target = progress.next or progress.found
+    if replica.has_worktree and target is not None:
+        switch(replica, str(target), detach=True)
+    return progress

@@ -1,0 +1,159 @@
+"""Apply the changes of commits to the current branch, or revert them.
+
+Both are three-way merges into the current commit. To apply a commit, the base is its parent, and
+theirs the commit. To revert it, the base is the commit, and theirs its parent. Conflicts are
+recorded in the new commit, as in any merge, and the commits after it are not applied. The branch
+and the working tree change only once, after all commits were created.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+from pyvcs.conflicts.unresolved import sorted_conflicts
+from pyvcs.merge.tree.merge_trees import merge_trees
+from pyvcs.merge.tree.side import Side
+from pyvcs.merge.virtual_bases import side_of
+from pyvcs.objects.commit import Commit
+from pyvcs.objects.conflict import Conflict
+from pyvcs.objects.errors import NothingToCommit, Usage
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.draft import Draft
+from pyvcs.objects.tree import Tree
+from pyvcs.operations.checkout import move_head
+from pyvcs.operations.heads import publish, with_heads
+from pyvcs.operations.new_commit import CommitInfo, new_commit
+from pyvcs.refs.ref import Position, Refs
+from pyvcs.replica import Replica
+
+
+@dataclass(frozen=True, slots=True)
+class Picked:
+    """A new commit, the commit that it applies or reverts, and its conflicts."""
+
+    oid: Oid
+    source: Oid
+    conflicts: tuple[Conflict, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Picking:
+    """The result for several commits, in the given order.
+
+    `skipped` would change nothing. `left` were not applied, because the last of `made` has
+    conflicts.
+    """
+
+    made: tuple[Picked, ...]
+    skipped: tuple[Oid, ...]
+    left: tuple[Oid, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class _Change:
+    """The change that a new commit makes: from one commit to another; None means no files."""
+
+    source: Oid
+    before: Oid | None
+    after: Oid | None
+    message: str
+    by: Commit | None
+    """The commit whose author and date to use."""
+
+
+def cherry_pick(replica: Replica, sources: Sequence[Oid], *, parent: int | None = None) -> Picking:
+    """Apply the changes of commits. Each new commit keeps the message, author and time.
+
+    For a merge, `parent` (from 1) says which parent to compare with. Raises Usage for a merge
+    without it, NothingToCommit if all changes are here already, and WouldOverwrite if an
+    uncommitted edit is in the way; then nothing has changed.
+    """
+    changes = []
+    for source in sources:
+        commit = replica.store.commit(source)
+        before, message = _parent_of(replica, source, parent), f"{commit.message.rstrip()}\n"
+        changes.append(_Change(source, before, source, message, by=commit))
+    return _pick_all(replica, changes, "cherry-pick")
+
+
+def revert(replica: Replica, sources: Sequence[Oid], *, parent: int | None = None) -> Picking:
+    """Revert the changes of commits, each in a new commit. Raises the errors of `cherry_pick`."""
+    changes = []
+    for source in sources:
+        subject = replica.store.commit(source).subject
+        message = f'Revert "{subject}"\n\nThis reverts commit {source}.\n'
+        after = _parent_of(replica, source, parent)
+        changes.append(_Change(source, source, after, message, by=None))
+    return _pick_all(replica, changes, "revert")
+
+
+def _parent_of(replica: Replica, oid: Oid, number: int | None) -> Oid | None:
+    """Return the parent that a commit is compared with; None for a first commit."""
+    parents = replica.store.commit(oid).parents
+    if number is None and len(parents) > 1:
+        raise Usage(
+            f"{oid.short()} is a merge of {len(parents)} commits",
+            hint="leave it out, or use --parent N to choose the parent to compare it with",
+        )
+    if number is not None and not 1 <= number <= len(parents):
+        raise Usage(f"{oid.short()} has only {len(parents)} parents, not {number}")
+    return parents[(number or 1) - 1] if parents else None
+
+
+def _pick_all(replica: Replica, changes: Sequence[_Change], command: str) -> Picking:
+    """Create the commits one after the other, and check out the last one."""
+    with replica.locked(command):
+        refs = replica.refs
+        here = refs.position.commit
+        if here is None:
+            raise Usage("there is no commit to apply it to", hint="create one with `pyvcs commit`")
+        made: list[Picked] = []
+        skipped: list[Oid] = []
+        left = list(changes)
+        while left and not (made and made[-1].conflicts):
+            change = left.pop(0)
+            replica.progress("applying commits", len(changes) - len(left))
+            picked = _pick(replica, made[-1].oid if made else here, change)
+            if picked is None:
+                skipped.append(change.source)
+            else:
+                made.append(picked)
+        if not made:
+            names = ", ".join(oid.short() for oid in skipped)
+            raise NothingToCommit(f"nothing to do: the changes of {names} are already here")
+        what = made[0].source.short() if len(made) == 1 else f"{len(made)} commits"
+        _advance(replica, refs, made[-1].oid, f"{command} {what}")
+    return Picking(tuple(made), tuple(skipped), tuple(change.source for change in left))
+
+
+def _pick(replica: Replica, here: Oid, change: _Change) -> Picked | None:
+    """Merge a change into a commit, and store the new commit. Returns None if nothing changes."""
+    draft = Draft(replica.store)
+    base, theirs = (
+        Side(Tree(), "nothing") if oid is None else side_of(draft, oid)
+        for oid in (change.before, change.after)
+    )
+    merged = merge_trees(draft, base=base, ours=side_of(draft, here), theirs=theirs)
+    current = replica.store.commit(here)
+    if (merged.tree, merged.conflicts) == (current.tree, current.conflicts):
+        return None
+    info = CommitInfo((here,), merged.conflicts, change.message, replica.identity())
+    commit = new_commit(replica, info, merged.tree)
+    if change.by is not None and change.by.author is not None:
+        commit = replace(commit, author=change.by.author, authored=change.by.authored)
+    oid = draft.put(commit)
+    publish(replica, draft, oid)
+    new = [conflict for conflict in merged.conflicts if conflict not in current.conflicts]
+    return Picked(oid, change.source, sorted_conflicts(replica.store, new))
+
+
+def _advance(replica: Replica, refs: Refs, oid: Oid, command: str) -> None:
+    """Update the branch and the working tree to the new commit."""
+    branch = refs.position.branch
+    moved, tip = refs, oid
+    if branch is not None:
+        moved = with_heads(replica, refs, branch, {*refs.branch(branch).oids, oid})
+        tip = moved.tips[branch]
+    move_head(replica, refs, moved, Position(branch, tip), command)
+    replica.collect_if_many()

@@ -1,0 +1,231 @@
+"""Commit the working tree: `pyvcs commit`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import replace
+from typing import TypeAlias
+
+from pyvcs.conflicts.unresolved import check_whole_renames, unresolved_in_commit
+from pyvcs.objects.commit import Commit, Identity, Timestamp
+from pyvcs.objects.errors import IdentityUnknown, NothingToCommit, Refused
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import Changes
+from pyvcs.operations.heads import update_refs, with_heads
+from pyvcs.operations.new_commit import CommitInfo, nothing_to_commit, write_commit
+from pyvcs.operations.remote_tracking import is_shared
+from pyvcs.queries.snapshot import WorktreeSnapshot, unknown_path
+from pyvcs.refs.ref import Position, Refs
+from pyvcs.replica import Replica
+from pyvcs.worktree.changes import Change
+from pyvcs.worktree.files import Found, is_selected
+from pyvcs.worktree.path_text import in_quotes
+from pyvcs.worktree.stat_cache import StatCache
+
+Contents: TypeAlias = "Mapping[bytes, Found | bytes | None]"
+"""What to record, by path: a file of the working tree, other content, or None for a deletion."""
+
+
+def commit_worktree(
+    replica: Replica,
+    message: str | Callable[[], str],
+    paths: Collection[bytes] = (),
+    *,
+    author: Identity | None = None,
+    time: Timestamp | None = None,
+    amend: bool = False,
+    choose: Callable[[list[Change], Mapping[bytes, str]], Contents] | None = None,
+) -> Oid:
+    """Commit the working tree, or only `paths` and everything below; return the commit.
+
+    Its parent is the commit that is checked out, not the tip. If other replicas have moved the
+    branch, the new commit is another head, and the tip merges them. The files don't change. With
+    `amend`, it replaces the current commit, and by default keeps its message, author and time.
+    With an `author`, you are still the committer, if you have set an identity.
+
+    `choose` gets the changes, and the new folders that commits skip, with the reason. It returns
+    what to record for each path. If it raises an error, nothing is recorded. It may ask a person,
+    so the repository is not locked yet; if HEAD moves in the meantime, `choose` is called again.
+    If `message` is a function, it is called after that.
+
+    Raises NothingToCommit if nothing changed, PathUnknown if a path exists neither in the commit
+    nor in the working tree, and Refused if the commit to amend was synced.
+    """
+    replica.settle_files()
+    while True:
+        position = replica.refs.position
+        snapshot = WorktreeSnapshot(replica, position.commit)
+        found = _selected(snapshot, paths)
+        if choose is None:
+            contents: Contents = {change.path: change.found for change in found}
+        else:
+            contents = choose(found, {} if paths else snapshot.worktree.skipped)
+        message = message if isinstance(message, str) else message()
+        with replica.locked("commit"):
+            refs = replica.refs
+            if refs.position == position:
+                info = _info(replica, refs, message, author, time, amend=amend)
+                return _record(replica, refs, info, snapshot, contents, paths)
+
+
+def changes_to_commit(
+    replica: Replica, paths: Collection[bytes] = (), *, author: Identity | None, amend: bool
+) -> list[Change]:
+    """Return what `commit_worktree` would record, for somebody who writes the message.
+
+    Raises its errors, as far as they don't depend on the message.
+    """
+    refs = replica.refs
+    if amend:
+        amendable(replica, refs)
+    elif author is None:
+        replica.identity()
+    found = _selected(WorktreeSnapshot(replica, refs.position.commit), paths)
+    if not (found or amend or refs.position.resolved):
+        raise nothing_to_commit()
+    return found
+
+
+def _info(
+    replica: Replica,
+    refs: Refs,
+    message: str,
+    author: Identity | None,
+    time: Timestamp | None,
+    *,
+    amend: bool,
+) -> CommitInfo:
+    """Return the data of the new commit. With `amend`, the old commit has the default values."""
+    parent = refs.position.commit
+    parents: tuple[Oid, ...] = () if parent is None else (parent,)
+    if amend:
+        old = amendable(replica, refs)
+        parents, message, time = old.parents, message or old.message, time or old.authored
+        author = author or old.author
+    try:
+        committer = replica.identity()
+    except IdentityUnknown:
+        if author is None:
+            raise
+        committer = author
+    return CommitInfo(parents, (), message, author or committer, parent, time, committer)
+
+
+def amendable(replica: Replica, refs: Refs) -> Commit:
+    """Return the commit to amend. Raises Refused if it must not be amended.
+
+    It must have an author, be a head of its branch, and not have been synced. Another replica that
+    has the commit would keep it, and the branch would have both versions.
+    """
+    oid = refs.position.commit
+    if oid is None:
+        raise Refused("there is no commit to amend", hint="create one with `pyvcs commit`")
+    commit = replica.store.commit(oid)
+    branch = refs.position.branch
+    if commit.is_automatic:
+        what = "server merge" if commit.is_server_merge else "canonical merge"
+        raise Refused(
+            f"{oid.short()} is a {what}, which any replica can compute",
+            hint="commit your changes on top of it",
+        )
+    if branch is not None and oid not in refs.branch(branch).oids:
+        raise Refused(
+            f"{oid.short()} is not a head of {branch}: other commits build on it",
+            hint="commit your changes on top of it",
+        )
+    if is_shared(replica, oid):
+        raise Refused(
+            f"{oid.short()} was already synced: other replicas would keep both versions",
+            hint="commit your changes on top of it, or `pyvcs revert` it",
+        )
+    return commit
+
+
+def _record(
+    replica: Replica,
+    refs: Refs,
+    info: CommitInfo,
+    snapshot: WorktreeSnapshot,
+    contents: Contents,
+    paths: Collection[bytes],
+) -> Oid:
+    """Write the commit, and update the refs and the stat cache."""
+    cache, parent = snapshot.cache, refs.position.commit
+    found = {path: change for path, change in snapshot.changes.items() if path in contents}
+    position, later = _split_marks(replica, refs.position, paths)
+    info = replace(info, conflicts=_open_conflicts(replica, position, snapshot, found))
+    oid, files = write_commit(replica, info, contents, snapshot.worktree)
+    _advance(replica, refs, oid, later, replaced=None if parent in info.parents else parent)
+    _update_cache(cache, found.values(), contents, files)
+    cache.commit = oid
+    if not info.conflicts:
+        cache.note_conflict_free(oid)
+    cache.save(replica.backend)
+    replica.collect_if_many()
+    return oid
+
+
+def _update_cache(
+    cache: StatCache, found: Iterable[Change], contents: Contents, files: Changes
+) -> None:
+    """Put the committed files into the cache; without their stat if only a part was committed."""
+    for change in found:
+        file = files[change.path]
+        if file is None or change.found is None:
+            cache.remove(change.path)
+        else:
+            is_whole = contents[change.path] is change.found
+            cache.put(change.path, file, change.found.stat if is_whole else None)
+
+
+def _open_conflicts(
+    replica: Replica, position: Position, snapshot: WorktreeSnapshot, found: Mapping[bytes, Change]
+) -> tuple[Oid, ...]:
+    """Return the conflicts that stay open. Moved ones get new oids."""
+    if position.commit is None or not replica.store.commit(position.commit).conflicts:
+        return ()
+    if len(found) < len(snapshot.changes):
+        check_whole_renames(replica, position.commit, snapshot.changes, found)
+    return unresolved_in_commit(replica, position, found)
+
+
+def _split_marks(
+    replica: Replica, position: Position, paths: Collection[bytes]
+) -> tuple[Position, tuple[Oid, ...]]:
+    """Split the resolved conflicts of a position: those in `paths` stay, others are returned."""
+    marks = position.resolved
+    now = tuple(oid for oid in marks if is_selected(replica.store.conflict(oid).path, paths))
+    return replace(position, resolved=now), tuple(oid for oid in marks if oid not in now)
+
+
+def _advance(
+    replica: Replica, refs: Refs, oid: Oid, resolved: tuple[Oid, ...], *, replaced: Oid | None
+) -> None:
+    """Update the current branch and the working tree to a new commit."""
+    branch = refs.position.branch
+    moved = refs
+    if branch is not None:
+        heads = {*refs.branch(branch).oids, oid} - {replaced}
+        moved = with_heads(replica, refs, branch, heads)
+    moved = replace(moved, position=Position(branch, oid, resolved))
+    update_refs(replica, refs, moved, f"commit {replica.store.commit(oid).subject}")
+
+
+def _selected(snapshot: WorktreeSnapshot, paths: Collection[bytes]) -> list[Change]:
+    """Return the changes at or below the paths, by default all."""
+    found = list(snapshot.changes.values())
+    if not paths:
+        return found
+    worktree = snapshot.worktree
+    for path in paths:
+        exists = worktree.look(path) is not None or worktree.is_folder(path)
+        if not exists and not snapshot.is_committed(path):
+            raise unknown_path(path)
+    chosen = [change for change in found if is_selected(change.path, paths)]
+    ignored = [path for path in paths if snapshot.cache.get(path) is None and worktree.look(path)]
+    if ignored and not chosen:
+        raise NothingToCommit(
+            f"nothing to commit: {', '.join(map(in_quotes, ignored))} is new, but ignored",
+            hint="see `.gitignore` and `.pyvcsignore`",
+        )
+    return chosen

@@ -1,0 +1,192 @@
+"""Restore, remove and move files of the working tree. Uncommitted edits are never lost."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, replace
+
+from pyvcs.objects.errors import InvalidObject, Refused, Usage, WouldOverwrite
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import File, commit_differences
+from pyvcs.objects.tree import check_path
+from pyvcs.operations.checkout import all_or_nothing, change_files, logged_command, save_files
+from pyvcs.operations.heads import update_refs
+from pyvcs.queries.revision import resolve_revision
+from pyvcs.queries.snapshot import WorktreeSnapshot, unknown_path
+from pyvcs.refs.ref import Refs
+from pyvcs.replica import Replica
+from pyvcs.worktree.files import Worktree, is_below, is_selected
+from pyvcs.worktree.path_text import in_quotes
+from pyvcs.worktree.replace_files import Replacement, move_files
+
+
+@dataclass(frozen=True, slots=True)
+class Restored:
+    """A restored or removed file. `kept` is the blob with the edits that were there, if any."""
+
+    path: bytes
+    kept: Oid | None
+    removed: bool
+
+
+def restore(
+    replica: Replica, paths: Collection[bytes], *, revision: str = "HEAD"
+) -> list[Restored]:
+    """Restore the files at or below `paths` from a revision, and return those that changed.
+
+    Uncommitted content is saved to the store first, as `kept`. New files are removed only if
+    `paths` names them. Raises PathUnknown if a path exists neither in the revision nor in the
+    working tree.
+    """
+    with replica.locked("restore"):
+        refs = replica.refs
+        source = resolve_revision(replica, refs, revision)
+        snapshot = WorktreeSnapshot(replica, refs.position.commit)
+        files = _files_to_restore(replica, snapshot, source, paths)
+        command = logged_command("restore", paths)
+        before = change_files(replica, refs, _without_marks(replica, refs, paths), command, files)
+    changed = {path: file for path, file in before.items() if file != files[path]}
+    return restored(snapshot, changed, files)
+
+
+def restored(
+    snapshot: WorktreeSnapshot,
+    before: Mapping[bytes, File | None],
+    after: Mapping[bytes, File | None],
+) -> list[Restored]:
+    """Return what replaced the files `before`. Edits are kept, unless the commit has them."""
+    made = []
+    for path, file in before.items():
+        known = snapshot.cache.get(path)
+        committed = None if known is None else (known.mode, known.oid)
+        kept = file[1] if file is not None and file != committed else None
+        made.append(Restored(path, kept, after[path] is None))
+    return made
+
+
+def _without_marks(replica: Replica, refs: Refs, paths: Collection[bytes]) -> Refs:
+    """Return the refs after reopening resolved conflicts below some paths."""
+    marks = refs.position.resolved
+    places = {oid: replica.store.conflict(oid).path for oid in marks}
+    kept = tuple(oid for oid in marks if not is_selected(places[oid], paths))
+    return replace(refs, position=replace(refs.position, resolved=kept))
+
+
+def _files_to_restore(
+    replica: Replica, snapshot: WorktreeSnapshot, source: Oid, paths: Collection[bytes]
+) -> dict[bytes, File | None]:
+    """Return the files of a commit at the paths that differ there, by path."""
+    target = {path: change.before for path, change in snapshot.changes.items()}
+    commit = snapshot.cache.commit
+    target |= {path: after for path, _, after in commit_differences(replica.store, commit, source)}
+    wanted = {}
+    for asked in paths:
+        matches = [path for path in target if is_below(path, asked)]
+        if not matches and not snapshot.is_committed(asked):
+            raise unknown_path(asked)
+        for path in matches:
+            change = snapshot.changes.get(path)
+            is_new = change is not None and change.before is None and target[path] is None
+            if not is_new or path == asked:
+                wanted[path] = target[path]
+    return dict(sorted(wanted.items()))
+
+
+def remove(
+    replica: Replica, paths: Collection[bytes], *, recursive: bool = False, force: bool = False
+) -> list[Restored]:
+    """Remove files at `paths`, or below them if `recursive`, and return what was removed.
+
+    New files below them stay. Raises WouldOverwrite if a file has edits, unless `force` is set,
+    which saves the edits to the store; and PathUnknown if a path doesn't exist. Then nothing was
+    removed. `undo` restores the files.
+    """
+    with replica.locked("rm"):
+        refs = replica.refs
+        snapshot = WorktreeSnapshot(replica, refs.position.commit)
+        wanted = {file for path in paths for file in _files(snapshot, path, recursive=recursive)}
+        edited = set(filter(snapshot.is_edited, wanted))
+        if edited and not force:
+            names = ", ".join(map(in_quotes, sorted(edited)))
+            raise WouldOverwrite(
+                f"uncommitted edits would be lost: {names}",
+                hint="commit them first, or use `pyvcs rm --force`, which saves them to the store",
+            )
+        command = logged_command("rm", paths)
+        files = dict.fromkeys(sorted(wanted))
+        before = change_files(replica, refs, refs, command, files)
+    return restored(snapshot, before, files)
+
+
+def _files(snapshot: WorktreeSnapshot, path: bytes, *, recursive: bool) -> list[bytes]:
+    """Return the committed files that removing a path affects."""
+    files = snapshot.committed(path)
+    if not files:
+        raise snapshot.unknown(path)
+    if path not in files and not recursive:
+        what = in_quotes(path) if path else "the working tree"
+        raise Refused(f"{what} is a folder", hint="use `pyvcs rm -r` to remove the files in it")
+    return files
+
+
+def move(replica: Replica, sources: Collection[bytes], target: bytes) -> list[tuple[bytes, bytes]]:
+    """Move files and folders into the folder `target`, or one of them to the new path `target`.
+
+    Returns the old and new path of each.
+
+    Edits move along. Raises WouldOverwrite if a new path exists, PathUnknown if an old path has no
+    files that pyvcs records, and Refused if a folder would be moved into itself; then nothing was
+    moved. `undo` moves the files back. Ignored files stay where they are.
+    """
+    worktree = replica.worktree
+    with replica.locked("mv"):
+        refs = replica.refs
+        moves = _plan(worktree, sources, target)
+        snapshot = WorktreeSnapshot(replica, refs.position.commit)
+        planned: list[Replacement] = []
+        for source, new in moves:
+            paths = snapshot.below(source)
+            if not paths:
+                raise snapshot.unknown(source)
+            for old in save_files(replica, refs, dict.fromkeys(paths)):
+                path = new + old.path[len(source) :]
+                planned += [old, Replacement(path, None, None, old.before)]
+        command = logged_command("mv", (*sources, target))
+        with all_or_nothing(replica):
+            move_files(replica.store, worktree, moves, planned, operation=refs.operation)
+            files = {each.path: (each.before, each.after) for each in planned}
+            update_refs(replica, refs, refs, command, files=files)
+    return moves
+
+
+def _plan(
+    worktree: Worktree, sources: Collection[bytes], target: bytes
+) -> list[tuple[bytes, bytes]]:
+    into = worktree.is_folder(target)
+    if len(sources) > 1 and not into:
+        raise Usage(f"{in_quotes(target)} is not a folder, so only one file can be moved there")
+    moves = [
+        (path, posixpath.join(target, posixpath.basename(path)) if into else target)
+        for path in sources
+    ]
+    taken = [new for _, new in moves]
+    for source, new in moves:
+        _check(worktree, source, new, is_free=taken.count(new) == 1)
+        if any(is_below(source, other) for other in sources if other != source):
+            raise Usage(f"{in_quotes(source)} is inside another folder that you want to move")
+    return moves
+
+
+def _check(worktree: Worktree, source: bytes, target: bytes, *, is_free: bool) -> None:
+    if is_below(target, source):
+        raise Refused(f"{in_quotes(source)} can't be moved into itself")
+    try:
+        check_path(target)
+    except InvalidObject as error:
+        raise Usage(error.message) from None
+    if not is_free or not worktree.is_free(target):
+        raise WouldOverwrite(
+            f"{in_quotes(target)} already exists",
+            hint="move it away, or remove it with `pyvcs rm`",
+        )

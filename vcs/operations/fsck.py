@@ -1,0 +1,282 @@
+"""Check a repository, and report all damage."""
+
+from __future__ import annotations
+
+from collections import Counter, deque
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from functools import partial
+
+from pyvcs.merge.canonical import ENGINE, canonical_merge, recompute
+from pyvcs.merge.server_merge import engine_of, server_merge
+from pyvcs.merge.virtual_bases import VirtualBases
+from pyvcs.objects.codec import Object, links
+from pyvcs.objects.commit import Commit, Tag
+from pyvcs.objects.conflict import Conflict
+from pyvcs.objects.errors import Corrupt, ObjectMissing, PyvcsError
+from pyvcs.objects.kind import Kind
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.packs.block import BlockCache, split_base
+from pyvcs.objects.packs.pack import PackReader
+from pyvcs.objects.store.draft import Draft
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.tree import Tree, display
+from pyvcs.operations.heads import reachable_heads
+from pyvcs.refs.ref import Position, Refs
+from pyvcs.replica import Replica
+
+_MAX_OBJECTS = 20_000
+"""Limit for cached objects of virtual bases."""
+
+_Facts = tuple[tuple[Oid, ...], int | None]
+"""The parents of a commit, and the engine version of an automatic merge."""
+
+
+@dataclass(frozen=True, slots=True)
+class Problem:
+    """A damage: a stable word for its kind, and a sentence."""
+
+    kind: str
+    message: str
+    oid: Oid | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class CheckReport:
+    """The number of objects that were read, and all problems. Notes are not problems."""
+
+    objects: int
+    problems: tuple[Problem, ...]
+    notes: tuple[Problem, ...]
+
+    @property
+    def is_clean(self) -> bool:
+        """Whether there are no problems."""
+        return not self.problems
+
+
+def check(replica: Replica) -> CheckReport:
+    """Check the whole repository.
+
+    Verifies the hash of every copy of every object, and decodes it. Every oid in an object or ref
+    must exist and have the right kind. Every automatic merge is computed again, and must be equal.
+    The tips must be the canonical merges of the heads, and the commit graph must match the commits.
+    """
+    found: list[Problem] = []
+    notes: list[Problem] = []
+    refs = Refs(Position(None))
+    try:
+        refs = replica.refs  # first, so that new commits during the check are no problem
+        all(replica.ref_store.operations())
+        if replica.ref_store.is_old():
+            found.append(Problem("refs", "the file `refs` is older than the file `operations`"))
+    except PyvcsError as error:
+        found.append(Problem("refs", error.message))
+    store = replica.store
+    store.refresh()
+    found += [Problem("pack", error.message) for error in store.damaged.values()]
+    for pack in store.packs.values():
+        found += _try("pack", None, partial(pack.index.verify, pack.key))
+    oids = dict(store.oids())
+    commits: dict[Oid, _Facts] = {}
+    unreadable: set[Oid | None] = set()
+    for pack in list(store.packs.values()):
+        damage = _DamagedBlocks(pack)
+        for number, (oid, place) in enumerate(pack.index.by_position()):  # reads each block once
+            replica.progress("checking objects", number)
+            problems = list(
+                _check_copy(oid, partial(store.verify_copy, pack, oid, place), oids, commits)
+            )
+            if problems and damage.explains(place.block):
+                unreadable.add(oid)
+            else:
+                found += problems
+        found += damage.problems()
+    found += _check_refs(oids, refs)
+    if not found:  # merges can be computed only if all objects are undamaged
+        remaking = _Remaking(replica)
+        for oid, facts in commits.items():
+            problems, remarks = _check_commit(replica, oid, facts, remaking)
+            found += problems
+            notes += remarks
+        found += _check_tips(replica, refs)
+    else:
+        unreadable.update(problem.oid for problem in found)
+        found += _lost(store, reachable_heads(refs), unreadable)
+    found += _try("config", None, lambda: replica.config)
+    return CheckReport(len(oids), tuple(dict.fromkeys(found)), tuple(notes))
+
+
+def _lost(
+    store: ObjectStore, heads: Iterable[Oid], unreadable: Collection[Oid | None]
+) -> list[Problem]:
+    """Report each unreadable object with its path and the newest commit that has it."""
+    found: list[Problem] = []
+    waiting = deque((oid, "", b"") for oid in heads)
+    seen: set[Oid] = set()
+    while waiting:
+        oid, commit, path = waiting.popleft()
+        if oid in seen:
+            continue
+        seen.add(oid)
+        if oid in unreadable:
+            what = f"{display(path) or 'all files'} in {commit}"
+            if not commit:
+                what = f"the commit {oid.short()} and all before it"
+            found.append(Problem("lost", what, oid))
+        elif store.kind(oid) is not Kind.BLOB:
+            value = store.value(oid)
+            if isinstance(value, Commit):
+                name = f"the commit {oid.short()} ({value.subject})"
+                waiting += [(value.tree, name, b""), *((each, "", b"") for each in value.parents)]
+            elif isinstance(value, Tree):
+                top = path + b"/" if path else b""
+                waiting += [(entry.oid, commit, top + entry.name) for entry in value]
+    return found
+
+
+def _try(kind: str, oid: Oid | None, act: Callable[[], object]) -> list[Problem]:
+    try:
+        act()
+    except PyvcsError as error:
+        return [Problem(kind, error.message, oid)]
+    return []
+
+
+class _DamagedBlocks:
+    """The blocks of a pack that cannot be read, by the damaged one that each needs.
+
+    A block may be compressed after others: if one of them is damaged, it is lost with them.
+    """
+
+    def __init__(self, pack: PackReader) -> None:
+        self._pack = pack
+        self._cause: dict[int, int] = {}
+        self._lost: Counter[int] = Counter()
+
+    def explains(self, offset: int) -> bool:
+        """Return whether the block at `offset` cannot be read, and count an object of it."""
+        if offset not in self._cause:
+            try:
+                self._pack.block(offset, BlockCache())
+            except Corrupt:
+                self._cause[offset] = self._cause_of(offset)
+            except ObjectMissing:  # another process has just merged this pack into a larger one
+                return False
+            else:
+                return False
+        self._lost[self._cause[offset]] += 1
+        return True
+
+    def _cause_of(self, offset: int) -> int:
+        try:
+            base = split_base(self._pack.stored(offset), self._pack.key)[1]
+        except Corrupt:
+            return offset
+        return self._cause.get(offset - base.distance, offset) if base else offset
+
+    def problems(self) -> Iterator[Problem]:
+        """Yield a problem for each damaged block, with what it takes with it."""
+        for cause, count in self._lost.items():
+            others = list(self._cause.values()).count(cause) - 1
+            inside = f"in it, and in {others:,} compressed after it," if others else "in it"
+            where = f"the block at byte {cause} of {self._pack.key}"
+            yield Problem("pack", f"{where} is damaged: {count:,} objects {inside} cannot be read")
+
+
+def _check_copy(
+    oid: Oid,
+    verify: Callable[[], Object | None],
+    oids: Mapping[Oid, Kind],
+    commits: dict[Oid, _Facts],
+) -> Iterator[Problem]:
+    """Check an object and the oids in it, and record the parents and engine of a commit."""
+    try:
+        value = verify()
+    except PyvcsError as error:
+        yield Problem("object", error.message, oid)
+        return
+    if isinstance(value, Commit):
+        commits[oid] = value.parents, engine_of(value)
+    if value is not None and not isinstance(value, bytes):
+        yield from _check_links(oids, oid, value)
+
+
+def _check_links(
+    oids: Mapping[Oid, Kind], oid: Oid, value: Tree | Commit | Tag | Conflict
+) -> Iterator[Problem]:
+    """Check that everything that an object refers to exists, and has the right kind."""
+    for target, kind in links(value):
+        if target not in oids:
+            yield Problem("missing", f"{oid} names {target}, which does not exist", target)
+        elif oids[target] is not kind:
+            message = f"{oid} names {target} as a {kind.value}, but it is a {oids[target].value}"
+            yield Problem("kind", message, target)
+
+
+def _check_refs(oids: dict[Oid, Kind], refs: Refs) -> Iterator[Problem]:
+    for oid in sorted(set(reachable_heads(refs))):
+        if oid not in oids:
+            yield Problem("ref", f"a ref points to {oid}, which does not exist", oid)
+    for name, ref in refs.branches.items():
+        for oid in ref.heads:
+            if oids.get(oid, Kind.COMMIT) is not Kind.COMMIT:
+                message = f"the branch {name!r} points to {oid}, which is a {oids[oid].value}"
+                yield Problem("ref", message, oid)
+
+
+class _Remaking:
+    """Computes automatic merges again from their parents, without any caches.
+
+    Virtual bases are reused for the next merges, until there are too many.
+    """
+
+    def __init__(self, replica: Replica) -> None:
+        self._replica = replica
+        self._begin()
+
+    def _begin(self) -> None:
+        self._draft, self._virtual_bases = Draft(self._replica.store), VirtualBases()
+
+    def made_of(self, oid: Oid) -> Oid | None:
+        """Return the right merge for the parents of `oid`; None if they have no server merge."""
+        if self._draft.count > _MAX_OBJECTS:
+            self._begin()
+        draft, history = self._draft, self._replica.history
+        commit = draft.commit(oid)
+        if commit.is_server_merge:
+            return server_merge(draft, history, commit.parents, virtual_bases=self._virtual_bases)
+        return recompute(draft, history, oid, virtual_bases=self._virtual_bases)
+
+
+def _check_commit(
+    replica: Replica, oid: Oid, facts: _Facts, remaking: _Remaking
+) -> tuple[list[Problem], list[Problem]]:
+    """Check that an automatic merge matches its parents, and that the commit graph is right."""
+    parents, engine = facts
+    found: list[Problem] = []
+    notes: list[Problem] = []
+    graph = replica.history.graph
+    graph.ensure(oid)
+    if tuple(graph.parents(oid)) != parents:
+        found.append(Problem("graph", f"the commit graph has wrong parents for {oid}", oid))
+    if engine is not None and engine != ENGINE:
+        message = f"{oid} was merged by engine {engine}, which this pyvcs can't check"
+        notes.append(Problem("engine", message, oid))
+    elif engine is not None:
+        made = remaking.made_of(oid)
+        if made != oid:
+            message = f"{oid} is not the merge of its parents, which is {made or 'in conflict'}"
+            found.append(Problem("merge", message, oid))
+    return found, notes
+
+
+def _check_tips(replica: Replica, refs: Refs) -> Iterator[Problem]:
+    for name in refs.live_branches():
+        ref = refs.branches[name]
+        known = refs.tips.get(name)
+        if known is not None and replica.store.commit(known).engine not in (None, ENGINE):
+            continue  # from another engine version: the next change of the branch computes it again
+        tip = canonical_merge(Draft(replica.store), replica.history, ref.oids)
+        if known != tip:
+            yield Problem("tip", f"the tip of {name!r} is not the merge of its heads", tip)

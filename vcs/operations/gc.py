@@ -1,0 +1,103 @@
+"""gc: combine packs, remove unused objects, and rebuild the commit graph."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from pyvcs.objects.codec import references
+from pyvcs.objects.kind import Kind
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.pack_list import PARTIAL_PREFIX
+from pyvcs.objects.store.repack import merge_packs, packs_out_of_order
+from pyvcs.operations.heads import reachable_heads
+from pyvcs.queries import short_log
+from pyvcs.replica import Replica
+from pyvcs.worktree.replace_files import replaced_oids
+
+
+@dataclass(frozen=True, slots=True)
+class Collected:
+    """Packs and their bytes before and after, and how many objects were removed."""
+
+    packs_before: int
+    packs_after: int
+    bytes_before: int
+    bytes_after: int
+    pruned: int
+
+
+def collect(replica: Replica, *, prune: bool = False) -> Collected:
+    """Merge packs so that the versions of each file are next to each other; rebuild the commit
+    graph.
+
+    A large pack in the right order stays unchanged until the others have half its size.
+
+    With `prune`, also remove objects that are not reached by any ref, by earlier states in the
+    operation log, or by the working tree. Nothing else is ever removed.
+    """
+    with replica.locked("gc"):
+        store = replica.store
+        replica.backend.sweep()
+        for key in replica.backend.keys(PARTIAL_PREFIX):
+            replica.backend.delete(key)
+        store.refresh()
+        before = {key: pack.size for key, pack in store.packs.items()}
+        pruned = _merge(replica, prune=prune)
+        after = [pack.size for pack in store.packs.values()]
+        if store.packs.keys() != before.keys():
+            _renew_graph(replica)
+    return Collected(len(before), len(after), sum(before.values()), sum(after), pruned)
+
+
+def _merge(replica: Replica, *, prune: bool) -> int:
+    """Merge the packs that need it; return how many objects were removed."""
+    store = replica.store
+    kept = _reachable(replica) if prune else None
+    if kept is None or all(oid in kept for oid, _ in store.oids()):
+        if keys := packs_out_of_order(store):
+            merge_packs(store, keys)
+        return 0
+    # First merge everything into one pack. Then unused objects disappear together with one file, so
+    # a crash can't leave a commit without its tree.
+    merge_packs(store, list(store.packs))
+    return merge_packs(store, list(store.packs), keep=kept.__contains__)
+
+
+def _renew_graph(replica: Replica) -> None:
+    """Rebuild the commit graph. This also invalidates the cache of subjects."""
+    commits = [oid for oid, kind in replica.store.oids() if kind is Kind.COMMIT]
+    replica.history.graph.rebuild(commits)
+    replica.backend.delete(short_log.KEY)
+
+
+def _reachable(replica: Replica) -> set[Oid]:
+    """Return all objects that the refs and the operation log reach, including chunks of blobs."""
+    store = replica.store
+    replaced = filter(store.has, replaced_oids(store))
+    waiting = [*reachable_heads(replica.refs), *_logged(replica), *replaced]
+    kept: set[Oid] = set()
+    while waiting:
+        oid = waiting.pop()
+        if oid in kept:
+            continue
+        kept.add(oid)
+        if store.kind(oid) is Kind.BLOB:
+            kept.update(store.chunks_of(oid))
+        else:
+            waiting += references(store.value(oid))
+    return kept
+
+
+def _logged(replica: Replica) -> list[Oid]:
+    """Return the commits in earlier states of the refs that still exist."""
+    found: set[str] = set()
+    for operation in replica.ref_store.operations():
+        for state in (operation.before, operation.after):
+            for part in ("branches", "tags"):
+                for ref in state.get(part, {}).values():
+                    found.update((ref or {}).get("heads", {}))
+            found.update(tip for tip in state.get("tips", {}).values() if tip)
+            found.add(state.get("head", {}).get("commit") or "")
+            found.update(file["oid"] for file in state.get("files", {}).values() if file)
+    oids = (Oid.from_hex(text) for text in found if text)
+    return [oid for oid in oids if replica.store.has(oid)]

@@ -1,0 +1,150 @@
+"""Merge branches or commits into the current branch."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from enum import Enum
+
+from pyvcs.conflicts.unresolved import sorted_conflicts
+from pyvcs.merge.canonical import MAX_HEADS
+from pyvcs.merge.virtual_bases import merge_commits
+from pyvcs.objects.conflict import Conflict
+from pyvcs.objects.errors import Usage
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.draft import Draft
+from pyvcs.operations.checkout import move_head
+from pyvcs.operations.heads import publish, with_heads
+from pyvcs.operations.new_commit import CommitInfo, new_commit
+from pyvcs.queries.revision import resolve_revision
+from pyvcs.refs.ref import Position, Refs
+from pyvcs.replica import Replica
+
+
+class MergeKind(Enum):
+    """The kind of a result, as in `--json`."""
+
+    UP_TO_DATE = "up-to-date"
+    FAST_FORWARD = "fast-forward"
+    CANONICAL = "canonical"
+    AUTHORED = "authored"
+
+
+@dataclass(frozen=True, slots=True)
+class MergeOutcome:
+    """The result of a merge: the tip before and after, and the conflicts of the new tip.
+
+    `Repository.conflicts` returns the values of these conflicts.
+    """
+
+    kind: MergeKind
+    before: Oid | None
+    tip: Oid
+    conflicts: tuple[Conflict, ...]
+
+    @property
+    def is_clean(self) -> bool:
+        """Whether there are no conflicts."""
+        return not self.conflicts
+
+
+def merge(replica: Replica, *others: str, message: str | None = None) -> MergeOutcome:
+    """Merge branches (all their heads) or commits into the current branch, all at once.
+
+    Without a message, the branch gets all heads. Its tip is then the other commit if that is ahead,
+    or else the canonical merge, the same on every replica. With a message, it is an ordinary merge
+    commit with a parent for each. Conflicts are not an error: they are recorded in the merge, and a
+    later commit resolves them. Raises WouldOverwrite before anything changes if an uncommitted edit
+    is in the way.
+
+    Without `others`, update the working tree to the tip of its branch, which other replicas may
+    have moved, and merge edits as after a sync. If the branch has more heads than a tip can merge,
+    combine them in merge commits first.
+    """
+    with replica.locked("merge"):
+        refs = replica.refs
+        command = " ".join(("merge", *others))
+        branch = refs.position.branch
+        if branch is None:
+            raise Usage("there is no branch to merge into", hint="switch to a branch first")
+        if not others and message is not None:
+            raise Usage("with a message, name what to merge")
+        before = refs.tips.get(branch)
+        if not others and before is None:
+            reason = "was deleted" if refs.is_orphaned else "has no commits yet"
+            raise Usage(f"nothing to merge: {branch} {reason}")
+        coming = [oid for other in others for oid in _heads_of(replica, refs, other)]
+        if before is not None and all(replica.history.is_ancestor(oid, before) for oid in coming):
+            return _update(replica, refs, branch, command)
+        heads = {*refs.branch(branch).oids, *coming}
+        if message is not None and before is not None:
+            parents = (before, *_tips_beyond(replica, refs, before, others))
+            heads |= {_authored_merge(replica, parents, message)}
+        moved = with_heads(replica, refs, branch, heads)
+        tip = moved.tips[branch]
+        move_head(replica, refs, moved, Position(branch, tip), command)
+        replica.collect_if_many()
+    return _outcome(replica, _kind(replica, before, tip), before, tip)
+
+
+def _update(replica: Replica, refs: Refs, branch: str, command: str) -> MergeOutcome:
+    """Update the working tree to the tip, if another replica has moved it."""
+    moved = _with_few_heads(replica, refs, branch)
+    at, tip = refs.position.commit, moved.tips[branch]
+    if moved == refs and (at == tip or not replica.has_worktree):
+        return _outcome(replica, MergeKind.UP_TO_DATE, tip, tip)
+    move_head(replica, refs, moved, Position(branch, tip), command, merge=True)
+    return _outcome(replica, MergeKind.FAST_FORWARD, at, tip)
+
+
+def _with_few_heads(replica: Replica, refs: Refs, branch: str) -> Refs:
+    """Return refs with at most MAX_HEADS heads of a branch, so that its tip merges all of them."""
+    heads = refs.branch(branch).oids
+    if len(heads) <= MAX_HEADS:
+        return refs
+    while len(heads) > MAX_HEADS:
+        message = f"Merge {MAX_HEADS} heads of {branch}"
+        merged = _authored_merge(replica, heads[:MAX_HEADS], message)
+        heads = (*heads[MAX_HEADS:], merged)
+        replica.progress("merging heads, left", len(heads))
+    return with_heads(replica, refs, branch, heads)
+
+
+def _heads_of(replica: Replica, refs: Refs, other: str) -> tuple[Oid, ...]:
+    if other in refs.tips:
+        return refs.branch(other).oids
+    return (resolve_revision(replica, refs, other),)
+
+
+def _tips_beyond(replica: Replica, refs: Refs, before: Oid, others: Sequence[str]) -> list[Oid]:
+    """Return the named commits, except `before`, its ancestors, and ancestors of each other."""
+    named = dict.fromkeys(
+        refs.tips.get(other) or resolve_revision(replica, refs, other) for other in others
+    )
+    heads = replica.history.heads({before, *named})
+    return [oid for oid in named if oid in heads and oid != before]
+
+
+def _authored_merge(replica: Replica, parents: tuple[Oid, ...], message: str) -> Oid:
+    """Create a merge commit with an author; its tree is that of the canonical merge."""
+    draft = Draft(replica.store)
+    merged = merge_commits(draft, replica.history, sorted(parents))
+    info = CommitInfo(parents, merged.conflicts, message, replica.identity())
+    oid = draft.put(new_commit(replica, info, merged.tree))
+    publish(replica, draft, oid)
+    return oid
+
+
+def _kind(replica: Replica, before: Oid | None, tip: Oid) -> MergeKind:
+    commit = replica.store.commit(tip)
+    if commit.is_canonical:
+        return MergeKind.CANONICAL
+    is_merge = len(commit.parents) > 1 and not commit.is_automatic
+    if before is not None and is_merge and commit.parents[0] == before:
+        return MergeKind.AUTHORED
+    return MergeKind.FAST_FORWARD
+
+
+def _outcome(replica: Replica, kind: MergeKind, before: Oid | None, tip: Oid) -> MergeOutcome:
+    conflicts = sorted_conflicts(replica.store, replica.store.commit(tip).conflicts)
+    return MergeOutcome(kind, before, tip, conflicts)

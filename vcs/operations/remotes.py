@@ -1,0 +1,152 @@
+"""Remotes: names for other replicas, stored in the settings."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from pyvcs.objects.errors import Corrupt, NotARepository, NotFound, Refused, Usage
+from pyvcs.operations.remote_tracking import forget_remote, note_remote, remembered
+from pyvcs.refs.ref import Refs, check_ref_name
+from pyvcs.replica import Replica
+from pyvcs.state.location import is_bucket, is_same_place
+
+DEFAULT_REMOTE = "origin"
+
+
+@dataclass(frozen=True, slots=True)
+class Remote:
+    """A name for another replica, and its path or URL."""
+
+    name: str
+    url: str
+
+
+def remotes(replica: Replica) -> list[Remote]:
+    """Return all remotes, sorted by name."""
+    found = []
+    for key, value in replica.config.items():
+        section, _, rest = key.partition(".")
+        name, _, field = rest.rpartition(".")
+        if section == "remote" and field == "url":
+            found.append(Remote(name, str(value)))
+    return sorted(found, key=lambda remote: remote.name)
+
+
+def remote_called(replica: Replica, name: str) -> Remote | None:
+    """Return the remote with this name, or None."""
+    return next((remote for remote in remotes(replica) if remote.name == name), None)
+
+
+def add_remote(replica: Replica, name: str, url: str) -> Remote:
+    """Add a remote. Raises Refused if the name is taken, Usage if the URL contains a secret."""
+    check_no_secret(url)
+    if "." in check_ref_name(name):
+        raise Usage(f"the name of a remote can't contain a dot: {name!r}")
+    if remote_called(replica, name) is not None:
+        raise Refused(
+            f"the remote {name!r} already exists", hint=f"`pyvcs remote remove {name}` removes it"
+        )
+    replica.config.set(f"remote.{name}.url", url)
+    return Remote(name, url)
+
+
+def remove_remote(replica: Replica, name: str) -> None:
+    """Remove a remote. Raises NotFound if there is none."""
+    if remote_called(replica, name) is None:
+        raise NotFound(f"there is no remote {name!r}", hint="`pyvcs remote` lists them")
+    replica.config.unset(f"remote.{name}.url")
+    forget_remote(replica.backend, name)
+
+
+def note_met(replica: Replica, name_or_url: str, theirs: Refs) -> None:
+    """Record the branches of a remote, given by name, URL or path. Does nothing if it isn't one."""
+    url = address_of(replica, name_or_url)
+    for remote in remotes(replica):
+        if url == remote.url or is_same_place(url, address_of(replica, remote.name)):
+            note_remote(replica, remote.name, theirs)
+
+
+def has_met(replica: Replica, url: str) -> bool:
+    """Return whether there was a sync with a remote that has this URL."""
+    known = remembered(replica.backend)
+    return any(remote.url == url and remote.name in known for remote in remotes(replica))
+
+
+def address_of(replica: Replica, name_or_address: str) -> str:
+    """Return the URL or path of a remote. Its relative path starts at our repository.
+
+    Anything else is already a URL or path.
+    """
+    remote = remote_called(replica, name_or_address)
+    if remote is None:
+        return name_or_address
+    if replica.location is None or is_url(remote.url):
+        return remote.url
+    return replica.location.resolve(remote.url)
+
+
+def open_remote(replica: Replica, name_or_path: str) -> Replica:
+    """Open the repository at a path, or that of a remote."""
+    path = address_of(replica, name_or_path)
+    try:
+        return Replica.open(path, search=False)
+    except Corrupt as error:
+        raise Corrupt(f"{path}: {error.message}", hint="run `pyvcs fsck --repair` there") from None
+    except NotARepository:
+        if path != name_or_path:
+            raise NotARepository(
+                f"the remote {name_or_path!r} is at {path}, where there is no repository now",
+                hint="if it is on a drive, connect it; `pyvcs remote` lists all addresses",
+            ) from None
+        known = ", ".join(each.name for each in remotes(replica)) or "none yet"
+        raise NotARepository(
+            f"{path!r} is neither a remote (known: {known}) nor the folder of a repository",
+            hint=url_hint(name_or_path)
+            or "`pyvcs remote add NAME PATH` adds a remote, and `pyvcs init --folder PATH` creates"
+            " a folder to sync through",
+        ) from None
+
+
+def remote_name(remote: str | Replica) -> str:
+    """Return the name of a remote for reports."""
+    if isinstance(remote, str):
+        return remote
+    return "memory" if remote.location is None else remote.location.name
+
+
+def check_no_secret(url: str) -> None:
+    """Raise Usage if a URL contains a password or token, which others could read."""
+    scheme, _, rest = url.partition("://")
+    login, found, host = rest.partition("/")[0].rpartition("@")
+    scheme = scheme.lower()
+    if found and scheme in ("http", "https") and login:
+        hint = "put a token in PYVCS_TOKEN, or use `pyvcs config remote.NAME.token TOKEN`"
+    elif found and scheme == "ssh" and ":" in login:
+        hint = "leave out the password: ssh uses your key, or asks"
+    else:
+        return
+    raise Usage(f"the address of {host} contains a secret", hint=hint)
+
+
+def url_hint(path: str) -> str:
+    """Return the URL that a person probably meant with a path that doesn't exist, or "".
+
+    >>> url_hint("ada@host:notes"), url_hint("localhost:8080"), url_hint("../notes")
+    ('write ssh://ada@host/~/notes', 'write http://localhost:8080/', '')
+    """
+    host, colon, rest = path.partition(":")
+    if not colon or "/" in host or len(host) < 2:
+        return ""
+    if rest.partition("/")[0].isdecimal():
+        return f"write http://{path.rstrip('/')}/"
+    return f"write ssh://{host}{rest if rest.startswith('/') else f'/~/{rest}'}"
+
+
+def is_url(remote: str) -> bool:
+    """Return whether a remote is given as a URL, not as a path or name.
+
+    >>> is_url("ssh://host/notes"), is_url("../notes"), is_url("c:/notes")
+    (True, False, False)
+    """
+    scheme, found, _ = remote.partition("://")
+    return (bool(found) and scheme.isalnum()) or is_bucket(remote)

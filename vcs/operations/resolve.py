@@ -1,0 +1,262 @@
+"""Resolve conflicts: take a side, set a value, or accept the file as it is."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
+from itertools import groupby
+
+from pyvcs.conflicts.answers import side_of_mark, text_with_side
+from pyvcs.conflicts.edited_files import EditedFiles, document_name
+from pyvcs.conflicts.moved_files import has_markers
+from pyvcs.conflicts.open_conflict import (
+    Answer,
+    OpenConflict,
+    checked_out,
+    label_commits,
+    open_conflicts,
+    our_side,
+)
+from pyvcs.conflicts.planned_files import PlannedFiles
+from pyvcs.conflicts.take_side import take_files
+from pyvcs.merge.documents.read_document import document_with, read_document
+from pyvcs.merge.json.edit_marks import answer
+from pyvcs.merge.json.equality import identical_values
+from pyvcs.merge.json.marks import Choice, Side, fits
+from pyvcs.merge.json.value import ABSENT, NotJson, parse_json
+from pyvcs.merge.result import TEXT_KINDS, ConflictKind
+from pyvcs.merge.text.blocks import blocks_of, read_blocks
+from pyvcs.merge.tree.side import is_inside, marker_commits
+from pyvcs.objects.conflict import Conflict, ConflictSide
+from pyvcs.objects.errors import NotFound, Refused, Usage
+from pyvcs.objects.store.tree_files import content_at
+from pyvcs.operations.checkout import change_files, logged_command
+from pyvcs.replica import Replica
+from pyvcs.worktree.files import is_below
+from pyvcs.worktree.path_text import in_quotes
+
+
+def resolve(
+    replica: Replica,
+    *paths: bytes,
+    pointer: str | None = None,
+    take: Answer | None = None,
+    value: bytes | None = None,
+) -> list[OpenConflict]:
+    """Resolve the conflicts at or below some paths, and return those that are resolved now.
+
+    With `pointer`, only resolve conflicts at this place of a document. `take` replaces the
+    part in conflict by one side, or by both sides if they are lines or list items. `value` sets
+    JSON text at the pointer. With neither, the current content is the resolution. The next commit
+    records it. Edits are saved to the store first.
+
+    A conflict stays open where `take` names no single side: "theirs" among three or more, or a
+    number that is too high.
+
+    Raises NotFound if a path has no such conflict. Conflicts that an edit has resolved already
+    count only if neither `take` nor `value` is given.
+    """
+    if value is not None and (pointer is None or take is not None):
+        raise Usage("a value needs a pointer, and no side")
+    if value is not None:
+        _check_value(value)
+    with replica.locked("resolve"):
+        as_it_stands = take is None and value is None
+        asked = (conflicts_at(replica, at, pointer, resolved_too=as_it_stands) for at in paths)
+        found = list({item.oid: item for items in asked for item in items}.values())
+        files = PlannedFiles(replica)
+        if not as_it_stands:
+            by_path = groupby(found, key=lambda item: item.conflict.path)
+            found = [x for at, items in by_path for x in _answer(files, at, [*items], take, value)]
+        if found or files.changes:
+            _finish(logged_command("resolve", paths), found, files)
+    return found
+
+
+def _check_value(value: bytes) -> None:
+    try:
+        parse_json(value)
+    except NotJson as error:
+        hint = "a string needs its quotes: --value '\"Hello\"'"
+        raise Usage(f"the value is invalid: {error.args[0]}", hint=hint) from None
+
+
+def conflicts_at(
+    replica: Replica, path: bytes, pointer: str | None = None, *, resolved_too: bool = False
+) -> list[OpenConflict]:
+    """Return the open conflicts at or below a path. Raises NotFound if there are none."""
+    found = [
+        item
+        for item in open_conflicts(replica, resolved_too=resolved_too)
+        if is_below(item.conflict.path, path) and pointer in (None, item.conflict.pointer)
+    ]
+    if not found:
+        at = "" if pointer is None else f" at {pointer}"
+        raise NotFound(
+            f"there is no conflict in {in_quotes(path or b'.')}{at}",
+            hint="`pyvcs conflicts` lists them; `pyvcs restore PATH` reopens one that you resolved",
+        )
+    return found
+
+
+def resolve_with_content(replica: Replica, path: bytes, content: bytes) -> list[OpenConflict]:
+    """Resolve the conflicts of a whole file with new content, and return them. Raises NotFound."""
+    with replica.locked("resolve"):
+        found = conflicts_at(replica, path)
+        files = PlannedFiles(replica)
+        files.write(path, content)
+        _finish(logged_command("resolve", [path]), found, files)
+    return found
+
+
+def _finish(command: str, found: Collection[OpenConflict], files: PlannedFiles) -> None:
+    """Mark conflicts as resolved, and write the planned files."""
+    replica, refs = files.replica, files.replica.refs
+    resolved = {*refs.position.resolved, *(item.oid for item in found)}
+    position = replace(refs.position, resolved=tuple(sorted(resolved)))
+    change_files(replica, refs, replace(refs, position=position), command, files.changes)
+
+
+def _answer(
+    files: PlannedFiles,
+    path: bytes,
+    items: Sequence[OpenConflict],
+    take: Answer | None,
+    value: bytes | None,
+) -> Iterator[OpenConflict]:
+    """Plan the new content of a path with a side or a value, and yield what this resolves.
+
+    A file that a folder hides comes back first. Then comes its content, and last the other answers
+    about the file, because they may move or remove it.
+    """
+    if take is None:
+        values = [item for item in items if item.conflict.pointer is not None]
+        if values:
+            _edit_document(files, path, values, take, value)
+        yield from values
+        return
+    if take == "both":
+        _check_both_fit(path, items)
+    hiding = [item for item in items if item.conflict.kind == ConflictKind.FILE_DIRECTORY]
+    inside = [item for item in items if _is_answered_inside(item.conflict, take)]
+    yield from _take_files(files, hiding, take)
+    if hiding and files.file(path) is None:
+        yield from inside if all(item.side(take) for item in hiding) else ()
+    else:
+        if values := [x for x in inside if x.conflict.pointer is not None and x.side(take)]:
+            _edit_document(files, path, values, take, None)
+        yield from values
+        yield from (x for x in inside if x.conflict.pointer is None and _take_lines(files, x, take))
+    done = {item.oid for item in (*inside, *hiding)}
+    others = (item for item in items if item.oid not in done)
+    yield from _take_files(files, sorted(others, key=lambda x: not is_inside(x.conflict)), take)
+
+
+def _is_answered_inside(conflict: Conflict, take: Answer) -> bool:
+    """Return whether an answer changes values or lines, and not the whole file."""
+    is_removed = take == "base" and conflict.base.oid is None
+    return conflict.pointer is not None or (_is_shown_by_markers(conflict) and not is_removed)
+
+
+def _take_files(
+    files: PlannedFiles, items: Sequence[OpenConflict], take: Answer
+) -> list[OpenConflict]:
+    """Take a side of conflicts about one file, and return those that have this side."""
+    choices = [(item.conflict, side) for item in items if (side := item.side(take))]
+    is_hidden = all(conflict.kind == ConflictKind.FILE_DIRECTORY for conflict, _ in choices)
+    if take == "ours" and is_hidden and len(choices) > 1:  # some are between other people
+        choices.append(choices.pop(_own_choice(files.replica, choices)))
+    take_files(files, choices)
+    return [item for item in items if item.side(take)]
+
+
+def _own_choice(replica: Replica, choices: Sequence[tuple[Conflict, ConflictSide]]) -> int:
+    """Return the index of the side that this replica had, and not a merge that contains it."""
+    labels = [{*label_commits(replica, *choice)} for choice in choices]
+    narrow = [n for n, label in enumerate(labels) if not any(each < label for each in labels)]
+    return narrow[our_side(replica, [sorted(labels[n]) for n in narrow], checked_out(replica))]
+
+
+def _check_both_fit(path: bytes, items: Sequence[OpenConflict]) -> None:
+    """Raise Refused unless both sides of each conflict are lines or list items."""
+    for conflict in (item.conflict for item in items):
+        if conflict.kind != ConflictKind.ORDER and not _is_shown_by_markers(conflict):
+            raise Refused(
+                f"{in_quotes(path)} can't have both sides: {conflict.pointer or 'it'} is one value",
+                hint="take one side with --ours or --theirs",
+            )
+
+
+def _is_shown_by_markers(conflict: Conflict) -> bool:
+    return conflict.kind in TEXT_KINDS and is_inside(conflict)
+
+
+def _take_lines(files: PlannedFiles, item: OpenConflict, take: Answer) -> bool:
+    """Take one side in each block of a text, and return whether no block is left."""
+    conflict = item.conflict
+    content = files.read(conflict.path) or b""
+    resolved = text_with_side(files.replica, content, item, take)
+    left = read_blocks(resolved, marker_commits([conflict]))
+    if any(has_markers(conflict, part) for part in left if isinstance(part, bytes)):
+        raise Refused(
+            f"the conflict markers in {in_quotes(conflict.path)} were edited",
+            hint="edit the file to the end, then run `pyvcs resolve` without a side",
+        )
+    if resolved != content:
+        files.write(conflict.path, resolved)
+    return not blocks_of(left)
+
+
+def _edit_document(
+    files: PlannedFiles,
+    path: bytes,
+    items: Sequence[OpenConflict],
+    take: Answer | None,
+    value: bytes | None,
+) -> None:
+    """Replace conflicts by a side or a value, wherever they are in the edited document."""
+    replica, content = files.replica, files.read(path) or b""
+    commit = replica.refs.position.commit
+    assert commit is not None
+    old = replica.store.conflict(items[0].oid).path  # before a rename
+    edited = EditedFiles(replica.store, replica.store.commit(commit), {}, files.read, {old: path})
+    try:
+        name = document_name(items[0].conflict, path)
+        document = read_document(name, content)
+        choices: list[Choice] = []
+        for item in items:
+            mark = (edited.marks(old) or {}).get(item.oid)
+            if mark is None or not fits(document, mark):
+                raise NotJson("the value there is not one of the sides")
+            if take is None:
+                given = ABSENT if value is None else parse_json(value).value
+                choices.append((mark._replace(kind=ConflictKind.VALUE), Side(given, "")))
+            else:
+                choices.append((mark, side_of_mark(mark, item, item.side(take) or item.ours)))
+        result = answer(document, choices, edited.rules(path))
+        if result is ABSENT:  # the base of a file that both sides added
+            files.changes[path] = None
+        elif not identical_values(result, document):
+            like = _versions_of_side(replica, items, take)
+            files.write(path, document_with(name, content, result, like=like))
+    except NotJson as error:
+        places = ", ".join(item.conflict.pointer or "its top" for item in items)
+        raise Refused(
+            f"{in_quotes(path)} can't be changed at {places}: {error.args[0]}",
+            hint="edit it and run `pyvcs resolve` without a side, or name only the other files",
+        ) from None
+
+
+def _versions_of_side(
+    replica: Replica, items: Sequence[OpenConflict], take: Answer | None
+) -> Iterator[bytes]:
+    """Yield the file as it was in the commits of a side, each version once."""
+    commits = dict.fromkeys(
+        (item.conflict.path_of(side), oid)
+        for item in items
+        if take is not None and (side := item.side(take))
+        for oid in label_commits(replica, item.conflict, side)
+    )
+    for path, oid in commits:
+        if content := content_at(replica.store, replica.store.commit(oid).tree, path):
+            yield content

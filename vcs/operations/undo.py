@@ -1,0 +1,207 @@
+"""Undo operations: restore the refs, the working tree and HEAD as they were before.
+
+The operation log is never shortened: undoing is an operation of its own, and can be undone. Undo is
+local. The commits stay in the store, and come back with the next sync if other replicas have them.
+To remove changes everywhere, use `revert`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import TypeAlias
+
+from pyvcs.objects.errors import ObjectMissing, Refused, WouldOverwrite
+from pyvcs.objects.store.tree_files import File, file_at
+from pyvcs.operations.checkout import check_out, replaced_files
+from pyvcs.refs.operation_log import Operation
+from pyvcs.refs.ref import Refs
+from pyvcs.replica import Replica
+from pyvcs.worktree.changes import oid_of_file
+from pyvcs.worktree.path_text import in_quotes
+from pyvcs.worktree.replace_files import Replacement
+
+UNDO, REDO, COMMIT = "undo", "redo", "commit"
+
+Log: TypeAlias = "Mapping[int, Operation]"
+"""Operations by number, newest first."""
+
+
+@dataclass(frozen=True, slots=True)
+class Undone:
+    """The operations that were undone or redone, oldest first, and the new position."""
+
+    operations: tuple[Operation, ...]
+    refs: Refs
+
+
+def undo(replica: Replica) -> Undone:
+    """Undo the last command that is not undone yet. Call it again to go further back.
+
+    Undoing a commit changes no files: its changes are uncommitted again. Undoing other operations
+    restores the files, too. Raises Refused at the beginning of the log, and WouldOverwrite if a
+    later edit is in the way.
+    """
+    with replica.locked(UNDO):
+        log = _log(replica)
+        last = _effective_operation(log, max(log, default=0))
+        if last not in log:
+            raise Refused("there is no operation to undo", hint="see `pyvcs op log`")
+        first = _first_step(log, last)
+        taken = [log[number] for number in range(first, last + 1)]
+        return _go_to(replica, first - 1, f"{UNDO} {first}", taken)
+
+
+def redo(replica: Replica) -> Undone:
+    """Redo what the last `undo` undid. Raises Refused if anything else was done since."""
+    with replica.locked(REDO):
+        log = _log(replica)
+        undone = _to_redo(log)
+        if undone is None:
+            raise Refused("there is nothing to redo", hint="see `pyvcs op log`")
+        first, last = _number(undone), _effective_operation(log, undone.number - 1)
+        again = [log[number] for number in range(first, last + 1)]
+        return _go_to(replica, last, f"{REDO} {last}", again, undone)
+
+
+def restore_operation(replica: Replica, number: int) -> Undone:
+    """Restore refs and working tree as they were after operation `number` (0: the new repository).
+
+    Uncommitted edits are kept. Raises WouldOverwrite if one is in the way, and NotFound for an
+    unknown number.
+    """
+    with replica.locked("op restore"):
+        old, new = replica.refs, _state_after(replica, number)
+        check_out(replica, old, new, f"op restore {number}")
+        return Undone((), replica.refs)
+
+
+def _state_after(replica: Replica, number: int) -> Refs:
+    """Return the refs as they were after an operation, to continue the log with them."""
+    now = replica.refs
+    state = replica.ref_store.state_after(number)
+    try:
+        if state.position.commit is not None:
+            replica.store.kind(state.position.commit)
+    except ObjectMissing as error:  # `fsck --repair` has moved the branch away from it
+        error.hint = f"operation {number} ended there; `pyvcs op log` lists older ones to restore"
+        raise
+    return replace(state, operation=now.operation, log_bytes=now.log_bytes)
+
+
+def _go_to(
+    replica: Replica,
+    number: int,
+    command: str,
+    steps: Sequence[Operation],
+    undone: Operation | None = None,
+) -> Undone:
+    """Undo some operations, so that refs and files are as after operation `number`.
+
+    With `undone`, redo them: that is the undo, which may have merged edits into the old files.
+    """
+    old, new, back = replica.refs, _state_after(replica, number), undone is None
+    files: dict[bytes, tuple[File | None, File | None]] = {}
+    for step in reversed(steps) if back else steps:
+        standing, wanted = step.files(before=not back), step.files(before=back)
+        then = replica.ref_store.state_after(step.number - back) if wanted else new
+        for path, file in wanted.items():
+            is_unedited = file == _committed(replica, then, path)  # so it follows the commit
+            last = _committed(replica, new, path) if is_unedited else file
+            files[path] = files.get(path, (standing[path], None))[0], last
+    if undone is not None:
+        left = undone.files(before=False)
+        files |= {path: (left[path], file) for path, file in undone.files(before=True).items()}
+    planned: list[Replacement] = []
+    if replica.has_worktree and not steps[0].command.startswith(COMMIT):
+        if old.position.commit != new.position.commit:
+            try:
+                check_out(replica, old, new, command, merge=True, known=files)
+            except WouldOverwrite as error:  # running `undo` again would undo a commit
+                hint = f"run `pyvcs op restore {number}`"
+                error.hint = (error.hint or "").replace("try again", hint)
+                raise
+            return Undone(tuple(steps), replica.refs)
+        planned = [_put_back(replica, path, *versions) for path, versions in files.items()]
+    with replaced_files(replica, planned):
+        # Log it even if no ref changes, so that the next undo knows about this one.
+        done = replica.ref_store.swap(old, new, command=command, now_ms=replica.now_ms())
+    return Undone(tuple(steps), done)
+
+
+def _committed(replica: Replica, refs: Refs, path: bytes) -> File | None:
+    """Return a file as it is in the commit that was checked out."""
+    commit = refs.position.commit
+    store = replica.store
+    return None if commit is None else file_at(store, store.commit(commit).tree, path)
+
+
+def _put_back(
+    replica: Replica, path: bytes, standing: File | None, file: File | None
+) -> Replacement:
+    """Plan to write a file. It must still be as the operation left it."""
+    found = replica.worktree.look(path)
+    there = None if found is None else (found.mode, oid_of_file(replica.worktree, found))
+    if there not in (None, standing, file):
+        raise WouldOverwrite(
+            f"{in_quotes(path)} was changed since, and this edit would be lost",
+            hint="move it away, and try again",
+        )
+    return Replacement(path, found, there, file)
+
+
+def _log(replica: Replica) -> Log:
+    return {operation.number: operation for operation in replica.ref_store.operations()}
+
+
+def _effective_operation(log: Log, number: int) -> int:
+    """Return the operation whose state operation `number` restored, if it is an undo or redo.
+
+    For any other operation, return `number`.
+    """
+    while operation := log.get(number):
+        if _is(operation, UNDO):
+            number = _number(operation) - 1
+        elif _is(operation, REDO):
+            number = _number(operation)
+        else:
+            break
+    return number
+
+
+def _first_step(log: Log, last: int) -> int:
+    """Return the first operation of the command whose last operation is `last`."""
+    while log[last].continues and last - 1 in log:
+        last -= 1
+    if " (finish): " in log[last].command:  # a rebase of git, with pyvcs commands in between
+        for number in range(last - 1, 0, -1):
+            command = log[number].command if number in log else ""
+            if " (start): " in command:
+                return number
+            if not command.startswith("git") or " (finish): " in command:
+                break
+    return last
+
+
+def _to_redo(log: Log) -> Operation | None:
+    """Return the last undo that can be redone: only undos and redos came after it."""
+    done_again = 0
+    for operation in log.values():
+        if _is(operation, REDO):
+            done_again += 1
+        elif not _is(operation, UNDO):
+            return None
+        elif done_again:
+            done_again -= 1
+        else:
+            return operation
+    return None
+
+
+def _is(operation: Operation, word: str) -> bool:
+    name, _, number = operation.command.partition(" ")
+    return name == word and number.isdecimal()
+
+
+def _number(operation: Operation) -> int:
+    return int(operation.command.partition(" ")[2])

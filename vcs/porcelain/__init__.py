@@ -1,1 +1,0 @@
-"""What each command does. Each file has the name of its command."""

@@ -1,0 +1,1 @@
+"""Read a repository without changing it: revisions, logs, diffs, blame."""

@@ -1,0 +1,177 @@
+"""Find the commits for a log: ranges, filters, and the history of files."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from functools import lru_cache
+from itertools import groupby
+
+from pyvcs.history.path_history import PathHistory
+from pyvcs.objects.commit import Commit
+from pyvcs.objects.errors import PyvcsError
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.objects.store.tree_files import Difference, File
+from pyvcs.queries.diff import FileDiff, diff_commits, with_renames
+from pyvcs.replica import Replica
+from pyvcs.worktree.repeated_folders import checkout_differences
+
+_MAX_COUNTS = 100_000
+"""Versions of files in the cache of `changing_count_of`."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class LogFilter:
+    """Selects commits. A commit must meet all conditions.
+
+    `since` and `until` are seconds since 1970, of the committer. One of `authors` must match the
+    author (`Name <address>`), one of `messages` the message. `merges` is True for only merges,
+    False for no merges.
+    """
+
+    since: int | None = None
+    until: int | None = None
+    authors: tuple[re.Pattern[str], ...] = ()
+    messages: tuple[re.Pattern[str], ...] = ()
+    merges: bool | None = None
+
+    def passes(self, commit: Commit) -> bool:
+        """Return whether a commit is shown."""
+        seconds = commit.committed.seconds
+        return (
+            (self.since is None or seconds >= self.since)
+            and (self.until is None or seconds <= self.until)
+            and (self.merges is None or self.merges == (len(commit.parents) > 1))
+            and _found(self.authors, "" if commit.author is None else str(commit.author))
+            and _found(self.messages, commit.message)
+        )
+
+
+def _found(patterns: Sequence[re.Pattern[str]], text: str) -> bool:
+    return not patterns or any(pattern.search(text) for pattern in patterns)
+
+
+@dataclass(frozen=True, slots=True)
+class Step:
+    """One commit of a walk, and the parents with which the walk continues.
+
+    `names` are the given paths, by their names in this commit. `folded` is the number of further
+    commits that this step represents.
+    """
+
+    oid: Oid
+    parents: tuple[Oid, ...]
+    is_shown: bool
+    names: frozenset[bytes] = frozenset()
+    folded: int = 0
+
+
+def fold_live_edits(objects: ObjectReader, steps: Iterable[Step]) -> Iterator[Step]:
+    """Yield one step for each run of edits by one author in a live document."""
+
+    def run_of(step: Step) -> object:
+        with suppress(PyvcsError):  # who prints a damaged commit finds it, after the ones above it
+            commit = objects.commit(step.oid)
+            if commit.is_live_edit:
+                return commit.author, commit.message
+        return step.oid
+
+    for _, run in groupby(steps, run_of):
+        latest, *others = run
+        yield replace(latest, folded=len(others)) if others else latest
+
+
+def walk(
+    replica: Replica,
+    tips: Collection[Oid],
+    *,
+    hidden: Collection[Oid] = (),
+    paths: Collection[bytes] = (),
+    shown: LogFilter | None = None,
+    by_lines: bool = False,
+    first_parent: bool = False,
+) -> Iterator[Step]:
+    """Yield the commits that `tips` reach and `hidden` do not, children before parents.
+
+    Commits that don't pass the filter, or that did not change `paths`, are yielded as not shown,
+    because a graph needs them. `by_lines` keeps branches together; otherwise, and always with
+    `paths`, the newest commit comes first. With `first_parent`, only the first parent of a merge is
+    followed, but all parents of an automatic merge, because they have no order.
+    """
+    history, store = replica.history, replica.store
+    within = set(history.missing(wants=tips, haves=hidden)) if hidden else None
+    start = _inside(tips, within)
+
+    def parents_of(oid: Oid) -> tuple[Oid, ...]:
+        parents = history.graph.parents(oid)
+        if first_parent and not history.graph.is_automatic(oid):
+            parents = parents[:1]
+        return _inside(parents, within)
+
+    def passes(oid: Oid) -> bool:
+        return shown is None or shown.passes(store.commit(oid))
+
+    allowed = parents_of if first_parent or within is not None else None
+    if paths:
+        yield from _walk_paths(replica, start, paths, allowed, passes)
+        return
+    ordered = history.by_lines if by_lines else history.latest_first
+    for oid in ordered(start, allowed):
+        yield Step(oid, parents_of(oid), passes(oid))
+
+
+def _walk_paths(
+    replica: Replica,
+    start: Collection[Oid],
+    paths: Collection[bytes],
+    allowed: Callable[[Oid], tuple[Oid, ...]] | None,
+    passes: Callable[[Oid], bool],
+) -> Iterator[Step]:
+    followed = PathHistory(replica.store, replica.history.graph, paths)
+    to_follow: dict[Oid, tuple[Oid, ...]] = {}
+    for oid in replica.history.latest_first(start, to_follow.pop):  # asked after the yield
+        changed, parents, names = followed.look(oid)
+        if allowed is not None:
+            inside = allowed(oid)
+            parents = tuple(parent for parent in parents if parent in inside)
+        to_follow[oid] = parents
+        yield Step(oid, parents, changed and passes(oid), names)
+
+
+def changed_files(replica: Replica, step: Step) -> list[FileDiff]:
+    """Return what a commit changed in its parent; of a merge nothing, as git has it."""
+    before, *others = replica.history.graph.parents(step.oid) or [None]
+    return [] if others else with_renames(diff_commits(replica, before, step.oid, step.names))
+
+
+def changing_count_of(replica: Replica, steps: Iterable[Step], text: bytes) -> Iterator[Step]:
+    """Yield the steps; shown are those that changed how often a text is in a file.
+
+    The text is counted once in each version of a file. Renames are looked for only in commits that
+    would be shown without them.
+    """
+
+    @lru_cache(_MAX_COUNTS)
+    def count(file: File | None) -> int:
+        return 0 if file is None else replica.store.blob(file[1]).count(text)
+
+    def is_changed(file: Difference | FileDiff) -> bool:
+        return count(file.before) != count(file.after)
+
+    def changes_count(step: Step) -> bool:
+        before, *others = replica.history.graph.parents(step.oid) or [None]
+        if others or not any(
+            map(is_changed, checkout_differences(replica.store, before, step.oid).found)
+        ):
+            return False
+        return any(map(is_changed, changed_files(replica, step)))
+
+    for step in steps:
+        yield replace(step, is_shown=step.is_shown and changes_count(step))
+
+
+def _inside(commits: Collection[Oid], within: Collection[Oid] | None) -> tuple[Oid, ...]:
+    return tuple(oid for oid in commits if within is None or oid in within)

@@ -1,0 +1,168 @@
+"""Parse revisions: the names of commits that people type.
+
+::
+
+    main                a branch (its tip), else a tag
+    HEAD, @             the commit that is checked out
+    3f2a, 3f2a9c…       the oid of a commit or tag, or its first digits (4 or more)
+                        the same of a commit's id in git, if it was imported or exported
+    REV~2               the first parent of the first parent
+    REV^, REV^2         the first parent, the second parent
+    main@{2}, @{2}      the tip of a branch (the current one) two moves ago, by the operation log
+    -, @{-1}            the branch that was checked out before
+    HEAD@{2}            the commit that was checked out two moves ago
+    :/text              the latest commit of any branch whose message has the text
+    A..B, A...B         in `diff`: two commits; from their merge base to B
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from itertools import repeat
+
+from pyvcs.objects.errors import Ambiguous, InvalidObject, RevisionUnknown
+from pyvcs.objects.kind import Kind
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.object_store import MAX_TAGS, ObjectStore
+from pyvcs.queries.git_ids import commit_by_git_id
+from pyvcs.refs.ref import Refs
+from pyvcs.replica import Replica
+
+_STEP = r"([~^])(\d{0,9})"
+_STEPS = r"((?:[~^]\d{0,9})*)$"
+_MOVES = r"([^@]*|@)@\{(\d{1,9})\}"
+
+
+def resolve_revision(replica: Replica, refs: Refs, revision: str) -> Oid:
+    """Return the commit that `revision` names. Raises RevisionUnknown or Ambiguous."""
+    store = replica.store
+    if revision.startswith(":/"):
+        return _by_message(replica, refs, revision[2:])
+    name, steps = _parted(revision)
+    moves = _moves_in(name)
+    named = _earlier(replica, refs, moves) if moves else _named(replica, refs, name)
+    oid = commit_of(store, named, revision)
+    for sign, digits in steps:
+        for which in _parents_to_take(sign, int(digits or 1)):
+            parents = store.commit(oid).parents
+            if which > len(parents):
+                raise RevisionUnknown(
+                    f"{revision!r} goes back too far: "
+                    f"{oid.short()} has {_parents_text(len(parents))}"
+                )
+            oid = parents[which - 1] if which else oid
+    return oid
+
+
+def _parted(revision: str) -> tuple[str, list[tuple[str, str]]]:
+    """Split a revision into a name, and steps of a sign and digits."""
+    if "~" not in revision and "^" not in revision:
+        return revision, []
+    match = re.search(_STEPS, revision)
+    assert match is not None  # the pattern also matches an empty string
+    return revision[: match.start()], re.findall(_STEP, match[1])
+
+
+def _moves_in(name: str) -> re.Match[str] | None:
+    """Match `NAME@{N}`, and return the name and N."""
+    if not name.endswith("}"):
+        return None
+    return re.fullmatch(_MOVES, name)
+
+
+def _parents_text(count: int) -> str:
+    return {0: "no parent", 1: "one parent"}.get(count, f"{count} parents")
+
+
+def _by_message(replica: Replica, refs: Refs, text: str) -> Oid:
+    """Return the latest commit on any branch with this text in its message."""
+    for entry in replica.history.log(refs.tips.values()):
+        if text and text in entry.commit.message:
+            return entry.oid
+    raise RevisionUnknown(f"no commit has {text!r} in its message")
+
+
+def _earlier(replica: Replica, refs: Refs, moves: re.Match[str]) -> Oid:
+    """Return the commit where a branch, or the working tree, was some moves ago."""
+    name, count = moves[1], int(moves[2])
+    branch = refs.position.branch if name in ("", "@") else name
+    if name == "HEAD":
+        places = [_text(refs.position.commit)]
+    else:
+        places = [_text(refs.tips.get(branch or ""))]
+    for operation in replica.ref_store.operations():
+        part, key = ("head", "commit") if name == "HEAD" else ("tips", branch)
+        before, after = (state.get(part, {}) for state in (operation.before, operation.after))
+        if key in before and before[key] != after.get(key):
+            places.append(before[key])
+    found = places[count] if count < len(places) else None
+    if found is None:
+        raise RevisionUnknown(
+            f"{moves[0]!r} goes back too far: {name or 'the branch'} moved {len(places) - 1} times",
+            hint="`pyvcs op log` lists all moves",
+        )
+    return Oid.from_hex(found)
+
+
+def _text(oid: Oid | None) -> str | None:
+    return None if oid is None else str(oid)
+
+
+def _parents_to_take(sign: str, count: int) -> Iterable[int]:
+    """Yield for each step which parent to go to, starting from 1; 0 stays."""
+    return repeat(1, count) if sign == "~" else repeat(count, 1)
+
+
+def _named(replica: Replica, refs: Refs, name: str) -> Oid:
+    if name in ("HEAD", "@", ""):
+        oid = refs.position.commit or refs.tips.get(refs.position.branch or "")
+        if oid is None:
+            raise RevisionUnknown("there is no commit yet", hint="create one with `pyvcs commit`")
+        return oid
+    if name in ("-", "@{-1}"):
+        name = previous_branch(replica)
+    if name in refs.tips:
+        return refs.tips[name]
+    heads = refs.tag(name).oids
+    if len(heads) > 1:
+        raise Ambiguous(
+            f"the tag {name!r} was set to {len(heads)} commits on different replicas: "
+            + ", ".join(oid.short() for oid in heads),
+            hint=f"use the id of a commit, or choose one: `pyvcs tag --force {name} COMMIT`",
+        )
+    if heads:
+        return heads[0]
+    oid = replica.store.one_by_prefix(name)
+    if oid is None:
+        oid = commit_by_git_id(replica, name)
+    if oid is None:
+        remote = replica.git is not None and "/" in name
+        raise RevisionUnknown(
+            f"there is no branch, tag or commit {name!r}",
+            hint=f"remote branches belong to git: `git merge {name}`, or `git branch NAME {name}`"
+            if remote
+            else "`pyvcs branch`, `pyvcs tag` and `pyvcs log` list them",
+        )
+    return oid
+
+
+def previous_branch(replica: Replica) -> str:
+    """Return the branch that was checked out before. Raises RevisionUnknown if there is none."""
+    current = replica.refs.position.branch
+    for operation in replica.ref_store.operations():
+        before = operation.before.get("head", {}).get("branch")
+        if before not in (None, current):
+            return str(before)
+    raise RevisionUnknown("there is no previous branch")
+
+
+def commit_of(store: ObjectStore, oid: Oid, revision: str) -> Oid:
+    """Return the commit `oid`, or the commit that a tag object leads to."""
+    target = store.peeled(oid)
+    kind = store.kind(target)
+    if kind is Kind.TAG:
+        raise InvalidObject(f"{revision!r} is a chain of more than {MAX_TAGS} tags")
+    if kind is not Kind.COMMIT:
+        raise RevisionUnknown(f"{revision!r} is a {kind.value}, not a commit")
+    return target

@@ -1,0 +1,210 @@
+"""Settings in TOML, of the repository and the user, and the author of commits."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import tomllib
+from collections.abc import Iterator, Mapping
+from typing import Any, Literal, TypeAlias
+
+from pyvcs.objects.commit import Identity
+from pyvcs.objects.errors import IdentityUnknown, InvalidConfig, NotFound, Usage
+from pyvcs.state.atomic_write import replace_file
+
+Scope: TypeAlias = "Literal['repository', 'user']"
+Value = str | int | float | bool
+
+SECRET = "token"
+"""The last part of keys with secret values. A file that has one is readable only by its owner."""
+
+KNOWN_KEYS = {
+    "alias.NAME": "the command that `pyvcs NAME` runs, such as: log --graph --oneline",
+    "color.ui": "auto, always or never: when to use colours by default",
+    "commit.template": "a file with text to start each commit message with",
+    "commit.verbose": "true: show the changes in the editor, as `commit --verbose` does",
+    "core.editor": "the editor for commit messages (before VISUAL and EDITOR)",
+    "core.hooks": "the folder of the hooks (default: .pyvcs/hooks)",
+    "core.pager": "the pager for long output (before PAGER)",
+    "init.branch": "the first branch of a new repository (default: main)",
+    "merge.accept": "suggestions that merges accept by themselves: changelog, higher-version",
+    "user.name": "your name, for commits",
+    "user.email": "your e-mail address, for commits",
+    "remote.NAME.url": "the path or URL of the remote NAME",
+    "remote.NAME.token": "the token for its server",
+    "gossip.token": "a secret for a group: sent to all peers, and accepted from them",
+    "gossip.learn": "the peers to accept from other replicas: SCHEME://HOST[:PORT], with *",
+    "sync.follow": "true: update your files, too, when others sync to this repository",
+    "sync.timeout": "seconds to wait for a silent replica during a sync",
+}
+"""All settings that pyvcs reads, each with a short help text. You can set others, too."""
+
+
+class Config:
+    """Settings by dotted key. The repository's settings override the user's."""
+
+    def __init__(self, paths: Mapping[Scope, str]) -> None:
+        self._paths = dict(paths)
+        self._settings = {scope: _read(path) for scope, path in paths.items()}
+
+    @classmethod
+    def load(cls, folder: str | None, environ: Mapping[str, str]) -> Config:
+        """Load the settings of a repository from its folder. With None, load only the user's."""
+        paths: dict[Scope, str] = {"user": user_path(environ)}
+        if folder is not None:
+            paths["repository"] = os.path.join(folder, "config")
+        return cls(paths)
+
+    def get(self, key: str) -> Value | None:
+        """Return the value of a key, or None."""
+        _parts(key)
+        return self._all().get(key)
+
+    def items(self) -> Iterator[tuple[str, Value]]:
+        """Yield all keys with their effective values, sorted by key."""
+        yield from sorted(self._all().items())
+
+    def _all(self) -> Mapping[str, Value]:
+        return {**self._settings.get("user", {}), **self._settings.get("repository", {})}
+
+    def set(self, key: str, value: Value, scope: Scope = "repository") -> None:
+        """Write a setting to the file of a scope, atomically. Comments in the file are kept."""
+        if not _is_text(value):
+            raise Usage(f"{key} can't be set to {value!r}, because this is not UTF-8")
+        self._change(scope, _parts(key), value)
+
+    def unset(self, key: str, scope: Scope = "repository") -> None:
+        """Remove a setting from the file of a scope. Raises NotFound if it is not set there."""
+        self._change(scope, _parts(key), None)
+
+    def _change(self, scope: Scope, parts: list[str], value: Value | None) -> None:
+        path = self._paths.get(scope)
+        if path is None:
+            raise Usage(f"there is no {scope} to keep settings in")
+        text = _text(path)
+        import tomlkit
+
+        try:
+            document: Any = tomlkit.parse(text)
+        except ValueError as error:
+            raise _broken(path, str(error)) from None
+        table = document
+        for part in parts[:-1]:
+            if part not in table and value is not None:
+                table[part] = tomlkit.table()
+            table = table.get(part)
+            if not isinstance(table, dict):
+                raise _no_such(parts, path) if value is None else _not_a_table(parts, path)
+        if value is not None:
+            table[parts[-1]] = value
+        elif table.pop(parts[-1], None) is None:
+            raise _no_such(parts, path)
+        _write(path, tomlkit.dumps(document))
+        self._settings[scope] = _read(path)
+
+
+def user_path(environ: Mapping[str, str]) -> str:
+    """Return the path of the user's settings."""
+    home = environ.get("HOME") or os.path.expanduser("~")
+    folder = environ.get("XDG_CONFIG_HOME") or os.path.join(home, ".config")
+    return os.path.join(folder, "pyvcs", "config.toml")
+
+
+def identity(config: Config, environ: Mapping[str, str]) -> Identity:
+    """Return the author of new commits, from the environment, our settings, or git's.
+
+    PYVCS_AUTHOR_NAME and PYVCS_AUTHOR_EMAIL come first, then user.name and user.email, then git's
+    settings. Raises IdentityUnknown if the name or address is missing.
+    """
+    name = environ.get("PYVCS_AUTHOR_NAME") or config.get("user.name")
+    email = environ.get("PYVCS_AUTHOR_EMAIL") or config.get("user.email")
+    if not name or not email:
+        git = _from_git(environ)
+        name, email = name or git.get("user.name"), email or git.get("user.email")
+    if not name or not email:
+        raise IdentityUnknown(
+            "pyvcs doesn't know your name and e-mail address, which every commit contains",
+            hint='run: pyvcs config --global user.name "Your Name" && '
+            "pyvcs config --global user.email you@example.org",
+        )
+    return Identity(str(name), str(email))
+
+
+def _from_git(environ: Mapping[str, str]) -> dict[str, str]:
+    """Return git's user.name and user.email, if git is installed."""
+    command = ["git", "config", "--null", "--get-regexp", r"^user\.(name|email)$"]
+    try:
+        done = subprocess.run(command, env=dict(environ), capture_output=True, check=False)
+    except OSError:
+        return {}
+    settings = done.stdout.decode("utf-8", "replace").split("\0")[:-1]
+    return {key: value.strip() for key, _, value in (each.partition("\n") for each in settings)}
+
+
+def _parts(key: str) -> list[str]:
+    """Split `section.name` or `section.subsection.name`. Raises Usage for anything else."""
+    parts = key.split(".")
+    controls = any(ord(letter) < 32 for letter in key)
+    if len(parts) < 2 or not all(parts) or controls or not _is_text(key):
+        raise Usage(f"{key!r} is not a valid key", hint="use a key like user.name")
+    return parts
+
+
+def _is_text(value: Value) -> bool:
+    """Return whether a value is valid UTF-8. Invalid bytes in arguments become lone surrogates."""
+    try:
+        str(value).encode()
+    except UnicodeEncodeError:
+        return False
+    return True
+
+
+def _flat(tables: Mapping[str, Any]) -> Iterator[tuple[str, Value]]:
+    """Yield the settings in nested tables by dotted key, without recursion."""
+    waiting: list[tuple[tuple[str, ...], Mapping[str, Any]]] = [((), tables)]
+    while waiting:
+        above, table = waiting.pop()
+        for key, value in table.items():
+            if isinstance(value, dict):
+                waiting.append(((*above, key), value))
+            elif isinstance(value, Value) and above:
+                yield ".".join((*above, key)), value
+            elif isinstance(value, list) and above:
+                yield ".".join((*above, key)), ", ".join(map(str, value))
+
+
+def _text(path: str) -> str:
+    try:
+        with open(path, encoding="utf-8", newline="") as file:
+            return file.read()
+    except FileNotFoundError:
+        return ""
+    except UnicodeDecodeError as error:
+        raise _broken(path, str(error)) from None
+
+
+def _read(path: str) -> Mapping[str, Value]:
+    text = _text(path)
+    try:
+        return dict(_flat(tomllib.loads(text)))
+    except ValueError as error:  # also raised for numbers with too many digits
+        raise _broken(path, str(error)) from None
+    except RecursionError:
+        raise _broken(path, "it is nested too deeply") from None
+
+
+def _write(path: str, text: str) -> None:
+    os.makedirs(os.path.dirname(os.path.realpath(path)), exist_ok=True)
+    replace_file(path, text.encode(), is_private=SECRET in text)
+
+
+def _broken(path: str, why: str) -> InvalidConfig:
+    return InvalidConfig(f"{path} is not valid TOML: {why}", hint="fix the file in an editor")
+
+
+def _no_such(parts: list[str], path: str) -> NotFound:
+    return NotFound(f"{'.'.join(parts)} is not set in {path}", hint="`pyvcs config` lists settings")
+
+
+def _not_a_table(parts: list[str], path: str) -> Usage:
+    return Usage(f"{'.'.join(parts)} can't be set in {path}: a part of it already has a value")

@@ -1,1 +1,0 @@
-"""The folder of a repository, its lock, its settings, and cache files."""
