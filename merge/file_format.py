@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Literal, TypeAlias
 
-FileFormat: TypeAlias = "Literal['json', 'jsonl', 'yaml', 'toml', 'ini', 'lock', 'union']"
+FileFormat: TypeAlias = Literal["json", "jsonl", "yaml", "toml", "ini", "lock", "union"]
 
 NAMES: dict[FileFormat, tuple[str, ...]] = {
     "json": (

@@ -13,7 +13,7 @@ from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.result import ConflictKind, Suggestion
 from pyvcs.merge.text.conflict_markers import Text
 
-Format: TypeAlias = "Literal['json', 'jsonl', 'yaml', 'toml', 'ini', 'text', 'binary', 'same']"
+Format: TypeAlias = Literal["json", "jsonl", "yaml", "toml", "ini", "text", "binary", "same"]
 """How a file was merged. With `same`, one side was used unchanged, whatever its format."""
 
 

@@ -8,7 +8,7 @@ from typing import TypeAlias, TypeVar
 
 Item = TypeVar("Item")
 
-FilePath: TypeAlias = "str | bytes | os.PathLike[str] | os.PathLike[bytes]"
+FilePath: TypeAlias = str | bytes | os.PathLike[str] | os.PathLike[bytes]
 """A path, as the functions in `os` accept it."""
 
 

@@ -8,7 +8,6 @@ were created, and `untrusted_objects` validates those from a sync.
 from __future__ import annotations
 
 import re
-from functools import cache
 from typing import TypeAlias
 
 from pyvcs.objects import codec
@@ -28,16 +27,15 @@ MODES = {mode.value.encode(): mode for mode in Mode}
 """The modes by letter."""
 
 
-@cache
-def _patterns() -> tuple[re.Pattern[bytes], re.Pattern[bytes]]:
-    """Return patterns for the header of a commit and for an entry of a tree."""
-    head = rb"commit [0-9]+\0tree ([0-9a-f]{64})\n(?:parent [0-9a-f]{64}\n)*(conflict )?"
-    return re.compile(head), re.compile(rb"([fxlt]) ([^\0]+)\0(.{%d})" % OID_BYTES, re.DOTALL)
+_COMMIT_HEAD = re.compile(
+    rb"commit [0-9]+\0tree ([0-9a-f]{64})\n(?:parent [0-9a-f]{64}\n)*(conflict )?"
+)
+_TREE_ENTRY = re.compile(rb"([fxlt]) ([^\0]+)\0(.{%d})" % OID_BYTES, re.DOTALL)
 
 
 def tree_and_conflicts(canonical: bytes) -> tuple[Oid, tuple[Oid, ...]]:
     """Return the tree of a commit, and its conflicts. Raises InvalidObject for anything else."""
-    match = _patterns()[0].match(canonical)
+    match = _COMMIT_HEAD.match(canonical)
     if match is None:
         raise InvalidObject(f"{canonical[:24]!r} is not a commit")
     if match[2] is None:
@@ -100,5 +98,5 @@ def entry_of(row: Row) -> TreeEntry:
 
 def entries_from(content: bytes, begin: int) -> list[Row]:
     """Return all entries of a tree from `begin` on. Skips bytes that aren't an entry."""
-    entries: list[Row] = _patterns()[1].findall(content, begin)
+    entries: list[Row] = _TREE_ENTRY.findall(content, begin)
     return entries

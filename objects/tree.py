@@ -23,7 +23,7 @@ MAX_DEPTH = 256
 
 # Unicode's Default_Ignorable_Code_Point: HFS+ and the case-insensitive folders of ext4 ignore some
 # or all of these characters, so there, `.py\u200cvcs` is the same name as `.pyvcs`.
-_IGNORED = (
+_IGNORED = re.compile(
     "[\u00ad\u034f\u061c\u115f\u1160\u17b4\u17b5\u180b-\u180f\u200b-\u200f\u202a-\u202e\u2060-\u206f"
     "\u3164\ufe00-\ufe0f\ufeff\uffa0\ufff0-\ufff8\U0001bca0-\U0001bca3\U0001d173-\U0001d17a"
     "\U000e0000-\U000e0fff]"
@@ -64,7 +64,7 @@ def folded(name: bytes) -> str:
 
 
 def _fold(text: str) -> str:
-    from unicodedata import normalize  # here only: tests/house/test_unicode_tables.py
+    from unicodedata import normalize  # depends on the version of Unicode: for no other function
 
     return normalize("NFC", normalize("NFC", text).casefold())
 
@@ -80,7 +80,7 @@ def is_own_folder(name: bytes) -> bool:
         return False
     text = name.decode("utf-8", "surrogateescape")
     if not text.isascii():
-        text = re.sub(_IGNORED, "", text).replace("\u017f", "s")  # the long s is a lower-case `S`
+        text = _IGNORED.sub("", text).replace("\u017f", "s")  # the long s is a lower-case `S`
     return any(map(_is_own, text.split("\\")))
 
 

@@ -35,7 +35,7 @@ from pyvcs.merge.json.value import (
     style_of,
 )
 
-# Compiled when the first document with comments is read, because most have none. Unclosed strings
+# Unclosed strings
 # and comments match up to their end, so that the search never goes back. The text between two
 # comments, or two such commas, is a single match, because documents may have a million strings.
 _STRING = r'"[^"\\\n]*+(?:\\.[^"\\\n]*+)*+"?+'
@@ -69,8 +69,9 @@ _SPACE = " \t\r\n"
 _MARGIN = re.compile(r"\n[ \t]+")
 _BEFORE_ITEM = re.compile(r"[ \t\r\n,]*+()")
 _BEFORE_VALUE = re.compile(r'[ \t\r\n,]*+("(?:[^"\\]|\\.)*+"[ \t\r\n]*+:[ \t\r\n]*+)')
-# Compiled when the first document with comments merges, because most have none.
-_COMMENTS_ON_LINE = r",?+(?:[ \t]*+/\*(?:[^*\n]|\*(?!/))*+\*/)*+[ \t]*+(?://[^\n]*+|(?<=/)(?=\n))|"
+_COMMENTS_ON_LINE = re.compile(
+    r",?+(?:[ \t]*+/\*(?:[^*\n]|\*(?!/))*+\*/)*+[ \t]*+(?://[^\n]*+|(?<=/)(?=\n))|"
+)
 
 
 def comments_in(text: str) -> list[str]:
@@ -262,7 +263,7 @@ def _members(plain: str, container: Node) -> Iterator[Member]:
         _, end = _scan(plain, start)
         node = _node(text, item, start, end, parse)
         if text is not plain:
-            comments = re.compile(_COMMENTS_ON_LINE).match(text, end)
+            comments = _COMMENTS_ON_LINE.match(text, end)
             end = comments.end() if comments else end
         yield Member(label.start(1), start, node, end)
 

@@ -34,7 +34,7 @@ class Member(NamedTuple):
 
 
 Members: TypeAlias = tuple[Member, ...]
-Content: TypeAlias = "Members | Callable[[Node], Iterable[Member]]"
+Content: TypeAlias = Members | Callable[["Node"], Iterable[Member]]
 
 
 class Node(NamedTuple):

@@ -16,11 +16,10 @@ from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.match_items import match_lists
 from pyvcs.merge.json.value import Json, check_size
 
-# Compiled when the first document with comments merges, because most have none.
 _COMMENT = r"(?:(?:#|//)[^\n]*|/\*(?:[^*]|\*(?!/))*+\*/[ \t]*)"
 # A search passes over each comment as a whole, also over those of INI, so it never starts in one.
-_COMMENT_LINES = rf"(?<=\n)[ \t]*+((?:{_COMMENT}\n[ \t]*+)++)|{_COMMENT}|[;!].*"
-_ANY_COMMENT = rf"(?<=\n)[ \t]*+{_COMMENT}\n|{_COMMENT}|([;!].*)"
+_COMMENT_LINES = re.compile(rf"(?<=\n)[ \t]*+((?:{_COMMENT}\n[ \t]*+)++)|{_COMMENT}|[;!].*")
+_ANY_COMMENT = re.compile(rf"(?<=\n)[ \t]*+{_COMMENT}\n|{_COMMENT}|([;!].*)")
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -128,7 +127,7 @@ class ContainerText:
             _, line, indentation = self.opening(0).source.rpartition("\n")
             texts = ["," + line + indentation if line else self._comma]
         if any(self._has_comment(text) for text in texts):
-            texts = [re.sub(_ANY_COMMENT, r"\1", text) for text in texts]
+            texts = [_ANY_COMMENT.sub(r"\1", text) for text in texts]
         usual = min(texts, key=lambda text: (text.count("\n"), text), default="\n")
         return Piece(usual, self.column if texts else 0)
 
@@ -179,7 +178,7 @@ class ContainerText:
         before = self._members[at - 1].end if at else self._place.label_end
         if not self._has_comment(self._text[before:start]):
             return start
-        runs = re.compile(_COMMENT_LINES).finditer(self._text, before, start)
+        runs = _COMMENT_LINES.finditer(self._text, before, start)
         found = next((run for run in runs if run.end(1) == start), None)
         if found is None:
             return start

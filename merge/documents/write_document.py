@@ -22,7 +22,7 @@ FormatValue: TypeAlias = Callable[[Json, str, str], str]
 may be empty, and the indentation of the line or of the key. Raises CannotWrite if this is
 impossible."""
 
-_Places: TypeAlias = "Sequence[Place | None]"
+_Places: TypeAlias = Sequence[Place | None]
 """The same value in base, ours and theirs."""
 
 

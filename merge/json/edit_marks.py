@@ -25,9 +25,9 @@ from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.json.value_rules import NO_RULES, FileRules, Path
 
 Name = TypeVar("Name", bound=Hashable)
-_Steps: TypeAlias = "Mapping[str, str | int]"
+_Steps: TypeAlias = Mapping[str, str | int]
 """The new keys or indices in a container, by the old ones."""
-_Found: TypeAlias = "dict[Hashable, list[tuple[Path, Json]]]"
+_Found: TypeAlias = dict[Hashable, list[tuple[Path, Json]]]
 
 
 def follow(

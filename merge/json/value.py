@@ -26,8 +26,6 @@ MAX_NUMBER_LENGTH = 1_000
 
 Decimal: TypeAlias = tuple[bool, str, int]
 
-Json: TypeAlias = "dict[str, Json] | list[Json] | str | int | float | bool | Number | None"
-"""A JSON value in Python."""
 
 _PLAIN = re.compile(r"(?:0|-?[1-9][0-9]{0,14})|-?(?:0|[1-9][0-9]{0,14})\.[0-9]{1,15}")
 """Numbers that mean the same in JSON, in TOML and in all versions of YAML."""
@@ -39,10 +37,11 @@ _FIRST_PLACE = re.compile(r"[ \t\r\n]*+[\[{]([ \t\r\n]*+)(?![\]} \t\r\n])")
 _FIRST_KEY = re.compile(
     r"[^\"{]*+(?:" + _STRING + r"[^\"{]*+)*?\{\s*+" + _STRING + r"(\s*:\s*)", re.ASCII
 )
-# Compiled when a document needs them, because compiling takes longer than most merges.
-_FIRST_COMMA = r"(?:[^\",]|" + _STRING + r")*+,([ \t]*)"
-_SCALAR_LIST = _STRING + r"|\[([ \t\r\n]*+)(?:" + _STRING + r"|[-a-zA-Z0-9.+]++)(,[ \t]*)?"
-_SLASH = r"(?<!\\)(?:\\\\)*+\\/"
+_FIRST_COMMA = re.compile(r"(?:[^\",]|" + _STRING + r")*+,([ \t]*)")
+_SCALAR_LIST = re.compile(
+    _STRING + r"|\[([ \t\r\n]*+)(?:" + _STRING + r"|[-a-zA-Z0-9.+]++)(,[ \t]*)?"
+)
+_SLASH = re.compile(r"(?<!\\)(?:\\\\)*+\\/")
 
 
 MAX_DEPTH = 100
@@ -90,6 +89,10 @@ class Number:
         if exponent >= 0 and len(digits) + exponent <= MAX_NUMBER_LENGTH:
             return hash(int(f"{'-' * negative}{digits or '0'}{'0' * exponent}"))
         return hash(float(self.spelling))
+
+
+Json: TypeAlias = dict[str, "Json"] | list["Json"] | str | int | float | bool | Number | None
+"""A JSON value in Python."""
 
 
 def decimal(number: float | Number) -> Decimal:
@@ -173,7 +176,7 @@ def style_of(text: str, *, bom: bool, like: JsonStyle | None) -> JsonStyle:
         if last[: len(last) - len(last.lstrip(" \t"))] == unseen.indent:
             indent = unseen.indent  # only the first line is indented in another way
     key = _FIRST_KEY.match(body)
-    comma = re.match(_FIRST_COMMA, body) if indent is None else None
+    comma = _FIRST_COMMA.match(body) if indent is None else None
     if indent is not None:
         separator = ","
     elif comma is not None:
@@ -197,7 +200,7 @@ def style_of(text: str, *, bom: bool, like: JsonStyle | None) -> JsonStyle:
 
 
 def _escapes_slashes(body: str) -> bool:
-    return "\\/" in body and re.search(_SLASH, body) is not None
+    return "\\/" in body and _SLASH.search(body) is not None
 
 
 def _inline_lists(body: str) -> str | None:
@@ -209,7 +212,7 @@ def _inline_lists(body: str) -> str | None:
     outside, bracket = 0, body.find("[")
     while bracket >= 0:
         start = max(outside, body.rfind("\n", outside, bracket) + 1)
-        for found in re.compile(_SCALAR_LIST).finditer(body, start):
+        for found in _SCALAR_LIST.finditer(body, start):
             if found[1] is not None:
                 return None if "\n" in found[1] else found[2] or ", "
             if found.end() > bracket:
@@ -310,7 +313,7 @@ class Missing(Enum):
 ABSENT: Final = Missing.ABSENT
 """This version does not have the value."""
 
-SideValue: TypeAlias = "Json | Literal[Missing.ABSENT]"
+SideValue: TypeAlias = Json | Literal[Missing.ABSENT]
 
 _HALF_PAIR = re.compile(rb"\\u[dD][89a-fA-F]")
 

@@ -26,7 +26,7 @@ ONE_NAME, ANY_FOLDERS, ANYTHING = b"*", b"**/", b"**"
 
 _SPECIAL = re.compile(rb"[*?\[\\]")
 _STARS = re.compile(rb"\*+")
-_CLASS = rb"\[:([^\]]*)\]"
+_CLASS = re.compile(rb"\[:([^\]]*)\]")
 _CLASSES = {
     b"alnum": b"0-9A-Za-z",
     b"alpha": b"A-Za-z",
@@ -145,7 +145,7 @@ def _bracket(glob: bytes, at: int) -> tuple[bytes | None, int]:
     negated = glob[at] in b"!^"
     at += negated
     members: set[int] = set()
-    low, first, class_at = 0, True, re.compile(_CLASS).match
+    low, first, class_at = 0, True, _CLASS.match
     while first or glob[at] != ord("]"):
         first = False
         named = class_at(glob, at)

@@ -37,7 +37,7 @@ ALONE, MATCHED, COMMON = 0, 1, 2
 Elements: TypeAlias = Sequence[Hashable]
 """Two sequences to match must have the same type, because their slices are compared."""
 
-_FROM_A_CHANGE = rb"\0[\0\2]*+"
+_FROM_A_CHANGE = re.compile(rb"\0[\0\2]*+")
 
 Change: TypeAlias = tuple[int, int]
 
@@ -92,7 +92,7 @@ def _keep_matchable(part: Elements, other: Elements, size: int) -> bytearray:
     kept = bytearray(classes.replace(bytes([COMMON]), bytes([MATCHED])))
     if COMMON not in classes:
         return kept
-    for run in re.finditer(_FROM_A_CHANGE, classes):
+    for run in _FROM_A_CHANGE.finditer(classes):
         start, stop = run.span()
         place = classes.find(COMMON, start, stop)
         while place >= 0:

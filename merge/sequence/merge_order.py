@@ -38,7 +38,7 @@ class Ordered(Protocol):
 
 
 T = TypeVar("T", bound=Hashable)
-Runs: TypeAlias = "dict[T | None, list[T]]"
+Runs: TypeAlias = dict[T | None, list[T]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,7 +63,7 @@ class Order(Generic[T]):
 
 
 ComesFirst: TypeAlias = Callable[[Sequence[T], Sequence[T]], bool]
-Rank: TypeAlias = "Callable[[Sequence[T]], Ordered]"
+Rank: TypeAlias = Callable[[Sequence[T]], Ordered]
 """Returns the sort key of a run: of two runs in one gap, the lower one comes first."""
 
 

@@ -1,7 +1,4 @@
-"""The merge functions of `pyvcs.merge`: those of the engine, with suggestions in their conflicts.
-
-Modules are imported on first use, so that a clean merge loads no more than the engine does.
-"""
+"""The merge functions of `pyvcs.merge`: those of the engine, with suggestions for conflicts."""
 
 from __future__ import annotations
 
@@ -11,8 +8,11 @@ from typing import Any, Literal
 
 from pyvcs.merge.documents.json_text import JSONC, JSONL
 from pyvcs.merge.documents.merge_document import MergedJsonText
+from pyvcs.merge.documents.merge_document import merge_json_text as engine_merge_json_text
 from pyvcs.merge.driver import file_rules
+from pyvcs.merge.driver import merge_file as engine_merge_file
 from pyvcs.merge.json.merge_json import MergedJson
+from pyvcs.merge.json.merge_json import merge_json as engine_merge_json
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.json.value_merge import JsonConflict
 from pyvcs.merge.json.value_rules import NO_RULES, FileRules
@@ -24,6 +24,7 @@ from pyvcs.merge.suggestions.suggest_text import suggest_lines
 from pyvcs.merge.suggestions.suggest_value import suggest_value
 from pyvcs.merge.text.conflict_markers import Labels, Style
 from pyvcs.merge.text.merge_text import MergedText
+from pyvcs.merge.text.merge_text import merge_text as engine_merge_text
 from pyvcs.objects.arguments import FilePath, path_bytes
 
 
@@ -45,9 +46,7 @@ def merge_json(
     >>> [(each.suggestion.name, each.suggestion.value) for each in merged.conflicts]
     [('words', 'a blue bike')]
     """
-    from pyvcs.merge.json.merge_json import merge_json as engine
-
-    merged = engine(base=base, ours=ours, theirs=theirs, rules=rules)
+    merged = engine_merge_json(base=base, ours=ours, theirs=theirs, rules=rules)
     if merged.is_clean:
         return merged
     return replace(merged, conflicts=_with_suggestions(merged.conflicts, merged.value))
@@ -67,9 +66,7 @@ def merge_json_text(
     trailing commas) or "jsonl" (JSON Lines, which are a list of records). Raises NotJson if a
     version is invalid, or if both sides changed the same comment.
     """
-    from pyvcs.merge.documents.merge_document import merge_json_text as engine
-
-    merged = engine(base=base, ours=ours, theirs=theirs, rules=rules, syntax=syntax)
+    merged = engine_merge_json_text(base=base, ours=ours, theirs=theirs, rules=rules, syntax=syntax)
     if merged.is_clean:
         return merged
     document = (JSONL if syntax == "jsonl" else JSONC).read(merged.content)
@@ -100,9 +97,7 @@ def merge_text(
     >>> merge_text(base=b"a\nb\nc\n", ours=b"A\nb\nc\n", theirs=b"a\nb\nC\n").content
     b'A\nb\nC\n'
     """
-    from pyvcs.merge.text.merge_text import merge_text as engine
-
-    merged = engine(
+    merged = engine_merge_text(
         base=base, ours=ours, theirs=theirs, labels=labels, style=style, marker_length=marker_length
     )
     if merged.is_clean:
@@ -134,11 +129,9 @@ def merge_file(
     >>> conflict.suggestion.name, conflict.suggestion.value
     ('higher-version', '1.10.0')
     """
-    from pyvcs.merge.driver import merge_file as engine
-
     path = path_bytes("path", path)
     rules = file_rules(path, rules)
-    merged = engine(
+    merged = engine_merge_file(
         path,
         base=base,
         ours=ours,

@@ -23,7 +23,7 @@ from pyvcs.merge.sequence.myers import common_prefix, common_suffix
 from pyvcs.merge.text.lines import LF, line_ending
 from pyvcs.objects.arguments import check_bytes
 
-Style: TypeAlias = "Literal['merge', 'diff3', 'zdiff3']"
+Style: TypeAlias = Literal["merge", "diff3", "zdiff3"]
 
 Text: TypeAlias = "Sequence[bytes | Block]"
 """The parts of a text: whole lines, and conflicts."""
@@ -39,7 +39,7 @@ MARKER_LENGTH = 7
 """Default length of a marker. Markers are longer if the content contains markers."""
 
 _SIGNS = (b"<", b"|", b"=", b">")
-_QUOTED = rb"(?m)^(<+|\|+|=+|>+)"
+_QUOTED = re.compile(rb"(?m)^(<+|\|+|=+|>+)")
 
 
 class MarkersTooLong(ValueError):
@@ -119,7 +119,7 @@ def marker_length(contents: Iterable[bytes], min_length: int = MARKER_LENGTH) ->
     content = b"\n".join(contents)
     if not any(sign * min_length in content for sign in _SIGNS):
         return min_length
-    lengths = map(len, re.findall(_QUOTED, content))
+    lengths = map(len, _QUOTED.findall(content))
     return max((min_length, *(length + 1 for length in lengths if length >= min_length)))
 
 

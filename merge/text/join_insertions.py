@@ -16,8 +16,8 @@ import re
 from collections.abc import Callable, Hashable
 from typing import TypeAlias
 
-Lines: TypeAlias = "list[bytes]"
-Sides: TypeAlias = "tuple[Lines, Lines, Lines]"
+Lines: TypeAlias = list[bytes]
+Sides: TypeAlias = tuple[Lines, Lines, Lines]
 """Base, ours and theirs."""
 
 BLANKS = b" \t\r\n"

@@ -22,7 +22,7 @@ from pyvcs.merge.text.lines import (
 )
 from pyvcs.objects.arguments import check_bytes, check_choice, check_type
 
-Resolve: TypeAlias = "Callable[[list[bytes], list[bytes], list[bytes]], list[bytes] | None]"
+Resolve: TypeAlias = Callable[[list[bytes], list[bytes], list[bytes]], list[bytes] | None]
 """Takes base, ours and theirs of a conflict. Returns the merged lines, or None."""
 
 _BLANKS_AND_BRACKETS = b" \t\r\n()[]{},;"

@@ -34,7 +34,7 @@ class DirectoryBackend:
     """
 
     def __init__(self, root: str | os.PathLike[str], *, durable: bool = True) -> None:
-        self.root = os.fspath(root)  # not a Path, because pathlib is slow to import
+        self.root = os.fspath(root)
         self.durable = durable
 
     def read(self, key: str) -> bytes | None:

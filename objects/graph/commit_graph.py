@@ -22,7 +22,7 @@ from pyvcs.objects.oid import OID_BYTES, Oid
 KEY = "commit-graph"
 """The key of the graph in a repository's backend."""
 
-LoadCommit: TypeAlias = "Callable[[Oid], CommitFacts]"
+LoadCommit: TypeAlias = Callable[[Oid], CommitFacts]
 """Reads the facts of one commit."""
 
 _SEARCHES = 32  # of the whole file: this many cost about as much as building an index

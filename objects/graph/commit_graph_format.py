@@ -28,7 +28,7 @@ MAX_POSITION = 2**32 - 2
 MAX_GENERATION = 2**32 - 1
 """The largest generation number. It can't be reached, as there are fewer positions."""
 
-Data: TypeAlias = "View | bytearray"
+Data: TypeAlias = View | bytearray
 
 _MAGIC = b"pyvcs commit-graph\n"
 _NO_PARENT = 2**32 - 1

@@ -19,6 +19,11 @@ from typing import NamedTuple
 
 from pyvcs.objects.errors import Corrupt
 
+if sys.version_info >= (3, 14):
+    from compression import zstd
+else:
+    from backports import zstd
+
 BLOCK_BYTES = 256 * 1024
 """A block is closed when it reaches this size. A single object may make it larger."""
 
@@ -170,11 +175,6 @@ def open_block(block: StoredBlock, name: str, before: bytes = b"") -> bytes:
         raise Corrupt(f"a block of the pack {name} is truncated")
     return block.payload
 
-
-if sys.version_info >= (3, 14):
-    from compression import zstd
-else:
-    from backports import zstd
 
 _MIN_PREFIX = 8  # zstd ignores shorter ones
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from _thread import allocate_lock  # `threading` is slow to import
 from collections.abc import Iterator
 from itertools import groupby
+from threading import Lock
 
 from pyvcs.objects import codec
 from pyvcs.objects.backends.base import Backend
@@ -53,7 +53,7 @@ class PackList:
         self._recent: PackReader | None = None  # contains the last object that was read
         self.block_cache = BlockCache()
         """The blocks that were read last."""
-        self._listing = allocate_lock()  # so that no thread replaces a newer list by an older one
+        self._listing = Lock()  # so that no thread replaces a newer list by an older one
 
     @property
     def _packs(self) -> dict[str, PackReader]:

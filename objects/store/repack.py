@@ -28,10 +28,10 @@ _WORDS = {code: kind.value.encode() + b" " for kind, code in CODES.items()}
 
 _Path = TypeVar("_Path", tuple[bytes, bytes, int], tuple[int, bytes])
 
-Place: TypeAlias = "tuple[PackReader, EntryFields]"
+Place: TypeAlias = tuple[PackReader, EntryFields]
 """The position of an object."""
 
-Row: TypeAlias = "tuple[list[bytes], bytes | None]"
+Row: TypeAlias = tuple[list[bytes], bytes | None]
 """The oids of a block, and the object that it is compressed after."""
 
 _MAX_FOLDER = 500

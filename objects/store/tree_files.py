@@ -170,7 +170,7 @@ def _parts(row: Row | None) -> tuple[File | None, Oid | None]:
     return (None, Oid(oid)) if letter == FOLDER else ((MODES[letter], Oid(oid)), None)
 
 
-Changes: TypeAlias = "Mapping[bytes, File | None]"
+Changes: TypeAlias = Mapping[bytes, File | None]
 """New files by path. None removes a file."""
 
 

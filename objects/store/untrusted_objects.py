@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Mapping
-from functools import cache, lru_cache
+from functools import lru_cache
 from typing import TypeAlias
 
 from pyvcs.objects import codec
@@ -22,7 +22,7 @@ from pyvcs.objects.tree import are_plain
 _new = bytes.__new__
 _ZONE = rb"(?:\+|-(?!0000))(?:[01][0-9]|2[0-3])[0-5][0-9]"
 _PERSON = rb"[ -;=?-~]* <[ -;=?-~]*> (?:0|[1-9][0-9]{0,17}) " + _ZONE + rb"\n"
-_PLAIN_COMMIT = (
+_PLAIN_COMMIT = re.compile(
     rb"commit [0-9]+\0(tree [0-9a-f]{64}\n(?:parent [0-9a-f]{64}\n)*)"
     rb"author " + _PERSON + rb"committer " + _PERSON + rb"(?:replica [0-9a-f]{32}\n)?"
     rb"clock (0|[1-9][0-9]{0,13})\.(0|[1-9][0-9]{0,8})\n"
@@ -33,13 +33,8 @@ _MAX_CACHED = 16 * 1024
 """Bytes of names in a folder. Checks of larger ones are not cached."""
 
 
-Links: TypeAlias = "Mapping[Kind, Collection[bytes]]"
+Links: TypeAlias = Mapping[Kind, Collection[bytes]]
 """The oids that an object refers to, by the kind that they must have."""
-
-
-@cache
-def _plain_commits() -> re.Pattern[bytes]:
-    return re.compile(_PLAIN_COMMIT)
 
 
 def decode_untrusted(kind: Kind, canonical: bytes) -> tuple[Links, CommitFacts | None]:
@@ -65,7 +60,7 @@ def _decoded(canonical: bytes) -> tuple[Links, CommitFacts | None]:
 
 
 def _plain_commit(canonical: bytes) -> tuple[Links, CommitFacts] | None:
-    match = _plain_commits().match(canonical)
+    match = _PLAIN_COMMIT.match(canonical)
     if match is None or not canonical.isascii():
         return None
     lines, milliseconds, counter = match.groups()

@@ -6,10 +6,10 @@ only while received objects are published.
 
 from __future__ import annotations
 
-from _thread import allocate_lock  # `threading` is slow to import
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import nullcontext, suppress
 from functools import cached_property
+from threading import Lock
 
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.errors import ConnectionLost, ObjectsLacking, PyvcsError, Refused
@@ -58,7 +58,7 @@ from pyvcs.sync.transfer.receive import PublishQueue, Push, object_receiver
 from pyvcs.sync.transfer.send import hello, objects_and_refs
 from pyvcs.sync.transfer.visible_store import VisibleStore
 
-_LARGE_BLOCK = allocate_lock()
+_LARGE_BLOCK = Lock()
 """Held while a large block is decompressed: a few bytes can become 64 MiB in each thread."""
 
 _NO_HAVES = Haves((), complete=True)

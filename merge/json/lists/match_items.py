@@ -28,10 +28,10 @@ from pyvcs.merge.json.value import Json, Number
 from pyvcs.merge.json.value_rules import MergeKey
 from pyvcs.merge.sequence.matching import interned, matched_runs
 
-Gap: TypeAlias = "tuple[list[int], list[int]]"
+Gap: TypeAlias = tuple[list[int], list[int]]
 """Indices of items without a match, into `before` and into `after`."""
 
-Ids: TypeAlias = "Sequence[Hashable | None]"
+Ids: TypeAlias = Sequence[Hashable | None]
 """The identity of each item in a version, or None if it has none."""
 
 ID_FIELDS = ("id", "key", "name", "@id", "uuid")

@@ -35,7 +35,7 @@ from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.sync.protocol.blocks import Bases, thin_block
 from pyvcs.sync.transfer.merge_refs import commits_here
 
-Given: TypeAlias = "tuple[Oid, PackEntry, bytes]"
+Given: TypeAlias = tuple[Oid, PackEntry, bytes]
 
 
 class _Block:

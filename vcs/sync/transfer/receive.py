@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from _thread import allocate_lock  # `threading` is slow to import
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from threading import Lock
 
 from pyvcs.objects.commit import CommitFacts
 from pyvcs.objects.oid import Oid
@@ -90,7 +90,7 @@ class PublishQueue:
     """
 
     def __init__(self) -> None:
-        self._turn = allocate_lock()
+        self._turn = Lock()
         self._waiting: list[Push] = []
 
     def publish(self, replica: Replica, push: Push) -> FetchResult:

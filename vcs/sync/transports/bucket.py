@@ -39,7 +39,7 @@ from pyvcs.sync.transports.bucket_index import (
 )
 from pyvcs.sync.transports.bucket_pieces import MARK, PIECE_BYTES, blocks_in, cut
 
-Block: TypeAlias = "bytes | Sequence[Oid]"
+Block: TypeAlias = bytes | Sequence[Oid]
 """A block, or the oids in one that stays in the bucket."""
 
 INDEX_KEY = "index"
