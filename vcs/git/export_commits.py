@@ -88,7 +88,7 @@ class CommitExport:
             parents = [self.sha(parent) for parent in commit.parents]
             odd = oddities(commit) or self._links[oid]
             try:
-                tree = self._tree(commit.tree, b"", odd, self._tree_before(commit)).hex()
+                tree = self._tree(commit.tree, odd, self._tree_before(commit)).hex()
             except RecursionError:
                 raise InvalidObject(
                     f"the commit {oid} has folders that are nested more than {MAX_DEPTH} deep",
@@ -188,14 +188,12 @@ class CommitExport:
         target = self.replica.store.peeled(oid)
         return target if self.replica.store.kind(target) is Kind.COMMIT else None
 
-    def _tree(
-        self, oid: Oid, path: bytes, odd: tuple[Oddity, ...], before: TreePair | None
-    ) -> bytes:
+    def _tree(self, oid: Oid, odd: tuple[Oddity, ...], before: TreePair | None) -> bytes:
         """Export a tree with everything in it; return the 20 bytes of its hash."""
         found = self._trees.get((oid, odd))
         if found is None:
-            body = self._body(oid, path, odd, {} if before is None else self._shared(before))
-            found = self._trees[oid, odd] = bytes.fromhex(self.pack.add("tree", body, path))
+            body = self._body(oid, odd, {} if before is None else self._shared(before))
+            found = self._trees[oid, odd] = bytes.fromhex(self.pack.add("tree", body))
         return found
 
     def _shared(self, before: TreePair) -> dict[bytes, TreePair]:
@@ -209,9 +207,7 @@ class CommitExport:
                 self._blobs[pair.oid] = pair.sha
         return folders
 
-    def _body(
-        self, oid: Oid, path: bytes, odd: tuple[Oddity, ...], before: Mapping[bytes, TreePair]
-    ) -> bytes:
+    def _body(self, oid: Oid, odd: tuple[Oddity, ...], before: Mapping[bytes, TreePair]) -> bytes:
         """Return the bytes of a git tree, after exporting everything in it.
 
         A nested folder takes three calls, so that Python can make those for MAX_DEPTH folders.
@@ -223,7 +219,7 @@ class CommitExport:
                 if found is None:
                     letter, name, inner = row
                     entry = TreeEntry(name, Mode(letter.decode()), Oid(inner))
-                    there = self._entry(entry, path, (), before)
+                    there = self._entry(entry, (), before)
                     found = rank(there), b"%s %s\0%s" % there
                     remember(self._rows, row, found, MAX_ROWS)
                 rows.append(found)
@@ -232,34 +228,29 @@ class CommitExport:
         raw = next((each.raw for each in odd if not each.path and each.raw), None)
         entries: list[Row] = []
         for entry in self.replica.store.tree(oid):
-            entries.append(self._entry(entry, path, odd, before))  # noqa: PERF401 - one more call
+            entries.append(self._entry(entry, odd, before))  # noqa: PERF401 - one more call
         return write_tree(entries) if raw is None else raw
 
     def _entry(
-        self,
-        entry: TreeEntry,
-        folder: bytes,
-        odd: tuple[Oddity, ...],
-        before: Mapping[bytes, TreePair],
+        self, entry: TreeEntry, odd: tuple[Oddity, ...], before: Mapping[bytes, TreePair]
     ) -> Row:
         name, mode, oid = entry
-        path = folder + b"/" + name
         own = next((each for each in odd if each.path == name and not each.raw), None)
         git_mode = GIT_MODES[mode] if own is None or not own.mode else own.mode
         git_name = name if own is None or not own.name else own.name
         if mode is Mode.TREE:
             below = tuple(found for each in odd if (found := each.inside(name)) is not None)
-            return git_mode, git_name, self._tree(oid, path, below, before.get(name))
+            return git_mode, git_name, self._tree(oid, below, before.get(name))
         if git_mode == GITLINK:
             text = self.replica.store.blob(oid)
             return git_mode, git_name, bytes.fromhex(text[-41:-1].decode())
-        return git_mode, git_name, self._blob(oid, path)
+        return git_mode, git_name, self._blob(oid)
 
-    def _blob(self, oid: Oid, path: bytes) -> bytes:
+    def _blob(self, oid: Oid) -> bytes:
         found = self._blobs.get(oid)
         if found is None:
             store = self.replica.store
-            sha = self.pack.add_file(store.blob_size(oid), store.blob_stream(oid), path)
+            sha = self.pack.add_stream("blob", store.blob_size(oid), store.blob_stream(oid))
             found = self._blobs[oid] = bytes.fromhex(sha)
         return found
 

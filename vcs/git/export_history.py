@@ -50,6 +50,8 @@ def export_git(
     target.follow(f"{HEADS}{replica.refs.position.branch}", named)
     move_checked_out(target, named)
     target.set_refs(named)
+    if len(run.new) > len(there):  # a repack reads the whole history, so wait until it has doubled
+        target.repack()
     return Exported(len(run.new), named, tuple(notes))
 
 

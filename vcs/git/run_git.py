@@ -112,11 +112,15 @@ class GitRepository:
             self.run("symbolic-ref", "HEAD", branch)
 
     def add_pack(self, pack: PackStream) -> None:
-        """Add a finished pack. Objects of a small one become loose, as in git, but not deltas."""
-        if pack.count < _MAX_LOOSE and not pack.has_deltas:
+        """Add a finished pack. Objects of a small one become loose, as in git."""
+        if pack.count < _MAX_LOOSE:
             self.run("unpack-objects", "-q", stdin=pack.file)
         else:
             self.run("index-pack", "--stdin", stdin=pack.file)
+
+    def repack(self) -> None:
+        """Let git store all objects as deltas, and drop none. A failure only costs space."""
+        self.attempt("repack", "-a", "-d", "-f", "--local", "--keep-unreachable", "--quiet")
 
     @contextmanager
     def objects(self) -> Iterator[GitReader]:

@@ -111,7 +111,7 @@ def test_two_who_import_the_same_history_have_the_same_commits_and_can_sync(
 
 
 def test_neither_an_import_nor_an_export_holds_every_version_whole(tmp_path: Path) -> None:
-    """Ours lie in path order, and git gets deltas."""
+    """Ours lie in path order, and git repacks."""
     replica = new(tmp_path / "ours")
     rng = random.Random(1)
     text = rng.randbytes(20_000).hex()
