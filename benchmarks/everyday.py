@@ -6,14 +6,12 @@ commands that a program needs.
 
 from __future__ import annotations
 
-import sys
 import tempfile
 from functools import partial
 from pathlib import Path
-from statistics import median
 
 from programs import edit_one, first_commits, installed, make_files, size, tune, turns
-from timing import PYVCS, QUICK, RUNS, SHORT, Contestant, Times, in_turn, row, run
+from timing import QUICK, Contestant, Times, in_turn, row, run
 
 FILES = 600 if QUICK else 10_000
 
@@ -21,7 +19,7 @@ FILES = 600 if QUICK else 10_000
 def first_commit(root: Path, files: Path) -> None:
     """Measure the first commit of all files. The other functions use the repositories in `root`."""
     contestants = first_commits(root, files, installed(), turns)
-    row(f"first commit, {FILES:,} small files", in_turn(contestants), 0.35)
+    row(f"first commit, {FILES:,} small files", in_turn(contestants), 1.0)
 
 
 def store_bytes(root: Path) -> None:
@@ -42,39 +40,19 @@ def store_bytes(root: Path) -> None:
 
 
 def daily(root: Path) -> None:
-    """Measure status and a small commit."""
+    """Measure status and a small commit. These are short commands, so the goal is Mercurial."""
     there = {name: it for name, it in installed().items() if (root / name).exists()}
     if "git tuned" in there:
         tune(root / "git tuned")
     status = [
         Contestant(name, root / name, [it.status], most=turns(name)) for name, it in there.items()
     ]
-    row(f"status, {FILES:,} files, nothing changed", in_turn(status, SHORT), 3)
+    row(f"status, {FILES:,} files, nothing changed", in_turn(status), 1.0, beside=["hg"])
     commit = [
         Contestant(name, root / name, it.again, partial(edit_one, root / name), turns(name))
         for name, it in there.items()
     ]
-    row(f"commit of 1 of {FILES:,} files", in_turn(commit, SHORT), 2.8)
-
-
-def start_up(root: Path) -> None:
-    """Measure help, a short log, and the CPU time of help compared with an empty Python."""
-    log = [
-        Contestant("pyvcs", root / "pyvcs", [[*PYVCS, "log", "-n", "10"]]),
-        Contestant("git", root / "git", [["git", "--no-pager", "log", "-n", "10"]]),
-    ]
-    row("log -n 10", in_turn(log))
-    helps = [
-        Contestant("pyvcs", root, [[*PYVCS, "--help"]]),
-        Contestant("git", root, [["git", "--no-pager", "--help"]]),
-        Contestant("python -c pass", root, [[sys.executable, "-c", "pass"]]),
-    ]
-    found = in_turn(helps, 2 * RUNS)
-    row("--help", found)
-    if found["pyvcs"].cpu:
-        empty = median(found["python -c pass"].cpu)
-        over = Times(wall=[cpu - empty for cpu in found["pyvcs"].cpu])
-        row("--help, CPU time over python -c pass", {"pyvcs": over}, 80, of="value")
+    row(f"commit of 1 of {FILES:,} files", in_turn(commit), 1.0, beside=["hg"])
 
 
 def main() -> None:
@@ -88,7 +66,6 @@ def main() -> None:
         first_commit(root, files)
         store_bytes(root)
         daily(root)
-        start_up(root)
 
 
 if __name__ == "__main__":

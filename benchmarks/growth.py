@@ -1,8 +1,8 @@
 """How everyday commands slow down with 1, 10 and 100 times as much data, with plots.
 
-Measures status and a commit of one file for more and more files; and log -n 10, status and a commit
-for a longer and longer history, which should make no difference. Times are medians in milliseconds.
-A full run writes the plots to `benchmarks/plots/`.
+Measures status and a commit of one file for more and more files, beside Mercurial; and log -n 10,
+status and a commit for a longer and longer history, which should make no difference. Times are
+medians in milliseconds. A full run writes the plots to `benchmarks/plots/`.
 """
 
 from __future__ import annotations
@@ -17,13 +17,13 @@ from pathlib import Path
 from statistics import median
 
 from histories import Edits, TwoHistories
-from programs import ALL, edit_one, make_files
+from programs import ALL, edit_one, installed, make_files
 from timing import LONG, PYVCS, QUICK, RUNS, Contestant, in_turn, row, run
 
 SIZES = (600, 1_000, 2_000) if QUICK else (1_000, 10_000, 100_000)
 LENGTHS = (10, 100, 200) if QUICK else (200, 2_000, 20_000)
 PLOTS = Path(__file__).resolve().parent / "plots"
-COLOURS = {"pyvcs": "#1a6fb0", "git": "#c04a2b"}
+COLOURS = {"pyvcs": "#1a6fb0", "hg": "#c04a2b"}
 Points = dict[str, list[tuple[int, float]]]
 
 
@@ -43,7 +43,7 @@ def over_files(found: dict[str, Points], root: Path) -> None:
         pairs: dict[str, list[Contestant]] = {}
         made = root / f"files {files}"
         make_files(made, files)
-        for name in COLOURS:
+        for name in installed(*COLOURS):
             folder, program = root / f"{name} {files}", ALL[name]
             subprocess.run(["cp", "-a", str(made), str(folder)], check=True)
             run(program.init, folder)
@@ -67,20 +67,13 @@ def over_history(found: dict[str, Points], root: Path) -> None:
         top.mkdir()
         histories = TwoHistories(top, Edits(200))
         histories.grow(length)
-        ours, git = top / "ours", top / "theirs"
+        ours = top / "ours"
         run([*PYVCS, "clone", "pyvcs", "ours"], top)
-        run(["git", "clone", "-q", str(histories.git), "theirs"], top)
-        for what, words in (("status", ["status"]), ("log -n 10", ["log", "-n", "10"])):
-            pair = [
-                Contestant("pyvcs", ours, [[*PYVCS, *words]]),
-                Contestant("git", git, [["git", "--no-pager", *words]]),
-            ]
-            measure(found, f"{what} by length of history", length, pair)
-        pair = [
-            Contestant("pyvcs", ours, ALL["pyvcs"].again, partial(edit, ours)),
-            Contestant("git", git, ALL["git"].again, partial(edit, git)),
-        ]
-        measure(found, "commit by length of history", length, pair)
+        for what in ("status", "log -n 10"):
+            reader = Contestant("pyvcs", ours, [[*PYVCS, *what.split()]])
+            measure(found, f"{what} by length of history", length, [reader])
+        writer = Contestant("pyvcs", ours, ALL["pyvcs"].again, partial(edit, ours))
+        measure(found, "commit by length of history", length, [writer])
 
 
 def edit(folder: Path) -> None:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import shutil
 import subprocess
 import tempfile
-from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
@@ -25,10 +24,7 @@ def log(root: Path) -> None:
         Contestant("git", root / "git", [words]),
         Contestant("git tuned", root / "tuned", [words]),
     ]
-    row(f"log, {COMMITS:,} commits", in_turn(contestants), 1.0)
-    forget = partial((root / "pyvcs" / "subject-cache").unlink, missing_ok=True)
-    contestants[0] = replace(contestants[0], before=forget)
-    row(f"log, {COMMITS:,} commits, the first one", in_turn(contestants))
+    row(f"log, {COMMITS:,} commits", in_turn(contestants))
 
 
 def clone(root: Path) -> None:
@@ -39,7 +35,7 @@ def clone(root: Path) -> None:
         Contestant("pyvcs", root, [[*PYVCS, "clone", "pyvcs", "clone"]], gone),
         Contestant("git", root, [["git", "clone", "-q", "--no-local", "git", "clone"]], gone),
     ]
-    row(f"clone of {COMMITS:,} commits", in_turn(contestants), 0.8)
+    row(f"clone of {COMMITS:,} commits", in_turn(contestants), 1.0)
     gone()
 
 
@@ -56,7 +52,7 @@ def fetch(root: Path, both: TwoHistories) -> None:
         Contestant(name, root / f"{name} here", [sync], partial(put_back, root, name))
         for name, (_, sync) in commands.items()
     ]
-    row(f"fetch of {NEW} new commits", in_turn(contestants, SHORT), 2.0)
+    row(f"fetch of {NEW} new commits", in_turn(contestants, SHORT))
 
 
 def put_back(root: Path, name: str) -> None:

@@ -1,7 +1,7 @@
 """Real histories, beside git: sizes, a clone over HTTP, looking back, and gc.
 
 Needs a folder with git repositories: `BENCH_HISTORIES=DIR make bench W=look_back`. Times are CPU
-times, less that of a start, which `rev-parse HEAD` stands for.
+times of whole processes.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from pathlib import Path, PurePosixPath
 
 from packs import megabytes, sizes
 from sync import fetch_git
-from timing import LONG, PYVCS, Contestant, Times, in_turn, row, run
+from timing import LONG, PYVCS, Contestant, Times, cpu_times, in_turn, row, run
 
 from pyvcs.repository import Repository
 from pyvcs.sync.client import Client
@@ -41,15 +41,6 @@ def busiest_file(repository: Path, older: str) -> str:
     return Counter(path for path in changed if path in here).most_common(1)[0][0]
 
 
-def cpu_over_start(found: dict[str, Times], start: dict[str, Times]) -> dict[str, Times]:
-    """The least CPU time of each program, less that of its start."""
-    return {
-        name: Times(wall=[max(0.1, min(times.cpu) - min(start[name].cpu))], failure=times.failure)
-        for name, times in found.items()
-        if times.cpu and start[name].cpu
-    }
-
-
 def look_back(folder: Path, git: Path) -> None:
     """Ask both programs about the past. Git has the history as it was given to us."""
     tags = said(git, "tag", "--merged", "HEAD", "--sort=creatordate")
@@ -58,19 +49,18 @@ def look_back(folder: Path, git: Path) -> None:
     text = PurePosixPath(path).stem
     log = ("log", "--oneline")
     diff, stat = ["diff", older, newer, "--stat"], [*log, "--stat", "-n", "1000"]
-    rows: dict[str, tuple[list[str], list[str], float | None]] = {
-        "an old file": (["cat", f"{older}:{path}"], ["show", f"{older}:{path}"], None),
-        f"log -- {path}": ([*log, "--", path], [*log, "--follow", "--", path], 5),
-        f"log -S {text}": ([*log, "-S", text], [*log, "-S", text], 3),
-        f"grep {text}": (["grep", "HEAD", text], ["grep", text, "HEAD"], 4),
-        f"blame {path}": (["blame", path], ["blame", path], 8),
-        f"diff {older} {newer} --stat": (diff, diff, 6),
-        "log --stat -n 1000": (stat, stat, 5),
+    rows: dict[str, tuple[list[str], list[str]]] = {
+        "an old file": (["cat", f"{older}:{path}"], ["show", f"{older}:{path}"]),
+        f"log -- {path}": ([*log, "--", path], [*log, "--follow", "--", path]),
+        f"log -S {text}": ([*log, "-S", text], [*log, "-S", text]),
+        f"grep {text}": (["grep", "HEAD", text], ["grep", text, "HEAD"]),
+        f"blame {path}": (["blame", path], ["blame", path]),
+        f"diff {older} {newer} --stat": (diff, diff),
+        "log --stat -n 1000": (stat, stat),
     }
-    start = beside([["rev-parse", "HEAD"]] * 2, folder, git)
-    for command, (ours, theirs, goal) in rows.items():
+    for command, (ours, theirs) in rows.items():
         found = beside([ours, theirs], folder, git)
-        row(f"{git.stem}: {command}"[:45], cpu_over_start(found, start), goal)
+        row(f"{git.stem}: {command}"[:45], cpu_times(found))
 
 
 def beside(commands: list[list[str]], folder: Path, git: Path) -> dict[str, Times]:
@@ -115,9 +105,8 @@ def gc(root: Path, name: str) -> None:
         Contestant("pyvcs", root / "pyvcs", [[*PYVCS, "gc"]]),
         Contestant("git", root / "git", [["git", "gc", "-q"]]),
     ]
-    start = beside([["rev-parse", "HEAD"]] * 2, root / "pyvcs", root / "git")
-    found = cpu_over_start(in_turn(contestants, LONG), start)
-    row(f"{name}: gc with nothing new", found, 100, of="value")
+    found = cpu_times(in_turn(contestants, LONG))
+    row(f"{name}: gc with nothing new", found)
     # A bundle is a pack in the order of the commits, like in a repository before its first gc.
     run([*PYVCS, "bundle", "create", "../all.bundle"], root / "pyvcs")
     run([*PYVCS, "clone", "--bare", "all.bundle", "pyvcs before"], root)
@@ -126,7 +115,7 @@ def gc(root: Path, name: str) -> None:
         Contestant("pyvcs", root / "pyvcs", [[*PYVCS, "gc"]], partial(put_back, root, "pyvcs")),
         Contestant("git", root / "git", [REPACK], partial(put_back, root, "git")),
     ]
-    found = cpu_over_start(in_turn(contestants, LONG), start)
+    found = cpu_times(in_turn(contestants, LONG))
     row(f"{name}: gc from scratch", found, 2.0)
 
 

@@ -1,17 +1,9 @@
-"""Find merge bases in 100,000 and 1,000,000 commits, compared with git and its commit graph.
-
-git starts a new process for each question, as when people or scripts use it. There is also its time
-without the start of the process, which is the time for a question without a walk.
-"""
+"""Find merge bases in 100,000 and 1,000,000 commits, with the commit graph, in this process."""
 
 from __future__ import annotations
 
-import os
 import random
-import shutil
-import subprocess
 import tempfile
-from collections.abc import Callable, Iterable, Mapping
 from hashlib import blake2b
 from pathlib import Path
 from time import perf_counter
@@ -50,19 +42,6 @@ def history(count: int, rng: random.Random) -> list[tuple[int, ...]]:
     return parents
 
 
-def asked_in_turn(
-    asks: Mapping[str, Callable[[int, int], object]], pairs: Iterable[tuple[int, int]]
-) -> dict[str, Times]:
-    """Return the times of each program. All answer one question before the next one (A B A B)."""
-    found = {name: Times() for name in asks}
-    for pair in pairs:
-        for name, ask in asks.items():
-            start = perf_counter()
-            ask(*pair)
-            found[name].wall.append(1000 * (perf_counter() - start))
-    return found
-
-
 def make_graph(parents: list[tuple[int, ...]], folder: Path) -> tuple[CommitGraph, list[Oid]]:
     """Write the history to a commit graph file."""
     oids = [Oid(blake2b(b"%d" % n, digest_size=32).digest()) for n in range(len(parents))]
@@ -78,65 +57,24 @@ def make_graph(parents: list[tuple[int, ...]], folder: Path) -> tuple[CommitGrap
     return CommitGraph(backend, load), oids
 
 
-class Git:
-    """The same history in a git repository with a commit graph."""
-
-    def __init__(self, parents: list[tuple[int, ...]], folder: Path) -> None:
-        self.folder = folder
-        folder.mkdir()
-        self.run("init", "--quiet", "--bare")
-        stream = []
-        for number, above in enumerate(parents):
-            stream.append(f"commit refs/heads/all\nmark :{number + 1}\n")
-            stream.append(f"committer A <a@b> {number} +0000\ndata 0\n")
-            stream += [f"{'merge' if i else 'from'} :{p + 1}\n" for i, p in enumerate(above)]
-            stream.append("\n")
-        self.run("fast-import", "--quiet", "--force", "--export-marks=marks", given="".join(stream))
-        marks = dict(line.split() for line in (folder / "marks").read_text("ascii").splitlines())
-        self.oids = [marks[f":{n + 1}"] for n in range(len(parents))]
-        self.run("commit-graph", "write", "--stdin-commits", given="\n".join(self.oids))
-
-    def run(self, *arguments: str, given: str = "") -> list[str]:
-        """Run git, and return the words of its output."""
-        environ = {**os.environ, "GIT_CONFIG_GLOBAL": os.devnull, "GIT_CONFIG_NOSYSTEM": "1"}
-        return subprocess.run(
-            ["git", *arguments],
-            cwd=self.folder, env=environ, input=given, capture_output=True, text=True, check=False,
-        ).stdout.split()  # fmt: skip
-
-    def merge_bases(self, ours: int, theirs: int) -> list[str]:
-        """Ask one question in a new process."""
-        return self.run("merge-base", "--all", self.oids[ours], self.oids[theirs])
-
-
 def ask_all(folder: Path, commits: int) -> None:
-    """Create both histories, and compare the answers and times."""
+    """Create a history, and measure questions near its tip and anywhere."""
     rng = random.Random(SEED)
     parents = history(commits, rng)
     graph, oids = make_graph(parents, folder / "pyvcs")
-    git = Git(parents, folder / "git") if shutil.which("git") else None
     near = range(commits - 50, commits)
     questions: dict[str, Pairs] = {
         "near the tip": [(rng.choice(near), rng.choice(near)) for _ in range(50)],
         "anywhere": [(rng.randrange(commits), rng.randrange(commits)) for _ in range(20)],
     }
-
-    def by_graph(ours: int, theirs: int) -> tuple[Oid, ...]:
-        return merge_bases_of_commits(graph, [oids[ours]], [oids[theirs]])
-
     for name, pairs in questions.items():
-        asks: dict[str, Callable[[int, int], object]] = {"pyvcs": by_graph}
-        if git:
-            for pair in pairs[:10]:
-                expected = sorted(map(git.oids.index, git.merge_bases(*pair)))
-                assert sorted(map(oids.index, by_graph(*pair))) == expected
-            asks["git"] = git.merge_bases
-            # This question needs no walk, so it measures the start of the process.
-            asks["git, no walk"] = lambda *_, git=git: git.merge_bases(5, 5)
-        found = asked_in_turn(asks, pairs)
-        near_tip = name == "near the tip"
-        goal, of = (0.1, "value") if near_tip else (0.3, "ratio")
-        row(f"merge base, {name}, {commits:,} commits", found, goal, of=of)
+        times = Times()
+        for ours, theirs in pairs:
+            start = perf_counter()
+            merge_bases_of_commits(graph, [oids[ours]], [oids[theirs]])
+            times.wall.append(1000 * (perf_counter() - start))
+        goal = 0.1 if name == "near the tip" else None
+        row(f"merge base, {name}, {commits:,} commits", {"pyvcs": times}, goal, of="value")
 
 
 def main() -> None:

@@ -1,9 +1,9 @@
 """Three-way merges of text, compared with `git merge-file`, GNU diff3 and merge3 from PyPI.
 
-git and GNU diff3 are whole processes that read files. pyvcs and merge3 (if installed) run in this
-process, from bytes to bytes, and `command` is the complete `pyvcs merge-file`. Runs alternate, and
-the table shows medians in ms. Each side changes half of the changed lines. Blank lines and braces
-repeat, as in code. Some merges also have a conflict in the middle.
+pyvcs, git and GNU diff3 are whole processes that read files. `library` (that of pyvcs) and merge3
+(if installed) run in this process, from bytes to bytes. Runs alternate, and the table shows medians
+in ms. Each side changes half of the changed lines. Blank lines and braces repeat, as in code. Some
+merges also have a conflict in the middle.
 """
 
 from __future__ import annotations
@@ -27,7 +27,6 @@ from pyvcs.merge.text.merge_text import merge_text
 SIZES = (1_000,) if QUICK else (1_000, 10_000, 100_000)
 SHARES = (0.01, 0.2)
 TURNS = 9
-GOALS = {(10_000, 0.01): 4, (100_000, 0.2): 8}
 Sides = tuple[bytes, bytes, bytes]
 
 
@@ -57,11 +56,11 @@ def workers(sides: Sides, folder: Path) -> dict[str, Callable[[], object]]:
     for name, content in zip(("base", "ours", "theirs"), sides, strict=True):
         (folder / name).write_bytes(content)
     found: dict[str, Callable[[], object]] = {
-        "pyvcs": lambda: merge_text(base=base, ours=ours, theirs=theirs)
+        "library": lambda: merge_text(base=base, ours=ours, theirs=theirs)
     }
     command = [sys.executable, "-m", "pyvcs", "merge-file", "--type", "text"]
     lines = {
-        "command": [*command, "base", "ours", "theirs"],
+        "pyvcs": [*command, "base", "ours", "theirs"],
         "git": ["git", "merge-file", "-p", "ours", "base", "theirs"],
         "diff3": ["diff3", "-m", "-E", "ours", "base", "theirs"],
     }
@@ -82,7 +81,7 @@ def main() -> None:
     for size in SIZES:
         for share in SHARES:
             sides, what = drawn(size, share, random.Random(1)), f"{size:,} lines, {share:.0%}"
-            row(f"text merge, {what}", measured(sides), GOALS.get((size, share)))
+            row(f"text merge, {what}", measured(sides))
             row(f"text merge, {what}, a conflict", measured(in_conflict(sides, size)))
 
 

@@ -99,8 +99,8 @@ def installed(*names: str) -> dict[str, Program]:
 
 
 def turns(name: str) -> int:
-    """Return the maximum number of runs: fewer for slow programs, as the goals compare with git."""
-    return EVERY if name in ("pyvcs", "git", "git tuned") else LONG
+    """Return the maximum number of runs: fewer for programs that no goal compares with."""
+    return EVERY if name in ("pyvcs", "git", "git tuned", "hg") else LONG
 
 
 def begin(name: str, folder: Path, files: Path) -> None:

@@ -10,7 +10,8 @@ Record = Mapping[str, Any]
 LEGEND = (
     "Medians of `runs` runs of whole processes in turn, unless the workload says otherwise, with"
     " the quickest and the slowest; CPU time, the peak memory of the largest process, and the ratio"
-    " of the medians to git's or, where git has no part, to the quickest other. The goal is"
+    " of the medians to the program that the goal names, or to git, or to the quickest other."
+    " The goal is"
     " for pyvcs, of the ratio or of what it says."
 )
 

@@ -29,7 +29,7 @@ from report import LEGEND, table
 START = "import importlib, sys; importlib.import_module(sys.argv[1]).main()"
 PACKAGES = ("breezy", "dulwich", "merge3", "nbdime", "jsonpatch", "loro")
 ALIASES = {
-    "status": "everyday", "commit": "everyday", "help": "everyday",
+    "status": "short_commands", "commit": "everyday", "driver": "short_commands",
     "log": "history", "fetch": "history", "merge": "trees", "clone": "trees",
 }  # fmt: skip
 """Commands, and the benchmark that measures them."""

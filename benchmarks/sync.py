@@ -13,7 +13,6 @@ import subprocess
 import sys
 import tempfile
 from pathlib import Path
-from time import perf_counter
 
 from histories import Edits, TwoHistories
 from timing import PYVCS, QUICK
@@ -57,28 +56,26 @@ def serve(there: Repository) -> PipeTransport:
     return PipeTransport([*PYVCS, "serve", "--stdio", folder], folder)
 
 
-def fetch_ours(here: Repository, there: Repository) -> tuple[int, int, int, float]:
-    """Sync once; return the bytes up and down, the round trips, and the seconds."""
-    started = perf_counter()
+def fetch_ours(here: Repository, there: Repository) -> tuple[int, int, int]:
+    """Sync once; return the bytes up and down, and the round trips."""
     with serve(there) as transport:
         client = Client(here._replica, transport, SyncOptions())
         client.run()
     session = client.session
-    return session.sent_bytes, session.received_bytes, session.round_trips, perf_counter() - started
+    return session.sent_bytes, session.received_bytes, session.round_trips
 
 
-def fetch_git(here: Path, root: Path) -> tuple[int, int, int, float]:
+def fetch_git(here: Path, root: Path) -> tuple[int, int, int]:
     """Return the same for git."""
     script, counts = root / "count.py", root / "counts"
     script.write_text(COUNTING)
-    started = perf_counter()
     subprocess.run(
         ["git", "-C", here, "fetch", "-q", "--upload-pack", f"{sys.executable} {script}", "origin"],
         env={**os.environ, "PYVCS_COUNTS": os.fspath(counts)},
         check=True,
     )
     up, down, turns = map(int, counts.read_text().split())
-    return up, down, turns, perf_counter() - started
+    return up, down, turns
 
 
 def fetches(root: Path, old: int) -> None:
@@ -96,8 +93,8 @@ def fetches(root: Path, old: int) -> None:
             ("pyvcs", fetch_ours(here, both.ours)),
             ("git", fetch_git(git, root)),
         ):
-            up, down, turns, seconds = numbers
-            print(f"{old:8,} {new:6,}  {name:6} {up:8,} {down:10,} {turns:6} {seconds:8.2f}")
+            up, down, turns = numbers
+            print(f"{old:8,} {new:6,}  {name:6} {up:8,} {down:10,} {turns:6}")
     assert here.tip() == both.ours.tip()
 
 
@@ -106,7 +103,7 @@ def main() -> None:
     if shutil.which("git") is None:
         print("skipped: git is not installed")
         return
-    print(f"{'old':>8} {'new':>6}  {'':6} {'up':>8} {'down':>10} {'trips':>6} {'seconds':>8}")
+    print(f"{'old':>8} {'new':>6}  {'':6} {'up':>8} {'down':>10} {'trips':>6}")
     for old in OLD:
         with tempfile.TemporaryDirectory(prefix="pyvcs-bench-") as name:
             fetches(Path(name), old)

@@ -8,7 +8,7 @@ import shutil
 import subprocess
 import sys
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cache
 from pathlib import Path
 from statistics import median
@@ -24,7 +24,7 @@ LONG = 1 if QUICK else 3
 """Runs for measurements that take minutes."""
 
 SHORT = 3 * RUNS
-"""Runs for commands under 0.1 s, because some runs are a fifth slower than others."""
+"""Runs for short commands, because some runs are a fifth slower than others."""
 
 EVERY = 99
 """No limit for the number of runs."""
@@ -124,6 +124,11 @@ def in_turn(contestants: Sequence[Contestant], runs: int = RUNS) -> dict[str, Ti
     return found
 
 
+def cpu_times(found: Mapping[str, Times]) -> dict[str, Times]:
+    """Return the results with CPU time in place of elapsed time, for a row that compares it."""
+    return {name: replace(times, wall=times.cpu) for name, times in found.items()}
+
+
 def row(
     workload: str,
     found: Mapping[str, Times],
@@ -135,9 +140,8 @@ def row(
 ) -> None:
     """Add a row for each program to the table, and print it to stderr.
 
-    The ratio compares with git, or with the fastest of the programs in `beside`, or else of all
-    others. Smaller is better. The goal applies to the ratio; with `of`, it applies to the "value"
-    or "peak" of pyvcs itself.
+    The ratio compares with the fastest of the programs in `beside`, or else of all others. Smaller
+    is better. The goal applies to the ratio; with `of`, to the "value" or "peak" of pyvcs itself.
     """
     medians = {name: median(each.wall) for name, each in found.items() if each.wall}
     others = {name: value for name, value in medians.items() if name != "pyvcs"}

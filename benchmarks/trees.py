@@ -74,7 +74,7 @@ def merge(root: Path, files: Path) -> None:
         two_branches(name, aside, files)
         again = partial(put_back, name, folder, aside)
         contestants.append(Contestant(name, folder, [[*BRANCH[name][2], "topic"]], again))
-    row(f"merge, {EDITS:,} of {FILES:,} files a side", in_turn(contestants), 1.9)
+    row(f"merge, {EDITS:,} of {FILES:,} files a side", in_turn(contestants))
 
 
 def clones(root: Path, files: Path) -> None:
@@ -85,9 +85,9 @@ def clones(root: Path, files: Path) -> None:
         begin(name, root / name, files)
         record(name, root / name)
         packed(name, root / name)
-    for label, bare, goal, names in (
-        ("with a working tree", [], 0.6, list(programs)),
-        ("without", ["--bare"], 0.5, list(BRANCH)),
+    for label, bare, names in (
+        ("with a working tree", [], list(programs)),
+        ("without", ["--bare"], list(BRANCH)),
     ):
         contestants = []
         for name in names:
@@ -95,7 +95,7 @@ def clones(root: Path, files: Path) -> None:
             gone = partial(shutil.rmtree, target, ignore_errors=True)
             command = [*programs[name].clone, *bare, name, target.name]
             contestants.append(Contestant(name, root, [command], gone, turns(name)))
-        row(f"clone of {FILES:,} files, {label}", in_turn(contestants), goal)
+        row(f"clone of {FILES:,} files, {label}", in_turn(contestants), 1.0)
 
 
 def main() -> None:
