@@ -1,7 +1,12 @@
-"""Profiles of hypothesis: the usual one, and the one that `make fuzz` chooses."""
+"""Profiles of hypothesis, and the rule that skips tests which need git if it is not installed."""
 
 from __future__ import annotations
 
+import re
+import shutil
+from collections.abc import Generator
+
+import pytest
 from hypothesis import HealthCheck, settings
 
 # On a busy machine any example may take long.
@@ -16,3 +21,19 @@ settings.register_profile(
     derandomize=False,
     suppress_health_check=[HealthCheck.too_slow],
 )
+
+_NO_GIT = re.compile(r"No such file or directory: b?'git'|git: (command )?not found|git is not inst")
+"""What Python, a shell and pyvcs say if they can't start git."""
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport(
+    item: pytest.Item, call: pytest.CallInfo[None]
+) -> Generator[None, pytest.TestReport, pytest.TestReport]:
+    """Skip a test that failed because git is not installed, so that no test needs a marker."""
+    report = yield
+    if report.failed and call.excinfo and shutil.which("git") is None:
+        if _NO_GIT.search(repr(call.excinfo.value) + str(call.excinfo.value)):
+            path, line, _ = item.location
+            report.outcome, report.longrepr = "skipped", (path, line or 0, "git is not installed")
+    return report
