@@ -22,7 +22,8 @@ class Git(Terminal):
     """A git repository on main with the second version of a file; topic has the third."""
 
     def diverge(self, versions: tuple[str, ...], path: str = PATH, *, driver: bool = True) -> Git:
-        self.git("init -qb main; git config user.name Ada; git config user.email a@example.org")
+        made = self.git("init -qb main; git config user.name Ada; git config user.email a@b.org")
+        assert made.code == 0, made
         for version, then in ((0, "switch -qc topic"), (2, "switch -q main"), (1, "status")):
             self.write(path, versions[version])
             self.git(f"add .; git commit -qm {version}; git {then}")
