@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
@@ -40,6 +41,11 @@ class Version:
             or each.sides[0].mode is Mode.SYMLINK
             or not MARKER.search(self.text(each.path.decode()))
         )
+
+    @cached_property
+    def holders(self) -> Counter[str]:
+        """How many files hold each token."""
+        return Counter(token for path in self.files for token in self.held_in(path))
 
     def held_in(self, path: str) -> Tokens:
         """Return the tokens of a file, and of the values in conflict inside it."""

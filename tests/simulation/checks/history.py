@@ -57,6 +57,7 @@ def _removed(versions: Versions, oid: Oid) -> Tokens:
     hidden = version.in_sides(each for each in version.conflicts if each.pointer is not None)
     for parent in (versions[each] for each in versions.commits[oid].parents):
         gone |= parent.shown - version.shown - hidden
+        gone |= Tokens(parent.holders - version.holders)
         for path in parent.files.keys() & version.files.keys():
             gone |= parent.held_in(path) - version.held_in(path)
     return gone
