@@ -23,7 +23,7 @@ from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.merge.json.value import NotJson, parse_json
 from pyvcs.merge.json.value_rules import InvalidRules
 from pyvcs.merge.rules.rules_file import read_rules
-from pyvcs.merge.tree.active_rules import MAX_BYTES, RULES_PATH
+from pyvcs.merge.tree.side import MAX_BYTES, RULES_PATH
 from pyvcs.objects.commit import Identity, Timestamp
 from pyvcs.objects.errors import NothingToCommit, PyvcsError, Usage
 from pyvcs.objects.oid import Oid

@@ -11,14 +11,16 @@ Source.      Our own.
 from __future__ import annotations
 
 import warnings
-from collections.abc import Iterator, Sequence
+from collections.abc import Hashable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from typing import NamedTuple
+from typing import NamedTuple, TypeVar
 
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.merge.driver import as_text, merge_versions
 from pyvcs.merge.json import marks
-from pyvcs.merge.json.value import NotJson, dump_json
+from pyvcs.merge.json.marks import Mark, Side, fits
+from pyvcs.merge.json.pointer import join_pointer, split_pointer
+from pyvcs.merge.json.value import ABSENT, MAX_BYTES, Json, NotJson, dump_json, parse_value
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.merged_file import FileVersion, MergedVersion
 from pyvcs.merge.result import TEXT_KINDS, WHOLE_FILE_KINDS, ConflictKind, MergeFailed
@@ -26,13 +28,16 @@ from pyvcs.merge.sides import join_labels, marker_label, merge_sides
 from pyvcs.merge.text.blocks import base_lines, read_blocks, spelled_out
 from pyvcs.merge.text.conflict_markers import Labels, Text, commits_in, has_markers
 from pyvcs.merge.tree.side import MAX_MERGE_BYTES, Objects, marker_commits
-from pyvcs.merge.tree.stored_marks import load_marks, store_mark
 from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import OID_BYTES, Oid
+from pyvcs.objects.store.draft import ObjectWriter
+from pyvcs.objects.store.object_store import ObjectReader
 
 _LOCAL_ERRORS = (MemoryError, RecursionError, ImportError, OSError)
 """Errors that one replica may have, and another may not."""
+
+Name = TypeVar("Name", bound=Hashable)
 
 
 class StoredFile(NamedTuple):
@@ -230,3 +235,40 @@ class _Merge:
         for side in marks.spelled_out(marks.Side(value, ""), version.marks):
             if side.value != value:
                 yield [dump_json(side.value)], side.label
+
+
+def load_marks(
+    objects: ObjectReader, conflicts: Mapping[Name, Conflict], document: Json
+) -> dict[Name, Mark]:
+    """Return the marks of those conflicts that fit a document.
+
+    Others come from an older version of pyvcs, or from a peer that made them up. They stay as they
+    are until a person resolves them without a side.
+    """
+    marks: dict[Name, Mark] = {}
+    for name, conflict in conflicts.items():
+        with suppress(ValueError):  # an unknown kind, or a side that is not JSON
+            if conflict.pointer is not None:
+                base, *sides = (_load(objects, side) for side in (conflict.base, *conflict.sides))
+                path = tuple(split_pointer(conflict.pointer))
+                marks[name] = Mark(path, ConflictKind(conflict.kind), base, tuple(sides))
+    return {name: mark for name, mark in marks.items() if fits(document, mark)}
+
+
+def _load(objects: ObjectReader, side: ConflictSide) -> Side:
+    if side.oid is None:
+        return Side(ABSENT, side.label)
+    content = objects.blob_up_to(side.oid, MAX_BYTES) if side.mode is Mode.FILE else None
+    return Side(parse_value(content or b""), side.label)
+
+
+def store_mark(objects: ObjectWriter, path: bytes, mark: Mark) -> Conflict:
+    """Return the conflict for a mark of the file at `path`. Stores its sides as blobs."""
+    base, *sides = (
+        ConflictSide(label)
+        if value is ABSENT
+        else ConflictSide(label, Mode.FILE, objects.put(dump_json(value)))
+        for value, label in (mark.base, *mark.sides)
+    )
+    pointer = join_pointer(mark.path)
+    return Conflict(kind=mark.kind.value, path=path, pointer=pointer, base=base, sides=tuple(sides))

@@ -14,8 +14,8 @@ from pyvcs.merge.sides import marker_label
 from pyvcs.merge.text import conflict_markers
 from pyvcs.merge.text.blocks import read_blocks
 from pyvcs.merge.text.conflict_markers import Block, commits_in, write_blocks
+from pyvcs.merge.tree.merge_contents import load_marks
 from pyvcs.merge.tree.side import marker_commits
-from pyvcs.merge.tree.stored_marks import load_marks
 from pyvcs.objects.conflict import ConflictSide
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid

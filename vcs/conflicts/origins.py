@@ -1,24 +1,38 @@
-"""Find the commits that caused a conflict."""
+"""Find the commits that caused a conflict.
+
+Indices and line numbers change from commit to commit. So the commit that wrote a side is found as
+`git log -S` finds it: it has changed how often the side occurs.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from functools import cache
 from itertools import islice
 
-from pyvcs.conflicts.conflict_parts import count_lines, count_values
+from pyvcs.conflicts.answers import side_text
 from pyvcs.conflicts.open_conflict import OpenConflict, label_commits
-from pyvcs.merge.json.value import NotJson
-from pyvcs.merge.result import TEXT_KINDS
+from pyvcs.merge.documents.read_document import read_document
+from pyvcs.merge.json.equality import canonical_text
+from pyvcs.merge.json.pointer import split_pointer
+from pyvcs.merge.json.value import Json, NotJson, parse_json
+from pyvcs.merge.result import TEXT_KINDS, ConflictKind
+from pyvcs.merge.text.blocks import blocks_of, merge_blocks
+from pyvcs.merge.text.conflict_markers import Labels
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.conflict import ConflictSide
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import content_at, entry_at
 from pyvcs.replica import Replica
 
 MAX_COMMITS = 500
 """Commits to search on each side. If none of them made the change, use the head of the side."""
+
+Count = Callable[[bytes], Sequence[int]]
+"""Returns for the content of a file how often it has each part. Raises NotJson."""
 
 
 def origin(replica: Replica, item: OpenConflict, side: ConflictSide) -> Oid | None:
@@ -78,3 +92,47 @@ def _writing(
             commit = store.commit(oid)
             if counts(commit.tree) not in map(counts, _parent_trees(replica, commit)):
                 yield oid
+
+
+def count_values(objects: ObjectReader, item: OpenConflict, side: ConflictSide) -> Count:
+    """Return a count of the value of a side, or of its items, at any index. Raises NotJson.
+
+    If the side has removed the value, count that of the base.
+    """
+    conflict = item.conflict
+    value = parse_json(side_text(objects, item, side if side.oid else conflict.base)).value
+    steps = split_pointer(conflict.pointer or "")
+    is_order = conflict.kind == ConflictKind.ORDER and isinstance(value, list)
+    wanted = [*map(canonical_text, value if is_order and isinstance(value, list) else [value])]
+
+    def count(content: bytes) -> list[int]:
+        document = read_document(conflict.path_of(side), content or b"null")
+        found = Counter(map(canonical_text, _values_at(document, steps + ["0"] * is_order)))
+        return [found[each] for each in wanted]
+
+    return count
+
+
+def _values_at(value: Json, steps: Sequence[str]) -> Iterator[Json]:
+    """Yield the values at a path, with any index in place of each of its indices."""
+    if not steps:
+        yield value
+    elif isinstance(value, list):
+        yield from (each for inner in value for each in _values_at(inner, steps[1:]))
+    elif isinstance(value, dict) and steps[0] in value:
+        yield from _values_at(value[steps[0]], steps[1:])
+
+
+def count_lines(objects: ObjectReader, item: OpenConflict, side: ConflictSide) -> Count:
+    """Return a count of the lines in conflict that a side has added or removed."""
+    other = next(each for each in item.conflict.sides if each is not side)
+    base, ours, theirs = ([side_text(objects, item, x)] for x in (item.conflict.base, side, other))
+    wanted: list[bytes] = []
+    for block in blocks_of(merge_blocks(base=base, ours=ours, theirs=theirs, labels=Labels())):
+        wanted += {*block.sides[0].lines} ^ {*(block.base.lines if block.base else ())}
+
+    def count(content: bytes) -> list[int]:
+        found = Counter(content.splitlines(keepends=True))
+        return [found[line] for line in wanted]
+
+    return count
