@@ -69,9 +69,11 @@ def back_up(world: World, name: str) -> None:
 
 
 def restore_backup(world: World, name: str) -> None:
-    if os.path.isdir(f"{name}.backup"):
+    """Restore a backup. If it is that of another replica, both have the same id from now on."""
+    backup = f"{world.other(name) if world.chance(0.3) else name}.backup"
+    if os.path.isdir(backup):
         _lose(world, name)
-        world.shell.copy(f"{name}.backup", name)
+        world.shell.copy(backup, name)
 
 
 def _lose(world: World, name: str) -> None:

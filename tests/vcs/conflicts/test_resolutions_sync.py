@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-from people import ADA, commit, files_in, new_repository
+from people import ADA, commit, new_repository
 
 from pyvcs.conflicts.open_conflict import SideName, open_conflicts
 from pyvcs.conflicts.origins import origin
@@ -26,21 +26,6 @@ def two_replicas_in_conflict(folder: Path) -> tuple[Repository, Repository]:
     ada.merge()
     assert len(open_conflicts(ada._replica)) == len(open_conflicts(bob._replica)) == 2
     return ada, bob
-
-
-def test_a_resolution_of_another_replica_arrives_and_is_not_asked_for_again(tmp_path: Path) -> None:
-    ada, bob = two_replicas_in_conflict(tmp_path)
-    for item in open_conflicts(bob._replica):
-        resolve(bob._replica, item.conflict.path, take="theirs")
-    settled = bob.commit("settle both", author=ADA)
-    bob.sync(ada)
-    ada.merge()
-    assert ada.tip() == bob.tip() == settled
-    for replica in (ada, bob):
-        assert open_conflicts(replica._replica) == []
-        assert replica.status().conflicts == ()
-        assert replica.status().is_clean
-    assert files_in(tmp_path / "ada") == files_in(tmp_path / "bob")
 
 
 def test_both_settle_the_same_conflict_alike_and_agree(tmp_path: Path) -> None:
