@@ -14,8 +14,8 @@ import js
 from pyodide.ffi import JsException, to_js
 
 from pyvcs import Oid, Repository
+from pyvcs.errors import ConnectionLost, LibraryMissing, PyvcsError, Refused
 from pyvcs.merge.json.value import dump_json
-from pyvcs.objects.errors import ConnectionLost, LibraryMissing, PyvcsError, Refused
 from pyvcs.operations.remote_tracking import shared, unshared
 from pyvcs.replica import Replica
 from pyvcs.server.document_app import DocumentApp

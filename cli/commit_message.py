@@ -9,7 +9,7 @@ from collections.abc import Collection
 from pyvcs.cli.format.colour import Paint
 from pyvcs.cli.format.diff import Form, file_lines
 from pyvcs.cli.session import Session
-from pyvcs.objects.errors import Usage
+from pyvcs.errors import Usage
 from pyvcs.queries.diff import diff_of_change, with_renames
 from pyvcs.repository import Repository
 from pyvcs.worktree.changes import Change

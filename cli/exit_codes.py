@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pyvcs.objects import errors
+from pyvcs import errors
 
 DONE = 0
 CONFLICTS = 1
@@ -32,6 +32,7 @@ CODES: dict[type[errors.PyvcsError], int] = {
     errors.InvalidObject: INVALID,
     errors.UnsupportedFormat: INVALID,
     errors.InvalidConfig: INVALID,
+    errors.InvalidValue: INVALID,
     errors.ChangedWhileRead: SYSTEM,
     errors.ConnectionLost: SYSTEM,
     errors.GitFailed: SYSTEM,

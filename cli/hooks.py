@@ -15,7 +15,7 @@ from contextlib import contextmanager
 
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info
-from pyvcs.objects.errors import Refused
+from pyvcs.errors import Refused
 from pyvcs.operations.remotes import address_of
 
 HOOKS = (

@@ -32,9 +32,10 @@ def run(arguments: Sequence[str] | None = None) -> int:
 def _run(words: Sequence[str]) -> int:
     """Run pyvcs, and print errors, except interrupts."""
     from pyvcs.cli import exit_codes
+    from pyvcs.cli.hints import with_options
     from pyvcs.cli.root import invoke
     from pyvcs.cli.terminal.output import discard, flush, prepare
-    from pyvcs.objects.errors import PyvcsError
+    from pyvcs.errors import PyvcsError
 
     try:
         prepare()
@@ -42,7 +43,7 @@ def _run(words: Sequence[str]) -> int:
         flush()
         return code
     except PyvcsError as error:
-        return _fail(error.message, error.hint, exit_codes.code_of(error))
+        return _fail(error.message, with_options(error.hint), exit_codes.code_of(error))
     except BrokenPipeError:
         discard()  # to avoid a second error at exit
         return exit_codes.BROKEN_PIPE
@@ -59,7 +60,7 @@ def _run(words: Sequence[str]) -> int:
             hint = "check its owner and permissions; .gitignore can leave it out of commits"
         elif not path and isinstance(error, FileNotFoundError):  # as os.getcwd raises it
             hint = "was the current folder deleted? Go to another one"
-        return _fail(f"{path}{error.strerror or error}", hint, exit_codes.SYSTEM)
+        return _fail(f"{path}{with_options(str(error.strerror or error))}", hint, exit_codes.SYSTEM)
     except MemoryError:
         return _fail("there is not enough memory for this", _MEMORY, exit_codes.SYSTEM)
     except Exception as error:

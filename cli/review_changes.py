@@ -10,6 +10,7 @@ from pyvcs.cli.format.colour import Paint
 from pyvcs.cli.format.json_changes import change_lines
 from pyvcs.cli.format.text import counted, some_paths
 from pyvcs.cli.terminal.output import info, prompt
+from pyvcs.errors import Refused
 from pyvcs.merge.documents.read_document import document_with, is_json, read_document
 from pyvcs.merge.file_format import is_binary
 from pyvcs.merge.json.json_diff import JsonChange
@@ -17,7 +18,6 @@ from pyvcs.merge.json.json_patch import patch_json
 from pyvcs.merge.json.merge_json import merge_json
 from pyvcs.merge.sequence.diff import Hunk, diff, patch
 from pyvcs.merge.text.lines import split_lines
-from pyvcs.objects.errors import Refused
 from pyvcs.queries.diff import FileDiff, diff_of_change, json_changes, unified_lines
 from pyvcs.repository import Repository
 from pyvcs.worktree.changes import Change, ChangeKind

@@ -16,7 +16,7 @@ from pyvcs.cli.parser.completion import VARIABLE, answer
 from pyvcs.cli.parser.groups import LazyGroup, explain, typed_command
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import silence, write
-from pyvcs.objects.errors import Usage
+from pyvcs.errors import Usage
 from pyvcs.state.location import is_bucket
 
 

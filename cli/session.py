@@ -7,8 +7,9 @@ import sys
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
+from pyvcs.cli.hints import with_options
 from pyvcs.cli.terminal.output import info, write_notes
-from pyvcs.objects.errors import NotARepository, PyvcsError, Usage
+from pyvcs.errors import NotARepository, PyvcsError, Usage
 from pyvcs.worktree.path_text import show_paths_from
 
 if TYPE_CHECKING:
@@ -60,7 +61,8 @@ class Session:
                 return
             self._warned_of = str(error)
             info(f"warning: git and pyvcs are not in step: {error}")
-            info(f"hint: {getattr(error, 'hint', '') or 'the next command tries again'}")
+            hint = with_options(getattr(error, "hint", ""))
+            info(f"hint: {hint or 'the next command tries again'}")
 
     def catch_up(self, place: str) -> None:
         """Import git's changes into another repository on this disk, before it is read."""

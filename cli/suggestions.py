@@ -22,10 +22,10 @@ from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.conflicts.check_merge import check_merge
 from pyvcs.conflicts.open_conflict import open_conflicts
 from pyvcs.conflicts.suggested import suggestions_for
+from pyvcs.errors import NotARepository, NotFound, Usage
 from pyvcs.git.resolve_in_git import ResolvedInGit, resolve_in_git, unmerged_files
 from pyvcs.git.run_git import worktree_of
 from pyvcs.merge.result import Suggestion
-from pyvcs.objects.errors import NotARepository, NotFound, Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.accept import accept
 from pyvcs.operations.resolve import conflicts_at

@@ -9,13 +9,14 @@ from importlib import import_module
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
+    from pyvcs.errors import InvalidRules, NotJson, PatchError
     from pyvcs.merge.documents.merge_document import MergedJsonText
     from pyvcs.merge.json.json_diff import diff_json
-    from pyvcs.merge.json.json_patch import Operation, PatchError, patch_json
+    from pyvcs.merge.json.json_patch import Operation, patch_json
     from pyvcs.merge.json.merge_json import MergedJson
-    from pyvcs.merge.json.value import ABSENT, NotJson, Number, dump_json, parse_json
+    from pyvcs.merge.json.value import ABSENT, Number, dump_json, parse_json
     from pyvcs.merge.json.value_merge import JsonConflict, SettledByRule
-    from pyvcs.merge.json.value_rules import FileRules, InvalidRules
+    from pyvcs.merge.json.value_rules import FileRules
     from pyvcs.merge.merged_file import FileConflict, MergedFile
     from pyvcs.merge.result import Chunk, ChunkKind, ConflictKind, Merged, Suggestion
     from pyvcs.merge.rules.rules import Rules
@@ -70,45 +71,45 @@ __all__ = [
 ]
 
 _HOMES = {
-    "ABSENT": "json.value",
-    "Chunk": "result",
-    "ChunkKind": "result",
-    "ConflictKind": "result",
-    "ConflictText": "text.conflict_markers",
-    "FileConflict": "merged_file",
-    "FileRules": "json.value_rules",
-    "Hunk": "sequence.diff",
-    "InvalidRules": "json.value_rules",
-    "JsonConflict": "json.value_merge",
-    "Labels": "text.conflict_markers",
-    "LineConflict": "text.merge_text",
-    "Merged": "result",
-    "MergedFile": "merged_file",
-    "MergedJson": "json.merge_json",
-    "MergedJsonText": "documents.merge_document",
-    "MergedText": "text.merge_text",
-    "NotJson": "json.value",
-    "Number": "json.value",
-    "Operation": "json.json_patch",
-    "PatchError": "json.json_patch",
-    "PlainText": "text.conflict_markers",
-    "Rules": "rules.rules",
-    "SettledByRule": "json.value_merge",
-    "Suggestion": "result",
-    "diff": "sequence.diff",
-    "diff3": "sequence.diff3",
-    "diff_json": "json.json_diff",
-    "diff_text": "text.indent_heuristic",
-    "dump_json": "json.value",
-    "merge_file": "suggestions.library",
-    "merge_json": "suggestions.library",
-    "merge_json_text": "suggestions.library",
-    "merge_text": "suggestions.library",
-    "parse_conflicts": "text.conflict_markers",
-    "parse_json": "json.value",
-    "patch": "sequence.diff",
-    "patch_json": "json.json_patch",
-    "read_rules": "rules.rules_file",
+    "ABSENT": "merge.json.value",
+    "Chunk": "merge.result",
+    "ChunkKind": "merge.result",
+    "ConflictKind": "merge.result",
+    "ConflictText": "merge.text.conflict_markers",
+    "FileConflict": "merge.merged_file",
+    "FileRules": "merge.json.value_rules",
+    "Hunk": "merge.sequence.diff",
+    "InvalidRules": "errors",
+    "JsonConflict": "merge.json.value_merge",
+    "Labels": "merge.text.conflict_markers",
+    "LineConflict": "merge.text.merge_text",
+    "Merged": "merge.result",
+    "MergedFile": "merge.merged_file",
+    "MergedJson": "merge.json.merge_json",
+    "MergedJsonText": "merge.documents.merge_document",
+    "MergedText": "merge.text.merge_text",
+    "NotJson": "errors",
+    "Number": "merge.json.value",
+    "Operation": "merge.json.json_patch",
+    "PatchError": "errors",
+    "PlainText": "merge.text.conflict_markers",
+    "Rules": "merge.rules.rules",
+    "SettledByRule": "merge.json.value_merge",
+    "Suggestion": "merge.result",
+    "diff": "merge.sequence.diff",
+    "diff3": "merge.sequence.diff3",
+    "diff_json": "merge.json.json_diff",
+    "diff_text": "merge.text.indent_heuristic",
+    "dump_json": "merge.json.value",
+    "merge_file": "merge.suggestions.library",
+    "merge_json": "merge.suggestions.library",
+    "merge_json_text": "merge.suggestions.library",
+    "merge_text": "merge.suggestions.library",
+    "parse_conflicts": "merge.text.conflict_markers",
+    "parse_json": "merge.json.value",
+    "patch": "merge.sequence.diff",
+    "patch_json": "merge.json.json_patch",
+    "read_rules": "merge.rules.rules_file",
 }
 
 
@@ -117,7 +118,7 @@ def __getattr__(name: str) -> object:
     home = _HOMES.get(name)
     if home is None:
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-    value = getattr(import_module(f"{__name__}.{home}"), name)
+    value = getattr(import_module(f"pyvcs.{home}"), name)
     globals()[name] = value  # so that Python doesn't ask again
     return value
 

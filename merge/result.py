@@ -57,10 +57,6 @@ class Suggestion:
     dropped: tuple[Any, ...] = ()
 
 
-class MergeFailed(RuntimeWarning):
-    """A fault of pyvcs has made a file a conflict of the kind `unmerged`."""
-
-
 class ChunkKind(Enum):
     """Who changed a chunk."""
 

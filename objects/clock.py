@@ -23,7 +23,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Self
 
-from pyvcs.objects.errors import InvalidObject
+from pyvcs.errors import InvalidObject
 
 MAX_MILLISECONDS = 2**48 - 1
 """The largest time, in milliseconds since 1970 UTC: the year 10889."""

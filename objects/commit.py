@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import NamedTuple
 
+from pyvcs.errors import InvalidObject
 from pyvcs.objects.arguments import check_type
 from pyvcs.objects.clock import Clock, ReplicaId
-from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.fields import check_extra, check_text
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable
 
-from pyvcs.objects.errors import InvalidObject
+from pyvcs.errors import InvalidObject
 
 Field = tuple[str, bytes]
 

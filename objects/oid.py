@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Self
 
-from pyvcs.objects.errors import InvalidObject
+from pyvcs.errors import InvalidObject
 
 OID_BYTES = 32
 """Length of an oid in bytes; as text, it has 64 hex digits."""

@@ -10,9 +10,9 @@ from __future__ import annotations
 import re
 from typing import TypeAlias
 
+from pyvcs.errors import InvalidObject
 from pyvcs.objects import codec
 from pyvcs.objects.commit import Commit
-from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.objects.tree import TreeEntry

@@ -11,7 +11,7 @@ from operator import ge, itemgetter
 from typing import NamedTuple
 from unicodedata import ucd_3_2_0
 
-from pyvcs.objects.errors import InvalidObject
+from pyvcs.errors import InvalidObject
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 

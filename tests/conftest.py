@@ -22,7 +22,9 @@ settings.register_profile(
     suppress_health_check=[HealthCheck.too_slow],
 )
 
-_NO_GIT = re.compile(r"No such file or directory: b?'git'|git: (command )?not found|git is not inst")
+_NO_GIT = re.compile(
+    r"No such file or directory: b?'git'|git: (command )?not found|git is not inst"
+)
 """What Python, a shell and pyvcs say if they can't start git."""
 
 

@@ -12,9 +12,9 @@ from importlib import import_module
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
+    from pyvcs.errors import PyvcsError
     from pyvcs.history.relation import Relation
     from pyvcs.objects.commit import Identity
-    from pyvcs.objects.errors import PyvcsError
     from pyvcs.objects.oid import Oid
     from pyvcs.repository import Repository
 
@@ -25,7 +25,7 @@ __version__ = "0.1.0"
 _HOMES = {
     "Identity": "pyvcs.objects.commit",
     "Oid": "pyvcs.objects.oid",
-    "PyvcsError": "pyvcs.objects.errors",
+    "PyvcsError": "pyvcs.errors",
     "Relation": "pyvcs.history.relation",
     "Repository": "pyvcs.repository",
 }

@@ -13,6 +13,7 @@ from functools import cached_property
 from threading import Lock
 from typing import Any, NoReturn, Self, TypeAlias
 
+from pyvcs.errors import NotARepository, Refused
 from pyvcs.history.commit_history import CommitHistory
 from pyvcs.objects.arguments import FilePath
 from pyvcs.objects.backends.base import Backend
@@ -20,7 +21,6 @@ from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.clock import ZERO, Clock, ReplicaId, tick
 from pyvcs.objects.commit import CommitFacts, Identity, Timestamp
-from pyvcs.objects.errors import NotARepository, Refused
 from pyvcs.objects.graph.commit_graph import CommitGraph
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore

@@ -9,8 +9,8 @@ import os
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any, Self
 
+from pyvcs.errors import NothingToCommit, RevisionUnknown, Usage
 from pyvcs.objects.arguments import check_several, check_type, path_bytes
-from pyvcs.objects.errors import NothingToCommit, RevisionUnknown, Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import DEFAULT_BRANCH, Progress, Replica, quiet, wall_clock_ms
 from pyvcs.state.location import is_bucket

@@ -14,7 +14,7 @@ from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.groups import Group
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import flush, info, write, write_json
-from pyvcs.objects.errors import Refused, Usage
+from pyvcs.errors import Refused, Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.bisect import Progress, mark, progress_of, reset_bisection, start_bisection
 

@@ -14,7 +14,7 @@ from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.groups import Group
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
-from pyvcs.objects.errors import NotARepository, Usage
+from pyvcs.errors import NotARepository, Usage
 from pyvcs.refs.ref import Ref
 from pyvcs.repository import Repository
 from pyvcs.sync.bundle import verify_bundle

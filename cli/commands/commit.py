@@ -20,12 +20,11 @@ from pyvcs.cli.parser.parameters import (
 from pyvcs.cli.review_changes import choose_changes, review_changes, summary
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
-from pyvcs.merge.json.value import NotJson, parse_json
-from pyvcs.merge.json.value_rules import InvalidRules
+from pyvcs.errors import InvalidRules, NothingToCommit, NotJson, PyvcsError, Usage
+from pyvcs.merge.json.value import parse_json
 from pyvcs.merge.rules.rules_file import read_rules
 from pyvcs.merge.tree.side import MAX_BYTES, RULES_PATH
 from pyvcs.objects.commit import Identity, Timestamp
-from pyvcs.objects.errors import NothingToCommit, PyvcsError, Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.commit import Contents, changes_to_commit, commit_worktree
 from pyvcs.operations.status import count_waiting

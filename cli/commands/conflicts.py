@@ -25,10 +25,10 @@ from pyvcs.conflicts.answers import text_with_side, value_with_side
 from pyvcs.conflicts.moved_files import has_markers
 from pyvcs.conflicts.open_conflict import Answer, OpenConflict, open_conflicts
 from pyvcs.conflicts.suggested import suggestions_for
-from pyvcs.merge.json.value import ABSENT, NotJson, dump_json
+from pyvcs.errors import NotJson, Refused, Usage
+from pyvcs.merge.json.value import ABSENT, dump_json
 from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.conflict import ConflictSide
-from pyvcs.objects.errors import Refused, Usage
 from pyvcs.objects.store.tree_files import content_at
 from pyvcs.operations.resolve import conflicts_at
 from pyvcs.repository import Repository

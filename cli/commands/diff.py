@@ -23,7 +23,7 @@ from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write, write_exact_json
 from pyvcs.cli.terminal.pager import pager
 from pyvcs.conflicts.unresolved import sorted_conflicts
-from pyvcs.objects.errors import Usage
+from pyvcs.errors import Usage
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.diff import FileDiff, diff_commits, diff_worktree, with_renames

@@ -16,7 +16,7 @@ from pyvcs.cli.parser.parameters import (
 )
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write
-from pyvcs.objects.errors import Usage
+from pyvcs.errors import Usage
 from pyvcs.worktree.path_text import some_of
 
 if TYPE_CHECKING:

@@ -19,7 +19,7 @@ from pyvcs.cli.parser.groups import unknown_command
 from pyvcs.cli.root import invoke, root
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import flush, write
-from pyvcs.objects.errors import Refused
+from pyvcs.errors import Refused
 from pyvcs.state.config import KNOWN_KEYS
 
 

@@ -30,7 +30,7 @@ from pyvcs.cli.parser.revisions_and_paths import commit_and_paths, is_path, rang
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_exact_json, write_json
 from pyvcs.cli.terminal.pager import pager
-from pyvcs.objects.errors import PyvcsError, Usage
+from pyvcs.errors import PyvcsError, Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.blame import Blamed, blame_lines, blame_values
 from pyvcs.queries.grep import FoundLine

@@ -17,8 +17,8 @@ from pyvcs.cli.parser.parameters import (
 )
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
+from pyvcs.errors import Usage
 from pyvcs.merge.suggestions.names import SETTING, accepted_names
-from pyvcs.objects.errors import Usage
 from pyvcs.operations.fsck import check
 from pyvcs.operations.gc import collect
 from pyvcs.replica import Replica

@@ -24,9 +24,9 @@ from pyvcs.cli.session import Session
 from pyvcs.cli.suggestions import warn_of_checks
 from pyvcs.cli.terminal.output import info, write, write_json, write_warning
 from pyvcs.conflicts.unresolved import sorted_conflicts
+from pyvcs.errors import IdentityUnknown
 from pyvcs.merge.file_format import is_lock_file
 from pyvcs.merge.suggestions.names import SETTING, accepted_names
-from pyvcs.objects.errors import IdentityUnknown
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import merged_files
 from pyvcs.operations.accept import commit_accepted

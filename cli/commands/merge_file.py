@@ -18,7 +18,7 @@ from pyvcs.cli.parser.parameters import (
 )
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write_bytes, write_json
-from pyvcs.objects.errors import InvalidConfig, InvalidObject, Usage
+from pyvcs.errors import InvalidConfig, InvalidObject, Usage
 
 if TYPE_CHECKING:
     from pyvcs.merge.json.value_rules import FileRules
@@ -149,7 +149,7 @@ def _rules(session: Session, path: str | None, keys: tuple[str, ...], name: byte
 
 def _read_rules(session: Session, path: str) -> Rules:
     """Read a rules file. Its schemas are in the same folder or below."""
-    from pyvcs.merge.json.value_rules import InvalidRules
+    from pyvcs.errors import InvalidRules
     from pyvcs.state.load_merge_rules import rules_at
 
     try:

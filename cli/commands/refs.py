@@ -17,7 +17,7 @@ from pyvcs.cli.parser.parameters import (
 )
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
-from pyvcs.objects.errors import Corrupt, ObjectMissing, Usage, WouldOverwrite
+from pyvcs.errors import Corrupt, ObjectMissing, Usage, WouldOverwrite
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import create_branch, delete_branch, rename_branch
 from pyvcs.operations.tag import TagEntry, create_tag, delete_tag, tags

@@ -19,7 +19,7 @@ from pyvcs.cli.parser.parameters import (
 from pyvcs.cli.parser.revisions_and_paths import commit_and_paths
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_bytes, write_json
-from pyvcs.objects.errors import PathUnknown, RevisionUnknown, Usage, WouldOverwrite
+from pyvcs.errors import PathUnknown, RevisionUnknown, Usage, WouldOverwrite
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import entry_at

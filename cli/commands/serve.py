@@ -17,8 +17,8 @@ from pyvcs.cli.parser.parameters import (
 )
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
+from pyvcs.errors import PyvcsError, Refused, Usage
 from pyvcs.objects.backends.directory import write_all
-from pyvcs.objects.errors import PyvcsError, Refused, Usage
 from pyvcs.repository import Repository
 from pyvcs.state.location import is_bucket
 

@@ -16,8 +16,8 @@ from pyvcs.cli.format.json import commit_shape, time_shape
 from pyvcs.cli.format.log_graph import GraphDrawing
 from pyvcs.cli.format.text import commit_lines, counted, names_text, time_text
 from pyvcs.cli.terminal.output import clean, write, write_json, write_pieces
+from pyvcs.errors import Usage
 from pyvcs.objects.commit import Commit, Identity, Timestamp
-from pyvcs.objects.errors import Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.tag import TagEntry, tags_by_commit
 from pyvcs.queries.diff import count_lines

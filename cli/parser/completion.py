@@ -20,7 +20,7 @@ from click.shell_completion import BashComplete, CompletionItem, ShellComplete, 
 from pyvcs.cli.command_list import COMMANDS, TOPICS
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write
-from pyvcs.objects.errors import PyvcsError
+from pyvcs.errors import PyvcsError
 from pyvcs.worktree.path_text import from_here
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ from typing import Any
 import click
 
 from pyvcs.cli.parser import git_hints
-from pyvcs.objects.errors import Usage
+from pyvcs.errors import Usage
 
 _TYPED = "pyvcs.typed"
 """The key in `Context.meta` for the command that was typed, such as `pyvcs remote add`."""

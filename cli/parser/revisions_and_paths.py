@@ -7,7 +7,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from pyvcs.objects.errors import RevisionUnknown, Usage
+from pyvcs.errors import RevisionUnknown, Usage
 
 if TYPE_CHECKING:
     from pyvcs.cli.session import Session

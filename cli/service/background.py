@@ -11,7 +11,7 @@ from contextlib import contextmanager, suppress
 from pyvcs.cli.format.status import attention_lines
 from pyvcs.cli.format.text import counted
 from pyvcs.cli.terminal.output import info
-from pyvcs.objects.errors import PyvcsError
+from pyvcs.errors import PyvcsError
 from pyvcs.refs.ref import Refs
 from pyvcs.sync.gossip import Meeting
 from pyvcs.sync.open_replica import open_replica

@@ -16,7 +16,7 @@ from pyvcs.cli.review_changes import warnings_of
 from pyvcs.cli.service.background import PeerLog, in_background, start_log
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info
-from pyvcs.objects.errors import NothingToCommit, PyvcsError, Refused
+from pyvcs.errors import NothingToCommit, PyvcsError, Refused
 from pyvcs.operations.commit import commit_worktree
 from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.replica import Replica

@@ -10,7 +10,8 @@ from dataclasses import dataclass, replace
 from operator import attrgetter
 from typing import Literal
 
-from pyvcs.merge.documents.node import CannotWrite, InvalidDocument, Node, stream_of
+from pyvcs.errors import CannotWrite, InvalidDocument, NotJson, OverLimit
+from pyvcs.merge.documents.node import Node, stream_of
 from pyvcs.merge.documents.write_document import (
     FormatValue,
     edited_parts,
@@ -24,8 +25,6 @@ from pyvcs.merge.json.value import (
     USUAL,
     Json,
     JsonStyle,
-    NotJson,
-    OverLimit,
     SideValue,
     check_depth,
     dump_document,

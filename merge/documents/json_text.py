@@ -16,6 +16,7 @@ from json import scanner
 from json.decoder import JSONDecoder
 from typing import Any, Final
 
+from pyvcs.errors import NotJson
 from pyvcs.merge.documents.document import Document, DocumentFormat
 from pyvcs.merge.documents.node import Content, Member, Node
 from pyvcs.merge.documents.write_document import FormatValue
@@ -25,7 +26,6 @@ from pyvcs.merge.json.value import (
     Json,
     JsonDocument,
     JsonStyle,
-    NotJson,
     SideValue,
     check_size,
     decode_json,

@@ -8,15 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from typing import NamedTuple, TypeAlias
 
-from pyvcs.merge.json.value import Json, NotJson
-
-
-class InvalidDocument(NotJson):
-    """The text is not valid in its format, or contains something that can't be merged by value."""
-
-
-class CannotWrite(NotJson):
-    """The text of the versions doesn't show how to write the value, so only lines can show it."""
+from pyvcs.merge.json.value import Json
 
 
 class Member(NamedTuple):

@@ -11,7 +11,8 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from pyvcs.merge.documents.node import CannotWrite, Member, Node, column_of
+from pyvcs.errors import CannotWrite
+from pyvcs.merge.documents.node import Member, Node, column_of
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.match_items import match_lists
 from pyvcs.merge.json.value import Json, check_size

@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any, TypeVar
 
+from pyvcs.errors import InvalidDocument, NotJson, OverLimit
 from pyvcs.merge.documents.document import Document, DocumentFormat, replace_value
 from pyvcs.merge.documents.duplicate_keys import duplicate_keys
 from pyvcs.merge.documents.json_text import JSON, JSONC, JSONL, escaped
-from pyvcs.merge.documents.node import InvalidDocument
 from pyvcs.merge.documents.read_ini import INI
 from pyvcs.merge.documents.read_toml import TOML
 from pyvcs.merge.file_format import format_of
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.pointer import resolve_pointer, set_pointer
-from pyvcs.merge.json.value import ABSENT, Json, NotJson, OverLimit, SideValue, parse_json
+from pyvcs.merge.json.value import ABSENT, Json, SideValue, parse_json
 from pyvcs.merge.merged_file import MergedFile
 from pyvcs.merge.result import ConflictKind
 

@@ -16,9 +16,10 @@ from __future__ import annotations
 import re
 from collections import Counter
 
+from pyvcs.errors import InvalidDocument
 from pyvcs.merge.documents.document import node_format
 from pyvcs.merge.documents.duplicate_keys import numbered
-from pyvcs.merge.documents.node import InvalidDocument, Member, Node, table
+from pyvcs.merge.documents.node import Member, Node, table
 from pyvcs.merge.json.value import Json
 
 _BLANK = re.compile(r"(?:[ \t]*(?:[#;!][^\n]*)?\n)*(?:[ \t]*[#;!][^\n]*\Z|[ \t]+\Z)?")

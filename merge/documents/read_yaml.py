@@ -13,28 +13,19 @@ from collections import Counter
 from collections.abc import Callable
 from typing import Any, TypeAlias
 
+from pyvcs.errors import CannotWrite, InvalidDocument, LibraryMissing, NotJson, OverLimit
 from pyvcs.merge.documents.document import node_format
 from pyvcs.merge.documents.duplicate_keys import numbered
-from pyvcs.merge.documents.node import (
-    CannotWrite,
-    InvalidDocument,
-    Member,
-    Node,
-    column_of,
-    stream_of,
-)
+from pyvcs.merge.documents.node import Member, Node, column_of, stream_of
 from pyvcs.merge.json.value import (
     Json,
     JsonStyle,
-    NotJson,
-    OverLimit,
     check_level,
     check_size,
     dump_json,
     number_or_text,
 )
 from pyvcs.merge.sequence.matching import matched_runs
-from pyvcs.objects.errors import LibraryMissing
 
 _BLOCK = re.compile(
     r"(?P<style>(?:[&!][^ \t\n]*+[ \t\n]++)*+[|>])(?P<flags>[-+1-9]*)(?P<comment>.*)"

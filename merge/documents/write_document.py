@@ -10,7 +10,8 @@ from functools import cached_property
 from itertools import islice
 from typing import TypeAlias, TypeVar
 
-from pyvcs.merge.documents.node import CannotWrite, Node
+from pyvcs.errors import CannotWrite
+from pyvcs.merge.documents.node import Node
 from pyvcs.merge.documents.pieces import ContainerText, Piece, Place, changed_piece, merge_pieces
 from pyvcs.merge.json.equality import ValueKeys, identical_values
 from pyvcs.merge.json.value import Json, check_size

@@ -7,6 +7,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, Literal, TypeAlias, cast
 
+from pyvcs.errors import PatchError
 from pyvcs.merge.json.check_value import check_argument, check_json
 from pyvcs.merge.json.pointer import resolve_pointer, split_pointer
 from pyvcs.merge.json.value import ABSENT, Json, all_values
@@ -15,10 +16,6 @@ Verb: TypeAlias = Literal["add", "remove", "replace", "move", "copy", "test"]
 
 MAX_COPIED = 1_000_000
 """Values that one patch may copy, because each copy of a whole document doubles its size."""
-
-
-class PatchError(ValueError):
-    """An operation that is invalid, or that doesn't fit the document."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -19,6 +19,7 @@ from json.encoder import encode_basestring, encode_basestring_ascii
 from math import isfinite
 from typing import Any, Final, Literal, NoReturn, TypeAlias
 
+from pyvcs.errors import DuplicateKey, NotJson, NumberTooLong, OverLimit
 from pyvcs.objects.arguments import check_bytes
 
 MAX_NUMBER_LENGTH = 1_000
@@ -55,10 +56,6 @@ MAX_KEYS_LENGTH = 10_000
 
 MAX_BITS = 3_000
 """Bits of the largest integer that is accepted as a JSON number: about 900 digits."""
-
-
-class NumberTooLong(ValueError):
-    """The number has more than MAX_NUMBER_LENGTH characters."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -321,18 +318,6 @@ _CONTAINERS = frozenset({dict, list})
 _DEPTH_STEPS = dict(zip(b"[{]}", (1, 1, -1, -1), strict=True))
 _NO_BRACKETS = bytes(range(256)).translate(None, b"[{]}")
 _NO_SIGNS = _NO_BRACKETS.translate(None, b'"/')
-
-
-class NotJson(ValueError):
-    """The content is not JSON, or exceeds a limit; the message says why."""
-
-
-class OverLimit(NotJson):
-    """The content exceeds a limit."""
-
-
-class DuplicateKey(NotJson):
-    """An object has a key twice."""
 
 
 @dataclass(frozen=True, slots=True)

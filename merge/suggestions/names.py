@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from pyvcs.objects.errors import InvalidConfig
+from pyvcs.errors import InvalidConfig
 
 NAMES = (
     *("higher-version", "keep-removal", "later-time", "keep-both", "unite"),

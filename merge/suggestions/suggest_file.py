@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 
+from pyvcs.errors import NotJson
 from pyvcs.merge.documents.read_document import document_with, read_document
 from pyvcs.merge.json.pointer import join_pointer, resolve_pointer, set_pointer, split_pointer
-from pyvcs.merge.json.value import ABSENT, Json, NotJson, parse_json
+from pyvcs.merge.json.value import ABSENT, Json, parse_json
 from pyvcs.merge.json.value_merge import JsonConflict
 from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind, Suggestion

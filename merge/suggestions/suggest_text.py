@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections import Counter
 
+from pyvcs.errors import NotJson
 from pyvcs.merge.documents.read_document import parse_document
 from pyvcs.merge.driver import BY_VALUE
 from pyvcs.merge.file_format import format_of, is_binary, is_lock_file
-from pyvcs.merge.json.value import NotJson
 from pyvcs.merge.result import Suggestion
 from pyvcs.merge.suggestions.changelog import suggest_changelog
 from pyvcs.merge.suggestions.names import is_changelog

@@ -18,6 +18,7 @@ from dataclasses import dataclass
 from itertools import chain
 from typing import Literal, NamedTuple, TypeAlias
 
+from pyvcs.errors import MarkersTooLong
 from pyvcs.merge.result import Chunk
 from pyvcs.merge.sequence.myers import common_prefix, common_suffix
 from pyvcs.merge.text.lines import LF, line_ending
@@ -40,10 +41,6 @@ MARKER_LENGTH = 7
 
 _SIGNS = (b"<", b"|", b"=", b">")
 _QUOTED = re.compile(rb"(?m)^(<+|\|+|=+|>+)")
-
-
-class MarkersTooLong(ValueError):
-    """The markers of a text would exceed MAX_MARKER_BYTES."""
 
 
 @dataclass(frozen=True, slots=True)

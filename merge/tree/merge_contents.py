@@ -15,15 +15,16 @@ from collections.abc import Hashable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import NamedTuple, TypeVar
 
+from pyvcs.errors import MergeFailed, NotJson
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.merge.driver import as_text, merge_versions
 from pyvcs.merge.json import marks
 from pyvcs.merge.json.marks import Mark, Side, fits
 from pyvcs.merge.json.pointer import join_pointer, split_pointer
-from pyvcs.merge.json.value import ABSENT, MAX_BYTES, Json, NotJson, dump_json, parse_value
+from pyvcs.merge.json.value import ABSENT, MAX_BYTES, Json, dump_json, parse_value
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.merged_file import FileVersion, MergedVersion
-from pyvcs.merge.result import TEXT_KINDS, WHOLE_FILE_KINDS, ConflictKind, MergeFailed
+from pyvcs.merge.result import TEXT_KINDS, WHOLE_FILE_KINDS, ConflictKind
 from pyvcs.merge.sides import join_labels, marker_label, merge_sides
 from pyvcs.merge.text.blocks import base_lines, read_blocks, spelled_out
 from pyvcs.merge.text.conflict_markers import Labels, Text, commits_in, has_markers

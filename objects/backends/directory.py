@@ -15,9 +15,9 @@ from contextlib import AbstractContextManager, contextmanager, suppress
 from mmap import ACCESS_READ, mmap
 from shutil import rmtree
 
+from pyvcs.errors import ObjectMissing
 from pyvcs.objects.backends.base import BackendWriter, View, check_key, is_key
 from pyvcs.objects.backends.file_lock import lock, try_lock
-from pyvcs.objects.errors import ObjectMissing
 
 _ABSENT = (FileNotFoundError, IsADirectoryError, NotADirectoryError)
 _BINARY = getattr(os, "O_BINARY", 0)  # only Windows has a text mode

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from threading import Lock
 
+from pyvcs.errors import ObjectMissing
 from pyvcs.objects.backends.base import BackendWriter, check_key
-from pyvcs.objects.errors import ObjectMissing
 
 
 class MemoryBackend:

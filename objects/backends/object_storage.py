@@ -12,7 +12,7 @@ import os
 from collections.abc import Collection
 from typing import TYPE_CHECKING, TypeAlias
 
-from pyvcs.objects.errors import ObjectMissing, Refused
+from pyvcs.errors import ObjectMissing, Refused
 
 try:
     import obstore

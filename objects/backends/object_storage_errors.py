@@ -8,7 +8,7 @@ from contextlib import contextmanager
 
 from obstore import exceptions
 
-from pyvcs.objects.errors import ConnectionLost, NotFound, PyvcsError, Refused
+from pyvcs.errors import ConnectionLost, NotFound, PyvcsError, Refused
 
 _BUCKET_MISSING = re.compile(r"NoSuchBucket|ContainerNotFound|bucket does not exist")
 _NO_CREDENTIALS = re.compile(

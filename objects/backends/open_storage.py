@@ -20,8 +20,8 @@ from urllib.parse import parse_qs
 from obstore.exceptions import BaseError
 from obstore.store import from_url
 
+from pyvcs.errors import InvalidConfig, Usage
 from pyvcs.objects.backends.object_storage_errors import credentials_hint, without_prefix
-from pyvcs.objects.errors import InvalidConfig, Usage
 
 if TYPE_CHECKING:
     from obstore.store import ClientConfig, RetryConfig

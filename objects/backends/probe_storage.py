@@ -16,9 +16,9 @@ from typing import TYPE_CHECKING
 import obstore
 from obstore.exceptions import AlreadyExistsError, PreconditionError
 
+from pyvcs.errors import Refused
 from pyvcs.objects.backends.object_storage import ObjectStorage, condition
 from pyvcs.objects.backends.object_storage_errors import clear_errors
-from pyvcs.objects.errors import Refused
 
 if TYPE_CHECKING:
     from obstore import PutMode

@@ -11,9 +11,9 @@ from struct import Struct
 from typing import TypeAlias
 from zlib import crc32
 
+from pyvcs.errors import Corrupt
 from pyvcs.objects.backends.base import View
 from pyvcs.objects.commit import CommitFacts
-from pyvcs.objects.errors import Corrupt
 from pyvcs.objects.oid import OID_BYTES, Oid
 
 VERSION = 2

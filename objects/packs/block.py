@@ -17,7 +17,7 @@ import sys
 from collections.abc import Callable, Mapping
 from typing import NamedTuple
 
-from pyvcs.objects.errors import Corrupt
+from pyvcs.errors import Corrupt
 
 if sys.version_info >= (3, 14):
     from compression import zstd

@@ -13,8 +13,8 @@ from contextlib import suppress
 from threading import Thread
 from typing import Self
 
+from pyvcs.errors import Corrupt, InvalidObject
 from pyvcs.objects.backends.base import Backend, BackendWriter, View
-from pyvcs.objects.errors import Corrupt, InvalidObject
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.objects.packs.block import (

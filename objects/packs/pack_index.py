@@ -15,8 +15,8 @@ from typing import NamedTuple, TypeAlias
 
 from blake3 import blake3
 
+from pyvcs.errors import Corrupt
 from pyvcs.objects.backends.base import View
-from pyvcs.objects.errors import Corrupt
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import OID_BYTES, Oid
 

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from typing import Protocol, TypeVar
 
+from pyvcs.errors import InvalidObject
 from pyvcs.objects import codec
 from pyvcs.objects.codec import references
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.conflict import Conflict
-from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.tree import Tree

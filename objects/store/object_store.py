@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Protocol, TypeVar
 
+from pyvcs.errors import Corrupt, InvalidObject, ObjectMissing
 from pyvcs.objects import codec
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.commit import Commit, Tag
 from pyvcs.objects.conflict import Conflict
-from pyvcs.objects.errors import Corrupt, InvalidObject, ObjectMissing
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack import PackReader, decode_chunk_list

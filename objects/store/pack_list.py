@@ -6,10 +6,10 @@ from collections.abc import Iterator
 from itertools import groupby
 from threading import Lock
 
+from pyvcs.errors import REPAIR, Ambiguous, Corrupt, ObjectMissing
 from pyvcs.objects import codec
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.codec import references
-from pyvcs.objects.errors import REPAIR, Ambiguous, Corrupt, ObjectMissing
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.objects.packs.block import BlockCache

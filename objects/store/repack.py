@@ -8,7 +8,7 @@ from typing import TypeAlias, TypeVar
 
 from blake3 import blake3
 
-from pyvcs.objects.errors import Corrupt
+from pyvcs.errors import Corrupt
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BLOCK_BYTES, BlockCache

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from types import TracebackType
 from typing import Protocol, Self
 
+from pyvcs.errors import ChangedWhileRead, InvalidObject
 from pyvcs.objects import codec
-from pyvcs.objects.errors import ChangedWhileRead, InvalidObject
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack import PackWriter, encode_chunk_list

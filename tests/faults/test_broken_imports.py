@@ -19,10 +19,10 @@ from replicas import assert_whole
 from terminal import Terminal
 
 from pyvcs.cli import exit_codes
+from pyvcs.errors import GitFailed, ObjectMissing
 from pyvcs.git import import_commits
 from pyvcs.git.import_history import import_git
 from pyvcs.git.run_git import GitReader, GitRepository
-from pyvcs.objects.errors import GitFailed, ObjectMissing
 from pyvcs.operations.gc import collect
 from pyvcs.queries.git_ids import known_commits
 from pyvcs.repository import Repository

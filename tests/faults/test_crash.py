@@ -12,7 +12,7 @@ from pathlib import Path
 
 from people import ADA, commit, files_in, new_repository, write
 
-from pyvcs.objects.errors import NothingToCommit
+from pyvcs.errors import NothingToCommit
 from pyvcs.operations.fsck import check
 from pyvcs.operations.gc import collect
 from pyvcs.repository import Repository

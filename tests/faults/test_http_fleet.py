@@ -15,7 +15,7 @@ from people import ADA
 from replicas import assert_whole
 from servers import Server
 
-from pyvcs.objects.errors import ConnectionLost, Locked
+from pyvcs.errors import ConnectionLost, Locked
 from pyvcs.repository import Repository
 from pyvcs.server.tokens import TokenStore
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS

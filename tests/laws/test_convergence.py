@@ -17,7 +17,7 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
 from replicas import Team, assert_whole, settle
 
-from pyvcs.objects.errors import NothingToCommit, PathUnknown, Refused, RevisionUnknown
+from pyvcs.errors import NothingToCommit, PathUnknown, Refused, RevisionUnknown
 from pyvcs.operations.branch import create_branch, delete_branch, rename_branch, switch
 from pyvcs.repository import Repository
 from pyvcs.sync.transports.folder import Folder

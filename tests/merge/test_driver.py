@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from pyvcs.errors import NotJson
 from pyvcs.merge.documents.merge_document import merge_by_value
 from pyvcs.merge.driver import merge_file
-from pyvcs.merge.json.value import NotJson
 from pyvcs.merge.json.value_rules import NO_RULES, FileRules
 from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.result import ConflictKind

@@ -8,6 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from pyvcs.errors import InvalidObject
 from pyvcs.objects.clock import (
     LAST,
     MAX_COUNTER,
@@ -19,7 +20,6 @@ from pyvcs.objects.clock import (
     new_replica_id,
     tick,
 )
-from pyvcs.objects.errors import InvalidObject
 
 NOW = 1_716_470_000_000
 A = ReplicaId("a" * 32)

@@ -10,6 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from pyvcs.errors import InvalidObject
 from pyvcs.objects.clock import Clock, ReplicaId
 from pyvcs.objects.codec import (
     BlobHash,
@@ -24,7 +25,6 @@ from pyvcs.objects.codec import (
 )
 from pyvcs.objects.commit import MAX_ENGINE, Commit, Identity, Tag, Timestamp
 from pyvcs.objects.conflict import Conflict, ConflictSide
-from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import Tree, TreeEntry

@@ -6,8 +6,8 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
+from pyvcs.errors import InvalidObject
 from pyvcs.objects import codec
-from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.objects.partial_decode import entry_of, find_entry, tree_entries

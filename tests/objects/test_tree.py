@@ -8,8 +8,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 from object_strategies import names, trees
 
+from pyvcs.errors import InvalidObject
 from pyvcs.objects.codec import decode, decode_body, encode, split
-from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import (

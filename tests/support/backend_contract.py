@@ -14,8 +14,8 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
+from pyvcs.errors import ObjectMissing
 from pyvcs.objects.backends.base import Backend
-from pyvcs.objects.errors import ObjectMissing
 
 BAD_KEYS = [
     *("", "/", "/refs", "refs/", "a//b", ".", "..", "../refs", "a/../b", "a/./b", ".hidden"),

@@ -17,7 +17,7 @@ import pytest
 
 import pyvcs
 import pyvcs.merge
-from pyvcs.objects.errors import (
+from pyvcs.errors import (
     NotARepository,
     NotFound,
     NothingToCommit,

@@ -6,9 +6,10 @@ from collections.abc import Sequence
 from contextlib import suppress
 
 from pyvcs.conflicts.open_conflict import Answer, OpenConflict, checked_out, our_side
+from pyvcs.errors import NotJson
 from pyvcs.merge.json.edit_marks import answer
 from pyvcs.merge.json.marks import Mark, Side, shown_at, value_of
-from pyvcs.merge.json.value import ABSENT, NotJson, SideValue, dump_json
+from pyvcs.merge.json.value import ABSENT, SideValue, dump_json
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.sides import marker_label
 from pyvcs.merge.text import conflict_markers

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from functools import partial
 
-from pyvcs.merge.json.value_rules import NO_RULES, FileRules, InvalidRules
+from pyvcs.errors import InvalidRules
+from pyvcs.merge.json.value_rules import NO_RULES, FileRules
 from pyvcs.merge.merged_file import FileConflict
 from pyvcs.merge.rules.rules import BUILTIN, Rules, rules_for_path
 from pyvcs.merge.rules.rules_file import read_rules

@@ -14,10 +14,11 @@ from itertools import islice
 
 from pyvcs.conflicts.answers import side_text
 from pyvcs.conflicts.open_conflict import OpenConflict, label_commits
+from pyvcs.errors import NotJson
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.merge.json.equality import canonical_text
 from pyvcs.merge.json.pointer import split_pointer
-from pyvcs.merge.json.value import Json, NotJson, parse_json
+from pyvcs.merge.json.value import Json, parse_json
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind
 from pyvcs.merge.text.blocks import blocks_of, merge_blocks
 from pyvcs.merge.text.conflict_markers import Labels

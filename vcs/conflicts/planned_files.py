@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pyvcs.objects.errors import Refused
+from pyvcs.errors import Refused
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File

@@ -9,7 +9,7 @@ from dataclasses import replace
 from pyvcs.conflicts.answers import side_text
 from pyvcs.conflicts.moved_files import has_markers
 from pyvcs.conflicts.open_conflict import OpenConflict
-from pyvcs.merge.json.value import NotJson
+from pyvcs.errors import NotJson
 from pyvcs.merge.merged_file import FileConflict
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind, Suggestion
 from pyvcs.merge.suggestions.suggest_file import suggest_at_pointer

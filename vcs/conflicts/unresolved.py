@@ -7,11 +7,11 @@ from functools import cache, partial
 from itertools import combinations
 
 from pyvcs.conflicts.edited_files import EditedFiles, Taken
+from pyvcs.errors import Refused
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind
 from pyvcs.merge.tree.path_conflicts import shown_paths
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.conflict import Conflict
-from pyvcs.objects.errors import Refused
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.store_writer import StoreWriter

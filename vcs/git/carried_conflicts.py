@@ -15,13 +15,13 @@ import base64
 import binascii
 from collections.abc import Callable, Iterator, Sequence
 
+from pyvcs.errors import InvalidObject
 from pyvcs.git.git_commits import CONFLICTS
 from pyvcs.history.commit_history import CommitHistory
 from pyvcs.objects import codec
 from pyvcs.objects.codec import links
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.conflict import Conflict
-from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.objects.store.object_store import ObjectReader

@@ -5,9 +5,9 @@ from __future__ import annotations
 import os
 from collections.abc import Mapping
 
+from pyvcs.errors import Refused
 from pyvcs.git.git_objects import Sha
 from pyvcs.git.run_git import GitRepository
-from pyvcs.objects.errors import Refused
 from pyvcs.state.git_folder import HEADS
 
 

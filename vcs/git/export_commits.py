@@ -7,6 +7,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from tempfile import TemporaryFile
 
+from pyvcs.errors import Corrupt, InvalidObject
 from pyvcs.git.canonical_merge_in_git import Change
 from pyvcs.git.carried_conflicts import carried
 from pyvcs.git.git_commits import oddities, sha_of, to_git, tree_in_both
@@ -23,7 +24,6 @@ from pyvcs.git.git_pack import PackStream
 from pyvcs.git.git_trees import GIT_MODES, MAX_ROWS, Oddity, TreePair, is_link, remember
 from pyvcs.git.run_git import GitReader, GitRepository
 from pyvcs.objects.commit import Commit, Tag
-from pyvcs.objects.errors import Corrupt, InvalidObject
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import tree_entries
@@ -92,7 +92,7 @@ class CommitExport:
             except RecursionError:
                 raise InvalidObject(
                     f"the commit {oid} has folders that are nested more than {MAX_DEPTH} deep",
-                    hint="git can't get this commit, so export other branches: `--branch NAME`",
+                    hint="git can't get this commit, so export other branches: `branches=[NAME]`",
                 ) from None
             raw = to_git(commit, tree, parents, self._conflicts(oid, commit), self._merged(commit))
             sha = self.pack.add("commit", raw)

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import dataclass
 
+from pyvcs.errors import NotFound, Refused
 from pyvcs.git.checked_out_branches import move_checked_out
 from pyvcs.git.export_commits import CommitExport, exporting
 from pyvcs.git.git_objects import Sha
 from pyvcs.git.refs_for_git import refs_for_git, remove_clashes
 from pyvcs.git.run_git import GitRepository
-from pyvcs.objects.errors import NotFound, Refused
 from pyvcs.queries.git_ids import commit_by_git_id
 from pyvcs.replica import Replica
 from pyvcs.state.git_folder import HEADS, TAGS

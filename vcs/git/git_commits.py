@@ -14,6 +14,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from pyvcs.errors import InvalidObject
 from pyvcs.git.canonical_merge_in_git import NOBODY, Change, author_of_merge, message_of_merge
 from pyvcs.git.git_objects import (
     GITLINK,
@@ -31,7 +32,6 @@ from pyvcs.merge.canonical import MESSAGE
 from pyvcs.objects import codec
 from pyvcs.objects.clock import ZERO, Clock, tick
 from pyvcs.objects.commit import Commit, Identity
-from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.git_ids import FIELD as SHA

@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from hashlib import sha1
 from typing import TypeAlias
 
+from pyvcs.errors import InvalidObject
 from pyvcs.objects.commit import Identity, Timestamp
-from pyvcs.objects.errors import InvalidObject
 
 Sha: TypeAlias = str
 """The hash of a git object: 40 hex digits."""

@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import TypeVar
 
+from pyvcs.errors import InvalidObject
 from pyvcs.git.git_objects import (
     EXECUTABLE,
     FILE,
@@ -21,7 +22,6 @@ from pyvcs.git.git_objects import (
     read_tree,
 )
 from pyvcs.git.run_git import GitReader
-from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader

@@ -7,6 +7,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 
 from pyvcs.conflicts.unresolved import unresolved_by
+from pyvcs.errors import InvalidObject, ObjectMissing, Usage
 from pyvcs.git.canonical_merge_in_git import Change
 from pyvcs.git.carried_conflicts import are_whole, brought
 from pyvcs.git.export_commits import RAW_TAG, tag_to_git
@@ -16,7 +17,6 @@ from pyvcs.git.git_trees import TreeImport, TreePair
 from pyvcs.git.run_git import GitReader, GitRepository
 from pyvcs.objects.clock import Clock
 from pyvcs.objects.commit import Commit, CommitFacts, Tag
-from pyvcs.objects.errors import InvalidObject, ObjectMissing, Usage
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter

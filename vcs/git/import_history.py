@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
 
+from pyvcs.errors import NotFound, Refused
 from pyvcs.git.git_objects import Sha
 from pyvcs.git.import_commits import importing
 from pyvcs.git.run_git import GitRepository
-from pyvcs.objects.errors import NotFound, Refused
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.repack import merge_packs, packs_out_of_order
 from pyvcs.operations.heads import update_refs, with_heads, without_branch

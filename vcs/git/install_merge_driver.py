@@ -14,11 +14,11 @@ import sys
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
+from pyvcs.errors import NotARepository
 from pyvcs.git.merge_driver import IN_CONFLICT
 from pyvcs.git.run_git import GitRepository, worktree_of
 from pyvcs.merge.file_format import NAMES
 from pyvcs.merge.suggestions.names import CHANGELOGS, SETTING
-from pyvcs.objects.errors import NotARepository
 from pyvcs.state.atomic_write import replace_file
 
 PATTERNS = (*(name for names in NAMES.values() for name in names), *CHANGELOGS)
@@ -103,7 +103,9 @@ def _repository(folder: str, *, is_global: bool) -> GitRepository:
     git = GitRepository(folder)
     code, found, _ = git.attempt("rev-parse", "--absolute-git-dir")
     if code and not is_global:
-        raise NotARepository(f"{folder!r} is not a git repository", hint="use --global for all")
+        raise NotARepository(
+            f"{folder!r} is not a git repository", hint="use `is_global=True` for all"
+        )
     return git if code else GitRepository(os.fsdecode(found.removesuffix(b"\n")))
 
 

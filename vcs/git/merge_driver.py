@@ -12,14 +12,14 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import TYPE_CHECKING
 
+from pyvcs.errors import InvalidConfig, InvalidRules
 from pyvcs.merge.driver import merge_file
 from pyvcs.merge.file_format import format_of
-from pyvcs.merge.json.value_rules import FileRules, InvalidRules
+from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind
 from pyvcs.merge.rules.rules import BUILTIN, rules_for_path
 from pyvcs.merge.suggestions.checks import with_checks
 from pyvcs.merge.suggestions.names import is_changelog
-from pyvcs.objects.errors import InvalidConfig
 
 if TYPE_CHECKING:
     from pyvcs.merge.merged_file import FileConflict, MergedFile

@@ -7,9 +7,9 @@ import tempfile
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 
+from pyvcs.errors import GitFailed, Refused, Usage
 from pyvcs.git.git_objects import Sha
 from pyvcs.git.run_git import GitRepository
-from pyvcs.objects.errors import GitFailed, Refused, Usage
 from pyvcs.replica import Replica
 
 FOLDER = b"git"

@@ -22,6 +22,7 @@ from enum import StrEnum
 from pathlib import Path
 from typing import NamedTuple
 
+from pyvcs.errors import GitFailed, PyvcsError, Refused
 from pyvcs.git.git_graph import GitGraph
 from pyvcs.git.git_objects import Sha
 from pyvcs.git.git_store import GitObjects, oid_of
@@ -30,7 +31,6 @@ from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.rules.rules import PathRule, Rules
 from pyvcs.merge.tree.merge_trees import MergedTree
 from pyvcs.merge.virtual_bases import merge_commits
-from pyvcs.objects.errors import GitFailed, PyvcsError, Refused
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import differences
 

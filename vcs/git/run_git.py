@@ -8,9 +8,9 @@ from collections.abc import Collection, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from typing import IO, Self
 
+from pyvcs.errors import GitFailed, InvalidObject, NotARepository, ObjectMissing, Refused
 from pyvcs.git.git_objects import Sha
 from pyvcs.git.git_pack import PackStream
-from pyvcs.objects.errors import GitFailed, InvalidObject, NotARepository, ObjectMissing, Refused
 
 _SCRUBBED = ("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_OBJECT_DIRECTORY", "GIT_COMMON_DIR")
 

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, Self, TypeAlias
 
 from pyvcs.conflicts.open_conflict import SideName
 from pyvcs.conflicts.take_side import taken_side
+from pyvcs.errors import ConnectionLost, InvalidObject, NotFound, PathUnknown, Usage
 from pyvcs.live.document_conflicts import DocumentConflict, document_conflicts, put_value
 from pyvcs.live.document_version import DocumentReader, DocumentVersion, read_version
 from pyvcs.live.edit_document import DocumentEdit, edit_document
@@ -23,7 +24,6 @@ from pyvcs.merge.json.json_diff import compare_json
 from pyvcs.merge.json.json_patch import Operation, patch_in_place
 from pyvcs.merge.json.value import dump_json
 from pyvcs.objects.commit import Identity
-from pyvcs.objects.errors import ConnectionLost, InvalidObject, NotFound, PathUnknown, Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import display
 from pyvcs.queries.revision import resolve_revision

@@ -9,11 +9,12 @@ from pyvcs.conflicts.answers import text_with_side, value_with_side
 from pyvcs.conflicts.open_conflict import OpenConflict, conflicts_of
 from pyvcs.conflicts.origins import changing_commits, origin
 from pyvcs.conflicts.suggested import suggestions_for
+from pyvcs.errors import NotJson
 from pyvcs.live.document_version import DocumentVersion
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.merge.json.json_patch import Operation
 from pyvcs.merge.json.pointer import resolve_pointer
-from pyvcs.merge.json.value import ABSENT, Json, NotJson, SideValue
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.result import TEXT_KINDS, WHOLE_FILE_KINDS, ConflictKind, Suggestion
 from pyvcs.merge.tree.path_conflicts import shown_paths
 from pyvcs.objects.commit import Identity

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
+from pyvcs.errors import InvalidObject, NotJson
 from pyvcs.merge.documents.document import Document, replace_value
 from pyvcs.merge.documents.read_document import is_json, parse_document
-from pyvcs.merge.json.value import Json, NotJson
-from pyvcs.objects.errors import InvalidObject
+from pyvcs.merge.json.value import Json
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import display
 from pyvcs.queries.commit_files import file_in

@@ -6,11 +6,10 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
 from pyvcs.conflicts.edited_files import Taken
+from pyvcs.errors import InvalidObject, NothingToCommit, NotJson, PatchError, PyvcsError
 from pyvcs.live.document_version import DocumentReader, DocumentVersion
-from pyvcs.merge.json.json_patch import Operation, PatchError, patched
-from pyvcs.merge.json.value import NotJson
+from pyvcs.merge.json.json_patch import Operation, patched
 from pyvcs.objects.commit import REQUEST, Identity
-from pyvcs.objects.errors import InvalidObject, NothingToCommit, PyvcsError
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import display
 from pyvcs.operations.commit_changes import NewEdit, commit_together

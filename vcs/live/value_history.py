@@ -6,12 +6,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from heapq import heappop, heappush
 
+from pyvcs.errors import InvalidObject, PathUnknown
 from pyvcs.history.path_history import name_before
 from pyvcs.live.document_version import read_version
 from pyvcs.merge.json.json_diff import find_previous_paths
 from pyvcs.merge.json.value import Json
 from pyvcs.objects.commit import Commit
-from pyvcs.objects.errors import InvalidObject, PathUnknown
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.blame import blame_values
 from pyvcs.replica import Replica

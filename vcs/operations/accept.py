@@ -7,11 +7,11 @@ from contextlib import suppress
 
 from pyvcs.conflicts.open_conflict import OpenConflict, open_conflicts
 from pyvcs.conflicts.suggested import suggestions_for
+from pyvcs.errors import NotFound, Refused
 from pyvcs.merge.json.value import ABSENT, dump_json
 from pyvcs.merge.result import ConflictKind, Suggestion
 from pyvcs.merge.suggestions.names import NAMES
 from pyvcs.merge.suggestions.suggest_file import position
-from pyvcs.objects.errors import NotFound, Refused
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.resolve import resolve, resolve_with_content

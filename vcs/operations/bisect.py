@@ -9,8 +9,8 @@ from collections.abc import Collection
 from dataclasses import dataclass, replace
 from json import dumps, loads
 
+from pyvcs.errors import DECODE_ERRORS, Corrupt, Refused, UnsupportedFormat
 from pyvcs.history.bisection import choose
-from pyvcs.objects.errors import DECODE_ERRORS, Corrupt, Refused, UnsupportedFormat
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import switch
 from pyvcs.operations.checkout import move_head

@@ -5,7 +5,7 @@ from __future__ import annotations
 from contextlib import suppress
 from dataclasses import replace
 
-from pyvcs.objects.errors import PyvcsError, Refused, RevisionUnknown
+from pyvcs.errors import PyvcsError, Refused, RevisionUnknown
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.checkout import move_head
 from pyvcs.operations.heads import reachable_heads, update_refs, with_heads, without_branch
@@ -117,7 +117,7 @@ def switch(
         if name in elsewhere:  # git would move the branch, and not the files there
             raise Refused(
                 f"{name!r} is checked out in {elsewhere[name]}",
-                hint=f"work there, or start a branch: `pyvcs switch --create NAME {name}`",
+                hint=f"work there, or start a branch: `switch(NAME, create=True, start='{name}')`",
             )
         position = Position(name, moved.tips.get(name))
         return move_head(replica, refs, moved, position, f"switch {name}", merge=merge)
@@ -127,10 +127,10 @@ def _no_branch(replica: Replica, refs: Refs, name: str) -> RevisionUnknown:
     """Return the error for a name that is not a branch. It may be that of a commit."""
     hint = "`pyvcs branch` lists them"
     with suppress(PyvcsError):  # if the name is not valid
-        hint = f"`pyvcs switch --create {check_ref_name(name)}` creates it, {hint}"
+        hint = f"`switch('{check_ref_name(name)}', create=True)` creates it, {hint}"
     with suppress(PyvcsError):
         resolve_revision(replica, refs, name)
-        hint = f"`pyvcs switch --detach {name}` checks out this commit"
+        hint = f"`switch('{name}', detach=True)` checks out this commit"
     return RevisionUnknown(f"there is no branch {name!r}", hint=hint)
 
 

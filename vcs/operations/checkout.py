@@ -6,9 +6,9 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 
+from pyvcs.errors import ChangedWhileRead, PyvcsError
 from pyvcs.merge.canonical import MAX_HEADS, flatten
 from pyvcs.merge.tree.side import MAX_MERGE_BYTES
-from pyvcs.objects.errors import ChangedWhileRead, PyvcsError
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.store.store_writer import StoreWriter

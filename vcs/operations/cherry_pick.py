@@ -12,12 +12,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from pyvcs.conflicts.unresolved import sorted_conflicts
+from pyvcs.errors import NothingToCommit, Usage
 from pyvcs.merge.tree.merge_trees import merge_trees
 from pyvcs.merge.tree.side import Side
 from pyvcs.merge.virtual_bases import side_of
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.conflict import Conflict
-from pyvcs.objects.errors import NothingToCommit, Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.tree import Tree
@@ -94,7 +94,7 @@ def _parent_of(replica: Replica, oid: Oid, number: int | None) -> Oid | None:
     if number is None and len(parents) > 1:
         raise Usage(
             f"{oid.short()} is a merge of {len(parents)} commits",
-            hint="leave it out, or use --parent N to choose the parent to compare it with",
+            hint="leave it out, or use `parent=N` to choose the parent to compare it with",
         )
     if number is not None and not 1 <= number <= len(parents):
         raise Usage(f"{oid.short()} has only {len(parents)} parents, not {number}")

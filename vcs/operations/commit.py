@@ -7,8 +7,8 @@ from dataclasses import replace
 from typing import TypeAlias
 
 from pyvcs.conflicts.unresolved import check_whole_renames, unresolved_in_commit
+from pyvcs.errors import IdentityUnknown, NothingToCommit, Refused
 from pyvcs.objects.commit import Commit, Identity, Timestamp
-from pyvcs.objects.errors import IdentityUnknown, NothingToCommit, Refused
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import Changes
 from pyvcs.operations.heads import update_refs, with_heads

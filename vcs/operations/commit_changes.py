@@ -8,15 +8,15 @@ from typing import Any
 
 from pyvcs.conflicts.edited_files import Taken
 from pyvcs.conflicts.unresolved import unresolved_after
-from pyvcs.objects.arguments import check_type, path_text
-from pyvcs.objects.commit import Commit, Identity
-from pyvcs.objects.errors import (
+from pyvcs.errors import (
     NotFound,
     PathUnknown,
     PyvcsError,
     Refused,
     Usage,
 )
+from pyvcs.objects.arguments import check_type, path_text
+from pyvcs.objects.commit import Commit, Identity
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader

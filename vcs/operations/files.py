@@ -6,7 +6,7 @@ import posixpath
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
 
-from pyvcs.objects.errors import InvalidObject, Refused, Usage, WouldOverwrite
+from pyvcs.errors import InvalidObject, Refused, Usage, WouldOverwrite
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File, commit_differences
 from pyvcs.objects.tree import check_path
@@ -111,7 +111,7 @@ def remove(
             names = ", ".join(map(in_quotes, sorted(edited)))
             raise WouldOverwrite(
                 f"uncommitted edits would be lost: {names}",
-                hint="commit them first, or use `pyvcs rm --force`, which saves them to the store",
+                hint="commit them first, or use `rm(force=True)`, which saves them to the store",
             )
         command = logged_command("rm", paths)
         files = dict.fromkeys(sorted(wanted))
@@ -126,7 +126,9 @@ def _files(snapshot: WorktreeSnapshot, path: bytes, *, recursive: bool) -> list[
         raise snapshot.unknown(path)
     if path not in files and not recursive:
         what = in_quotes(path) if path else "the working tree"
-        raise Refused(f"{what} is a folder", hint="use `pyvcs rm -r` to remove the files in it")
+        raise Refused(
+            f"{what} is a folder", hint="use `rm(recursive=True)` to remove the files in it"
+        )
     return files
 
 

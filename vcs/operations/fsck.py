@@ -7,13 +7,13 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import partial
 
+from pyvcs.errors import Corrupt, ObjectMissing, PyvcsError
 from pyvcs.merge.canonical import ENGINE, canonical_merge, recompute
 from pyvcs.merge.server_merge import engine_of, server_merge
 from pyvcs.merge.virtual_bases import VirtualBases
 from pyvcs.objects.codec import Object, links
 from pyvcs.objects.commit import Commit, Tag
 from pyvcs.objects.conflict import Conflict
-from pyvcs.objects.errors import Corrupt, ObjectMissing, PyvcsError
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BlockCache, split_base

@@ -8,11 +8,11 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from dataclasses import replace
 
+from pyvcs.errors import Refused
 from pyvcs.history.virtual_base_cache import VirtualBaseCache
 from pyvcs.merge.canonical import ENGINE, canonical_merge, flatten, merged_heads
 from pyvcs.merge.server_merge import server_merge
 from pyvcs.objects import codec
-from pyvcs.objects.errors import Refused
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft

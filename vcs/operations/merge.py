@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from enum import Enum
 
 from pyvcs.conflicts.unresolved import sorted_conflicts
+from pyvcs.errors import Usage
 from pyvcs.merge.canonical import MAX_HEADS
 from pyvcs.merge.virtual_bases import merge_commits
 from pyvcs.objects.conflict import Conflict
-from pyvcs.objects.errors import Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
 from pyvcs.operations.checkout import move_head

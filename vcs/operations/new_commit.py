@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
+from pyvcs.errors import NothingToCommit
 from pyvcs.objects.commit import Commit, Identity, Timestamp
-from pyvcs.objects.errors import NothingToCommit
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter

@@ -13,8 +13,8 @@ from dataclasses import dataclass
 from json import dumps, loads
 from typing import Any
 
+from pyvcs.errors import DECODE_ERRORS
 from pyvcs.objects.backends.base import Backend
-from pyvcs.objects.errors import DECODE_ERRORS
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from pyvcs.objects.errors import Corrupt, NotARepository, NotFound, Refused, Usage
+from pyvcs.errors import Corrupt, NotARepository, NotFound, Refused, Usage
 from pyvcs.operations.remote_tracking import forget_remote, note_remote, remembered
 from pyvcs.refs.ref import Refs, check_ref_name
 from pyvcs.replica import Replica
@@ -91,7 +91,7 @@ def open_remote(replica: Replica, name_or_path: str) -> Replica:
     try:
         return Replica.open(path, search=False)
     except Corrupt as error:
-        raise Corrupt(f"{path}: {error.message}", hint="run `pyvcs fsck --repair` there") from None
+        raise Corrupt(f"{path}: {error.message}", hint="run `repair()` there") from None
     except NotARepository:
         if path != name_or_path:
             raise NotARepository(
@@ -102,7 +102,7 @@ def open_remote(replica: Replica, name_or_path: str) -> Replica:
         raise NotARepository(
             f"{path!r} is neither a remote (known: {known}) nor the folder of a repository",
             hint=url_hint(name_or_path)
-            or "`pyvcs remote add NAME PATH` adds a remote, and `pyvcs init --folder PATH` creates"
+            or "`pyvcs remote add NAME PATH` adds a remote, and `init_folder(PATH)` creates"
             " a folder to sync through",
         ) from None
 

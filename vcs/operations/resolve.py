@@ -19,16 +19,16 @@ from pyvcs.conflicts.open_conflict import (
 )
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.conflicts.take_side import take_files
+from pyvcs.errors import NotFound, NotJson, Refused, Usage
 from pyvcs.merge.documents.read_document import document_with, read_document
 from pyvcs.merge.json.edit_marks import answer
 from pyvcs.merge.json.equality import identical_values
 from pyvcs.merge.json.marks import Choice, Side, fits
-from pyvcs.merge.json.value import ABSENT, NotJson, parse_json
+from pyvcs.merge.json.value import ABSENT, parse_json
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind
 from pyvcs.merge.text.blocks import blocks_of, read_blocks
 from pyvcs.merge.tree.side import is_inside, marker_commits
 from pyvcs.objects.conflict import Conflict, ConflictSide
-from pyvcs.objects.errors import NotFound, Refused, Usage
 from pyvcs.objects.store.tree_files import content_at
 from pyvcs.operations.checkout import change_files, logged_command
 from pyvcs.replica import Replica
@@ -77,7 +77,7 @@ def _check_value(value: bytes) -> None:
     try:
         parse_json(value)
     except NotJson as error:
-        hint = "a string needs its quotes: --value '\"Hello\"'"
+        hint = "a string needs its quotes: `value=b'\"Hello\"'`"
         raise Usage(f"the value is invalid: {error.args[0]}", hint=hint) from None
 
 
@@ -183,7 +183,7 @@ def _check_both_fit(path: bytes, items: Sequence[OpenConflict]) -> None:
         if conflict.kind != ConflictKind.ORDER and not _is_shown_by_markers(conflict):
             raise Refused(
                 f"{in_quotes(path)} can't have both sides: {conflict.pointer or 'it'} is one value",
-                hint="take one side with --ours or --theirs",
+                hint="take one side with `take='ours'` or `take='theirs'`",
             )
 
 

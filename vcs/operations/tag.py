@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
+from pyvcs.errors import Refused, RevisionUnknown
 from pyvcs.objects.commit import Tag
-from pyvcs.objects.errors import Refused, RevisionUnknown
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.heads import publish_object, update_refs
@@ -76,7 +76,7 @@ def create_tag(
         if not refs.tag(name).is_deleted and not force:
             raise Refused(
                 f"the tag {name!r} already exists",
-                hint=f"`pyvcs tag --force {name} COMMIT` replaces it, on all replicas",
+                hint=f"`tag('{name}', COMMIT, force=True)` replaces it, on all replicas",
             )
         head = resolve_revision(replica, refs, revision)
         if message is not None:

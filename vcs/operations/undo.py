@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TypeAlias
 
-from pyvcs.objects.errors import ObjectMissing, Refused, WouldOverwrite
+from pyvcs.errors import ObjectMissing, Refused, WouldOverwrite
 from pyvcs.objects.store.tree_files import File, file_at
 from pyvcs.operations.checkout import check_out, replaced_files
 from pyvcs.refs.operation_log import Operation

@@ -19,15 +19,15 @@ from dataclasses import dataclass
 from heapq import heappop, heappush
 from typing import Generic, TypeAlias, TypeVar
 
+from pyvcs.errors import InvalidObject, NotJson, PathUnknown, Usage
 from pyvcs.history.path_history import name_before
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.merge.file_format import is_binary
 from pyvcs.merge.json.json_diff import find_previous_paths, leaf_pointers
 from pyvcs.merge.json.pointer import resolve_pointer
-from pyvcs.merge.json.value import Json, Missing, NotJson
+from pyvcs.merge.json.value import Json, Missing
 from pyvcs.merge.text.indent_heuristic import diff_text
 from pyvcs.merge.text.lines import split_lines
-from pyvcs.objects.errors import InvalidObject, PathUnknown, Usage
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import entries_of_many
@@ -213,7 +213,7 @@ def _places(document: Json, path: bytes, pointer: str) -> dict[str, Json]:
     if isinstance(value, Missing):
         raise PathUnknown(
             f"{in_quotes(path)} has nothing at {pointer}",
-            hint=f"`pyvcs blame {in_quotes(path)} --pointer ''` lists all pointers",
+            hint=f"`blame_values({in_quotes(path)})` lists all pointers",
         )
     places = {pointer: value}
     for place in leaf_pointers(value, pointer):

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from pyvcs.errors import PathUnknown
 from pyvcs.objects.arguments import path_text
-from pyvcs.objects.errors import PathUnknown
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import entry_at

@@ -6,16 +6,15 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
+from pyvcs.errors import LibraryMissing, NotJson
 from pyvcs.merge.documents.read_document import parse_document
 from pyvcs.merge.file_format import format_of, is_binary
 from pyvcs.merge.json.json_diff import JsonChange, compare_json
-from pyvcs.merge.json.value import NotJson
 from pyvcs.merge.sequence.diff import Hunk, diff
 from pyvcs.merge.sequence.matching import matched_runs
 from pyvcs.merge.text.indent_heuristic import apply_indent_heuristic
 from pyvcs.merge.text.lines import split_lines
 from pyvcs.merge.tree.detect_renames import detect_renames
-from pyvcs.objects.errors import LibraryMissing
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File

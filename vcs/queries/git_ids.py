@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from pyvcs.errors import Ambiguous
 from pyvcs.objects.backends.base import overwrite
-from pyvcs.objects.errors import Ambiguous
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.objects.packs.pack_index import CODES

@@ -9,9 +9,9 @@ from dataclasses import dataclass, replace
 from functools import lru_cache
 from itertools import groupby
 
+from pyvcs.errors import PyvcsError
 from pyvcs.history.path_history import PathHistory
 from pyvcs.objects.commit import Commit
-from pyvcs.objects.errors import PyvcsError
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import Difference, File

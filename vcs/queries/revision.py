@@ -21,7 +21,7 @@ import re
 from collections.abc import Iterable
 from itertools import repeat
 
-from pyvcs.objects.errors import Ambiguous, InvalidObject, RevisionUnknown
+from pyvcs.errors import Ambiguous, InvalidObject, RevisionUnknown
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import MAX_TAGS, ObjectStore
@@ -129,7 +129,7 @@ def _named(replica: Replica, refs: Refs, name: str) -> Oid:
         raise Ambiguous(
             f"the tag {name!r} was set to {len(heads)} commits on different replicas: "
             + ", ".join(oid.short() for oid in heads),
-            hint=f"use the id of a commit, or choose one: `pyvcs tag --force {name} COMMIT`",
+            hint=f"use the id of a commit, or choose one: `tag('{name}', COMMIT, force=True)`",
         )
     if heads:
         return heads[0]

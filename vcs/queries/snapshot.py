@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pyvcs.objects.errors import PathUnknown, PyvcsError, WouldOverwrite
+from pyvcs.errors import PathUnknown, PyvcsError, WouldOverwrite
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import changes

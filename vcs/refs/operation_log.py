@@ -13,7 +13,7 @@ from json import dumps, loads
 from operator import index
 from typing import Any, TypeAlias
 
-from pyvcs.objects.errors import DECODE_ERRORS, Corrupt
+from pyvcs.errors import DECODE_ERRORS, Corrupt
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File
@@ -120,7 +120,7 @@ def damaged_log(what: str) -> Corrupt:
     """Return the error for a damaged log. `what` follows the words "the file `operations`"."""
     return Corrupt(
         f"the file `operations` {what}",
-        hint="`pyvcs fsck --repair` keeps the operations after the damage",
+        hint="`repair()` keeps the operations after the damage",
     )
 
 

@@ -22,8 +22,8 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import TypeAlias
 
+from pyvcs.errors import Usage
 from pyvcs.objects.arguments import check_type
-from pyvcs.objects.errors import Usage
 from pyvcs.objects.oid import Oid
 
 MAX_NAME_BYTES = 255

@@ -8,7 +8,7 @@ from typing import Any
 
 from blake3 import blake3
 
-from pyvcs.objects.errors import DECODE_ERRORS, Corrupt, UnsupportedFormat
+from pyvcs.errors import DECODE_ERRORS, Corrupt, UnsupportedFormat
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import MAX_EPOCH, Position, Ref, Refs
 
@@ -53,7 +53,7 @@ def decode_refs(content: bytes) -> Refs:
     except DECODE_ERRORS as error:
         raise Corrupt(
             f"the file `refs` of this repository is damaged: {error}",
-            hint="`pyvcs fsck --repair` restores it from the operation log",
+            hint="`repair()` restores it from the operation log",
         ) from None
 
 

@@ -13,8 +13,8 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 from itertools import count
 
+from pyvcs.errors import Corrupt, NotARepository, NotFound, StaleRefs
 from pyvcs.objects.backends.base import Backend
-from pyvcs.objects.errors import Corrupt, NotARepository, NotFound, StaleRefs
 from pyvcs.refs.operation_log import (
     NO_FILES,
     FileChanges,
@@ -70,7 +70,7 @@ class RefStore:
         if content is None:
             raise Corrupt(
                 "the file `refs` of this repository is missing",
-                hint="`pyvcs fsck --repair` restores it from the operation log",
+                hint="`repair()` restores it from the operation log",
             )
         return content
 

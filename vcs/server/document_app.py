@@ -11,9 +11,7 @@ import logging
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from pyvcs.live.document_version import DocumentReader
-from pyvcs.merge.json.value import Json, dump_json
-from pyvcs.objects.errors import (
+from pyvcs.errors import (
     InvalidObject,
     LibraryMissing,
     Locked,
@@ -22,6 +20,8 @@ from pyvcs.objects.errors import (
     Refused,
     Usage,
 )
+from pyvcs.live.document_version import DocumentReader
+from pyvcs.merge.json.value import Json, dump_json
 from pyvcs.server.documents import Documents, problem
 from pyvcs.server.edit_together import EditRequest, edit_together
 from pyvcs.server.event_stream import EventStreams

@@ -10,6 +10,13 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import Any, TypeVar
 
+from pyvcs.errors import (
+    InvalidObject,
+    PathUnknown,
+    PyvcsError,
+    Refused,
+    RevisionUnknown,
+)
 from pyvcs.live.document_conflicts import DocumentConflict, document_conflicts
 from pyvcs.live.document_version import DocumentReader, DocumentVersion
 from pyvcs.live.value_history import value_history
@@ -18,13 +25,6 @@ from pyvcs.merge.json.json_diff import JsonChange, compare_json
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.result import Suggestion
 from pyvcs.objects.commit import Identity
-from pyvcs.objects.errors import (
-    InvalidObject,
-    PathUnknown,
-    PyvcsError,
-    Refused,
-    RevisionUnknown,
-)
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.blame import blame_values
 from pyvcs.queries.diff import FileDiff, diff_commits, json_changes, unified

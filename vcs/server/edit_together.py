@@ -12,12 +12,12 @@ from blake3 import blake3
 from pyvcs.conflicts.edited_files import Taken
 from pyvcs.conflicts.open_conflict import SideName
 from pyvcs.conflicts.take_side import taken_side
+from pyvcs.errors import PyvcsError, Refused, Usage
 from pyvcs.live.document_version import DocumentReader
 from pyvcs.live.edit_document import DocumentEdit, edit_documents, find_request
 from pyvcs.merge.json.json_patch import Operation
 from pyvcs.merge.json.value import Json, dump_json
 from pyvcs.objects.commit import Identity
-from pyvcs.objects.errors import PyvcsError, Refused, Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica
 from pyvcs.server.documents import Documents, problem

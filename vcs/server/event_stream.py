@@ -9,9 +9,9 @@ from collections.abc import Awaitable, Callable
 from functools import lru_cache
 from typing import Any
 
+from pyvcs.errors import PyvcsError, Usage
 from pyvcs.live.document_version import DocumentReader
 from pyvcs.merge.json.value import Json, dump_json
-from pyvcs.objects.errors import PyvcsError, Usage
 from pyvcs.server.documents import Documents, problem
 from pyvcs.server.listeners import LOOK_SECONDS, Listener, Listeners
 from pyvcs.server.page_files import HEADERS

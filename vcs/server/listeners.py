@@ -9,8 +9,8 @@ from __future__ import annotations
 
 import asyncio
 
+from pyvcs.errors import PyvcsError
 from pyvcs.merge.json.value import Json, dump_json
-from pyvcs.objects.errors import PyvcsError
 from pyvcs.replica import Replica
 
 LOOK_SECONDS = 0.05

@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 from importlib.resources import files
 
-from pyvcs.objects.errors import Usage
+from pyvcs.errors import Usage
 
 _POLICY = (
     "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'"

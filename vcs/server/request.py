@@ -6,8 +6,8 @@ import asyncio
 from dataclasses import dataclass
 from urllib.parse import parse_qsl, unquote_to_bytes
 
-from pyvcs.merge.json.value import Json, NotJson, parse_json
-from pyvcs.objects.errors import Usage
+from pyvcs.errors import NotJson, Usage
+from pyvcs.merge.json.value import Json, parse_json
 from pyvcs.server.request_log import Receive, Scope
 
 MAX_BODY = 32 * 1024 * 1024

@@ -13,7 +13,7 @@ from collections.abc import Iterable, Iterator
 from concurrent.futures import CancelledError
 from tempfile import SpooledTemporaryFile
 
-from pyvcs.objects.errors import ConnectionLost, Refused
+from pyvcs.errors import ConnectionLost, Refused
 from pyvcs.server.limits import Limits
 from pyvcs.server.request_log import Receive, Send
 

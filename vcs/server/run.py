@@ -16,7 +16,7 @@ from typing import Any, ClassVar
 import uvicorn
 from uvicorn.protocols.http.h11_impl import H11Protocol
 
-from pyvcs.objects.errors import Usage
+from pyvcs.errors import Usage
 from pyvcs.server.document_app import DocumentApp
 from pyvcs.server.limits import Limits
 from pyvcs.server.request_log import RequestLog

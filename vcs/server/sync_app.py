@@ -17,7 +17,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from ipaddress import ip_address
 
-from pyvcs.objects.errors import ConnectionLost, PyvcsError
+from pyvcs.errors import ConnectionLost, PyvcsError
 from pyvcs.replica import Replica
 from pyvcs.server.limits import Limits, RateLimit
 from pyvcs.server.request_body import Bodies, in_pieces

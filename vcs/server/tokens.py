@@ -15,8 +15,8 @@ from typing import Any
 
 from blake3 import blake3
 
+from pyvcs.errors import DECODE_ERRORS, Corrupt, NotFound, Refused, UnsupportedFormat, Usage
 from pyvcs.objects.backends.base import Backend
-from pyvcs.objects.errors import DECODE_ERRORS, Corrupt, NotFound, Refused, UnsupportedFormat, Usage
 from pyvcs.replica import Replica
 from pyvcs.state.location import TOKENS_KEY
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS, Rights

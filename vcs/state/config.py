@@ -8,8 +8,8 @@ import tomllib
 from collections.abc import Iterator, Mapping
 from typing import Any, Literal, TypeAlias
 
+from pyvcs.errors import IdentityUnknown, InvalidConfig, NotFound, Usage
 from pyvcs.objects.commit import Identity
-from pyvcs.objects.errors import IdentityUnknown, InvalidConfig, NotFound, Usage
 from pyvcs.state.atomic_write import replace_file
 
 Scope: TypeAlias = "Literal['repository', 'user']"
@@ -124,8 +124,7 @@ def identity(config: Config, environ: Mapping[str, str]) -> Identity:
     if not name or not email:
         raise IdentityUnknown(
             "pyvcs doesn't know your name and e-mail address, which every commit contains",
-            hint='run: pyvcs config --global user.name "Your Name" && '
-            "pyvcs config --global user.email you@example.org",
+            hint="set user.name and user.email in `pyvcs.user_config()`",
         )
     return Identity(str(name), str(email))
 

@@ -12,7 +12,7 @@ from collections.abc import Iterator, Mapping
 from shlex import quote
 from typing import NamedTuple
 
-from pyvcs.objects.errors import Corrupt
+from pyvcs.errors import Corrupt
 
 HEAD, HEADS, TAGS = "HEAD", "refs/heads/", "refs/tags/"
 

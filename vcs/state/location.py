@@ -6,16 +6,16 @@ import os
 from contextlib import suppress
 from dataclasses import dataclass
 
-from pyvcs.objects.arguments import FilePath, path_bytes
-from pyvcs.objects.backends.base import Backend, overwrite
-from pyvcs.objects.clock import REPLICA_BYTES, ReplicaId, new_replica_id
-from pyvcs.objects.errors import (
+from pyvcs.errors import (
     Corrupt,
     InvalidObject,
     NotARepository,
     PathUnknown,
     UnsupportedFormat,
 )
+from pyvcs.objects.arguments import FilePath, path_bytes
+from pyvcs.objects.backends.base import Backend, overwrite
+from pyvcs.objects.clock import REPLICA_BYTES, ReplicaId, new_replica_id
 
 FOLDER = b".pyvcs"
 IN_GIT = os.path.join(b".git", b"pyvcs")
@@ -204,7 +204,7 @@ def check_format(backend: Backend, *, repair: bool = False) -> None:
     if not repair:
         raise Corrupt(
             "the file `format` of the repository is missing or damaged",
-            hint="`pyvcs fsck --repair` restores it; if a clone was interrupted, clone again",
+            hint="`repair()` restores it; if a clone was interrupted, clone again",
         )
     backend.swap(FORMAT_KEY, expected=found, new=FORMAT)
 

@@ -13,8 +13,8 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
+from pyvcs.errors import Locked
 from pyvcs.objects.backends.file_lock import try_lock
-from pyvcs.objects.errors import Locked
 
 LOCK_FILE = "lock"
 WAIT_SECONDS = 10.0

@@ -14,8 +14,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from io import BytesIO
 
+from pyvcs.errors import ObjectMissing
 from pyvcs.objects.backends.directory import DirectoryBackend
-from pyvcs.objects.errors import ObjectMissing
 from pyvcs.objects.packs.pack import MAGIC
 from pyvcs.objects.packs.pack_index import PackIndex
 from pyvcs.objects.store.pack_list import PACK_SUFFIX, STORAGE_PREFIX, pack_key

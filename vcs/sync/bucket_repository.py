@@ -18,8 +18,8 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Any
 
+from pyvcs.errors import Locked, NotARepository, Refused
 from pyvcs.objects.backends.directory import DirectoryBackend
-from pyvcs.objects.errors import Locked, NotARepository, Refused
 from pyvcs.objects.store.pack_list import STORAGE_PREFIX
 from pyvcs.refs.ref import Refs
 from pyvcs.refs.ref_store import RefStore

@@ -14,7 +14,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
-from pyvcs.objects.errors import NotARepository, NotFound, ObjectMissing, ObjectsLacking, StaleRefs
+from pyvcs.errors import NotARepository, NotFound, ObjectMissing, ObjectsLacking, StaleRefs
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.gc import collect
 from pyvcs.operations.remote_tracking import note_shared

@@ -6,7 +6,7 @@ from collections.abc import Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 
-from pyvcs.objects.errors import (
+from pyvcs.errors import (
     Corrupt,
     InvalidObject,
     NotARepository,
@@ -102,7 +102,7 @@ def apply_bundle(
         names = some_of(list(map(str, missing)))
         raise Refused(
             f"{bundle.path} needs commits that are missing here: {names}",
-            hint="apply the earlier bundle first, or ask for one made without --since",
+            hint="apply the earlier bundle first, or ask for one made without `since`",
         )
     with replica.ref_store.one_command():
         pulled = receive_bundle(replica, bundle, allow_unrelated=allow_unrelated)
@@ -153,7 +153,7 @@ def check_complete(bundle: Bundle) -> None:
     if bundle.header.prerequisites:
         raise Refused(
             f"{bundle.path} needs commits that it does not contain, so it cannot be cloned",
-            hint="clone the repository itself, or ask for a bundle made without --since",
+            hint="clone the repository itself, or ask for a bundle made without `since`",
         )
 
 
@@ -208,7 +208,7 @@ def _heads_of_remote(replica: Replica, remote: Remote) -> Collection[Oid]:
             return known.heads
     raise NotFound(
         f"the commits of the remote {remote.name!r} are unknown: there was no sync with it yet",
-        hint="name a commit that it has, with --since REV",
+        hint="name a commit that it has, with `since=[REV]`",
     )
 
 

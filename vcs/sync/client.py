@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
+from pyvcs.errors import ConnectionLost, RemoteProtocolError
 from pyvcs.objects.clock import ReplicaId
-from pyvcs.objects.errors import ConnectionLost, RemoteProtocolError
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.remote_tracking import note_shared
 from pyvcs.refs.branch_update import branch_updates

@@ -7,14 +7,14 @@ import shutil
 from contextlib import suppress
 from dataclasses import replace
 
-from pyvcs.objects.arguments import FilePath, path_bytes
-from pyvcs.objects.errors import (
+from pyvcs.errors import (
     Corrupt,
     NotARepository,
     ObjectMissing,
     ObjectsLacking,
     Refused,
 )
+from pyvcs.objects.arguments import FilePath, path_bytes
 from pyvcs.operations.checkout import check_out_clone
 from pyvcs.operations.gc import collect
 from pyvcs.operations.heads import update_refs

@@ -16,7 +16,7 @@ from collections.abc import Collection, Iterable
 from contextlib import suppress
 from dataclasses import replace
 
-from pyvcs.objects.errors import (
+from pyvcs.errors import (
     Corrupt,
     InvalidObject,
     NotFound,
@@ -70,7 +70,8 @@ def exchange_with_folder(
     try:
         pushed = visit.write(repack=options.repack) if options.push else FetchResult()
     except OSError as error:
-        why = f"cannot be written: {error.strerror}; what it had was received; `--pull` only reads"
+        hint = "`push=False` only reads"
+        why = f"cannot be written: {error.strerror}; what it had was received; {hint}"
         raise OSError(error.errno, why, str(folder.root)) from error
     told = visit.told()
     return (

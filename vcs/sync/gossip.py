@@ -21,7 +21,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import Protocol
 
-from pyvcs.objects.errors import PyvcsError
+from pyvcs.errors import PyvcsError
 from pyvcs.operations.remotes import remotes
 from pyvcs.replica import Replica
 from pyvcs.sync.peers.address_pattern import AddressPattern

@@ -7,9 +7,9 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 from tempfile import TemporaryDirectory
 
+from pyvcs.errors import Corrupt, ObjectMissing, PyvcsError
 from pyvcs.objects.codec import oid_of
 from pyvcs.objects.commit import Commit
-from pyvcs.objects.errors import Corrupt, ObjectMissing, PyvcsError
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import (

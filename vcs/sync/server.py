@@ -11,8 +11,8 @@ from contextlib import nullcontext, suppress
 from functools import cached_property
 from threading import Lock
 
+from pyvcs.errors import ConnectionLost, ObjectsLacking, PyvcsError, Refused
 from pyvcs.objects.backends.memory import MemoryBackend
-from pyvcs.objects.errors import ConnectionLost, ObjectsLacking, PyvcsError, Refused
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BLOCK, MAX_BLOCK_BYTES
 from pyvcs.objects.store.object_store import ObjectStore
@@ -62,7 +62,7 @@ _LARGE_BLOCK = Lock()
 """Held while a large block is decompressed: a few bytes can become 64 MiB in each thread."""
 
 _NO_HAVES = Haves((), complete=True)
-_ONLY_PULL = "`pyvcs sync --pull` only receives"
+_ONLY_PULL = "`sync(push=False)` only receives"
 
 
 class _Request:

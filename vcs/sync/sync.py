@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from pyvcs.objects.errors import NotARepository, Usage
+from pyvcs.errors import NotARepository, Usage
 from pyvcs.operations.checkout import UP_TO_DATE, update_worktree
 from pyvcs.operations.heads import reachable_heads
 from pyvcs.operations.remotes import address_of, note_met, remote_name

@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from enum import Enum
 from operator import attrgetter
 
+from pyvcs.errors import ChangedWhileRead
 from pyvcs.objects.codec import BlobHash, encode, oid_of
-from pyvcs.objects.errors import ChangedWhileRead
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter

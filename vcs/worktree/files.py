@@ -14,8 +14,8 @@ from operator import attrgetter
 from shutil import rmtree
 from typing import NamedTuple
 
+from pyvcs.errors import ChangedWhileRead, PathUnknown
 from pyvcs.objects.backends.directory import read_exactly
-from pyvcs.objects.errors import ChangedWhileRead, PathUnknown
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.tree import is_own_folder
 from pyvcs.state.location import FOLDER

@@ -11,7 +11,7 @@ import os
 import stat
 from contextlib import suppress
 
-from pyvcs.objects.errors import WouldOverwrite
+from pyvcs.errors import WouldOverwrite
 from pyvcs.worktree.path_text import in_quotes
 
 HAS_DIR_FD = {os.open, os.mkdir, os.symlink, os.stat, os.unlink, os.rename} <= os.supports_dir_fd

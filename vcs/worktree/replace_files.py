@@ -16,9 +16,9 @@ from contextlib import suppress
 from stat import S_ISDIR
 from typing import NamedTuple, Self, TypeAlias
 
+from pyvcs.errors import ChangedWhileRead, WouldOverwrite
 from pyvcs.merge.tree.side import MAX_MERGE_BYTES
 from pyvcs.objects.backends.directory import write_all
-from pyvcs.objects.errors import ChangedWhileRead, WouldOverwrite
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft

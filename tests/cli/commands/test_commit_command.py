@@ -11,8 +11,8 @@ from terminal import Terminal
 
 from pyvcs.cli.commit_message import without_comments
 from pyvcs.cli.parser.dates import parse_time
+from pyvcs.errors import Usage
 from pyvcs.objects.commit import Timestamp
-from pyvcs.objects.errors import Usage
 
 NOW = Timestamp(1_700_000_000, 60)
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
+from pyvcs.errors import NotJson
 from pyvcs.merge.documents.duplicate_keys import numbered
 from pyvcs.merge.documents.json_text import escape_json, unescape_json
 from pyvcs.merge.driver import merge_file
-from pyvcs.merge.json.value import NotJson
 from pyvcs.merge.merged_file import MergedFile
 
 RUN = b'{"lr": NaN, "best": -Infinity, "epochs": 3, "seed": 1}'

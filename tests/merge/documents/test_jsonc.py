@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
+from pyvcs.errors import NotJson
 from pyvcs.merge.documents.json_text import parse_jsonc
 from pyvcs.merge.documents.merge_document import merge_json_text
 from pyvcs.merge.driver import merge_file
-from pyvcs.merge.json.value import NotJson
 from pyvcs.merge.text.conflict_markers import Labels
 
 LABELS = Labels("base", "ours", "theirs")

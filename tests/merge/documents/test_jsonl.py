@@ -12,10 +12,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 from people import commit, files_in, new_repository
 
+from pyvcs.errors import NotJson
 from pyvcs.merge.documents.merge_document import merge_json_text
 from pyvcs.merge.driver import merge_file
 from pyvcs.merge.json.merge_json import merge_json
-from pyvcs.merge.json.value import NotJson
 from pyvcs.merge.json.value_rules import FileRules, PointerPattern, ValueRule
 from pyvcs.merge.text.conflict_markers import Labels
 from pyvcs.operations.resolve import resolve

@@ -8,11 +8,11 @@ from contextlib import suppress
 import pytest
 from counted_work import at_most_steps, counted_calls
 
-from pyvcs.merge.documents.node import CannotWrite
+from pyvcs.errors import CannotWrite, InvalidRules, OverLimit
 from pyvcs.merge.documents.read_document import document_with, read_document
 from pyvcs.merge.driver import merge_file
-from pyvcs.merge.json.value import MAX_DEPTH, OverLimit
-from pyvcs.merge.json.value_rules import InvalidRules, PointerPattern
+from pyvcs.merge.json.value import MAX_DEPTH
+from pyvcs.merge.json.value_rules import PointerPattern
 from pyvcs.merge.merged_file import MergedFile
 from pyvcs.merge.rules.rules_file import read_rules
 

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import pytest
 
+from pyvcs.errors import NotJson
 from pyvcs.merge.documents.document import replace_value
 from pyvcs.merge.documents.json_text import JSON
 from pyvcs.merge.documents.merge_document import merge_json_text
-from pyvcs.merge.json.value import Json, NotJson, parse_json
+from pyvcs.merge.json.value import Json, parse_json
 
 
 def merged(base: bytes | None, ours: bytes, theirs: bytes) -> bytes:

@@ -8,7 +8,8 @@ from typing import Any
 
 import pytest
 
-from pyvcs.merge.json.json_patch import Operation, PatchError, patch_json, patched
+from pyvcs.errors import PatchError
+from pyvcs.merge.json.json_patch import Operation, patch_json, patched
 from pyvcs.merge.json.pointer import resolve_pointer, set_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 

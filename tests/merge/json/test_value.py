@@ -6,13 +6,13 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from pyvcs.errors import NotJson
 from pyvcs.merge.json.equality import ValueKeys, canonical_text, equal_values, identical_values
 from pyvcs.merge.json.value import (
     ABSENT,
     MAX_BYTES,
     MAX_DEPTH,
     Json,
-    NotJson,
     Number,
     decimal,
     dump_json,

@@ -8,11 +8,12 @@ import re
 import pytest
 from format_pages import format_example, format_page
 
+from pyvcs.errors import InvalidRules
 from pyvcs.merge.driver import merge_file
 from pyvcs.merge.json.merge_json import merge_json
 from pyvcs.merge.json.mergers import MERGERS
 from pyvcs.merge.json.value import Json
-from pyvcs.merge.json.value_rules import FileRules, InvalidRules, PointerPattern, ValueRule
+from pyvcs.merge.json.value_rules import FileRules, PointerPattern, ValueRule
 from pyvcs.merge.merged_file import MergedFile
 from pyvcs.merge.rules.rules import Rules, rules_for_path
 from pyvcs.merge.rules.rules_file import read_rules

@@ -18,10 +18,10 @@ from obstore.store import MemoryStore
 from storage_server import KEYS, Request, StorageServer, lose_next_reply, serving_storage
 from storage_services import needs_service, new_prefix
 
+from pyvcs.errors import ConnectionLost, NotFound, ObjectMissing, PyvcsError, Refused, Usage
 from pyvcs.objects.backends.object_storage import ObjectStorage
 from pyvcs.objects.backends.open_storage import open_storage
 from pyvcs.objects.backends.probe_storage import probe_storage
-from pyvcs.objects.errors import ConnectionLost, NotFound, ObjectMissing, PyvcsError, Refused, Usage
 
 
 @pytest.fixture(autouse=True)

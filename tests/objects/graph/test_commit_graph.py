@@ -14,10 +14,10 @@ from graphs import histories, slow_ancestors
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from pyvcs.errors import ObjectMissing
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.commit import CommitFacts
-from pyvcs.objects.errors import ObjectMissing
 from pyvcs.objects.graph.commit_graph import KEY, CommitGraph
 from pyvcs.objects.graph.commit_graph_format import LINE, header, lines_of_commit
 from pyvcs.objects.oid import Oid

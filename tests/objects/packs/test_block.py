@@ -8,9 +8,9 @@ from itertools import pairwise
 import pytest
 from packs import store_of
 
+from pyvcs.errors import Corrupt
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.codec import encode, oid_of
-from pyvcs.objects.errors import Corrupt
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import (

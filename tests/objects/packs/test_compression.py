@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pyvcs.objects.errors import Corrupt
+from pyvcs.errors import Corrupt
 from pyvcs.objects.packs.block import compressed, decompressed
 
 if sys.version_info >= (3, 14):

@@ -11,9 +11,9 @@ import pytest
 from packs import chunk_list_store, forged, index_with, read_everything, store_of
 from peak_memory import PEAK_KIB, need_peak_memory
 
+from pyvcs.errors import Corrupt, InvalidObject, ObjectMissing
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.codec import encode, oid_of
-from pyvcs.objects.errors import Corrupt, InvalidObject, ObjectMissing
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BLOCK, BLOCK_TAG, MAX_BLOCK_BYTES, compressed, decompressed
@@ -158,7 +158,7 @@ def test_a_frame_of_another_length_is_refused(length: int) -> None:
 BOMB = """
 import sys
 from pyvcs.objects.packs.block import compressed, decompressed
-from pyvcs.objects.errors import Corrupt
+from pyvcs.errors import Corrupt
 bomb = sys.stdin.buffer.read()
 before = peak_kib()
 for claimed in (0, 1, 1000, 1 << 20):

@@ -12,9 +12,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from packs import pack_of, put_all, read_everything, store_of
 
+from pyvcs.errors import Corrupt, InvalidObject
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.codec import Object, encode, kind_of, oid_of
-from pyvcs.objects.errors import Corrupt, InvalidObject
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs import pack

@@ -14,10 +14,10 @@ from hypothesis import strategies as st
 from packs import pack_bytes, put_all
 from peak_memory import PEAK_KIB, need_peak_memory
 
+from pyvcs.errors import ChangedWhileRead
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.codec import encode, oid_of
-from pyvcs.objects.errors import ChangedWhileRead
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BLOCK
 from pyvcs.objects.packs.pack import encode_chunk_list

@@ -9,12 +9,12 @@ from hypothesis import given, settings
 from object_strategies import objects
 from packs import put_all
 
+from pyvcs.errors import InvalidObject, ObjectMissing
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.clock import Clock
 from pyvcs.objects.codec import Object, encode, oid_of, references
 from pyvcs.objects.commit import Commit, Identity, Tag, Timestamp
 from pyvcs.objects.conflict import Conflict, ConflictSide
-from pyvcs.objects.errors import InvalidObject, ObjectMissing
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from pyvcs.errors import Corrupt
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.codec import encode, oid_of
-from pyvcs.objects.errors import Corrupt
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack import MAGIC, PackWriter, encode_chunk_list

@@ -7,8 +7,8 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 from packs import put_all
 
+from pyvcs.errors import InvalidObject
 from pyvcs.objects.backends.memory import MemoryBackend
-from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft

@@ -10,11 +10,11 @@ from hypothesis import strategies as st
 from object_strategies import commits, objects
 from replicas import Team
 
+from pyvcs.errors import InvalidObject
 from pyvcs.objects import codec
 from pyvcs.objects.clock import Clock
 from pyvcs.objects.codec import links
 from pyvcs.objects.commit import Commit, CommitFacts, Identity, Timestamp
-from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import tree_and_conflicts, tree_entries

@@ -9,9 +9,9 @@ import json
 from copy import deepcopy
 from typing import Any
 
+from pyvcs.errors import PathUnknown
 from pyvcs.live.document import Document
 from pyvcs.merge.json.json_diff import compare_json
-from pyvcs.objects.errors import PathUnknown
 from pyvcs.objects.oid import Oid
 from pyvcs.repository import Repository
 from simulation.checks.history import ancestors, check_new_commits

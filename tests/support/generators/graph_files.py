@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 from hashlib import sha256
 
+from pyvcs.errors import ObjectMissing
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.clock import MAX_MILLISECONDS
 from pyvcs.objects.commit import CommitFacts
-from pyvcs.objects.errors import ObjectMissing
 from pyvcs.objects.graph.commit_graph import KEY, CommitGraph
 from pyvcs.objects.oid import Oid
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import sys
 
+from pyvcs.errors import ConnectionLost, StaleRefs
 from pyvcs.objects.commit import Identity
-from pyvcs.objects.errors import ConnectionLost, StaleRefs
 from pyvcs.operations.fsck import check
 from pyvcs.repository import Repository
 

@@ -20,8 +20,8 @@ from typing import Self
 from drawn_edits import make_edit
 from lossy_link import LOOPBACK
 
+from pyvcs.errors import ConnectionLost, PyvcsError
 from pyvcs.objects.backends.directory import write_all
-from pyvcs.objects.errors import ConnectionLost, PyvcsError
 from pyvcs.repository import Repository
 from pyvcs.sync.client import Client
 from pyvcs.sync.report import SyncOptions

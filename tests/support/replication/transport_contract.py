@@ -15,7 +15,7 @@ import pytest
 from people import commit, files_in, new_repository
 from replicas import assert_whole
 
-from pyvcs.objects.errors import Refused
+from pyvcs.errors import Refused
 from pyvcs.operations.branch import create_branch, delete_branch
 from pyvcs.repository import Repository
 

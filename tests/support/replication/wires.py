@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Self
 
-from pyvcs.objects.errors import ConnectionLost
+from pyvcs.errors import ConnectionLost
 from pyvcs.replica import Replica
 from pyvcs.sync.client import Client
 from pyvcs.sync.report import SyncOptions

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 import click
 
 from pyvcs.cli.root import root
-from pyvcs.objects.errors import Usage
+from pyvcs.errors import Usage
 
 _BETWEEN_COMMANDS = {"&&", "||", "|", ";", "&"}
 _BEFORE_A_FILE = {">", ">>", "<"}

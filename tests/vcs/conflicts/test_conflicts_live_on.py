@@ -13,9 +13,8 @@ from people import ADA, commit, files_in, merged_branches, new_repository, root_
 
 from pyvcs.conflicts.open_conflict import open_conflicts
 from pyvcs.conflicts.origins import origin
-from pyvcs.merge.result import MergeFailed
+from pyvcs.errors import MergeFailed, NotFound, Refused
 from pyvcs.merge.tree import merge_contents
-from pyvcs.objects.errors import NotFound, Refused
 from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.resolve import resolve
 from pyvcs.repository import Repository

@@ -9,7 +9,7 @@ import pytest
 from people import commit, files_in, new_repository, write
 
 from pyvcs.conflicts.open_conflict import open_conflicts
-from pyvcs.objects.errors import Refused
+from pyvcs.errors import Refused
 from pyvcs.operations.resolve import resolve
 from pyvcs.repository import Repository
 

@@ -11,8 +11,8 @@ from people import Files, commit, files_in, merged_branches, write
 from terminal import Terminal
 
 from pyvcs.conflicts.open_conflict import SideName, open_conflicts
+from pyvcs.errors import Refused
 from pyvcs.merge.tree.path_conflicts import shown_paths
-from pyvcs.objects.errors import Refused
 from pyvcs.operations.resolve import resolve
 from pyvcs.operations.undo import undo
 from pyvcs.repository import Repository

@@ -11,7 +11,7 @@ import pytest
 from people import ADA, commit, files_in, merged_branches, new_repository, root_of, write
 
 from pyvcs.conflicts.open_conflict import SideName, open_conflicts
-from pyvcs.objects.errors import NotFound, Refused, Usage
+from pyvcs.errors import NotFound, Refused, Usage
 from pyvcs.operations.files import restore
 from pyvcs.operations.resolve import resolve
 from pyvcs.repository import Repository

@@ -9,10 +9,10 @@ from typing import Any
 import pytest
 from people import ADA, commit, new_repository, write
 
+from pyvcs.errors import InvalidObject, NotFound, Usage
 from pyvcs.live.document_version import DocumentReader
 from pyvcs.merge.json.value import Json
 from pyvcs.objects.commit import Identity
-from pyvcs.objects.errors import InvalidObject, NotFound, Usage
 from pyvcs.repository import Repository
 from pyvcs.server.documents import Documents
 from pyvcs.server.edit_together import EditRequest, edit_together

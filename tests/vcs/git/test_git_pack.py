@@ -10,10 +10,10 @@ from tempfile import TemporaryFile
 import pytest
 from git_histories import GitHistory
 
+from pyvcs.errors import InvalidObject
 from pyvcs.git.git_pack import PackStream
 from pyvcs.git.import_history import import_git
 from pyvcs.git.run_git import GitRepository
-from pyvcs.objects.errors import InvalidObject
 from pyvcs.objects.tree import MAX_DEPTH
 from pyvcs.repository import Repository
 

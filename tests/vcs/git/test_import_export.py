@@ -16,12 +16,12 @@ from replicas import assert_whole
 from terminal import Terminal
 
 from pyvcs.cli import exit_codes
+from pyvcs.errors import InvalidObject, NotARepository, NotFound, Refused
 from pyvcs.git.export_history import export_git
 from pyvcs.git.import_history import Imported, import_git
 from pyvcs.git.mirror import fetched
 from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.commit import Identity
-from pyvcs.objects.errors import InvalidObject, NotARepository, NotFound, Refused
 from pyvcs.objects.tree import MAX_DEPTH
 from pyvcs.operations.branch import create_branch
 from pyvcs.queries.git_ids import known_commits

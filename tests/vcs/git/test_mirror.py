@@ -9,10 +9,10 @@ import pytest
 from git_histories import GitHistory
 from people import ADA
 
+from pyvcs.errors import Refused, Usage
 from pyvcs.git.export_history import export_git
 from pyvcs.git.import_history import import_git
 from pyvcs.git.mirror import fetched, mirror_of, pushed
-from pyvcs.objects.errors import Refused, Usage
 from pyvcs.repository import Repository
 
 

@@ -10,10 +10,10 @@ import pytest
 from git_histories import ENVIRON, GitHistory
 from terminal import Terminal
 
+from pyvcs.errors import Refused
 from pyvcs.git.replay_history import Replays, replay_git
 from pyvcs.git.replay_merge import Replayed, Verdict, checked_version
 from pyvcs.git.run_git import GitRepository
-from pyvcs.objects.errors import Refused
 
 Files = Mapping[str, bytes | None]
 

@@ -16,10 +16,10 @@ from house import ROOT
 from people import ADA, new_repository, root_of
 from waiting import wait_until
 
+from pyvcs.errors import InvalidObject, NotFound, PathUnknown, Usage
 from pyvcs.live.document import DictDocument
 from pyvcs.merge import ABSENT, Operation
 from pyvcs.objects.commit import Identity
-from pyvcs.objects.errors import InvalidObject, NotFound, PathUnknown, Usage
 from pyvcs.repository import Repository
 
 Changes: TypeAlias = tuple[Operation, ...]

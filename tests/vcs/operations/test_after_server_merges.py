@@ -11,8 +11,8 @@ import pytest
 from people import commit, new_repository
 from terminal import Terminal
 
+from pyvcs.errors import Refused
 from pyvcs.merge.server_merge import server_merge
-from pyvcs.objects.errors import Refused
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
 from pyvcs.operations.commit import amendable

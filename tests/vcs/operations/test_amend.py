@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 from people import commit, files_in, new_repository, write
 
+from pyvcs.errors import NothingToCommit, Refused
 from pyvcs.objects.commit import Identity, Timestamp
-from pyvcs.objects.errors import NothingToCommit, Refused
 from pyvcs.operations.commit import commit_worktree
 from pyvcs.repository import Repository
 

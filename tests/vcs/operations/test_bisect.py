@@ -12,8 +12,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 from twins import START, Twins, store_commit
 
+from pyvcs.errors import Corrupt, Refused, UnsupportedFormat
 from pyvcs.history.bisection import ancestor_counts, choose
-from pyvcs.objects.errors import Corrupt, Refused, UnsupportedFormat
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.bisect import (
     Progress,

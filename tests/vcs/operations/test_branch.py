@@ -9,7 +9,7 @@ from people import commit, new_repository, write
 from replicas import Team, assert_whole, settle
 from terminal import Terminal
 
-from pyvcs.objects.errors import Refused, RevisionUnknown, Usage
+from pyvcs.errors import Refused, RevisionUnknown, Usage
 from pyvcs.operations.branch import create_branch, delete_branch
 
 

@@ -8,8 +8,8 @@ import pytest
 from people import commit, files_in, new_repository, write
 
 from pyvcs.conflicts.open_conflict import Answer
+from pyvcs.errors import NothingToCommit, Usage, WouldOverwrite
 from pyvcs.objects.commit import Identity, Timestamp
-from pyvcs.objects.errors import NothingToCommit, Usage, WouldOverwrite
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.cherry_pick import Picked, cherry_pick, revert
 from pyvcs.operations.resolve import resolve

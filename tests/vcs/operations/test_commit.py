@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from people import ADA, commit, files_in, new_repository, root_of, write
 
-from pyvcs.objects.errors import IdentityUnknown, NothingToCommit, PathUnknown
+from pyvcs.errors import IdentityUnknown, NothingToCommit, PathUnknown
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import files_of
 from pyvcs.repository import Repository

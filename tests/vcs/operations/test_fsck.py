@@ -10,10 +10,10 @@ import pytest
 from people import commit, new_repository
 from replicas import Team, pull_from
 
+from pyvcs.errors import PyvcsError
 from pyvcs.merge.canonical import ENGINE
 from pyvcs.objects.backends.base import overwrite
 from pyvcs.objects.backends.memory import MemoryBackend
-from pyvcs.objects.errors import PyvcsError
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.operations.fsck import check

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from people import ADA, commit, new_repository
 
-from pyvcs.objects.errors import ObjectMissing
+from pyvcs.errors import ObjectMissing
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.operations.branch import delete_branch

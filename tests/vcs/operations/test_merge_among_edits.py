@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from people import commit, files_in, new_repository, write
 
-from pyvcs.objects.errors import WouldOverwrite
+from pyvcs.errors import WouldOverwrite
 from pyvcs.operations.merge import MergeKind
 from pyvcs.repository import Repository
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from people import ADA, commit, files_in, new_repository, write
 
-from pyvcs.objects.errors import PathUnknown, PyvcsError, Refused, Usage, WouldOverwrite
+from pyvcs.errors import PathUnknown, PyvcsError, Refused, Usage, WouldOverwrite
 from pyvcs.operations.files import move
 
 

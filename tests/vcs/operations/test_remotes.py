@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from people import new_repository
 
-from pyvcs.objects.errors import NotARepository
+from pyvcs.errors import NotARepository
 from pyvcs.operations.remotes import add_remote, address_of, open_remote
 
 

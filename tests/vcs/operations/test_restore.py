@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from people import commit, files_in, new_repository, write
 
-from pyvcs.objects.errors import PathUnknown
+from pyvcs.errors import PathUnknown
 from pyvcs.operations.files import restore
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from people import commit, files_in, new_repository, write
 
-from pyvcs.objects.errors import PathUnknown, Refused, WouldOverwrite
+from pyvcs.errors import PathUnknown, Refused, WouldOverwrite
 from pyvcs.operations.files import remove, restore
 
 

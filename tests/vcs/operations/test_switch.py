@@ -10,7 +10,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from people import commit, files_in, new_repository, write
 
-from pyvcs.objects.errors import Refused, RevisionUnknown, WouldOverwrite
+from pyvcs.errors import Refused, RevisionUnknown, WouldOverwrite
 from pyvcs.operations.branch import switch
 from pyvcs.repository import Repository
 
@@ -117,7 +117,7 @@ def test_switch_without_a_name_that_exists_says_how_to_make_it(tmp_path: Path) -
     repository = two_branches(tmp_path, {"a": "1"}, {"a": "2"})
     with pytest.raises(RevisionUnknown, match="no branch 'nowhere'") as caught:
         repository.switch("nowhere")
-    assert "--create" in caught.value.hint
+    assert "create=True" in caught.value.hint
     with pytest.raises(Refused):
         repository.switch("topic", create=True)
 

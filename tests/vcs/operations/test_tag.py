@@ -10,7 +10,7 @@ from people import commit, new_repository
 from replicas import Team, assert_whole, settle
 from terminal import Terminal
 
-from pyvcs.objects.errors import Ambiguous, Refused, RevisionUnknown, Usage
+from pyvcs.errors import Ambiguous, Refused, RevisionUnknown, Usage
 
 
 def clashing(team: Team) -> None:

@@ -9,7 +9,7 @@ from people import commit, files_in, new_repository, write
 from replicas import Team, assert_whole, pull_from, settle, tips
 from terminal import Terminal
 
-from pyvcs.objects.errors import NotFound, Refused, WouldOverwrite
+from pyvcs.errors import NotFound, Refused, WouldOverwrite
 from pyvcs.operations.branch import delete_branch
 from pyvcs.operations.files import restore
 from pyvcs.operations.gc import collect

@@ -9,8 +9,8 @@ import pytest
 from people import new_repository, write
 from terminal import Terminal
 
+from pyvcs.errors import Ambiguous, RevisionUnknown
 from pyvcs.objects.codec import encode, oid_of
-from pyvcs.objects.errors import Ambiguous, RevisionUnknown
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.repository import Repository

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from people import ADA, commit, files_in, new_repository
 
-from pyvcs.objects.errors import Corrupt, NotFound, Refused
+from pyvcs.errors import Corrupt, NotFound, Refused
 from pyvcs.operations.fsck import check
 from pyvcs.operations.gc import collect
 from pyvcs.refs.ref_codec import add_checksum, encode_refs, remove_checksum
@@ -170,7 +170,7 @@ def test_a_log_that_was_cut_is_told_and_nothing_moves(tmp_path: Path) -> None:
     ):
         with pytest.raises(Corrupt, match="`operations`") as caught:
             act()
-        assert "fsck --repair" in caught.value.hint
+        assert "`repair()`" in caught.value.hint
     assert repository.tip() == first
 
 
@@ -206,4 +206,4 @@ def test_a_line_that_is_damaged_is_told(tmp_path: Path, wrong: dict[str, Any] | 
     ):
         with pytest.raises(Corrupt, match="operations") as caught:
             act()
-        assert "fsck --repair" in caught.value.hint
+        assert "`repair()`" in caught.value.hint

@@ -8,8 +8,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from pyvcs.errors import Corrupt, StaleRefs, UnsupportedFormat, Usage
 from pyvcs.objects.backends.memory import MemoryBackend
-from pyvcs.objects.errors import Corrupt, StaleRefs, UnsupportedFormat, Usage
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import MAX_DELETED, Position, Ref, Refs, check_ref_name
 from pyvcs.refs.ref_codec import add_checksum, decode_refs, encode_refs, remove_checksum

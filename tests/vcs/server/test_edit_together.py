@@ -9,9 +9,9 @@ from typing import Any
 import pytest
 from people import ADA
 
+from pyvcs.errors import InvalidObject, PyvcsError
 from pyvcs.live.document_version import DocumentReader
 from pyvcs.merge.json.value import Json
-from pyvcs.objects.errors import InvalidObject, PyvcsError
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import apply_changes

@@ -15,7 +15,7 @@ from people import ADA, new_repository, root_of
 from servers import Server, new_token
 from waiting import wait_until
 
-from pyvcs.objects.errors import NothingToCommit
+from pyvcs.errors import NothingToCommit
 from pyvcs.repository import Repository
 
 pytestmark = needs_chromium

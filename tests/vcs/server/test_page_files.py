@@ -10,7 +10,7 @@ import pytest
 from people import ADA, new_repository, root_of
 from servers import Server
 
-from pyvcs.objects.errors import Usage
+from pyvcs.errors import Usage
 from pyvcs.server.page_files import PageFiles
 
 

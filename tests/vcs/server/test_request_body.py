@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from pyvcs.objects.errors import Refused
+from pyvcs.errors import Refused
 from pyvcs.server.limits import Limits
 from pyvcs.server.request_body import Bodies
 

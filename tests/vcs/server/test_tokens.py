@@ -3,8 +3,8 @@ from __future__ import annotations
 import pytest
 from format_pages import format_example
 
+from pyvcs.errors import Corrupt, NotFound, Refused, UnsupportedFormat, Usage
 from pyvcs.objects.backends.memory import MemoryBackend
-from pyvcs.objects.errors import Corrupt, NotFound, Refused, UnsupportedFormat, Usage
 from pyvcs.server.limits import RateLimit
 from pyvcs.server.tokens import TokenStore
 from pyvcs.state.location import TOKENS_KEY

@@ -12,8 +12,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from pyvcs.errors import IdentityUnknown, InvalidConfig, NotFound, Usage
 from pyvcs.objects.commit import Identity
-from pyvcs.objects.errors import IdentityUnknown, InvalidConfig, NotFound, Usage
 from pyvcs.state.config import Config, identity, user_path
 
 
@@ -182,7 +182,7 @@ def test_the_environment_comes_before_the_settings(tmp_path: Path) -> None:
 def test_nobody_known_is_an_error_that_says_what_to_run(tmp_path: Path) -> None:
     with pytest.raises(IdentityUnknown) as caught:
         identity(config_in(tmp_path), no_git(tmp_path))
-    assert "pyvcs config --global user.name" in caught.value.hint
+    assert "user.name" in caught.value.hint
     assert "user.email" in caught.value.hint
 
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from people import commit, new_repository
 
-from pyvcs.objects.errors import NotARepository
+from pyvcs.errors import NotARepository
 from pyvcs.repository import Repository
 from pyvcs.state.location import RepositoryLocation
 from pyvcs.sync.transports.folder import Folder

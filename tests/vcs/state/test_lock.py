@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs.objects.errors import Locked
+from pyvcs.errors import Locked
 from pyvcs.state.lock import LOCK_FILE, lock
 
 COUNTER = """

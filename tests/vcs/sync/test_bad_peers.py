@@ -14,10 +14,11 @@ from packs import put_all
 from peak_memory import PEAK_KIB, need_peak_memory
 from replicas import START_MS, Team
 
-from pyvcs.objects import codec, errors
+from pyvcs import errors
+from pyvcs.errors import PyvcsError
+from pyvcs.objects import codec
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.commit import Commit
-from pyvcs.objects.errors import PyvcsError
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BLOCK, BLOCK_TAG, compressed, encode_block

@@ -13,7 +13,7 @@ from storage_server import KEYS, StorageServer, serving_storage
 from waiting import wait_until
 
 from pyvcs.cli.main import run
-from pyvcs.objects.errors import Corrupt
+from pyvcs.errors import Corrupt
 from pyvcs.operations.gc import collect
 from pyvcs.repository import Repository
 from pyvcs.sync.transports.bucket_index import decode_index

@@ -16,7 +16,7 @@ from storage_server import KEYS, StorageServer, serving_storage
 
 import pyvcs
 from pyvcs.cli.main import run
-from pyvcs.objects.errors import NotARepository, PyvcsError, Refused
+from pyvcs.errors import NotARepository, PyvcsError, Refused
 from pyvcs.server.tokens import TokenStore
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS
 

@@ -17,7 +17,7 @@ from storage_services import needs_service, new_prefix
 from transport_contract import Exchange, ExchangeContract
 
 from pyvcs.cli.main import run
-from pyvcs.objects.errors import Corrupt, NotARepository, ObjectMissing, Refused
+from pyvcs.errors import Corrupt, NotARepository, ObjectMissing, Refused
 from pyvcs.operations.branch import delete_branch
 from pyvcs.operations.remotes import add_remote
 from pyvcs.repository import Repository

@@ -15,7 +15,7 @@ from replicas import assert_whole
 from terminal import Terminal
 from transport_contract import Exchange, ExchangeContract
 
-from pyvcs.objects.errors import (
+from pyvcs.errors import (
     Corrupt,
     NotFound,
     PyvcsError,

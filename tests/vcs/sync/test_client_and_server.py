@@ -10,8 +10,8 @@ from people import ADA
 from replicas import Team, assert_whole
 from wires import Wire, run_session
 
+from pyvcs.errors import ConnectionLost
 from pyvcs.objects.backends.memory import MemoryBackend
-from pyvcs.objects.errors import ConnectionLost
 from pyvcs.objects.packs.block import BLOCK_BYTES
 from pyvcs.operations.branch import create_branch
 from pyvcs.operations.gc import collect

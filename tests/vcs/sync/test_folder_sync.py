@@ -12,7 +12,7 @@ from people import commit, new_repository, write
 from replicas import assert_whole
 from transport_contract import Exchange, ExchangeContract
 
-from pyvcs.objects.errors import Corrupt, NotARepository, Refused, UnsupportedFormat, Usage
+from pyvcs.errors import Corrupt, NotARepository, Refused, UnsupportedFormat, Usage
 from pyvcs.objects.store.pack_list import MANY_PACKS
 from pyvcs.operations.branch import create_branch
 from pyvcs.operations.commit import commit_worktree
@@ -350,7 +350,7 @@ def test_a_folder_is_made_once_in_an_empty_place(tmp_path: Path) -> None:
     (tmp_path / "empty").mkdir()
     with pytest.raises(NotARepository) as met:
         repository.sync(tmp_path / "empty")
-    assert "`pyvcs init --folder PATH`" in met.value.hint
+    assert "`init_folder(PATH)`" in met.value.hint
 
 
 def test_edits_are_carried_and_a_branch_is_found(tmp_path: Path, stick: Path) -> None:

@@ -18,7 +18,7 @@ from terminal import Terminal
 from waiting import wait_until
 from wires import Wire
 
-from pyvcs.objects.errors import InvalidConfig, Refused, Usage
+from pyvcs.errors import InvalidConfig, Refused, Usage
 from pyvcs.replica import Replica
 from pyvcs.repository import Repository
 from pyvcs.sync.client import Client

@@ -8,8 +8,8 @@ import pytest
 from liars import lacks_a_file, packed, points_to, two_replicas, with_entry, with_tree
 from packs import put_all
 
+from pyvcs.errors import Corrupt, InvalidObject, PyvcsError
 from pyvcs.objects import codec
-from pyvcs.objects.errors import Corrupt, InvalidObject, PyvcsError
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack import encode_chunk_list

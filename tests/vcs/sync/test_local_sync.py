@@ -14,9 +14,9 @@ from people import ADA, commit, new_repository
 from replicas import START_MS, assert_whole
 from wires import run_session
 
+from pyvcs.errors import ObjectsLacking, PyvcsError
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.clock import ReplicaId
-from pyvcs.objects.errors import ObjectsLacking, PyvcsError
 from pyvcs.operations.branch import create_branch, delete_branch
 from pyvcs.operations.gc import collect
 from pyvcs.refs.ref import Position, Refs

@@ -13,8 +13,8 @@ from liars import lacks_a_file, two_replicas
 from people import ADA, commit, new_repository
 from replicas import Team, assert_whole
 
+from pyvcs.errors import Corrupt, InvalidObject
 from pyvcs.objects.backends.directory import DirectoryBackend
-from pyvcs.objects.errors import Corrupt, InvalidObject
 from pyvcs.objects.graph import commit_graph_format
 from pyvcs.objects.graph.commit_graph import KEY
 from pyvcs.operations.branch import create_branch

@@ -14,8 +14,8 @@ from storage_server import KEYS, serving_storage
 from terminal import Terminal
 from wires import Wire
 
+from pyvcs.errors import Corrupt
 from pyvcs.objects.codec import encode, oid_of
-from pyvcs.objects.errors import Corrupt
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack import PackWriter
 from pyvcs.objects.store.pack_list import pack_key

@@ -11,7 +11,7 @@ import pytest
 from people import commit, new_repository, root_of
 from terminal import Terminal
 
-from pyvcs.objects.errors import Corrupt, NotARepository, PyvcsError
+from pyvcs.errors import Corrupt, NotARepository, PyvcsError
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import create_branch, switch
 from pyvcs.operations.fsck import check
@@ -68,7 +68,7 @@ def test_lost_refs_come_back_from_the_log(work: Path) -> None:
     (work / ".pyvcs" / "refs").unlink()
     with pytest.raises(Corrupt) as caught:
         reopened(work).tip()
-    assert "fsck --repair" in caught.value.hint
+    assert "`repair()`" in caught.value.hint
     repair(reopened(work)._replica)
     assert reopened(work)._replica.refs.tips == tips
 
@@ -115,7 +115,7 @@ def test_a_repository_without_its_format_is_not_overwritten(work: Path) -> None:
         Replica.init(os.fspath(work))
     with pytest.raises(Corrupt) as caught:
         reopened(work)
-    assert "fsck --repair" in caught.value.hint
+    assert "`repair()`" in caught.value.hint
     assert Repository.open(os.fspath(work), repair_format=True).tip() == tip
 
 
@@ -129,7 +129,7 @@ def test_a_damaged_pack_hides_only_what_it_holds(work: Path) -> None:
     assert repository.read("main", "a") == b"2"
     with pytest.raises(PyvcsError) as caught:
         repository.read("side", "side/b")
-    assert "fsck --repair" in caught.value.hint
+    assert "`repair()`" in caught.value.hint
     assert {"pack", "lost"} <= {problem.kind for problem in check(repository._replica).problems}
     repair(repository._replica)
     assert check(repository._replica).is_clean

@@ -11,9 +11,9 @@ import pytest
 from people import ADA, commit, files_in, new_repository, root_of, write
 from replicas import START_MS, Team, assert_whole, pull_from
 
+from pyvcs.errors import InvalidObject, NotARepository, Refused
 from pyvcs.objects import codec
 from pyvcs.objects.backends.memory import MemoryBackend
-from pyvcs.objects.errors import InvalidObject, NotARepository, Refused
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack import PackWriter

@@ -13,7 +13,7 @@ import pytest
 from people import commit, files_in, new_repository
 from replicas import assert_whole
 
-from pyvcs.objects.errors import Corrupt, NotARepository
+from pyvcs.errors import Corrupt, NotARepository
 from pyvcs.replica import Replica, quiet
 from pyvcs.repository import Repository
 from pyvcs.worktree import initial_checkout, open_folders

@@ -12,9 +12,9 @@ from people import commit, files_in, new_repository, write
 from shared_project import Project
 
 from pyvcs.conflicts.open_conflict import open_conflicts
+from pyvcs.errors import ChangedWhileRead, PyvcsError, WouldOverwrite
 from pyvcs.git.import_history import import_git
 from pyvcs.git.run_git import GitRepository
-from pyvcs.objects.errors import ChangedWhileRead, PyvcsError, WouldOverwrite
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import File
 from pyvcs.operations.checkout import change_files, replaced_files, save_files

@@ -5,10 +5,10 @@ from __future__ import annotations
 import os
 from dataclasses import replace
 
+from pyvcs.errors import Refused
 from pyvcs.git.colocated.agreed_refs import NOTHING, save_agreed
 from pyvcs.git.colocated.keep_in_step import exchange_refs
 from pyvcs.git.run_git import GitRepository
-from pyvcs.objects.errors import Refused
 from pyvcs.objects.tree import display
 from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.refs.ref_store import LOG_KEY

@@ -9,8 +9,8 @@ from collections.abc import Mapping
 from json import dumps, loads
 from typing import NamedTuple
 
+from pyvcs.errors import DECODE_ERRORS
 from pyvcs.objects.backends.base import overwrite
-from pyvcs.objects.errors import DECODE_ERRORS
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref_codec import add_checksum, remove_checksum
 from pyvcs.replica import Replica

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from pyvcs.errors import Refused
 from pyvcs.git.colocated.agreed_refs import AgreedRefs
 from pyvcs.git.export_commits import exporting
 from pyvcs.git.git_objects import Sha
 from pyvcs.git.refs_for_git import refs_for_git, remove_clashes
 from pyvcs.git.run_git import GitRepository
-from pyvcs.objects.errors import Refused
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica

@@ -11,7 +11,7 @@ from fnmatch import fnmatchcase
 from typing import Self
 from urllib.parse import urlsplit
 
-from pyvcs.objects.errors import InvalidConfig
+from pyvcs.errors import InvalidConfig
 
 _PORTS = {"http": 80, "https": 443}
 

@@ -13,9 +13,9 @@ from typing import Any
 
 from blake3 import blake3
 
+from pyvcs.errors import DECODE_ERRORS
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.clock import Clock, ReplicaId
-from pyvcs.objects.errors import DECODE_ERRORS
 from pyvcs.objects.graph.commit_graph import CommitGraph
 from pyvcs.objects.oid import Oid
 from pyvcs.sync.protocol.peer_list import Digest

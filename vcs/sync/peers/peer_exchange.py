@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import replace
 
-from pyvcs.objects.errors import NotFound
+from pyvcs.errors import NotFound
 from pyvcs.operations.remotes import check_no_secret
 from pyvcs.replica import Replica
 from pyvcs.sync.peers.peer_cache import PeerCache

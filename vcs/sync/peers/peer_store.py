@@ -8,9 +8,9 @@ from dataclasses import dataclass, replace
 from json import loads
 from typing import Any
 
+from pyvcs.errors import DECODE_ERRORS, Corrupt, InvalidObject, UnsupportedFormat
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.clock import Stamp
-from pyvcs.objects.errors import DECODE_ERRORS, Corrupt, InvalidObject, UnsupportedFormat
 from pyvcs.sync.peers.peer_cache import PEERS_KEY
 from pyvcs.sync.protocol.peer_list import MAX_NAME, Peer, Peers, check_room
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from struct import Struct
 
-from pyvcs.objects.errors import Corrupt, RemoteProtocolError
+from pyvcs.errors import Corrupt, RemoteProtocolError
 from pyvcs.objects.packs.block import compressed, decompressed
 
 _U8, _U16, _U32 = Struct("<B"), Struct("<H"), Struct("<I")

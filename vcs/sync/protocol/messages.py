@@ -11,8 +11,8 @@ from dataclasses import dataclass
 from enum import IntEnum
 from typing import TypeAlias
 
+from pyvcs.errors import RemoteProtocolError
 from pyvcs.objects.clock import ReplicaId
-from pyvcs.objects.errors import RemoteProtocolError
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.refs.branch_update import BranchUpdate
 from pyvcs.sync.protocol.blocks import SHORT_OID_BYTES, ShortOid

@@ -20,8 +20,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
+from pyvcs.errors import InvalidObject, Refused, Usage
 from pyvcs.objects.clock import ZERO, Clock, ReplicaId, Stamp, tick
-from pyvcs.objects.errors import InvalidObject, Refused, Usage
 
 MAX_PEERS = 10_000
 """The most addresses in a list, including removed ones."""

@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from pyvcs.errors import InvalidObject, RemoteProtocolError
 from pyvcs.objects.clock import Clock, ReplicaId, Stamp
-from pyvcs.objects.errors import InvalidObject, RemoteProtocolError
 from pyvcs.sync.protocol.frames import MAX_BODY, FieldReader, FieldWriter
 from pyvcs.sync.protocol.peer_list import MAX_PEERS, Digest, Peer, Peers
 

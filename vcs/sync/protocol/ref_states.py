@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import chain, islice
 
-from pyvcs.objects.errors import InvalidObject, RemoteProtocolError, Usage
+from pyvcs.errors import InvalidObject, RemoteProtocolError, Usage
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.refs.ref import MAX_DELETED, Ref, check_ref_name
 from pyvcs.sync.protocol.frames import FieldReader, FieldWriter

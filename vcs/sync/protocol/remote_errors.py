@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from pyvcs.objects import errors
-from pyvcs.objects.errors import PyvcsError, RemoteProtocolError
+from pyvcs import errors
+from pyvcs.errors import PyvcsError, RemoteProtocolError
 from pyvcs.sync.protocol.messages import Failure
 
 _KINDS: dict[str, type[PyvcsError]] = {
@@ -23,7 +23,7 @@ _KINDS: dict[str, type[PyvcsError]] = {
     )
 }
 
-_SYSTEM_HINT = "check permissions and disk space there; `pyvcs sync --pull` only reads"
+_SYSTEM_HINT = "check permissions and disk space there; `sync(push=False)` only reads"
 _HINTS = {"Corrupt": "run `pyvcs fsck` there", "NotARepository": "is the address right?"}
 """Instead of hints for commands, which would run in the wrong repository."""
 

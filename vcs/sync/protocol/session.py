@@ -41,7 +41,7 @@ from enum import Enum
 from types import MappingProxyType
 from typing import TypeAlias, TypeVar
 
-from pyvcs.objects.errors import InvalidObject, RemoteProtocolError, UnsupportedFormat
+from pyvcs.errors import InvalidObject, LocalProtocolError, RemoteProtocolError, UnsupportedFormat
 from pyvcs.sync.protocol.blocks import MAX_BLOCK
 from pyvcs.sync.protocol.frames import FrameReader, frame
 from pyvcs.sync.protocol.messages import (
@@ -157,10 +157,6 @@ REQUEST_STATES = frozenset(
         *(S.REQUEST_REFS, S.REQUEST_OBJECTS),
     }
 )
-
-
-class LocalProtocolError(ValueError):
-    """A bug on our side: the protocol does not allow this message now."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from pyvcs.errors import Corrupt, InvalidObject, ObjectsLacking
 from pyvcs.objects import codec
-from pyvcs.objects.errors import Corrupt, InvalidObject, ObjectsLacking
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack import decode_chunk_list
 from pyvcs.objects.store.store_writer import MAX_CHUNK

@@ -18,10 +18,10 @@ from contextlib import ExitStack
 from functools import lru_cache
 from typing import Any, NamedTuple, Self
 
+from pyvcs.errors import Corrupt, InvalidObject
 from pyvcs.objects import codec
 from pyvcs.objects.backends.base import BackendWriter
 from pyvcs.objects.commit import CommitFacts
-from pyvcs.objects.errors import Corrupt, InvalidObject
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import (
     BLOCK_BYTES,

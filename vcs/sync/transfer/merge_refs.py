@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
 
-from pyvcs.objects.errors import InvalidObject, Refused, Usage
+from pyvcs.errors import InvalidObject, Refused, Usage
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
@@ -102,7 +102,7 @@ def unrelated() -> Refused:
     """Return the error for two replicas that have commits, but none in common."""
     return Refused(
         "the two repositories have no commit in common",
-        hint="if they belong together anyway, repeat this with `--allow-unrelated-histories`",
+        hint="if they belong together anyway, repeat this with `allow_unrelated=True`",
     )
 
 

@@ -21,9 +21,7 @@ from functools import partial
 from types import TracebackType
 from typing import Self, TypeAlias
 
-from pyvcs.objects import codec
-from pyvcs.objects.commit import CommitFacts
-from pyvcs.objects.errors import (
+from pyvcs.errors import (
     ConnectionLost,
     Corrupt,
     InvalidObject,
@@ -31,6 +29,8 @@ from pyvcs.objects.errors import (
     PyvcsError,
     RemoteProtocolError,
 )
+from pyvcs.objects import codec
+from pyvcs.objects.commit import CommitFacts
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import StoredBlock, encode_block, open_block

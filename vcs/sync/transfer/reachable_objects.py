@@ -10,8 +10,8 @@ from collections.abc import Callable, Collection, Iterator
 from dataclasses import replace
 from typing import TypeVar
 
+from pyvcs.errors import Corrupt, NotFound, PyvcsError
 from pyvcs.objects import codec
-from pyvcs.objects.errors import Corrupt, NotFound, PyvcsError
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack import decode_chunk_list

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from pyvcs.objects.errors import Corrupt, NotFound
+from pyvcs.errors import Corrupt, NotFound
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica

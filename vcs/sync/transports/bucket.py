@@ -17,11 +17,11 @@ from typing import TypeAlias
 
 from blake3 import blake3
 
+from pyvcs.errors import Corrupt, NotARepository
 from pyvcs.objects.backends.object_storage import ObjectStorage
 from pyvcs.objects.backends.open_storage import open_storage
 from pyvcs.objects.backends.probe_storage import probe_storage
 from pyvcs.objects.clock import ReplicaId
-from pyvcs.objects.errors import Corrupt, NotARepository
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.state.parallel import in_threads
@@ -204,7 +204,7 @@ _RENEW = (
     "check the address; if it is right, delete the object `index` there, and sync from each"
     " replica: this writes it again"
 )
-_REPAIR = "`pyvcs sync --repack` from a complete repository replaces it"
+_REPAIR = "`sync(repack=True)` from a complete repository replaces it"
 
 
 def _digest(content: bytes) -> str:

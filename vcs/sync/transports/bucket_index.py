@@ -9,8 +9,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from pyvcs.errors import DECODE_ERRORS, InvalidObject
 from pyvcs.objects.clock import ReplicaId
-from pyvcs.objects.errors import DECODE_ERRORS, InvalidObject
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Refs
 from pyvcs.refs.ref_codec import decode_branches_and_tags, decode_count, encode_branches_and_tags

@@ -8,7 +8,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import BinaryIO
 
-from pyvcs.objects.errors import (
+from pyvcs.errors import (
     DECODE_ERRORS,
     Corrupt,
     InvalidObject,

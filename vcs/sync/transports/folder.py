@@ -14,9 +14,9 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from pathlib import Path
 
+from pyvcs.errors import NotARepository, UnsupportedFormat
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.clock import ReplicaId
-from pyvcs.objects.errors import NotARepository, UnsupportedFormat
 from pyvcs.objects.oid import Oid
 from pyvcs.state.location import FOLDER_MARK
 from pyvcs.sync.transports.bucket_pieces import blocks_in

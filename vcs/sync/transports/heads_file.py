@@ -9,9 +9,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from pyvcs.errors import DECODE_ERRORS, Corrupt, InvalidObject, UnsupportedFormat
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.codec import encode, oid_of
-from pyvcs.objects.errors import DECODE_ERRORS, Corrupt, InvalidObject, UnsupportedFormat
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Refs
 from pyvcs.refs.ref_codec import decode_branches_and_tags, decode_count, encode_branches_and_tags

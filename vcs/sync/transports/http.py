@@ -14,7 +14,7 @@ from urllib.parse import urlsplit
 
 import httpx
 
-from pyvcs.objects.errors import (
+from pyvcs.errors import (
     ConnectionLost,
     NotARepository,
     PyvcsError,
@@ -73,7 +73,7 @@ class HttpTransport:
             )
         return ConnectionLost(
             f"{self.address} cannot be reached: {words}",
-            hint="is the address right, and does `pyvcs serve --http` run there?",
+            hint="is the address right, and does an `HttpServer` run there?",
         )
 
     def _check(self, response: httpx.Response) -> None:

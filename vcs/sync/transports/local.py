@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 
-from pyvcs.objects.errors import ConnectionLost, PyvcsError
+from pyvcs.errors import ConnectionLost, PyvcsError
 from pyvcs.replica import Replica
 from pyvcs.sync.server import Server
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from contextlib import AbstractContextManager
 
-from pyvcs.objects.errors import InvalidConfig, Usage
+from pyvcs.errors import InvalidConfig, Usage
 from pyvcs.operations.remotes import remotes
 from pyvcs.replica import Replica
 from pyvcs.sync.peers.peer_store import PeerStore

@@ -10,8 +10,8 @@ from contextlib import suppress
 from types import TracebackType
 from typing import Self
 
+from pyvcs.errors import ConnectionLost
 from pyvcs.objects.backends.directory import write_all
-from pyvcs.objects.errors import ConnectionLost
 from pyvcs.replica import Replica
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS, Rights
 from pyvcs.sync.protocol.session import State

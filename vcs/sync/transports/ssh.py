@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Self
 
-from pyvcs.objects.errors import Usage
+from pyvcs.errors import Usage
 from pyvcs.sync.transports.pipe import PipeTransport
 
 SCHEME = "ssh://"

@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 from mirrored import merged_both_ways
 
+from pyvcs.errors import InvalidRules
 from pyvcs.merge.json.merge_json import merge_json
-from pyvcs.merge.json.value_rules import InvalidRules
 
 RULES = {"/**": {"identity": "id", "moves": True}}
 

@@ -8,11 +8,11 @@ from pathlib import Path
 import pytest
 from format_pages import format_example
 
+from pyvcs.errors import Corrupt, InvalidObject, Refused, UnsupportedFormat, Usage
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.clock import Clock, ReplicaId, Stamp
-from pyvcs.objects.errors import Corrupt, InvalidObject, Refused, UnsupportedFormat, Usage
 from pyvcs.sync.peers.peer_cache import PEERS_KEY
 from pyvcs.sync.peers.peer_store import (
     RECORDS_KEY,

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pyvcs.objects.errors import RemoteProtocolError
+from pyvcs.errors import RemoteProtocolError
 from pyvcs.objects.packs.block import compressed
 from pyvcs.sync.protocol.frames import COMPRESSED, HEAD, MAX_BODY, FrameReader, frame
 

@@ -8,8 +8,8 @@ from itertools import product
 import pytest
 from format_pages import format_example
 
+from pyvcs.errors import LocalProtocolError, RemoteProtocolError, UnsupportedFormat
 from pyvcs.objects.clock import ReplicaId
-from pyvcs.objects.errors import RemoteProtocolError, UnsupportedFormat
 from pyvcs.sync.protocol.frames import HEAD, MAX_BODY, frame
 from pyvcs.sync.protocol.messages import (
     Answer,
@@ -27,14 +27,7 @@ from pyvcs.sync.protocol.messages import (
     encode_message,
 )
 from pyvcs.sync.protocol.ref_digest import digest_of
-from pyvcs.sync.protocol.session import (
-    REQUEST_STATES,
-    TRANSITIONS,
-    LocalProtocolError,
-    Role,
-    Session,
-    State,
-)
+from pyvcs.sync.protocol.session import REQUEST_STATES, TRANSITIONS, Role, Session, State
 
 NOTHING = digest_of([], 1)
 HELLO = Hello(1, 1, ReplicaId("0a" * 16))

@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from replicas import START_MS, assert_whole
 
-from pyvcs.objects.errors import ConnectionLost, PyvcsError
+from pyvcs.errors import ConnectionLost, PyvcsError
 from pyvcs.repository import Repository
 from pyvcs.sync.protocol.messages import Failure, Report
 from pyvcs.sync.protocol.session import Role, Session, State

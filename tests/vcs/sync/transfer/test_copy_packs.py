@@ -14,9 +14,9 @@ from packs import put_all
 from people import commit, new_repository
 from replicas import assert_whole
 
+from pyvcs.errors import Corrupt, PyvcsError
 from pyvcs.objects import codec
 from pyvcs.objects.backends.memory import MemoryBackend
-from pyvcs.objects.errors import Corrupt, PyvcsError
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.packs.pack import PackWriter, encode_chunk_list
 from pyvcs.objects.store.pack_list import pack_key
@@ -189,7 +189,7 @@ def test_a_damaged_or_lying_store_is_refused_and_nothing_is_left(
 
 CLONE = """
 import os, sys
-from pyvcs.objects.errors import Corrupt
+from pyvcs.errors import Corrupt
 from pyvcs.repository import Repository
 from pyvcs.sync.transfer import copy_packs as copying
 copying.MUCH = int(sys.argv[1])

@@ -9,8 +9,8 @@ from packs import pack_bytes, pack_of, put_all
 from replicas import Team, assert_whole
 from wires import run_session
 
+from pyvcs.errors import ObjectMissing
 from pyvcs.objects.codec import Object
-from pyvcs.objects.errors import ObjectMissing
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import AFTER, BLOCK

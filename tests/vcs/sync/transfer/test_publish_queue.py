@@ -11,7 +11,7 @@ import pytest
 from people import commit, new_repository
 from replicas import Team, assert_whole, pull_from
 
-from pyvcs.objects.errors import ObjectsLacking
+from pyvcs.errors import ObjectsLacking
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica, quiet
 from pyvcs.sync.transfer.blocks_to_send import blocks_to_send

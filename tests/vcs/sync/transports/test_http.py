@@ -20,7 +20,7 @@ from servers import Server, new_token
 from terminal import Terminal
 from transport_contract import Reach, TransportContract
 
-from pyvcs.objects.errors import (
+from pyvcs.errors import (
     ConnectionLost,
     Refused,
     RemoteProtocolError,
@@ -123,7 +123,7 @@ def test_who_may_read_may_not_write(here: Repository, there: Repository, server:
     commit(here, {"b": "2"})
     with pytest.raises(Refused, match="may read this repository, but not write") as told:
         here.sync(server.url, token=token)
-    assert told.value.hint == "`pyvcs sync --pull` only receives"
+    assert told.value.hint == "`sync(push=False)` only receives"
     assert there.tip() == before
     assert here.sync(server.url, push=False, token=token).pulled.commits == 0
 

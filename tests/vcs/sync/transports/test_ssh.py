@@ -16,7 +16,7 @@ from people import commit, files_in, new_repository, root_of
 from ports import reserved_ports
 from replicas import assert_whole
 
-from pyvcs.objects.errors import ConnectionLost, NotARepository
+from pyvcs.errors import ConnectionLost, NotARepository
 from pyvcs.repository import Repository
 
 SSHD = shutil.which("sshd", path=f"{os.environ.get('PATH', '')}{os.pathsep}/usr/sbin")

@@ -8,7 +8,7 @@ import pytest
 from people import commit, files_in, new_repository, root_of
 from transport_contract import Reach, TransportContract
 
-from pyvcs.objects.errors import ConnectionLost, InvalidConfig, NotARepository, Usage
+from pyvcs.errors import ConnectionLost, InvalidConfig, NotARepository, Usage
 from pyvcs.repository import Repository
 from pyvcs.sync.transports.pipe import PipeTransport
 from pyvcs.sync.transports.ssh import SshUrl

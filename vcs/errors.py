@@ -1,7 +1,5 @@
 """The errors of pyvcs. All have `PyvcsError` as their base.
 
-::
-
     PyvcsError                     says what failed; `hint` says what to do next
     ├── NotFound                   something that you named does not exist
     │   ├── ObjectMissing          no pack contains an object with this oid
@@ -24,9 +22,15 @@
     ├── ConnectionLost             the peer closed the connection, or did not answer
     ├── GitFailed                  git failed, or is not installed
     ├── RemoteProtocolError        the peer violated the protocol
-    └── Usage                      invalid arguments
+    ├── LocalProtocolError         pyvcs was about to violate the protocol: a bug
+    ├── Usage                      invalid arguments
+    └── InvalidValue               an input of `pyvcs.merge` is invalid; also a ValueError
+        ├── NotJson                a document can't be parsed or written
+        ├── PatchError             an operation of a JSON Patch doesn't fit
+        └── InvalidRules           the merge rules are invalid
 
-Bugs in a program raise `ValueError`, `TypeError` or `AssertionError` instead.
+Bugs in a program raise `ValueError`, `TypeError` or `AssertionError` instead, and the system raises
+`OSError`. A hint names arguments of Python, never options: `cli/hints.py` translates it.
 """
 
 from __future__ import annotations
@@ -76,7 +80,7 @@ class InvalidConfig(PyvcsError):
     """A settings file can't be read."""
 
 
-REPAIR = "run `pyvcs fsck --repair`, with `--from REMOTE` if another replica may have it"
+REPAIR = "run `repair()`, with `source=REMOTE` if another replica may have it"
 
 
 class Corrupt(PyvcsError):
@@ -141,6 +145,54 @@ class RemoteProtocolError(PyvcsError):
 
 class Usage(PyvcsError):
     """Invalid arguments, or arguments that can't be used together."""
+
+
+class InvalidValue(PyvcsError, ValueError):
+    """An input of `pyvcs.merge` is invalid."""
+
+
+class NotJson(InvalidValue):
+    """The content is not JSON, or exceeds a limit; the message says why."""
+
+
+class OverLimit(NotJson):
+    """The content exceeds a limit."""
+
+
+class DuplicateKey(NotJson):
+    """An object has a key twice."""
+
+
+class InvalidDocument(NotJson):
+    """The text is not valid in its format, or contains something that can't be merged by value."""
+
+
+class CannotWrite(NotJson):
+    """The text of the versions doesn't show how to write the value, so only lines can show it."""
+
+
+class NumberTooLong(InvalidValue):
+    """The number has too many characters."""
+
+
+class PatchError(InvalidValue):
+    """An operation that is invalid, or that doesn't fit the document."""
+
+
+class InvalidRules(InvalidValue):
+    """The merge rules are invalid; the message says where and why."""
+
+
+class MarkersTooLong(InvalidValue):
+    """The markers of a text would be too long."""
+
+
+class LocalProtocolError(PyvcsError, ValueError):
+    """A bug on our side: the protocol does not allow this message now."""
+
+
+class MergeFailed(RuntimeWarning):
+    """A fault of pyvcs has made a file a conflict of the kind `unmerged`."""
 
 
 DECODE_ERRORS = (
