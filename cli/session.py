@@ -49,11 +49,11 @@ class Session:
         """Exchange changes with git if both share the working tree. If that fails, only warn."""
         if self._repository is None or self._repository._replica.git is None:
             return
-        from pyvcs.git.colocated.agreed_refs import are_in_step
+        from pyvcs.git.agreed_refs import are_in_step
 
         try:
             if not are_in_step(self._repository._replica):
-                from pyvcs.git.colocated.keep_in_step import keep_in_step
+                from pyvcs.git.colocated import keep_in_step
 
                 write_notes(keep_in_step(self._repository._replica))
         except (PyvcsError, OSError) as error:

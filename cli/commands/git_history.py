@@ -19,11 +19,10 @@ from pyvcs.cli.parser.parameters import (
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json, write_notes
 from pyvcs.errors import NotARepository, PyvcsError, Refused
-from pyvcs.git.colocated.adopt import adopt, init_in_git
+from pyvcs.git.colocated import adopt, init_in_git
 from pyvcs.git.import_history import Imported, import_git
 from pyvcs.git.mirror import fetched, opened
-from pyvcs.git.replay_history import Replays, replay_git
-from pyvcs.git.replay_merge import Replayed, Verdict
+from pyvcs.git.replay import Replayed, Replays, Verdict, replay_git
 from pyvcs.git.run_git import worktree_of
 from pyvcs.operations.checkout import check_out_clone, update_worktree
 from pyvcs.repository import Repository

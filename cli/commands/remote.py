@@ -17,8 +17,14 @@ from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write, write_json
 from pyvcs.operations.remotes import add_remote, remotes, remove_remote
 from pyvcs.state.location import is_bucket
-from pyvcs.sync.peers.peer_exchange import add_peer, commits_behind, remove_peer
-from pyvcs.sync.peers.peer_store import PeerRecord, PeerStore, record_fields
+from pyvcs.sync.peers import (
+    PeerRecord,
+    PeerStore,
+    add_peer,
+    commits_behind,
+    record_fields,
+    remove_peer,
+)
 
 
 @click.group("remote", cls=Group, invoke_without_command=True)

@@ -159,8 +159,8 @@ def _tls(certificate: str | None, key: str | None) -> Tls | None:
 
 
 def _serve_pipe(folder: str, *, read_only: bool) -> None:
+    from pyvcs.sync.protocol.messages import failure_of
     from pyvcs.sync.protocol.permissions import ALL_RIGHTS, READ_ONLY
-    from pyvcs.sync.protocol.remote_errors import failure_of
     from pyvcs.sync.protocol.session import Role
     from pyvcs.sync.protocol.session import Session as Talk
     from pyvcs.sync.transports.pipe import serve_pipe

@@ -18,7 +18,7 @@ from pyvcs.server.sync_app import SyncApp
 from pyvcs.server.tokens import has_tokens
 from pyvcs.sync.gossip import EVERY_SECONDS, Gossip, patterns_of
 from pyvcs.sync.open_replica import open_replica
-from pyvcs.sync.peers.peer_exchange import add_peer
+from pyvcs.sync.peers import add_peer
 
 _log = logging.getLogger(__name__)
 

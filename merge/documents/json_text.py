@@ -35,9 +35,8 @@ from pyvcs.merge.json.value import (
     style_of,
 )
 
-# Unclosed strings
-# and comments match up to their end, so that the search never goes back. The text between two
-# comments, or two such commas, is a single match, because documents may have a million strings.
+# Unclosed strings and comments match up to their end, so that the search never goes back. The text
+# between two comments, or two such commas, is a single match: documents may have a million strings.
 _STRING = r'"[^"\\\n]*+(?:\\.[^"\\\n]*+)*+"?+'
 _BLANKS = r"[ \t\r\n]*+"
 _COMMENTS = rf'(?:[^"/]++|{_STRING}|/(?![/*]))++' + r"|(//[^\n]*+|/\*(?s:.*?)(?:\*/|\Z))"

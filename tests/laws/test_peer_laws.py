@@ -6,7 +6,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pyvcs.objects.clock import Clock, ReplicaId, Stamp
-from pyvcs.sync.peers.peer_store import decode_peers, encode_peers
+from pyvcs.sync.peers import decode_peers, encode_peers
 from pyvcs.sync.protocol.peer_list import Peer, Peers
 
 REPLICAS = [ReplicaId(f"{number:032x}") for number in range(3)]

@@ -8,9 +8,7 @@ from dataclasses import dataclass, field
 from tempfile import TemporaryFile
 
 from pyvcs.errors import Corrupt, InvalidObject
-from pyvcs.git.canonical_merge_in_git import Change
-from pyvcs.git.carried_conflicts import carried
-from pyvcs.git.git_commits import oddities, sha_of, to_git, tree_in_both
+from pyvcs.git.git_commits import Change, carried, oddities, sha_of, to_git, tree_in_both
 from pyvcs.git.git_objects import (
     GITLINK,
     Row,

@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+import os
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
 from pyvcs.errors import NotFound, Refused
-from pyvcs.git.checked_out_branches import move_checked_out
 from pyvcs.git.export_commits import CommitExport, exporting
 from pyvcs.git.git_objects import Sha
-from pyvcs.git.refs_for_git import refs_for_git, remove_clashes
 from pyvcs.git.run_git import GitRepository
+from pyvcs.objects.oid import Oid
 from pyvcs.queries.git_ids import commit_by_git_id
+from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.state.git_folder import HEADS, TAGS
 
@@ -67,3 +68,80 @@ def _check_known(
             f"{name.removeprefix(HEADS)} has commits in git that are not here: {sha[:12]}",
             hint="run `pyvcs git import` first, then export again",
         )
+
+
+def refs_for_git(refs: Refs) -> dict[str, Oid]:
+    """Return the tips of branches, and the tags, by full name. A tag with several heads is skipped.
+
+    Call `remove_clashes` with them afterwards.
+    """
+    tags = {TAGS + name: ref.oids[0] for name, ref in refs.tags.items() if len(ref.heads) == 1}
+    return {HEADS + name: oid for name, oid in refs.tips.items()} | tags
+
+
+def remove_clashes(wanted: dict[str, Oid], there: Iterable[str]) -> list[str]:
+    """Remove refs that git can't have next to those `there`; return a note for each.
+
+    >>> wanted = dict.fromkeys(["refs/heads/a", "refs/heads/a/b", "refs/heads/c"])
+    >>> remove_clashes(wanted, ["refs/heads/a/b"])
+    ["git can't have refs/heads/a together with its other branches and tags"]
+    >>> list(wanted)
+    ['refs/heads/a/b', 'refs/heads/c']
+    """
+    clashes = list(_clashes(wanted, set(there)))
+    for name in clashes:
+        del wanted[name]
+    return [f"git can't have {name} together with its other branches and tags" for name in clashes]
+
+
+def _clashes(wanted: Iterable[str], taken: set[str]) -> Iterator[str]:
+    folders = {folder for name in taken for folder in _folders(name)}
+    for name in sorted(set(wanted) - taken):
+        if name in folders or not taken.isdisjoint(_folders(name)):
+            yield name
+        else:
+            taken.add(name)
+            folders.update(_folders(name))
+
+
+def _folders(name: str) -> Iterator[str]:
+    while name := name.rpartition("/")[0]:
+        yield name
+
+
+def move_checked_out(git: GitRepository, refs: Mapping[str, Sha]) -> None:
+    """Fast-forward the branches in `refs` that are checked out, and keep edits.
+
+    Raises Refused if git can't do this without losing something.
+    """
+    there = git.refs(HEADS)
+    for name, folder in _checked_out(git).items():
+        if name in refs and refs[name] != there.get(name):
+            worktree = GitRepository(folder)
+            code, _, errors = worktree.attempt("merge", "--ff-only", "--quiet", refs[name])
+            if code:
+                raise Refused(
+                    f"{name.removeprefix(HEADS)} is checked out in {folder}, and can't be updated:"
+                    f" {_reason(errors)}",
+                    hint="commit the edits there, run `pyvcs git import`, and export again",
+                )
+
+
+def _reason(errors: bytes) -> str:
+    """Return the files that git lists, or the first line of its message."""
+    lines = errors.decode("utf-8", "replace").splitlines()
+    files = [line.strip() for line in lines if line.startswith("\t")]
+    return f"edits are in the way: {', '.join(files)}" if files else "".join(lines[:1])
+
+
+def _checked_out(git: GitRepository) -> dict[str, str]:
+    """Return the folder of the working tree for each branch that is checked out."""
+    found: dict[str, str] = {}
+    folder = ""
+    for line in git.run("worktree", "list", "--porcelain").splitlines():
+        word, _, value = os.fsdecode(line).partition(" ")
+        if word == "worktree":
+            folder = value
+        elif word == "branch":
+            found[value] = folder
+    return found

@@ -8,10 +8,18 @@ from dataclasses import dataclass, field, replace
 
 from pyvcs.conflicts.unresolved import unresolved_by
 from pyvcs.errors import InvalidObject, ObjectMissing, Usage
-from pyvcs.git.canonical_merge_in_git import Change
-from pyvcs.git.carried_conflicts import are_whole, brought
 from pyvcs.git.export_commits import RAW_TAG, tag_to_git
-from pyvcs.git.git_commits import CONFLICTS, is_canonical, made_here, sha_of, to_ours, tree_in_both
+from pyvcs.git.git_commits import (
+    CONFLICTS,
+    Change,
+    are_whole,
+    brought,
+    is_canonical,
+    made_here,
+    sha_of,
+    to_ours,
+    tree_in_both,
+)
 from pyvcs.git.git_objects import GitCommit, Sha, message_of, read_commit, read_person
 from pyvcs.git.git_trees import TreeImport, TreePair
 from pyvcs.git.run_git import GitReader, GitRepository

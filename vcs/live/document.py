@@ -15,8 +15,14 @@ from typing import TYPE_CHECKING, Any, Self, TypeAlias
 from pyvcs.conflicts.open_conflict import SideName
 from pyvcs.conflicts.take_side import taken_side
 from pyvcs.errors import ConnectionLost, InvalidObject, NotFound, PathUnknown, Usage
-from pyvcs.live.document_conflicts import DocumentConflict, document_conflicts, put_value
-from pyvcs.live.document_version import DocumentReader, DocumentVersion, read_version
+from pyvcs.live.document_version import (
+    DocumentConflict,
+    DocumentReader,
+    DocumentVersion,
+    document_conflicts,
+    put_value,
+    read_version,
+)
 from pyvcs.live.edit_document import DocumentEdit, edit_document
 from pyvcs.live.live_values import LiveDict, LiveList, plain
 from pyvcs.live.value_history import ValueChange, value_history

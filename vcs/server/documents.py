@@ -17,8 +17,12 @@ from pyvcs.errors import (
     Refused,
     RevisionUnknown,
 )
-from pyvcs.live.document_conflicts import DocumentConflict, document_conflicts
-from pyvcs.live.document_version import DocumentReader, DocumentVersion
+from pyvcs.live.document_version import (
+    DocumentConflict,
+    DocumentReader,
+    DocumentVersion,
+    document_conflicts,
+)
 from pyvcs.live.value_history import value_history
 from pyvcs.merge.canonical import flatten
 from pyvcs.merge.json.json_diff import JsonChange, compare_json

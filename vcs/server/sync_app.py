@@ -24,8 +24,8 @@ from pyvcs.server.request_body import Bodies, in_pieces
 from pyvcs.server.request_log import Event, Receive, Scope, Send, event_of
 from pyvcs.server.tokens import find_client
 from pyvcs.sync.open_replica import open_replica
+from pyvcs.sync.protocol.messages import failure_of
 from pyvcs.sync.protocol.permissions import READ_ONLY, Rights
-from pyvcs.sync.protocol.remote_errors import failure_of
 from pyvcs.sync.protocol.session import Role, Session
 from pyvcs.sync.server import Server
 from pyvcs.sync.transfer.receive import PublishQueue

@@ -25,12 +25,12 @@ from pyvcs.refs.ref import Ref, Refs
 from pyvcs.replica import Replica
 from pyvcs.state.location import RepositoryLocation, is_bucket
 from pyvcs.sync.folder_sync import read_heads
-from pyvcs.sync.peers.peer_cache import PeerCache
+from pyvcs.sync.peer_cache import PeerCache
 from pyvcs.sync.report import FetchResult, SyncReport, report_of
-from pyvcs.sync.transfer.blocks_to_send import blocks_to_send
 from pyvcs.sync.transfer.merge_refs import branch_heads, heads_of, unrelated
 from pyvcs.sync.transfer.quarantine import ObjectReceiver
 from pyvcs.sync.transfer.receive import object_receiver, publish
+from pyvcs.sync.transfer.send import blocks_to_send
 from pyvcs.sync.transports.bundle import Bundle, BundleHeader, write_bundle
 from pyvcs.sync.transports.folder import Folder
 from pyvcs.worktree.path_text import some_of

@@ -12,8 +12,8 @@ from pyvcs.operations.remote_tracking import note_shared
 from pyvcs.refs.branch_update import branch_updates
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import BYTES, Replica
-from pyvcs.sync.peers.peer_cache import PeerCache, newest_heads
-from pyvcs.sync.peers.peer_exchange import merge_peers, request_peers
+from pyvcs.sync.peer_cache import PeerCache, newest_heads
+from pyvcs.sync.peers import merge_peers, request_peers
 from pyvcs.sync.protocol.blocks import short
 from pyvcs.sync.protocol.frames import PIECE_BYTES
 from pyvcs.sync.protocol.messages import (
@@ -30,9 +30,10 @@ from pyvcs.sync.protocol.messages import (
     RefStates,
     Report,
     Status,
+    error_of,
 )
 from pyvcs.sync.protocol.negotiate import brief_haves, full_haves
-from pyvcs.sync.protocol.peer_message import KnownPeers
+from pyvcs.sync.protocol.peer_list import KnownPeers
 from pyvcs.sync.protocol.ref_digest import (
     NamedRef,
     RefDigest,
@@ -44,7 +45,6 @@ from pyvcs.sync.protocol.ref_digest import (
     named_refs,
     refs_of,
 )
-from pyvcs.sync.protocol.remote_errors import error_of
 from pyvcs.sync.protocol.session import Block, Event, Role, Session
 from pyvcs.sync.report import FetchResult, SyncOptions
 from pyvcs.sync.transfer.merge_refs import (

@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+
+from pyvcs.errors import ConnectionLost, PyvcsError
 from pyvcs.operations.remotes import address_of, has_met, is_url, open_remote
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
@@ -9,7 +13,7 @@ from pyvcs.state.location import is_bucket, is_plain_folder
 from pyvcs.sync.client import Client
 from pyvcs.sync.folder_sync import exchange_with_folder
 from pyvcs.sync.report import FetchResult, SyncOptions
-from pyvcs.sync.transports.local import LocalTransport
+from pyvcs.sync.server import Server
 from pyvcs.sync.transports.open_url import open_transport
 
 
@@ -52,3 +56,26 @@ def _exchange_with_bucket(
             " replica, so that it has all commits"
         )
     return result
+
+
+class LocalTransport:
+    """A transport to an open replica. An error of ours is raised as it is, not as one of theirs."""
+
+    def __init__(self, there: Replica) -> None:
+        self._there = there
+        self.address = f"memory {there.id}" if there.location is None else there.location.name
+
+    def exchange(self, request: Iterable[bytes]) -> Iterator[bytes]:
+        """Let the other replica answer a request."""
+        ours: list[Exception] = []
+
+        def sent() -> Iterator[bytes]:
+            try:
+                yield from request
+            except (PyvcsError, OSError) as error:
+                ours.append(error)
+
+        with suppress(ConnectionLost):  # if our request broke off
+            yield from Server(self._there, thin=False).answer(sent())
+        if ours:
+            raise ours[0]

@@ -19,13 +19,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
-from typing import Protocol
+from fnmatch import fnmatchcase
+from typing import Protocol, Self
+from urllib.parse import urlsplit
 
-from pyvcs.errors import PyvcsError
+from pyvcs.errors import InvalidConfig, PyvcsError
 from pyvcs.operations.remotes import remotes
 from pyvcs.replica import Replica
-from pyvcs.sync.peers.address_pattern import AddressPattern
-from pyvcs.sync.peers.peer_store import PeerRecord, PeerStore
+from pyvcs.sync.peers import PeerRecord, PeerStore
 from pyvcs.sync.report import SyncReport
 from pyvcs.sync.sync import sync
 
@@ -34,6 +35,8 @@ EVERY_SECONDS = 5.0
 
 MAX_BACKOFF_SECONDS = 3600.0
 LEARN_KEY = "gossip.learn"
+
+_PORTS = {"http": 80, "https": 443}
 
 
 class Dice(Protocol):
@@ -175,3 +178,54 @@ def backoff_seconds(failures: int, every: float) -> float:
     [0.0, 5.0, 10.0, 3600.0]
     """
     return min(every * 2.0 ** (min(failures, 40) - 1), MAX_BACKOFF_SECONDS) if failures else 0.0
+
+
+@dataclass(frozen=True, slots=True)
+class AddressPattern:
+    """A scheme, a host where `*` matches any letters, and a port, or None for any port.
+
+    >>> boats = AddressPattern.parse("https://*.boats.example")
+    >>> boats.matches("https://ada.boats.example/notes")
+    True
+    >>> boats.matches("https://evil.example/ada.boats.example")
+    False
+
+    Without them, anyone who can write to the shared list could make a server connect to any
+    address, even on its own machine and network.
+    """
+
+    scheme: str
+    host: str
+    port: int | None
+
+    @classmethod
+    def parse(cls, text: str) -> Self:
+        """Parse SCHEME://HOST[:PORT]; the port may be `*`. Raises InvalidConfig for other text."""
+        scheme, _, rest = text.partition("://")
+        host, _, port = rest.rstrip("/").partition(":")
+        number = None if port == "*" else _number(port or str(_PORTS.get(scheme, "")))
+        if scheme not in _PORTS or not host or set(host) & set("/@?#[]") or number == 0:
+            raise InvalidConfig(
+                f"{text!r} is not a valid pattern for peer addresses",
+                hint="for example: pyvcs config gossip.learn 'https://*.example.org'",
+            )
+        return cls(scheme, host.lower(), number)
+
+    def matches(self, address: str) -> bool:
+        """Return whether an address matches. An invalid address never does."""
+        try:
+            found = urlsplit(address)
+            port = found.port or _PORTS.get(found.scheme)
+        except ValueError:
+            return False
+        return (
+            found.scheme == self.scheme
+            and "@" not in found.netloc
+            and fnmatchcase(found.hostname or "", self.host)
+            and self.port in (None, port)
+        )
+
+
+def _number(text: str) -> int:
+    """Return a port number, or 0 if the text is not a number."""
+    return int(text) if text.isascii() and text.isdigit() and len(text) < 6 else 0

@@ -31,9 +31,9 @@ from pyvcs.refs.ref import Position, Ref, Refs
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
 from pyvcs.sync.protocol.blocks import records
-from pyvcs.sync.transfer.blocks_to_send import blocks_from
 from pyvcs.sync.transfer.reachable_objects import incomplete
 from pyvcs.sync.transfer.receive import object_receiver
+from pyvcs.sync.transfer.send import blocks_from
 from pyvcs.sync.transports.bundle import Bundle
 from pyvcs.sync.transports.folder import Folder
 from pyvcs.sync.transports.open_url import token_for

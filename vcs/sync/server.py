@@ -20,7 +20,7 @@ from pyvcs.objects.store.pack_list import PartialPacks
 from pyvcs.operations.remote_tracking import note_shared
 from pyvcs.refs.ref import Ref
 from pyvcs.replica import Replica
-from pyvcs.sync.peers.peer_exchange import merge_peers, response_peers
+from pyvcs.sync.peers import merge_peers, response_peers
 from pyvcs.sync.protocol.blocks import short
 from pyvcs.sync.protocol.messages import (
     MAX_HELD,
@@ -34,9 +34,10 @@ from pyvcs.sync.protocol.messages import (
     RefStates,
     Report,
     Status,
+    failure_of,
 )
 from pyvcs.sync.protocol.negotiate import common_commits
-from pyvcs.sync.protocol.peer_message import KnownPeers
+from pyvcs.sync.protocol.peer_list import KnownPeers
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS, Rights
 from pyvcs.sync.protocol.ref_digest import (
     BRANCH,
@@ -49,7 +50,6 @@ from pyvcs.sync.protocol.ref_digest import (
     named_refs,
     refs_of,
 )
-from pyvcs.sync.protocol.remote_errors import failure_of
 from pyvcs.sync.protocol.session import Block, Event, Role, Session
 from pyvcs.sync.report import FetchResult
 from pyvcs.sync.transfer.merge_refs import commits_here, has_news, offered_refs

@@ -11,8 +11,7 @@ from git_histories import ENVIRON, GitHistory
 from terminal import Terminal
 
 from pyvcs.errors import Refused
-from pyvcs.git.replay_history import Replays, replay_git
-from pyvcs.git.replay_merge import Replayed, Verdict, checked_version
+from pyvcs.git.replay import Replayed, Replays, Verdict, checked_version, replay_git
 from pyvcs.git.run_git import GitRepository
 
 Files = Mapping[str, bytes | None]

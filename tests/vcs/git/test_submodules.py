@@ -7,8 +7,7 @@ from collections.abc import Mapping
 import pytest
 from git_histories import GitHistory
 
-from pyvcs.git.replay_history import replay_git
-from pyvcs.git.replay_merge import Replayed, Verdict
+from pyvcs.git.replay import Replayed, Verdict, replay_git
 from pyvcs.git.run_git import GitRepository
 
 A, B, C = (digit * 40 for digit in "123")

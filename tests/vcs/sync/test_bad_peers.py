@@ -40,10 +40,11 @@ from pyvcs.sync.protocol.messages import (
     RefStates,
     Report,
     encode_message,
+    error_of,
+    failure_of,
 )
 from pyvcs.sync.protocol.permissions import READ_ONLY
 from pyvcs.sync.protocol.ref_digest import BRANCH, NamedRef, digest_of
-from pyvcs.sync.protocol.remote_errors import error_of, failure_of
 from pyvcs.sync.protocol.session import Role, Session
 from pyvcs.sync.server import Server
 from pyvcs.sync.transfer.send import in_pieces

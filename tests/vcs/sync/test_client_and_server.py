@@ -18,7 +18,7 @@ from pyvcs.operations.gc import collect
 from pyvcs.replica import Replica
 from pyvcs.repository import Repository
 from pyvcs.sync.client import Client
-from pyvcs.sync.peers.peer_cache import PREFIX
+from pyvcs.sync.peer_cache import PREFIX
 from pyvcs.sync.report import SyncOptions
 from pyvcs.sync.server import Server
 

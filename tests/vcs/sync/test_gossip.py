@@ -22,10 +22,8 @@ from pyvcs.errors import InvalidConfig, Refused, Usage
 from pyvcs.replica import Replica
 from pyvcs.repository import Repository
 from pyvcs.sync.client import Client
-from pyvcs.sync.gossip import Gossip
-from pyvcs.sync.peers.address_pattern import AddressPattern
-from pyvcs.sync.peers.peer_exchange import add_peer
-from pyvcs.sync.peers.peer_store import PeerStore
+from pyvcs.sync.gossip import AddressPattern, Gossip
+from pyvcs.sync.peers import PeerStore, add_peer
 from pyvcs.sync.report import SyncOptions
 
 GROUP_SECRET = "gossip.token"

@@ -23,14 +23,12 @@ from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import BYTES, Replica
 from pyvcs.repository import Repository
 from pyvcs.sync.client import Client
-from pyvcs.sync.exchange import exchange
-from pyvcs.sync.peers.peer_exchange import add_peer
-from pyvcs.sync.peers.peer_store import PeerStore
+from pyvcs.sync.exchange import LocalTransport, exchange
+from pyvcs.sync.peers import PeerStore, add_peer
 from pyvcs.sync.report import SyncOptions
-from pyvcs.sync.transfer.blocks_to_send import blocks_from
 from pyvcs.sync.transfer.full_history import FullHistory
 from pyvcs.sync.transfer.receive import object_receiver
-from pyvcs.sync.transports.local import LocalTransport
+from pyvcs.sync.transfer.send import blocks_from
 
 Sync = Callable[[Repository, Repository], object]
 

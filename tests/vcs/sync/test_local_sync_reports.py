@@ -22,7 +22,7 @@ from pyvcs.operations.gc import collect
 from pyvcs.refs.ref_codec import encode_refs
 from pyvcs.replica import BYTES, Replica
 from pyvcs.repository import Repository
-from pyvcs.sync.peers.peer_exchange import add_peer
+from pyvcs.sync.peers import add_peer
 
 
 def test_a_push_of_few_commits_shows_the_bytes_that_go() -> None:

@@ -6,26 +6,30 @@ is compared with a limit, or with the bytes received, before memory is allocated
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from enum import IntEnum
+from itertools import chain, islice
 from typing import TypeAlias
 
-from pyvcs.errors import RemoteProtocolError
+from pyvcs import errors
+from pyvcs.errors import InvalidObject, PyvcsError, RemoteProtocolError, Usage
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.refs.branch_update import BranchUpdate
+from pyvcs.refs.ref import MAX_DELETED, Ref, check_ref_name
 from pyvcs.sync.protocol.blocks import SHORT_OID_BYTES, ShortOid
 from pyvcs.sync.protocol.frames import FieldReader, FieldWriter
-from pyvcs.sync.protocol.peer_message import KnownPeers, read_known_peers, write_known_peers
+from pyvcs.sync.protocol.peer_list import KnownPeers, read_known_peers, write_known_peers
 from pyvcs.sync.protocol.ref_digest import (
+    BRANCH,
     BUCKET_DIGEST_BYTES,
     MAX_BUCKETS,
     ROOT_BYTES,
+    TAG,
     NamedRef,
     RefDigest,
 )
-from pyvcs.sync.protocol.ref_states import read_ref_states, write_ref_states
 
 VERSION = 1
 """The newest version of the protocol that this program supports."""
@@ -44,6 +48,36 @@ MAX_HELD = 120_000
 
 MAX_MOVED = 10_000
 """The most branches in one report. Further ones are only counted."""
+
+MAX_HEADS = 4096
+"""The most heads of one ref in a message. A ref with more heads is split."""
+
+MAX_MESSAGE_BYTES = 1024 * 1024
+"""Messages with refs have up to a quarter of this, but a single ref may take all of it."""
+
+_SORTS = (BRANCH, TAG)
+_ENTRY_BYTES = OID_BYTES + 4
+
+_KINDS: dict[str, type[PyvcsError]] = {
+    kind.__name__: kind
+    for kind in (
+        errors.NotFound,
+        errors.Ambiguous,
+        errors.InvalidObject,
+        errors.Corrupt,
+        errors.NotARepository,
+        errors.UnsupportedFormat,
+        errors.Refused,
+        errors.Locked,
+        errors.StaleRefs,
+        errors.Usage,
+        errors.RemoteProtocolError,
+    )
+}
+
+_SYSTEM_HINT = "check permissions and disk space there; `sync(push=False)` only reads"
+_HINTS = {"Corrupt": "run `pyvcs fsck` there", "NotARepository": "is the address right?"}
+"""Instead of hints for commands, which would run in the wrong repository."""
 
 
 class Status(IntEnum):
@@ -313,3 +347,84 @@ def decode_message(code: int, body: bytes) -> Message:
     message = read(fields)
     fields.end()
     return message
+
+
+def write_ref_states(refs: Sequence[NamedRef], out: FieldWriter) -> None:
+    """Write refs one after another."""
+    for sort, name, ref in refs:
+        out.u8(_SORTS.index(sort))
+        out.text(name)
+        for epochs in (ref.heads, ref.deleted):
+            out.u16(len(epochs))
+            for oid in sorted(epochs):
+                out.raw(oid)
+                out.u32(epochs[oid])
+
+
+def read_ref_states(body: FieldReader) -> tuple[NamedRef, ...]:
+    """Read the refs of a message. Raises InvalidObject for a bad name, else RemoteProtocolError."""
+    refs: list[NamedRef] = []
+    while not body.is_at_end:
+        refs.append(_read_ref(body))
+    return tuple(refs)
+
+
+def in_messages(refs: Iterable[NamedRef]) -> Iterator[tuple[NamedRef, ...]]:
+    """Group refs so that each group fits into one message."""
+    row: list[NamedRef] = []
+    size = 0
+    for named in chain.from_iterable(map(_parts, refs)):
+        weight = 300 + _ENTRY_BYTES * (len(named.ref.heads) + len(named.ref.deleted))
+        if row and size + weight > MAX_MESSAGE_BYTES // 4:
+            yield tuple(row)
+            row, size = [], 0
+        row.append(named)
+        size += weight
+    if row:
+        yield tuple(row)
+
+
+def _parts(named: NamedRef) -> Iterator[NamedRef]:
+    """Split a ref with too many heads. Joining the parts restores it."""
+    heads = iter(named.ref.heads.items())
+    yield named._replace(ref=replace(named.ref, heads=dict(islice(heads, MAX_HEADS))))
+    while more := dict(islice(heads, MAX_HEADS)):
+        yield named._replace(ref=Ref(more))
+
+
+def _read_ref(body: FieldReader) -> NamedRef:
+    sort = body.u8()
+    if sort >= len(_SORTS):
+        raise RemoteProtocolError(f"the other side sent a ref of the unknown sort {sort}")
+    name = _checked_name(body.text())
+    heads = _read_epochs(body, MAX_HEADS)
+    return NamedRef(_SORTS[sort], name, Ref(heads, _read_epochs(body, MAX_DELETED)))
+
+
+def _read_epochs(body: FieldReader, most: int) -> dict[Oid, int]:
+    return {Oid(body.raw(OID_BYTES)): body.u32() for _ in range(body.count(most, _ENTRY_BYTES))}
+
+
+def _checked_name(name: str) -> str:
+    try:
+        return check_ref_name(name)
+    except Usage as error:
+        raise InvalidObject(f"the other side sent a ref with a bad name: {error.message}") from None
+
+
+def failure_of(error: PyvcsError | OSError) -> Failure:
+    """Return the message for an error. For a system error it has only the text, not the path."""
+    if isinstance(error, OSError):
+        return Failure("System", error.strerror or type(error).__name__, _SYSTEM_HINT)
+    kind = next((each.__name__ for each in type(error).__mro__ if each.__name__ in _KINDS), "")
+    return Failure(kind, error.message, _HINTS.get(kind, error.hint))
+
+
+def error_of(failure: Failure, address: str) -> PyvcsError:
+    """Convert an error message of the peer at `address` to an exception.
+
+    It is one line, so it can't fake lines of ours.
+    """
+    kind = _KINDS.get(failure.kind, RemoteProtocolError)
+    message, hint = (" ".join(text.split()) for text in (failure.message, failure.hint))
+    return kind(f"{address} says: {message}", hint=hint)

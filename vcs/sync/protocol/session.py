@@ -61,7 +61,7 @@ from pyvcs.sync.protocol.messages import (
     decode_message,
     encode_message,
 )
-from pyvcs.sync.protocol.peer_message import KnownPeers
+from pyvcs.sync.protocol.peer_list import KnownPeers
 
 _Error = TypeVar("_Error", bound=Exception)
 

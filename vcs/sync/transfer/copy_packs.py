@@ -33,10 +33,9 @@ from pyvcs.objects.packs.block import (
 from pyvcs.objects.packs.pack import MAGIC, PackReader
 from pyvcs.objects.packs.pack_index import CHUNK_LIST, CODES, PLAIN_BLOB
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.untrusted_objects import decode_untrusted
+from pyvcs.objects.store.untrusted_objects import check_oid, decode_untrusted, join_chunks, missing
 from pyvcs.replica import BYTES, Replica
 from pyvcs.state.parallel import in_two_processes
-from pyvcs.sync.transfer.chunk_lists import check_oid, join_chunks, missing
 
 MAX_PACKS = 8
 """Each pack is flushed to the disk separately, so many packs are better sent as one."""

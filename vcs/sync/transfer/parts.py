@@ -11,9 +11,9 @@ from collections.abc import Collection, Iterable, Iterator
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import BYTES, Replica
-from pyvcs.sync.transfer.blocks_to_send import blocks_to_send
 from pyvcs.sync.transfer.merge_refs import commits_here
 from pyvcs.sync.transfer.receive import object_receiver
+from pyvcs.sync.transfer.send import blocks_to_send
 
 
 def lacking(replica: Replica, heads: Collection[Oid], known: Collection[Oid]) -> list[Oid]:

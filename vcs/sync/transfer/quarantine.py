@@ -38,14 +38,13 @@ from pyvcs.objects.packs.pack import PackWriter, Record, decode_chunk_list
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import PARTIAL_PREFIX, PartialPacks, pack_key
 from pyvcs.objects.store.store_writer import MAX_OBJECT_BYTES
-from pyvcs.objects.store.untrusted_objects import decode_untrusted
+from pyvcs.objects.store.untrusted_objects import decode_untrusted, join_chunks, missing
 from pyvcs.sync.protocol.blocks import (
     MAX_BASES_BYTES,
     Bases,
     records,
     split_block,
 )
-from pyvcs.sync.transfer.chunk_lists import join_chunks, missing
 
 Progress = Callable[[str, int], None]
 

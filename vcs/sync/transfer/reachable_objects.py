@@ -17,9 +17,8 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack import decode_chunk_list
 from pyvcs.objects.packs.pack_index import PackEntry
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.untrusted_objects import decode_untrusted
+from pyvcs.objects.store.untrusted_objects import check_oid, decode_untrusted
 from pyvcs.refs.ref import Ref, Refs
-from pyvcs.sync.transfer.chunk_lists import check_oid
 from pyvcs.sync.transfer.merge_refs import heads_of
 
 T = TypeVar("T")

@@ -1,22 +1,42 @@
-"""Send the objects that another replica lacks, and refs, as messages."""
+"""Send the objects that another replica lacks: pack them into blocks, and these into messages.
+
+If the receiver has nothing, `full_history` copies the blocks of the packs unchanged. Otherwise
+`missing_objects` finds what to send. A folder or bundle has no commit graph, so there it is
+`reachable_objects`.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
 
 from pyvcs.errors import Corrupt, NotFound
+from pyvcs.history.commit_history import CommitHistory
+from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.packs.block import BLOCK_BYTES, compressed, encode_block
+from pyvcs.objects.packs.pack import chunk_list_head
+from pyvcs.objects.packs.pack_index import PackEntry
+from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
-from pyvcs.sync.protocol.blocks import ShortOid
+from pyvcs.sync.protocol.blocks import (
+    MAX_BASES,
+    MAX_BASES_BYTES,
+    Bases,
+    ShortOid,
+    short,
+    thin_block,
+)
 from pyvcs.sync.protocol.frames import PIECE_BYTES
-from pyvcs.sync.protocol.messages import OLDEST, VERSION, Hello, Objects, RefStates
+from pyvcs.sync.protocol.messages import OLDEST, VERSION, Hello, Objects, RefStates, in_messages
 from pyvcs.sync.protocol.negotiate import common_commits
 from pyvcs.sync.protocol.ref_digest import NamedRef, named_refs, refs_of
-from pyvcs.sync.protocol.ref_states import in_messages
-from pyvcs.sync.transfer.blocks_to_send import blocks_to_send
+from pyvcs.sync.transfer.full_history import FullHistory
 from pyvcs.sync.transfer.merge_refs import commits_here, heads_of
-from pyvcs.sync.transfer.reachable_objects import without_lost
+from pyvcs.sync.transfer.missing_objects import MissingObjects
+from pyvcs.sync.transfer.reachable_objects import reachable_objects, without_lost
+
+_MAX_BASE = 1024 * 1024
 
 
 def hello(replica: Replica) -> Hello:
@@ -73,3 +93,162 @@ def in_pieces(block: bytes) -> Iterator[Objects]:
     for start in range(0, len(block), PIECE_BYTES):
         end = start + PIECE_BYTES
         yield Objects(block[start:end], last=end >= len(block))
+
+
+def blocks_to_send(
+    store: ObjectStore,
+    history: CommitHistory,
+    *,
+    wants: Collection[Oid],
+    common: Collection[Oid],
+    held: Collection[ShortOid] = (),
+    thin: bool = True,
+    progress: Callable[[str, int], None],
+) -> Iterator[bytes]:
+    """Yield blocks with everything that `wants` reach, except what `common` reach or is `held`.
+
+    With `thin`, files and folders are compressed against their earlier versions. Without, blocks
+    can follow those of an attempt that failed.
+    """
+    if not all(map(store.has, wants)):
+        store.refresh()  # another process has just published them
+    objects: Iterator[tuple[Oid, PackEntry, bytes, Oid | None]] | None = None
+    if thin and not common and not held and store.fits_in_memory:
+        full = FullHistory(store, history, wants)
+        for count, block in enumerate(full.blocks()):
+            progress("sending blocks", count)
+            yield block
+        objects = ((*found, None) for found in full.rest())
+    if objects is None:
+        missing = MissingObjects(store, history, common, held, thin=thin)
+        objects = ((oid, *missing.record(oid), base) for oid, base in missing.objects(wants))
+    yield from _in_blocks(store, objects, progress, quick=not thin)
+
+
+def blocks_from(
+    store: ObjectStore, wants: Collection[Oid], *, skip: Callable[[Oid], bool]
+) -> Iterator[bytes]:
+    """Yield blocks with what `wants` reach, except where `skip` returns True."""
+    found = reachable_objects(store, wants, skip=skip)
+    objects = ((oid, *store.record(oid), None) for oid in found)
+    yield from _in_blocks(store, objects, lambda *_: None, quick=True)
+
+
+def _in_blocks(
+    store: ObjectStore,
+    objects: Iterator[tuple[Oid, PackEntry, bytes, Oid | None]],
+    progress: Callable[[str, int], None],
+    *,
+    quick: bool,
+) -> Iterator[bytes]:
+    writer = BlockWriter(lambda oid: store.record(oid)[1], quick=quick)
+    for count, (oid, place, record, base) in enumerate(objects):
+        writer.add(oid, place.kind, record, is_chunk_list=place.chunked, base=base)
+        for block in writer.full():
+            progress("sending objects", count)
+            yield block
+    yield from writer.finish()
+
+
+class _Block:
+    """Records for one block, and similar objects to compress them against."""
+
+    def __init__(self) -> None:
+        self.content = bytearray()
+        self.oids: dict[Oid, None] = {}
+        self.bases: dict[Oid, None] = {}
+
+
+class BlockWriter:
+    """Collects records in blocks. `full` returns those that are ready.
+
+    Contents of files go into separate blocks, as in a pack. Such a block comes before the block of
+    trees and commits that refer to them, whichever is full first. `read` returns the stored bytes
+    of a base. `quick` is for blocks that go to a local disk: see `compressed`.
+    """
+
+    def __init__(self, read: Callable[[Oid], bytes], *, quick: bool) -> None:
+        self._read = read
+        self._quick = quick
+        self._files = _Block()
+        self._structure = _Block()
+        self._numbers: dict[Oid, int] = {}
+        self._sent = 0
+        self._full: list[bytes] = []
+
+    def add(
+        self,
+        oid: Oid,
+        kind: Kind,
+        record: bytes,
+        *,
+        is_chunk_list: bool = False,
+        base: Oid | None = None,
+    ) -> None:
+        """Add canonical bytes or a chunk list, and optionally a similar object, `base`.
+
+        A base must have been added before, or be an object of a common commit.
+        """
+        block = self._files if kind is Kind.BLOB and not is_chunk_list else self._structure
+        if block.content and len(block.content) + len(record) > BLOCK_BYTES:
+            self._close(self._files)
+            if block is self._structure:
+                self._close(block)
+        block.oids[oid] = None
+        if base is not None:
+            block.bases[base] = None
+        if is_chunk_list:
+            block.content += chunk_list_head(len(record))
+        block.content += record
+
+    def full(self) -> Iterator[bytes]:
+        """Yield the blocks that are ready. Each is returned once."""
+        ready, self._full = self._full, []
+        return iter(ready)
+
+    def finish(self) -> Iterator[bytes]:
+        """Yield the remaining records, as one block if they fit."""
+        if len(self._files.content) + len(self._structure.content) <= BLOCK_BYTES:
+            self._files.content += self._structure.content
+            self._files.oids.update(self._structure.oids)
+            self._files.bases.update(self._structure.bases)
+            self._structure = _Block()
+        self._close(self._files)
+        self._close(self._structure)
+        return self.full()
+
+    def _close(self, block: _Block) -> None:
+        if not block.content:
+            return
+        bases, before = self._chosen(block)
+        if before:
+            frame = compressed(block.content, before)
+            self._full.append(thin_block(len(block.content), bases, frame))
+        else:
+            self._full.append(encode_block(block.content, quick=self._quick))
+        self._numbers |= {oid: number for number, oid in enumerate(block.oids, self._sent)}
+        self._sent += len(block.oids)
+        block.content.clear()
+        block.oids.clear()
+        block.bases.clear()
+
+    def _chosen(self, block: _Block) -> tuple[Bases, bytes]:
+        """Return the bases outside the block, up to the limits, and their bytes."""
+        common: dict[Oid, bytes] = {}
+        numbered: dict[int, bytes] = {}
+        size = 0
+        for oid in block.bases:
+            if oid in block.oids:
+                continue
+            record = self._read(oid)
+            if len(record) > _MAX_BASE or size + len(record) > MAX_BASES_BYTES:
+                continue
+            size += len(record)
+            if (number := self._numbers.get(oid)) is not None:
+                numbered[number] = record
+            else:
+                common[oid] = record
+            if max(len(common), len(numbered)) == MAX_BASES:
+                break
+        bases = Bases(tuple(map(short, common)), tuple(numbered))
+        return bases, b"".join([*common.values(), *numbered.values()])

@@ -7,9 +7,9 @@ from contextlib import AbstractContextManager
 from pyvcs.errors import InvalidConfig, Usage
 from pyvcs.operations.remotes import remotes
 from pyvcs.replica import Replica
-from pyvcs.sync.peers.peer_store import PeerStore
+from pyvcs.sync.peers import PeerStore
 from pyvcs.sync.transports.base import SILENT_SECONDS, Transport
-from pyvcs.sync.transports.ssh import ssh_transport
+from pyvcs.sync.transports.pipe import ssh_transport
 
 GROUP_SECRET_KEY = "gossip.token"
 _SSH = "ssh://"

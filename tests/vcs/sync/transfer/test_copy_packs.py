@@ -24,9 +24,8 @@ from pyvcs.objects.tree import Tree, TreeEntry
 from pyvcs.operations.branch import create_branch
 from pyvcs.operations.remote_tracking import is_shared
 from pyvcs.repository import Repository
-from pyvcs.sync.peers.peer_cache import PeerCache
-from pyvcs.sync.peers.peer_exchange import add_peer
-from pyvcs.sync.peers.peer_store import PeerStore
+from pyvcs.sync.peer_cache import PeerCache
+from pyvcs.sync.peers import PeerStore, add_peer
 from pyvcs.sync.transfer.copy_packs import MAX_PACKS
 
 

@@ -14,13 +14,13 @@ from replicas import Team, assert_whole, pull_from
 from pyvcs.errors import ObjectsLacking
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica, quiet
-from pyvcs.sync.transfer.blocks_to_send import blocks_to_send
 from pyvcs.sync.transfer.receive import (
     PublishQueue,
     Push,
     object_receiver,
     publish_together,
 )
+from pyvcs.sync.transfer.send import blocks_to_send
 
 
 def received(sender: Replica, there: Replica, *, is_whole: bool = True) -> Push:

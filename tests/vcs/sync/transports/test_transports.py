@@ -10,8 +10,7 @@ from transport_contract import Reach, TransportContract
 
 from pyvcs.errors import ConnectionLost, InvalidConfig, NotARepository, Usage
 from pyvcs.repository import Repository
-from pyvcs.sync.transports.pipe import PipeTransport
-from pyvcs.sync.transports.ssh import SshUrl
+from pyvcs.sync.transports.pipe import PipeTransport, SshUrl
 
 SSH_STAND_IN = """\
 import os, sys

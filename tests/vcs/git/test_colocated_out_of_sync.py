@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from shared_project import Project
 
-from pyvcs.git.colocated.adopt import init_in_git
+from pyvcs.git.colocated import init_in_git
 from pyvcs.git.import_history import import_git
 from pyvcs.git.run_git import GitRepository
 

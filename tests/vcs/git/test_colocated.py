@@ -13,7 +13,7 @@ from git_histories import ENVIRON, GitHistory
 from shared_project import Project
 from terminal import Terminal
 
-from pyvcs.git.colocated.adopt import adopt
+from pyvcs.git.colocated import adopt
 from pyvcs.git.import_history import import_git
 from pyvcs.git.run_git import GitRepository
 from pyvcs.replica import Replica

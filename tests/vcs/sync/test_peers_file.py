@@ -13,8 +13,8 @@ from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.clock import Clock, ReplicaId, Stamp
-from pyvcs.sync.peers.peer_cache import PEERS_KEY
-from pyvcs.sync.peers.peer_store import (
+from pyvcs.sync.peer_cache import PEERS_KEY
+from pyvcs.sync.peers import (
     RECORDS_KEY,
     PeerRecord,
     PeerStore,

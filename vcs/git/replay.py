@@ -1,4 +1,4 @@
-"""Replay one merge of a git history with pyvcs and git, and compare with what was committed.
+"""Replay the merges of a git history with pyvcs and git, and compare with what was committed.
 
 Idea.        The parents of a merge commit are known, so both programs can repeat the merge, and its
              tree shows what people made of it. Git runs `git merge-tree --write-tree`, one process
@@ -10,22 +10,24 @@ Result.      A `Replayed` for each merge.
 
 from __future__ import annotations
 
+import atexit
 import os
 import re
 import shutil
 import tempfile
 import time
-from collections.abc import Iterator
-from contextlib import contextmanager
-from dataclasses import dataclass
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass, field
 from enum import StrEnum
+from itertools import islice
 from pathlib import Path
 from typing import NamedTuple
 
 from pyvcs.errors import GitFailed, PyvcsError, Refused
-from pyvcs.git.git_graph import GitGraph
 from pyvcs.git.git_objects import Sha
-from pyvcs.git.git_store import GitObjects, oid_of
+from pyvcs.git.git_store import GitGraph, GitObjects, oid_of
 from pyvcs.git.run_git import GitRepository
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.rules.rules import PathRule, Rules
@@ -33,12 +35,15 @@ from pyvcs.merge.tree.merge_trees import MergedTree
 from pyvcs.merge.virtual_bases import merge_commits
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import differences
+from pyvcs.replica import Progress, quiet
 
 NEEDED = (2, 38)
 """The first version of git with `merge-tree --write-tree`."""
 
 TEXT_ONLY = Rules((PathRule(lambda _path: True, FileRules(driver="text")),))
 """Rules that merge every file as text, as git does."""
+
+_AT_ONCE = 8
 
 
 class Verdict(StrEnum):
@@ -189,3 +194,89 @@ def _beside(source: GitRepository, folder: str) -> GitRepository:
 def _time_of_children() -> float:
     times = os.times()
     return times.children_user + times.children_system
+
+
+@dataclass
+class Replays:
+    """Number of merges for each verdict. `notable` lists those with different results."""
+
+    version: str
+    counts: Counter[Verdict] = field(default_factory=Counter)
+    as_committed: Counter[Verdict] = field(default_factory=Counter)
+    notable: list[Replayed] = field(default_factory=list)
+    ours: Spent = NO_TIME
+    git: Spent = NO_TIME
+
+    @property
+    def judged(self) -> int:
+        """Number of merges that have a verdict."""
+        return self.counts.total() - self.counts[Verdict.NOT_JUDGED]
+
+    def add(self, one: Replayed) -> None:
+        """Add the result of one merge."""
+        self.counts[one.verdict] += 1
+        self.as_committed[one.verdict] += bool(one.is_as_committed)
+        self.ours = Spent(self.ours.wall + one.ours.wall, self.ours.cpu + one.ours.cpu)
+        self.git = Spent(self.git.wall + one.git.wall, self.git.cpu + one.git.cpu)
+        if one.verdict is not Verdict.EQUAL:
+            self.notable.append(one)
+
+
+def replay_git(
+    source: GitRepository,
+    *,
+    limit: int | None = None,
+    is_text_only: bool = False,
+    jobs: int = 1,
+    progress: Progress = quiet,
+) -> Replays:
+    """Replay the merges of two parents, newest first: all, or only `limit` of them.
+
+    The repository is only read. Raises Refused if git is too old.
+    """
+    found = Replays(checked_version(source.run("version").decode().strip()))
+    graph = GitGraph.of(source)
+    merges = list(islice(graph.merges(), limit))
+    for done, one in enumerate(_replayed(source.folder, graph, merges, is_text_only, jobs)):
+        found.add(one)
+        progress("replaying merges", done + 1)
+    return found
+
+
+def _replayed(
+    folder: str,
+    graph: GitGraph,
+    merges: Sequence[tuple[Sha, Sha, Sha]],
+    is_text_only: bool,
+    jobs: int,
+) -> Iterator[Replayed]:
+    if jobs == 1:
+        with replaying(folder, graph, is_text_only=is_text_only) as replay:
+            for merge in merges:
+                yield replay.merge(*merge)
+        return
+    from concurrent.futures import ProcessPoolExecutor
+    from multiprocessing import get_context
+
+    begin = (folder, graph, is_text_only)
+    with ProcessPoolExecutor(
+        jobs, mp_context=get_context("spawn"), initializer=_begin, initargs=begin
+    ) as pool:
+        try:
+            yield from pool.map(_merge, merges, chunksize=_AT_ONCE)
+        finally:
+            pool.shutdown(cancel_futures=True)
+
+
+_worker: list[Replay] = []
+"""The replay of this process, if it belongs to a pool."""
+
+
+def _begin(folder: str, graph: GitGraph, is_text_only: bool) -> None:
+    stack = ExitStack()
+    atexit.register(stack.close)
+    _worker.append(stack.enter_context(replaying(folder, graph, is_text_only=is_text_only)))
+
+
+def _merge(merge: tuple[Sha, Sha, Sha]) -> Replayed:
+    return _worker[0].merge(*merge)

@@ -1,0 +1,314 @@
+"""Keep git and pyvcs in sync when they share a working tree. See docs/formats/git.md.
+
+Idea.        Both have their own objects and refs. A record has the refs on which they last agreed.
+             What git has changed since then is imported, and what pyvcs has changed is exported.
+             Neither changes a file.
+Crashes.     The record is written last. If it is missing, the same step runs again.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+
+from pyvcs.errors import Refused
+from pyvcs.git.agreed_refs import NOTHING, AgreedRefs, read_agreed, save_agreed
+from pyvcs.git.export_commits import exporting
+from pyvcs.git.export_history import refs_for_git, remove_clashes
+from pyvcs.git.git_objects import Sha
+from pyvcs.git.import_commits import importing
+from pyvcs.git.import_history import with_ref
+from pyvcs.git.run_git import GitRepository
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.tree import display
+from pyvcs.operations.checkout import with_head
+from pyvcs.operations.heads import update_refs
+from pyvcs.operations.undo import COMMIT
+from pyvcs.queries.git_ids import known_commits
+from pyvcs.queries.snapshot import WorktreeSnapshot
+from pyvcs.refs.ref import Position, Refs, check_ref_name
+from pyvcs.refs.ref_store import LOG_KEY
+from pyvcs.replica import Replica
+from pyvcs.state.atomic_write import replace_file
+from pyvcs.state.git_folder import HEAD, HEADS, TAGS, GitFolder, GitRefs
+from pyvcs.state.location import FOLDER, IN_GIT, is_repository
+from pyvcs.worktree.path_text import some_of
+
+_EMPTY_TREE = "4b825dc642cb6eb9a060e54bf8d69288fbee4904"
+
+_HOOKS = ("pre-commit", "prepare-commit-msg", "commit-msg", "post-commit")
+
+
+def keep_in_step(replica: Replica) -> Sequence[str]:
+    """Import changes from git, and export changes to it. Return notes for the user.
+
+    Nothing is exported while git is in the middle of a merge.
+    """
+    with replica.locked("git import"):
+        agreed, notes = exchange_refs(replica, read_agreed(replica))
+        save_agreed(replica, agreed)
+    return notes
+
+
+def exchange_refs(replica: Replica, agreed: AgreedRefs) -> tuple[AgreedRefs, Sequence[str]]:
+    """Import and export what changed since git and pyvcs agreed; return the new refs, and notes.
+
+    The caller holds the lock, and saves the refs as the last step.
+    """
+    folder = replica.git
+    assert folder is not None
+    assert replica.location is not None
+    git = GitRepository(replica.location.name)
+    notes: Sequence[str] = ()
+    there = folder.refs()
+    if there != agreed.git:
+        oids = import_refs(replica, git, agreed, there, action=folder.last_action())
+        agreed = AgreedRefs(agreed.operation, there, oids)
+    if replica.refs.operation != agreed.operation and folder.unfinished() is None:
+        agreed, notes = export_refs(replica, git, agreed, folder.branches_elsewhere())
+    return agreed, notes
+
+
+def import_refs(
+    replica: Replica, git: GitRepository, agreed: AgreedRefs, there: GitRefs, *, action: str
+) -> Mapping[str, Oid]:
+    """Import git's changes since both last agreed; return the oid for each of git's refs.
+
+    `action` is the last action that moved git's HEAD. Refs that can't exist here are skipped: tags
+    of files, and invalid names. Raises Usage if HEAD points to a branch with an invalid name. The
+    caller must hold the lock.
+    """
+    if there.branch is not None:
+        check_ref_name(there.branch)
+    oids = _import_objects(replica, git, agreed, there)
+    stayed = (there.branch, there.ids.get(HEAD)) == (agreed.git.branch, agreed.git.ids.get(HEAD))
+    if stayed:
+        replica.restore_files()  # only possible until the refs change
+    old = new = replica.refs
+    for name in sorted({*agreed.oids, *oids}):
+        before, after = agreed.oids.get(name), oids.get(name)
+        if before != after:
+            new = with_ref(replica, new, name, before, after)
+    at = old.position
+    if stayed:
+        # The action is an older one, and pyvcs may have commits that git doesn't have yet.
+        update_refs(replica, old, new, "git tag" if new.tips == old.tips else "git branch")
+        return oids
+    if at.branch == agreed.git.branch != there.branch:
+        # The commits on the previous branch are a separate operation, so `undo` works for each.
+        left = Position(at.branch, oids.get(f"{HEADS}{at.branch}", at.commit))
+        is_commit = left.commit != at.commit
+        command = _commit(replica, left.commit) if is_commit else "git"
+        old = new = update_refs(replica, old, with_head(replica, old, new, left), command)
+    elif there.branch == agreed.git.branch != at.branch:
+        update_refs(replica, old, new, f"git {action}")  # pyvcs has switched, but git has not
+        return oids
+    position = Position(there.branch, oids.get(HEAD))
+    is_commit = action.startswith(COMMIT) and there.branch == agreed.git.branch
+    command = _commit(replica, position.commit) if is_commit else f"git {action}"
+    update_refs(replica, old, with_head(replica, old, new, position), command)
+    return oids
+
+
+def _import_objects(
+    replica: Replica, git: GitRepository, agreed: AgreedRefs, there: GitRefs
+) -> dict[str, Oid]:
+    """Import the commits and tags of refs that git changed; return the oids of all refs."""
+    before = agreed.git.ids
+    oids = {name: oid for name, oid in agreed.oids.items() if there.ids.get(name) == before[name]}
+    changed = {name: sha for name, sha in there.ids.items() if name not in oids}
+    with importing(replica, git, _KnownCommits(replica, agreed)) as run:
+        run.all(git.commits(changed.values(), without=before.values()))
+        found, _ = run.refs(changed)
+    return {**oids, **found}
+
+
+class _KnownCommits(dict[Sha, Oid]):
+    """Commits by their git hashes: first those of agreed refs, and all commits when needed."""
+
+    def __init__(self, replica: Replica, agreed: AgreedRefs) -> None:
+        names = (name for name in agreed.oids if not name.startswith(TAGS))
+        super().__init__({agreed.git.ids[name]: agreed.oids[name] for name in names})
+        self._replica = replica
+        if not self:  # git was adopted just now, after an import of its whole history
+            self.update(known_commits(replica))
+
+    def __missing__(self, sha: Sha) -> Oid:
+        found = known_commits(self._replica)
+        self.update(found)
+        return found[sha]
+
+
+def _commit(replica: Replica, oid: Oid | None) -> str:
+    """Return the command for the operation log. Undoing it leaves the files unchanged."""
+    return COMMIT if oid is None else f"{COMMIT} {replica.store.commit(oid).subject}"
+
+
+def export_refs(
+    replica: Replica, git: GitRepository, agreed: AgreedRefs, elsewhere: Mapping[str, str]
+) -> tuple[AgreedRefs, list[str]]:
+    """Export the changes since both last agreed; return the refs that agree now, and notes.
+
+    Git's index gets the files of a new commit, so that `git status` is right. Other staged files
+    stay staged. Branches that are checked out `elsewhere`, in the folders given there, don't
+    change.
+    """
+    refs, before = replica.refs, agreed.git
+    branch = refs.position.branch
+    if branch is not None and branch in elsewhere:
+        raise Refused(
+            f"{branch} is checked out in {elsewhere[branch]} too",
+            hint="git allows this only once: switch to another branch here or there",
+        )
+    kept = {name for name in before.ids if name not in agreed.oids}
+    kept |= {HEADS + name for name in elsewhere}
+    wanted = {name: oid for name, oid in _wanted(refs).items() if name not in kept}
+    notes = remove_clashes(wanted, before.ids)
+    oids = {name: oid for name, oid in agreed.oids.items() if name in kept} | wanted
+    changed = {name: oid for name, oid in wanted.items() if agreed.oids.get(name) != oid}
+    ids = {name: sha for name, sha in before.ids.items() if name in kept or name in wanted}
+    ids |= _export_objects(replica, git, agreed, changed)
+    there = GitRefs(branch, ids)
+    if there != before:
+        _update_git(git, before, there, _message(replica, refs, before))
+    return AgreedRefs(refs.operation, there, oids), notes
+
+
+def _wanted(refs: Refs) -> dict[str, Oid]:
+    """Return the refs that git should have. The checked-out branch has the commit of the files."""
+    wanted = refs_for_git(refs)
+    branch, commit = refs.position.branch, refs.position.commit
+    names = [HEAD] if branch is None else [HEAD, HEADS + branch]
+    if commit is not None:
+        return wanted | dict.fromkeys(names, commit)
+    return {name: oid for name, oid in wanted.items() if name not in names}
+
+
+def _export_objects(
+    replica: Replica, git: GitRepository, agreed: AgreedRefs, refs: Mapping[str, Oid]
+) -> dict[str, Sha]:
+    """Export the commits and tags that refs point to; return their hashes."""
+    if not refs:
+        return {}
+    haves = {oid for name, oid in agreed.oids.items() if not name.startswith(TAGS)}
+    with exporting(replica, git) as run:
+        return run.refs(refs, haves)
+
+
+def _message(replica: Replica, refs: Refs, before: GitRefs) -> str:
+    """Return the message for git's reflog. `git switch -` reads the previous branch from it."""
+    branch, commit = refs.position.branch, refs.position.commit
+    if branch != before.branch:
+        return f"checkout: moving from {before.branch or before.ids.get(HEAD)} to {branch or HEAD}"
+    return "pyvcs" if commit is None else f"pyvcs: {replica.store.commit(commit).subject}"
+
+
+def _update_git(git: GitRepository, before: GitRefs, after: GitRefs, message: str) -> None:
+    """Update git's index first, then all refs in one step, then HEAD.
+
+    Raises GitFailed if a ref has moved in the meantime.
+    """
+    old, new = (refs.ids.get(HEAD, _EMPTY_TREE) for refs in (before, after))
+    if old != new:
+        _update_index(git, old, new)
+    names = {*before.ids, *after.ids} - {HEAD}
+    orders = [_order(name, before, after) for name in sorted(names)]
+    if after.branch is None:
+        orders += ["option no-deref\n", _order(HEAD, before, after)]
+    git.run("update-ref", "-m", message, "--stdin", stdin="".join(orders).encode())
+    if after.branch is not None and after.branch != before.branch:
+        git.run("symbolic-ref", "-m", message, HEAD, HEADS + after.branch)
+
+
+def _update_index(git: GitRepository, old: Sha, new: Sha) -> None:
+    """Stage the files that differ between two commits."""
+    rows = git.run("diff-tree", "-r", "-z", "--no-renames", old, new).split(b"\0")
+    staged = [
+        b"%s %s\t%s\0" % (*facts.split()[1:4:2], path)
+        for facts, path in zip(rows[0::2], rows[1::2], strict=False)
+    ]
+    git.run("update-index", "-z", "--index-info", stdin=b"".join(staged))
+
+
+def _order(name: str, before: GitRefs, after: GitRefs) -> str:
+    """Return a line for `git update-ref --stdin`."""
+    old, new = before.ids.get(name), after.ids.get(name)
+    if old == new:
+        return ""
+    if new is None:
+        return f"delete {name} {old}\n"
+    return f"update {name} {new} {old or '0' * 40}\n"
+
+
+def init_in_git(root: str) -> Replica:
+    """Create a repository for a git working tree, or use the empty one that exists.
+
+    It is in `.git`, where `git clean` doesn't remove it, unless git keeps its own data elsewhere,
+    perhaps on another disk.
+    """
+    beside, in_git = (os.path.join(os.fsencode(root), name) for name in (FOLDER, IN_GIT))
+    may_move = os.path.isdir(os.path.dirname(in_git))
+    if is_repository(beside) and may_move:
+        os.rename(beside, in_git)
+    elif not is_repository(beside) and not is_repository(in_git):
+        Replica.init(in_git if may_move else root, bare=may_move)
+    return Replica.open(root, search=False)
+
+
+def adopt(replica: Replica) -> tuple[str, ...]:
+    """Keep a repository and git in sync from now on; return notes for the user.
+
+    This changes no file in the working tree. The history must be imported before. Raises Refused if
+    git and pyvcs see different changes in the files.
+    """
+    git = GitRepository(os.fsdecode(replica.worktree.root))
+    if replica.location is not None and os.path.basename(replica.location.folder) == FOLDER:
+        _ignore(git)
+    replica.git = GitFolder.of(replica.worktree.root)
+    with replica.locked("git import"):
+        agreed, _ = exchange_refs(replica, NOTHING)
+        _check_same_changes(replica, git)
+        # The operation log starts here, because undoing the adoption would delete all branches in
+        # git. Until the last step, other commands don't use the repository.
+        replica.backend.delete(LOG_KEY)
+        replica.ref_store.create(replace(replica.refs, operation=0, log_bytes=0))
+        save_agreed(replica, agreed._replace(operation=0))
+    return _hooks(git)
+
+
+def _hooks(git: GitRepository) -> tuple[str, ...]:
+    """Return a note about git hooks that only run for git's own commits."""
+    folder = git.file("hooks")
+    found = [name for name in _HOOKS if os.access(os.path.join(folder, name), os.X_OK)]
+    note = f"`pyvcs commit` does not run git's hooks: {', '.join(found)}"
+    return (f"{note}; if you need them, use `git commit`",) if found else ()
+
+
+def _ignore(git: GitRepository) -> None:
+    """Add the folder of the repository to .git/info/exclude."""
+    path = git.file("info/exclude")
+    line = b"/%s/\n" % FOLDER
+    content = b""
+    if os.path.exists(path):
+        with open(path, "rb") as file:
+            content = file.read()
+    if line not in content.splitlines(keepends=True):
+        os.makedirs(os.path.dirname(path), exist_ok=True)
+        replace_file(path, content + b"\n" * (content[-1:] not in (b"", b"\n")) + line)
+
+
+def _check_same_changes(replica: Replica, git: GitRepository) -> None:
+    """Raise Refused if pyvcs sees changes that git doesn't, and would commit them."""
+    ours = WorktreeSnapshot(replica, replica.refs.position.commit).changes
+    if not ours:
+        return
+    rows = git.run("status", "--porcelain", "-z", "--untracked-files=all", "--no-renames")
+    seen = {row[3:] for row in rows.split(b"\0")}
+    if odd := [path for path in ours if path not in seen]:
+        raise Refused(
+            f"git changes files when it writes them to the disk, but pyvcs does not:"
+            f" {some_of(list(map(display, odd)))}",
+            hint="the reason is line endings, filters such as LFS, or a sparse checkout;"
+            " import into a separate folder: `pyvcs git import . ../NAME`",
+        )

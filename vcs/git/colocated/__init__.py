@@ -1,1 +1,0 @@
-"""Keep git and pyvcs in sync when they share a working tree."""
