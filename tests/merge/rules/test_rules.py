@@ -84,7 +84,7 @@ def test_every_word_of_the_document_is_known_and_the_other_way_round() -> None:
     named = set(re.findall(r"^\| (`[^|]*`) \|", DOCUMENT, re.MULTILINE))
     words = {word for cell in named for word in re.findall(r"`([a-z-]+)`", cell)}
     assert {*MERGERS, "register"} <= words
-    assert {"auto", "json", "text", "binary", "union", "ours-never"} <= words
+    assert {"auto", "json", "text", "binary", "union", "always-review"} <= words
 
 
 @pytest.mark.parametrize(
@@ -198,7 +198,7 @@ def merged_by(rules: Rules, path: bytes, base: bytes, ours: bytes, theirs: bytes
         ("text", None, ["contents"]),
         ("binary", b'{"a": 3}\n', ["binary"]),
         ("union", None, ["contents"]),
-        ("ours-never", b'{"a": 3}\n', ["value"]),
+        ("always-review", b'{"a": 3}\n', ["value"]),
     ],
 )
 def test_drivers(driver: str, content: bytes | None, kinds: list[str]) -> None:
@@ -208,8 +208,8 @@ def test_drivers(driver: str, content: bytes | None, kinds: list[str]) -> None:
     assert content in (None, merged.content)
 
 
-def test_ours_never_asks_a_person_even_when_all_is_clean() -> None:
-    rules = read_rules(b"version = 1\n[[file]]\npath = 'x'\ndriver = 'ours-never'")
+def test_always_review_asks_a_person_even_when_all_is_clean() -> None:
+    rules = read_rules(b"version = 1\n[[file]]\npath = 'x'\ndriver = 'always-review'")
     base, ours, theirs = b"1\n2\n3\n4\n5\n", b"one\n2\n3\n4\n5\n", b"1\n2\n3\n4\nfive\n"
     merged = merged_by(rules, b"x", base, ours, theirs)
     assert merged.content == b"one\n2\n3\n4\nfive\n"

@@ -75,7 +75,7 @@ def add_rules(world: World, name: str) -> None:
     choose = world.random.choice
     rules = _RULES.format(
         counter=COUNTER,
-        driver=choose(["text", "union", "words", "ours-never"]),
+        driver=choose(["text", "union", "words", "always-review"]),
         extension=choose(["json", "json", "yaml", "*"]),
         tags=choose(['merge = "set"', 'order = "sorted"', 'order = "free"', "whole = true"]),
         order=choose(["kept", "free", "appended"]),
