@@ -42,20 +42,20 @@ class Session:
     def use(self, repository: Repository) -> Repository:
         """Work with this repository, and return it."""
         self._repository = self.with_progress(repository)
-        self.keep_in_step()
+        self.sync_with_git()
         return repository
 
-    def keep_in_step(self) -> None:
+    def sync_with_git(self) -> None:
         """Exchange changes with git if both share the working tree. If that fails, only warn."""
         if self._repository is None or self._repository._replica.git is None:
             return
-        from pyvcs.git.agreed_refs import are_in_step
+        from pyvcs.git.agreed_refs import are_in_sync
 
         try:
-            if not are_in_step(self._repository._replica):
-                from pyvcs.git.colocated import keep_in_step
+            if not are_in_sync(self._repository._replica):
+                from pyvcs.git.colocated import sync_with_git
 
-                write_notes(keep_in_step(self._repository._replica))
+                write_notes(sync_with_git(self._repository._replica))
         except (PyvcsError, OSError) as error:
             if str(error) == self._warned_of:
                 return

@@ -181,18 +181,18 @@ class Tree:
             for name in names:
                 check_name(name)
             if len({folded(name) for name in names}) != len(names):
-                self._name_the_clash()
+                self._raise_clash()
         if any(map(ge, names, islice(names, 1, None))):
-            self._name_the_disorder()
+            self._raise_unsorted()
 
-    def _name_the_disorder(self) -> None:
+    def _raise_unsorted(self) -> None:
         for one, other in pairwise(self.entries):
             if one.name >= other.name:
                 raise InvalidObject(
                     f"tree entries {display(one.name)} and {display(other.name)} are not in order"
                 )
 
-    def _name_the_clash(self) -> None:
+    def _raise_clash(self) -> None:
         seen: dict[str, bytes] = {}
         for name, _, _ in self.entries:
             other = seen.setdefault(folded(name), name)

@@ -42,7 +42,7 @@ def watch_peers(
     def open_replica() -> Replica:
         if committer is not None:
             committer.poll()
-        session.keep_in_step()
+        session.sync_with_git()
         return Replica.open(folder, search=False)
 
     def with_hooks(replica: Replica, address: str, token: str | None) -> SyncReport:

@@ -96,7 +96,7 @@ class DirectoryBackend:
         `lock-…` next to the key, which is never removed.
         """
         path = self._path(key)
-        with self._turn(path):
+        with self._write_lock(path):
             if self.read(key) != expected:
                 return False
             stream = _DirectoryWriter(self)
@@ -109,7 +109,7 @@ class DirectoryBackend:
 
     def extend(self, key: str, data: bytes, *, at: int) -> bool:
         """Append `data` if `key` has `at` bytes now, and return whether it had."""
-        with self._turn(self._path(key)):
+        with self._write_lock(self._path(key)):
             is_so = (self.size(key) or 0) == at
             if is_so:
                 self.append(key, data, at=at, durable=False)
@@ -209,7 +209,7 @@ class DirectoryBackend:
     def _path(self, key: str) -> str:
         return os.path.join(self.root, check_key(key))
 
-    def _turn(self, path: str) -> AbstractContextManager[None]:
+    def _write_lock(self, path: str) -> AbstractContextManager[None]:
         """Lock the file at a path against other writers."""
         folder, name = os.path.split(path)
         self._make_folder(folder)

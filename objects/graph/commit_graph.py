@@ -50,7 +50,7 @@ class CommitGraph:
         self._index: dict[bytes, int] | None = None
         self._searched = 0  # bytes
         stored = backend.view(KEY) or b""
-        length = record.whole_length(stored)
+        length = record.valid_length(stored)
         if length:
             self._data = stored if length == len(stored) else stored[:length]
         self._is_stored = 0 < length == len(stored)  # whether the file has exactly `_data`

@@ -78,7 +78,7 @@ def lines_of_commit(
     number that is too large, but Corrupt for a generation, which comes from the file.
     """
     if generation > MAX_GENERATION:
-        raise _lie("has an impossible generation")
+        raise _corrupt("has an impossible generation")
     if max(parents, default=0) > MAX_POSITION:
         raise ValueError(f"the parents {parents} do not fit in the commit graph")
     lines = []
@@ -109,7 +109,7 @@ def checksum(data: Data) -> int:
     return crc32(last, _CHECKSUM.unpack(last)[0] * _UNMIX & _32_BITS)
 
 
-def whole_length(data: Data) -> int:
+def valid_length(data: Data) -> int:
     """Return how many bytes at the start are intact lines of this version.
 
     An intact file takes one pass of crc32. Only a damaged file is checked line by line.
@@ -194,7 +194,7 @@ def parents_at(data: Data, position: int) -> tuple[int, ...]:
     if count > 2:
         parents += _further_parents(data, position, count - 2)
     if parents and max(parents) >= position:
-        raise _lie("has impossible parents")
+        raise _corrupt("has impossible parents")
     return parents
 
 
@@ -212,14 +212,14 @@ def parents_in(data: Data) -> Callable[[int], tuple[int, ...]]:
     return parents
 
 
-def _lie(what: str) -> Corrupt:
+def _corrupt(what: str) -> Corrupt:
     return Corrupt(f"the commit graph {what}", hint="`pyvcs gc` rebuilds it")
 
 
 def _further_parents(data: Data, position: int, count: int) -> tuple[int, ...]:
     start = position - -(-count // _PER_LINE)
     if start < 0:
-        raise _lie("has impossible parents")
+        raise _corrupt("has impossible parents")
     parents: list[int] = []
     for line in range(start, position):
         *some, used = _MORE.unpack_from(data, LINE + line * LINE)

@@ -84,7 +84,7 @@ def latest_first(
                 heappush(heap, rank(parent))
 
 
-def line_by_line(parents_of: ParentsOf, tips: Sequence[int]) -> Iterator[int]:
+def topological_order(parents_of: ParentsOf, tips: Sequence[int]) -> Iterator[int]:
     """Yield the ancestors of the tips, children before parents, one branch at a time.
 
     Idea.        A stack holds the nodes that are ready. If a node makes several parents ready, the

@@ -145,7 +145,7 @@ class PackList:
         found = self._find(oid)
         return found is not None and found[1].chunked
 
-    def kind_here(self, oid: Oid) -> Kind | None:
+    def local_kind(self, oid: Oid) -> Kind | None:
         """Return the kind of an object in the packs listed so far, or None."""
         found = self._find(oid)
         return None if found is None else found[1].kind
@@ -177,7 +177,7 @@ class PackList:
             found = self._between(low, high)
         return sorted(found)
 
-    def one_by_short(self, prefix: bytes) -> Oid | None:
+    def resolve_short_oid(self, prefix: bytes) -> Oid | None:
         """Return the only oid that starts with these bytes in the packs listed so far, or None."""
         low = Oid(prefix.ljust(OID_BYTES, b"\0"))
         high = Oid(prefix.ljust(OID_BYTES, b"\xff"))
@@ -206,18 +206,18 @@ class PartialPacks(PackList):
     def __init__(self, backend: Backend) -> None:
         super().__init__(backend, PARTIAL_PREFIX)
 
-    def tops(self) -> list[Oid]:
+    def heads(self) -> list[Oid]:
         """Return the objects that no other object here refers to. They reach all others."""
-        tops: dict[Oid, None] = {}
+        heads: dict[Oid, None] = {}
         named: set[Oid] = set()
         for oid, kind in self.oids():
-            tops[oid] = None
+            heads[oid] = None
             place, record = self.record(oid)
             if place.chunked:
                 named.update(chunk for _, chunk in decode_chunk_list(record)[2])
             elif kind is not Kind.BLOB:
                 named.update(references(codec.decode(record)))
-        return [oid for oid in tops if oid not in named]
+        return [oid for oid in heads if oid not in named]
 
     def blocks(self) -> Iterator[tuple[bytes, dict[Oid, Record]]]:
         """Yield all compressed blocks, with the objects in each."""

@@ -232,14 +232,14 @@ class PathOrder:
         for oid in kinds[_TREE]:
             self._walk(oid, b"")
         self._note_files([(oid, b"") for oid in (*kinds[CHUNK_LIST], *kinds[PLAIN_BLOB])], b"")
-        yield from self._together([oid for versions in files.values() for oid in versions])
+        yield from self._group_by_size([oid for versions in files.values() for oid in versions])
         yield from self._cut(self._files, files)
-        yield from self._together(self._lists)
-        yield from self._together([oid for key in sorted(folders) for oid in folders[key]])
+        yield from self._group_by_size(self._lists)
+        yield from self._group_by_size([oid for key in sorted(folders) for oid in folders[key]])
         yield from self._cut(self._folders, folders)
-        yield from self._together(kinds[_CONFLICT])
-        yield from self._together([commit for commit, _ in reversed(commits)])
-        yield from self._together(kinds[_TAG])
+        yield from self._group_by_size(kinds[_CONFLICT])
+        yield from self._group_by_size([commit for commit, _ in reversed(commits)])
+        yield from self._group_by_size(kinds[_TAG])
 
     def _newest_first(self, commits: Iterable[bytes]) -> list[tuple[bytes, bytes]]:
         """Return the commits in this order, each with its tree."""
@@ -291,7 +291,7 @@ class PathOrder:
                     self._seen.add(chunk)
                     self._files.setdefault((name, folder, number), []).append(chunk)
 
-    def _together(self, oids: Iterable[bytes]) -> Iterator[Row]:
+    def _group_by_size(self, oids: Iterable[bytes]) -> Iterator[Row]:
         """Yield groups of about BLOCK_BYTES, without bases."""
         row: list[bytes] = []
         size = 0
@@ -327,7 +327,7 @@ class PathOrder:
                 size += length
                 continue
             firsts = newest.get(path, [])[:1]
-            for part, _ in self._together(versions):
+            for part, _ in self._group_by_size(versions):
                 number = len(firsts) % PARTS
                 base = firsts[len(firsts) - number + (number & (number - 1))] if number else None
                 firsts.append(part[0])

@@ -53,7 +53,7 @@ def save_agreed(replica: Replica, agreed: AgreedRefs) -> None:
     overwrite(replica.backend, GIT_REFS_KEY, add_checksum(dumps(document).encode() + b"\n"))
 
 
-def are_in_step(replica: Replica) -> bool:
+def are_in_sync(replica: Replica) -> bool:
     """Return whether neither git nor pyvcs has changed a ref since they last agreed."""
     assert replica.git is not None
     agreed = read_agreed(replica)

@@ -40,7 +40,7 @@ _EMPTY_TREE = "4b825dc642cb6eb9a060e54bf8d69288fbee4904"
 _HOOKS = ("pre-commit", "prepare-commit-msg", "commit-msg", "post-commit")
 
 
-def keep_in_step(replica: Replica) -> Sequence[str]:
+def sync_with_git(replica: Replica) -> Sequence[str]:
     """Import changes from git, and export changes to it. Return notes for the user.
 
     Nothing is exported while git is in the middle of a merge.

@@ -8,7 +8,14 @@ from dataclasses import dataclass, field
 from tempfile import TemporaryFile
 
 from pyvcs.errors import Corrupt, InvalidObject
-from pyvcs.git.git_commits import Change, carried, oddities, sha_of, to_git, tree_in_both
+from pyvcs.git.git_commits import (
+    Change,
+    encode_conflicts_header,
+    oddities,
+    sha_of,
+    to_git,
+    tree_in_both,
+)
 from pyvcs.git.git_objects import (
     GITLINK,
     Row,
@@ -19,7 +26,7 @@ from pyvcs.git.git_objects import (
     write_tree,
 )
 from pyvcs.git.git_pack import PackStream
-from pyvcs.git.git_trees import GIT_MODES, MAX_ROWS, Oddity, TreePair, is_link, remember
+from pyvcs.git.git_trees import GIT_MODES, MAX_ROWS, Oddity, TreePair, add_to_cache, is_link
 from pyvcs.git.run_git import GitReader, GitRepository
 from pyvcs.objects.commit import Commit, Tag
 from pyvcs.objects.kind import Kind, Mode
@@ -154,7 +161,7 @@ class CommitExport:
     def _conflicts(self, oid: Oid, commit: Commit) -> bytes:
         if not commit.conflicts:
             return b""
-        return carried(self.replica.store, self.replica.history, oid, commit)
+        return encode_conflicts_header(self.replica.store, self.replica.history, oid, commit)
 
     def refs(self, refs: Mapping[str, Oid], haves: Collection[Oid] = ()) -> dict[str, Sha]:
         """Export the commits and tags that refs point to; return their hashes by the same names.
@@ -219,7 +226,7 @@ class CommitExport:
                     entry = TreeEntry(name, Mode(letter.decode()), Oid(inner))
                     there = self._entry(entry, (), before)
                     found = rank(there), b"%s %s\0%s" % there
-                    remember(self._rows, row, found, MAX_ROWS)
+                    add_to_cache(self._rows, row, found, MAX_ROWS)
                 rows.append(found)
             rows.sort()  # git sorts folders differently if one name starts with another
             return b"".join([row for _, row in rows])

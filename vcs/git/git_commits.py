@@ -215,7 +215,7 @@ def _headers(
     ]
 
 
-def made_here(
+def exported_commit(
     raw: bytes, git: GitCommit, tree: TreePair, parents: Sequence[Oid], merged: Sequence[Change]
 ) -> Commit | None:
     """Return the commit that a git commit was exported from, or None.
@@ -243,7 +243,9 @@ def is_canonical(git: GitCommit) -> bool:
     return b"\ncanonical " in (git.first(HEADER) or b"")
 
 
-def carried(objects: ObjectReader, history: CommitHistory, oid: Oid, commit: Commit) -> bytes:
+def encode_conflicts_header(
+    objects: ObjectReader, history: CommitHistory, oid: Oid, commit: Commit
+) -> bytes:
     """Return the header for a commit; empty if it has no conflicts.
 
     Idea.        A git commit can only refer to a tree and parents, so conflicts go into a header.
@@ -270,7 +272,7 @@ def carried(objects: ObjectReader, history: CommitHistory, oid: Oid, commit: Com
     return b"\n".join(text[at : at + _LINE] for at in range(0, len(text), _LINE))
 
 
-def brought(value: bytes) -> list[codec.Object]:
+def decode_conflicts_header(value: bytes) -> list[codec.Object]:
     """Return the objects in a header. Raises InvalidObject if the header is invalid."""
     try:
         rest = base64.b64decode(value.replace(b"\n", b""), validate=True)
@@ -288,7 +290,7 @@ def brought(value: bytes) -> list[codec.Object]:
     return found
 
 
-def are_whole(
+def are_complete(
     objects: Sequence[codec.Object], wanted: Sequence[Oid], has: Callable[[Oid], bool]
 ) -> bool:
     """Return whether the objects, and everything that they refer to, are complete.
@@ -316,7 +318,7 @@ def _needed(
     objects: ObjectReader, mode: Mode, oid: Oid, path: bytes | None, trees: Sequence[Oid]
 ) -> dict[Oid, codec.Object]:
     """Return a version with its objects, except those at the same path in one of the trees."""
-    if path is not None and any(_stands(objects, tree, path, oid) for tree in trees):
+    if path is not None and any(_has_entry(objects, tree, path, oid) for tree in trees):
         return {}
     if mode is not Mode.TREE:
         return {oid: objects.blob(oid)}
@@ -328,6 +330,6 @@ def _needed(
     return found
 
 
-def _stands(objects: ObjectReader, tree: Oid, path: bytes, oid: Oid) -> bool:
+def _has_entry(objects: ObjectReader, tree: Oid, path: bytes, oid: Oid) -> bool:
     entry = entry_at(objects, tree, path)
     return entry is not None and entry.oid == oid

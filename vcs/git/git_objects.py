@@ -52,7 +52,7 @@ class GitCommit:
         return (self.first(b"encoding") or b"utf-8").decode("ascii", "replace")
 
 
-def name_of(kind: str, body: bytes) -> Sha:
+def hash_object(kind: str, body: bytes) -> Sha:
     """Return the git hash of an object."""
     return sha1(b"%s %d\0" % (kind.encode(), len(body)) + body, usedforsecurity=False).hexdigest()
 

@@ -17,7 +17,7 @@ from pyvcs.git.git_objects import (
     GITLINK,
     Row,
     Sha,
-    name_of,
+    hash_object,
     read_commit,
     read_tree,
     write_tree,
@@ -72,9 +72,9 @@ class GitObjects:
     def put(self, value: codec.Object) -> Oid:
         """Store an object in memory. Blobs and trees get the hash that git would give them."""
         if isinstance(value, bytes):
-            oid = oid_of(name_of("blob", value))
+            oid = oid_of(hash_object("blob", value))
         elif isinstance(value, Tree):
-            oid = oid_of(name_of("tree", write_tree(map(self._row, value))))
+            oid = oid_of(hash_object("tree", write_tree(map(self._row, value))))
         else:
             oid = Oid(codec.oid_of(codec.encode(value))[:_SHA_BYTES] + _OTHER)
         self._made[oid] = value

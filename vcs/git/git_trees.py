@@ -104,7 +104,7 @@ class TreeImport:
             if depth >= MAX_DEPTH:
                 raise InvalidObject(f"a git tree is nested more than {MAX_DEPTH} folders deep")
             found = self._tree(sha, depth, {} if before is None else self._shared(before))
-            remember(self._trees, sha, found, _MAX_REMEMBERED)
+            add_to_cache(self._trees, sha, found, _MAX_REMEMBERED)
         return found
 
     def _shared(self, before: TreePair) -> dict[bytes, TreePair]:
@@ -113,9 +113,9 @@ class TreeImport:
         for entry, pair in before.entries(self._git, self._objects):
             if entry.mode is Mode.TREE:
                 folders[entry.name] = pair
-                remember(self._trees, pair.sha, pair, _MAX_REMEMBERED)
+                add_to_cache(self._trees, pair.sha, pair, _MAX_REMEMBERED)
             else:
-                remember(self._blobs, pair.sha, pair.oid, _MAX_REMEMBERED)
+                add_to_cache(self._blobs, pair.sha, pair.oid, _MAX_REMEMBERED)
         return folders
 
     def _tree(self, sha: bytes, depth: int, before: Mapping[bytes, TreePair]) -> TreePair:
@@ -136,7 +136,7 @@ class TreeImport:
                 if mode not in _MODES or name != own:
                     odd.append(Oddity(own, mode, name if name != own else b""))
                 elif not inside:
-                    remember(self._plain, row, entry, MAX_ROWS)
+                    add_to_cache(self._plain, row, entry, MAX_ROWS)
             entries.append(entry)
         if not are_in_order(rows):
             odd.append(Oddity(b"", raw=body))
@@ -162,7 +162,7 @@ class TreeImport:
             found = self._writer.put(body.read(size))
         else:
             found = self._writer.put_stream(body, size)
-        remember(self._blobs, sha, found, _MAX_REMEMBERED)
+        add_to_cache(self._blobs, sha, found, _MAX_REMEMBERED)
         return found
 
 
@@ -172,7 +172,7 @@ def is_link(text: bytes) -> bool:
     return text == LINK_TEXT % sha and len(sha) == 40 and not sha.strip(b"0123456789abcdef")
 
 
-def remember(found: dict[_Key, _Value], key: _Key, value: _Value, limit: int) -> None:
+def add_to_cache(found: dict[_Key, _Value], key: _Key, value: _Value, limit: int) -> None:
     """Add an entry to a cache. If it is full, clear it first."""
     if len(found) >= limit:
         found.clear()

@@ -12,10 +12,10 @@ from pyvcs.git.export_commits import RAW_TAG, tag_to_git
 from pyvcs.git.git_commits import (
     CONFLICTS,
     Change,
-    are_whole,
-    brought,
+    are_complete,
+    decode_conflicts_header,
+    exported_commit,
     is_canonical,
-    made_here,
     sha_of,
     to_ours,
     tree_in_both,
@@ -108,8 +108,8 @@ class CommitImport:
         parents = [self.known[parent] for parent in git.parents]
         before = self._tree_before(git, parents)
         imported = self.trees.tree(bytes.fromhex(git.tree), before=before)
-        commit = made_here(raw, git, imported, parents, self._merged(git))
-        if commit is None or not self._takes_in(commit, git):
+        commit = exported_commit(raw, git, imported, parents, self._merged(git))
+        if commit is None or not self._store_conflicts(commit, git):
             above = {oid: self._clock_and_conflicts(oid) for oid in parents}
             clocks = {oid: clock for oid, (clock, _) in above.items()}
             commit = to_ours(sha, raw, git, imported, clocks)
@@ -135,15 +135,15 @@ class CommitImport:
         shas = git.parents if is_canonical(git) else ()
         return [Change.of_git(read_commit(self.git.read(sha, "commit"))) for sha in shas]
 
-    def _takes_in(self, commit: Commit, git: GitCommit) -> bool:
+    def _store_conflicts(self, commit: Commit, git: GitCommit) -> bool:
         """Store the conflicts of a commit that was created here. Returns False if incomplete."""
         if not commit.conflicts:
             return True
         try:
-            objects = brought(git.first(CONFLICTS) or b"")
+            objects = decode_conflicts_header(git.first(CONFLICTS) or b"")
         except InvalidObject:
             return False
-        if not are_whole(objects, commit.conflicts, self.writer.has):
+        if not are_complete(objects, commit.conflicts, self.writer.has):
             return False
         for each in objects:
             self.writer.put(each)

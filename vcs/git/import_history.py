@@ -68,7 +68,7 @@ def import_git(
             raise unrelated()
         for name, oid in sorted(found.items()):
             new = with_ref(replica, new, name, None, oid)
-        update_refs(replica, old, _standing(old, new, source), "git import")
+        update_refs(replica, old, _follow_head(old, new, source), "git import")
         merge_packs(replica.store, packs_out_of_order(replica.store))
     heads, tags = (
         tuple(sorted(name.removeprefix(kind) for name in found if name.startswith(kind)))
@@ -147,7 +147,7 @@ def _with_branch(
     return moved
 
 
-def _standing(before: Refs, refs: Refs, source: GitRepository) -> Refs:
+def _follow_head(before: Refs, refs: Refs, source: GitRepository) -> Refs:
     """Switch to the branch of git's HEAD if our branch had no commit yet, as `git clone` does."""
     ours, branch = refs.position.branch, (source.head() or "").removeprefix(HEADS)
     if refs.position.commit is not None or ours in before.tips or not refs.tips:

@@ -70,7 +70,7 @@ def install(
     git = _repository(folder, is_global=is_global)
     places = _places(git, folder, is_global=is_global)
     path = places[-1] if is_private else places[0]
-    lines, kept = _parted(_read(path))
+    lines, kept = _split_block(_read(path))
     lines = [_line(pattern) for pattern in patterns] or lines or [_line(each) for each in PATTERNS]
     scope = "--global" if is_global else "--local"
     _configure(git, scope)
@@ -168,7 +168,7 @@ def _pattern(line: bytes) -> str:
     return os.fsdecode(line.removesuffix(_OURS)).strip('"')
 
 
-def _parted(content: bytes) -> tuple[list[bytes], bytes]:
+def _split_block(content: bytes) -> tuple[list[bytes], bytes]:
     """Return our lines in a file, and the file without them."""
     ours: list[bytes] = []
     kept: list[bytes] = []
@@ -199,7 +199,7 @@ def _take_out(path: str) -> bool:
     """Remove our patterns from a file, except committed ones. Returns whether there are any."""
     if not os.path.exists(path):
         return False
-    lines, kept = _parted(_read(path))
+    lines, kept = _split_block(_read(path))
     committed = _committed(path)
     content = _joined(committed, kept)
     if not content:
@@ -213,7 +213,7 @@ def _committed(path: str) -> list[bytes]:
     """Return our lines in the last commit of a file; [] outside a working tree."""
     folder, name = os.path.split(path)
     code, content, _ = GitRepository(folder).attempt("cat-file", "blob", f"HEAD:./{name}")
-    return [] if code else _parted(content)[0]
+    return [] if code else _split_block(content)[0]
 
 
 def _read(path: str) -> bytes:

@@ -64,12 +64,12 @@ def _fetch(git: GitRepository, url: str) -> None:
         "+refs/heads/*:refs/heads/*",
         "+refs/tags/*:refs/tags/*",
     )
-    branch = _head_there(git, url)
+    branch = _remote_head(git, url)
     if branch is not None:
         git.run("symbolic-ref", "HEAD", branch)
 
 
-def _head_there(git: GitRepository, url: str) -> str | None:
+def _remote_head(git: GitRepository, url: str) -> str | None:
     """Return the branch that the server's HEAD points to."""
     for line in git.run("ls-remote", "--symref", url, "HEAD").splitlines():
         if line.startswith(b"ref: "):

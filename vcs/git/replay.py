@@ -57,14 +57,14 @@ class Verdict(StrEnum):
     NOT_JUDGED = "not-judged"  # objects are missing, or git failed
 
 
-class Spent(NamedTuple):
+class Timing(NamedTuple):
     """Elapsed seconds, and processor seconds."""
 
     wall: float
     cpu: float
 
 
-NO_TIME = Spent(0, 0)
+NO_TIME = Timing(0, 0)
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,8 +81,8 @@ class Replayed:
     is_as_committed: bool | None = None
     paths: tuple[bytes, ...] = ()
     conflicts: tuple[tuple[str, bytes, str | None], ...] = ()
-    ours: Spent = NO_TIME
-    git: Spent = NO_TIME
+    ours: Timing = NO_TIME
+    git: Timing = NO_TIME
     why: str = ""
 
 
@@ -116,23 +116,23 @@ class Replay:
             git=spent_by_git,
         )
 
-    def _ours(self, ours: Sha, theirs: Sha) -> tuple[MergedTree, Spent]:
+    def _ours(self, ours: Sha, theirs: Sha) -> tuple[MergedTree, Timing]:
         begun = time.perf_counter(), time.process_time()
         sides = oid_of(ours), oid_of(theirs)
         merged = merge_commits(self.objects, self.graph, sides, rules=self.rules)
-        return merged, Spent(time.perf_counter() - begun[0], time.process_time() - begun[1])
+        return merged, Timing(time.perf_counter() - begun[0], time.process_time() - begun[1])
 
-    def _gits(self, ours: Sha, theirs: Sha) -> tuple[Oid, tuple[bytes, ...], Spent]:
+    def _gits(self, ours: Sha, theirs: Sha) -> tuple[Oid, tuple[bytes, ...], Timing]:
         """Return git's merged tree, its paths in conflict, and the time that it took."""
         begun = time.perf_counter(), _time_of_children()
         code, output, words = self.git.attempt(
             *("merge-tree", "--write-tree", "--allow-unrelated-histories"),
             *("--name-only", "--no-messages", "-z", ours, theirs),
         )
-        spent = Spent(time.perf_counter() - begun[0], _time_of_children() - begun[1])
+        spent = Timing(time.perf_counter() - begun[0], _time_of_children() - begun[1])
         if code not in (0, 1):
-            told = words.decode("utf-8", "replace").strip().split("\n")[0]
-            raise GitFailed(f"git merge-tree failed: {told}")
+            reason = words.decode("utf-8", "replace").strip().split("\n")[0]
+            raise GitFailed(f"git merge-tree failed: {reason}")
         tree, *paths = output.rstrip(b"\0").split(b"\0")
         # A conflict may have no path, so rely on the exit code instead of the list.
         in_conflict = tuple(paths) if code == 0 or paths else (b"",)
@@ -158,7 +158,7 @@ def replaying(folder: str, graph: GitGraph, *, is_text_only: bool) -> Iterator[R
     with tempfile.TemporaryDirectory(
         prefix="pyvcs-replay-", ignore_cleanup_errors=True
     ) as borrower:
-        git = _beside(GitRepository(folder), borrower)
+        git = _scratch_repository(GitRepository(folder), borrower)
         with git.objects() as reader:
             yield Replay(git, GitObjects(reader), graph, TEXT_ONLY if is_text_only else None)
 
@@ -179,7 +179,7 @@ def checked_version(words: str) -> str:
     return found.group()
 
 
-def _beside(source: GitRepository, folder: str) -> GitRepository:
+def _scratch_repository(source: GitRepository, folder: str) -> GitRepository:
     """Create an empty repository that borrows the objects of another one."""
     made = GitRepository.init(folder)
     made.called = source.folder
@@ -204,8 +204,8 @@ class Replays:
     counts: Counter[Verdict] = field(default_factory=Counter)
     as_committed: Counter[Verdict] = field(default_factory=Counter)
     notable: list[Replayed] = field(default_factory=list)
-    ours: Spent = NO_TIME
-    git: Spent = NO_TIME
+    ours: Timing = NO_TIME
+    git: Timing = NO_TIME
 
     @property
     def judged(self) -> int:
@@ -216,8 +216,8 @@ class Replays:
         """Add the result of one merge."""
         self.counts[one.verdict] += 1
         self.as_committed[one.verdict] += bool(one.is_as_committed)
-        self.ours = Spent(self.ours.wall + one.ours.wall, self.ours.cpu + one.ours.cpu)
-        self.git = Spent(self.git.wall + one.git.wall, self.git.cpu + one.git.cpu)
+        self.ours = Timing(self.ours.wall + one.ours.wall, self.ours.cpu + one.ours.cpu)
+        self.git = Timing(self.git.wall + one.git.wall, self.git.cpu + one.git.cpu)
         if one.verdict is not Verdict.EQUAL:
             self.notable.append(one)
 

@@ -51,7 +51,7 @@ class GitRepository:
         """Run a git command; return its output. Raises GitFailed with git's message."""
         code, output, errors = self.attempt(*arguments, stdin=stdin)
         if code:
-            raise GitFailed(f"git {arguments[0]} in {self.called}: {_told(errors)}")
+            raise GitFailed(f"git {arguments[0]} in {self.called}: {_error_text(errors)}")
         return output
 
     def path(self, *arguments: str) -> str:
@@ -189,9 +189,9 @@ class GitReader:
     def ended(self, sha: Sha) -> GitFailed:
         """Return the error after git exited, when it was asked for an object."""
         code = self.process.wait()
-        told = f"was killed by signal {-code}" if code < 0 else f"exited with {code}"
+        reason = f"was killed by signal {-code}" if code < 0 else f"exited with {code}"
         return GitFailed(
-            f"git {told} in {self._called}, while reading {sha}",
+            f"git {reason} in {self._called}, while reading {sha}",
             hint="import again to continue; `git fsck` there checks for damage",
         )
 
@@ -226,7 +226,7 @@ def worktree_of(source: str) -> str | None:
         return None
 
 
-def _told(errors: bytes) -> str:
+def _error_text(errors: bytes) -> str:
     """Return git's error message, without the advice after it."""
     words = errors.decode("utf-8", "replace").strip().partition("\n\n")[0]
     return "; ".join(map(str.strip, words.splitlines()[-2:]))

@@ -92,7 +92,7 @@ class CommitHistory:
     ) -> Iterator[Oid]:
         """Yield the same commits, but keep branches together, for drawing a graph."""
         starts = sorted(self._positions(set(tips)), key=self.graph.rank_at)
-        return map(self.graph.oid, walk.line_by_line(self._to_show(parents_of), starts))
+        return map(self.graph.oid, walk.topological_order(self._to_show(parents_of), starts))
 
     def _to_show(self, parents_of: ParentsToShow | None) -> Callable[[int], Sequence[int]]:
         """Return the same function for positions in the graph."""

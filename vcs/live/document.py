@@ -130,7 +130,7 @@ class Document:
     def poll(self) -> Changes:
         """Commit your edits, load those that others committed, and return the changes of others."""
         self._sync()
-        return self._take_in()
+        return self._load_changes()
 
     def subscribe(self, pointer: str = "") -> Callable[[Listener], Listener]:
         """Call the decorated function with the changes of others at or below a pointer.
@@ -157,7 +157,7 @@ class Document:
                     yield waiting.pop(0)
                 await asyncio.sleep(POLL_SECONDS)
                 await asyncio.to_thread(self._sync)
-                self._take_in()
+                self._load_changes()
         finally:
             self._listeners.remove(entry)
 
@@ -176,7 +176,7 @@ class Document:
             with suppress(ConnectionLost):
                 sync(self._replica, remote, token=token)
 
-    def _take_in(self) -> Changes:
+    def _load_changes(self) -> Changes:
         with self._lock:
             seen, refs = self.flush(), self._replica.refs
             if seen == _tip(refs):

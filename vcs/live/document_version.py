@@ -74,15 +74,15 @@ class DocumentReader:
         found = self._cache.pop(key, None)
         if found is None:
             found = _parsed(commit, path, self.replica.store.blob(key[0]), as_text=as_text)
-        self._keep(key, found)
+        self._add_to_cache(key, found)
         return replace(found, commit=commit)
 
     def add(self, version: DocumentVersion) -> None:
         """Keep a version that was just committed, so that it need not be parsed."""
         oid = file_in(self.replica, version.commit, version.path)
-        self._keep((oid, version.path, version.is_text), version)
+        self._add_to_cache((oid, version.path, version.is_text), version)
 
-    def _keep(self, key: tuple[Oid, bytes, bool], version: DocumentVersion) -> None:
+    def _add_to_cache(self, key: tuple[Oid, bytes, bool], version: DocumentVersion) -> None:
         self._cache[key] = version
         size = sum(len(each.content) for each in self._cache.values())
         for oldest in list(self._cache)[:-1]:

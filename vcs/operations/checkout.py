@@ -250,7 +250,7 @@ class WorktreeUpdate:
     is_apart: bool = False
 
     @property
-    def stands_on_tip(self) -> bool:
+    def is_at_tip(self) -> bool:
         """Whether the working tree is at the tip of its branch, if it is on one."""
         return not self.in_the_way and not self.is_apart
 

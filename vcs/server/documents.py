@@ -38,7 +38,7 @@ from pyvcs.refs.ref import Ref
 from pyvcs.replica import Replica
 from pyvcs.sync.protocol.permissions import Rights
 from pyvcs.sync.protocol.ref_digest import BRANCH, NamedRef, heads_in, named_refs
-from pyvcs.sync.transfer.merge_refs import commits_here
+from pyvcs.sync.transfer.merge_refs import local_commits
 from pyvcs.worktree.repeated_folders import listed_files
 
 T = TypeVar("T")
@@ -88,7 +88,7 @@ class Documents:
             return self.tip()
         replica = self.replica
         oid = resolve_revision(replica, replica.refs, revision)
-        seen = commits_here(replica.store, heads_in(self.rights.seen(named_refs(replica.refs))))
+        seen = local_commits(replica.store, heads_in(self.rights.seen(named_refs(replica.refs))))
         real = flatten(replica.store, replica.history, [oid])
         if replica.history.missing(wants=real, haves=seen):
             raise RevisionUnknown(f"there is no revision {revision!r}", hint="was it undone?")

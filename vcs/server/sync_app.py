@@ -203,7 +203,7 @@ class SyncApp:
             server = Server(replica, rights=rights, queue=self._queue)
             for data in in_pieces(server.answer(bodies.incoming())):
                 bodies.push(data)
-            event.is_routine = server.had_no_news
+            event.is_routine = server.was_up_to_date
         except ConnectionLost:
             return
         except (PyvcsError, OSError) as error:

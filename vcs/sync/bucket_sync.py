@@ -26,12 +26,12 @@ from pyvcs.sync.transfer.merge_refs import (
     are_related,
     check_refs,
     commits_of,
-    has_news,
     heads_of,
     lost_refs,
     merge_known,
     offered_refs,
     unrelated,
+    would_update_refs,
 )
 from pyvcs.sync.transfer.parts import (
     count_commits,
@@ -81,7 +81,7 @@ def _exchange(
     replica.store.refresh()
     check_refs(index.refs)
     pulled = pushed = FetchResult()
-    if bucket.is_repacked or has_news(replica, index.refs, to=replica.refs):
+    if bucket.is_repacked or would_update_refs(replica, index.refs, to=replica.refs):
         try:
             pulled = _pull(replica, bucket, index, options)
         except ObjectMissing:
@@ -201,7 +201,7 @@ def _push(
     upload: _Upload | None = None
     commits = 0
     for tries in range(MAX_RACES):
-        if not has_news(replica, refs, to=index.refs):
+        if not would_update_refs(replica, refs, to=index.refs):
             return index, 0
         parts = index.parts if upload is None else upload.added_to(index)
         if upload is None or parts is None:
@@ -274,7 +274,7 @@ def _repack(replica: Replica, bucket: Bucket) -> None:
             view = replace(index, parts=base)
             parts = _upload(replica, bucket, view, refs, again=True).added_to(view) or base
         base = base or parts
-        new = bucket.without_others(_next_index(replica, index, refs, parts))
+        new = bucket.expire_unreferenced(_next_index(replica, index, refs, parts))
         if bucket.replace(index, new):
             bucket.sweep(new)
             return

@@ -129,7 +129,7 @@ def _check_objects(bundle: Bundle, receiver: ObjectReceiver) -> None:
     try:
         for block in bundle.blocks():
             receiver.add(block)
-        receiver.check_whole(heads_of(refs), commits=branch_heads(refs))
+        receiver.check_connectivity(heads_of(refs), commits=branch_heads(refs))
     except (NotFound, Corrupt, InvalidObject, RemoteProtocolError) as error:
         raise Corrupt(
             f"{bundle.path} is damaged or incomplete: {error.message}",

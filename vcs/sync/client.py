@@ -17,18 +17,18 @@ from pyvcs.sync.peers import merge_peers, request_peers
 from pyvcs.sync.protocol.blocks import short
 from pyvcs.sync.protocol.frames import PIECE_BYTES
 from pyvcs.sync.protocol.messages import (
-    MAX_HELD,
-    Answer,
-    Ask,
+    MAX_RESUMED,
+    Acknowledgments,
+    EndOfMessage,
     Failure,
+    FetchRequest,
     Haves,
-    Held,
     Hello,
     Message,
     Objects,
-    Over,
     RefStates,
     Report,
+    ResumeFrom,
     Status,
     error_of,
 )
@@ -48,7 +48,7 @@ from pyvcs.sync.protocol.ref_digest import (
 from pyvcs.sync.protocol.session import Block, Event, Role, Session
 from pyvcs.sync.report import FetchResult, SyncOptions
 from pyvcs.sync.transfer.merge_refs import (
-    commits_here,
+    local_commits,
     lost_refs,
     merge_known,
     offered_refs,
@@ -59,12 +59,12 @@ from pyvcs.sync.transfer.receive import object_receiver, publish
 from pyvcs.sync.transfer.send import hello, objects_and_refs
 from pyvcs.sync.transports.base import Transport
 
-MAX_GUESS = 256 * 1024
+MAX_SPECULATIVE_BYTES = 256 * 1024
 """How many bytes the first request may push, before we know what the peer lacks."""
 
 
 @dataclass(frozen=True, slots=True)
-class _Ours:
+class _LocalRefs:
     """Our refs at one moment, and their digest."""
 
     refs: list[NamedRef]
@@ -77,8 +77,8 @@ class _Response:
     def __init__(self) -> None:
         self.replica: ReplicaId | None = None
         self.peers: KnownPeers | None = None
-        self.answer: Answer | None = None
-        self.held: tuple[bytes, ...] = ()
+        self.acks: Acknowledgments | None = None
+        self.resumed: tuple[bytes, ...] = ()
         self.refs: list[NamedRef] = []
 
 
@@ -94,149 +94,162 @@ class Client:
         self._thin = thin
         self.session = Session(Role.CLIENT)
         self._pushed = FetchResult()
-        self._left_out: set[str] = set()
+        self._skipped: set[str] = set()
 
     def run(self) -> tuple[FetchResult, FetchResult, Refs]:
         """Pull and push; return what both sides received, and the refs of the peer afterwards."""
         replica = self._replica
         replica.store.refresh()
         peer = PeerCache.load(replica.backend, self._transport.address)
-        refs, before = replica.refs, self._ours()
-        pulled, response, answer, haves = self._pull(peer, before)
-        if response.replica == replica.id and answer.root != before.digest.root:
+        refs, before = replica.refs, self._local_refs()
+        pulled, response, acks, haves = self._pull(peer, before)
+        if response.replica == replica.id and acks.root != before.digest.root:
             replica.renew_id()  # one of the two replicas is a copy of the other
-        theirs = _known_there(before, answer, response)
-        after = self._ours(len(before.digest.buckets))
-        if self._options.push and after.digest.root != answer.root:
-            merged = self._push(response, answer, haves, before, after)
+        theirs = _remote_refs(before, acks, response)
+        after = self._local_refs(len(before.digest.buckets))
+        if self._options.push and after.digest.root != acks.root:
+            merged = self._push(response, acks, haves, before, after)
             if merged.moved:
                 commits = pulled.commits + merged.commits
                 pulled = FetchResult(commits, branch_updates(refs, replica.refs))
-            after = self._ours()
-        if self._options.push or after.digest.root == answer.root:
+            after = self._local_refs()
+        if self._options.push or after.digest.root == acks.root:
             theirs = merge_known(replica, theirs, refs_of(after.refs))
-            self._remember(response, after.refs, after.digest.buckets)
+            self._update_peer_cache(response, after.refs, after.digest.buckets)
         else:
-            self._remember(response, response.refs, () if peer is None else peer.buckets)
+            self._update_peer_cache(response, response.refs, () if peer is None else peer.buckets)
         pulled = replace(pulled, lost=lost_refs(refs_of(response.refs)))
-        return pulled, replace(self._pushed, lost=tuple(sorted(self._left_out))), theirs
+        return pulled, replace(self._pushed, lost=tuple(sorted(self._skipped))), theirs
 
-    def _ours(self, buckets: int = 0) -> _Ours:
+    def _local_refs(self, buckets: int = 0) -> _LocalRefs:
         refs = named_refs(offered_refs(self._replica))
-        return _Ours(refs, digest_of(refs, buckets or bucket_count(len(refs))))
+        return _LocalRefs(refs, digest_of(refs, buckets or bucket_count(len(refs))))
 
     # -- the first request ---------------------------------------------------------------------
 
     def _pull(
-        self, peer: PeerCache | None, ours: _Ours
-    ) -> tuple[FetchResult, _Response, Answer, list[Oid]]:
+        self, peer: PeerCache | None, ours: _LocalRefs
+    ) -> tuple[FetchResult, _Response, Acknowledgments, list[Oid]]:
         with object_receiver(self._replica) as receiver:
             haves = self._haves(peer, ours)
             response = self._send(self._request(peer, ours, haves, receiver), receiver)
-            if response.answer is not None and response.answer.status is Status.MORE:
+            if response.acks is not None and response.acks.status is Status.MORE:
                 haves = self._haves(None, ours)
                 response = self._send(self._request(None, ours, haves, receiver), receiver)
-            answer = response.answer
-            if answer is None:
+            acks = response.acks
+            if acks is None:
                 raise RemoteProtocolError("the other side did not answer the request")
-            if answer.status is not Status.READY:
+            if acks.status is not Status.READY:
                 raise unrelated()
             received = FetchResult()
             if self._options.pull and response.refs:
                 received = publish(self._replica, receiver, refs_of(response.refs))
-            return received, response, answer, haves
+            return received, response, acks, haves
 
-    def _haves(self, peer: PeerCache | None, ours: _Ours) -> list[Oid]:
+    def _haves(self, peer: PeerCache | None, ours: _LocalRefs) -> list[Oid]:
         store = self._replica.store
-        heads = commits_here(store, heads_in(ours.refs))
+        heads = local_commits(store, heads_in(ours.refs))
         if peer is None:
             return full_haves(store, self._replica.history, heads)
         return brief_haves(store, peer.heads, heads)
 
     def _request(
-        self, peer: PeerCache | None, ours: _Ours, haves: Sequence[Oid], receiver: ObjectReceiver
+        self,
+        peer: PeerCache | None,
+        ours: _LocalRefs,
+        haves: Sequence[Oid],
+        receiver: ObjectReceiver,
     ) -> Iterator[Message]:
         options = self._options
         yield hello(self._replica)
         yield request_peers(self._replica, peer)
-        yield Ask(ours.digest, options.pull, options.push, options.allow_unrelated)
+        yield FetchRequest(ours.digest, options.pull, options.push, options.allow_unrelated)
         yield Haves(tuple(map(short, haves)), complete=peer is None)
-        tops = receiver.partial.tops() if options.pull else []
-        if tops:
-            yield Held(tuple(map(short, tops))[:MAX_HELD])
+        partial_heads = receiver.partial.heads() if options.pull else []
+        if partial_heads:
+            yield ResumeFrom(tuple(map(short, partial_heads))[:MAX_RESUMED])
         if peer is not None and peer.buckets and options.push:
-            yield from self._guess(peer, ours)
-        yield Over()
+            yield from self._speculative_push(peer, ours)
+        yield EndOfMessage()
 
-    def _guess(self, peer: PeerCache, ours: _Ours) -> list[Objects | RefStates]:
+    def _speculative_push(self, peer: PeerCache, ours: _LocalRefs) -> list[Objects | RefStates]:
         """Return what the peer lacks if it did not change since the last sync; [] if too large."""
         buckets = len(peer.buckets)  # we may have more refs by now, and would take more buckets
         changed = _changed_since(digest_of(ours.refs, buckets), peer.buckets)
-        news = in_buckets(ours.refs, changed, buckets)
+        updates = in_buckets(ours.refs, changed, buckets)
         common = [*peer.heads, *heads_outside(ours.refs, changed, buckets)]
         messages: list[Objects | RefStates] = []
-        for message in self._objects_and_refs(news, common, ()) if news else ():
+        for message in self._objects_and_refs(updates, common, ()) if updates else ():
             messages.append(message)
-            if len(messages) > MAX_GUESS // PIECE_BYTES:
+            if len(messages) > MAX_SPECULATIVE_BYTES // PIECE_BYTES:
                 return []
         return messages
 
     # -- the second request ----------------------------------------------------------------------
 
     def _push(
-        self, response: _Response, answer: Answer, haves: Sequence[Oid], before: _Ours, after: _Ours
+        self,
+        response: _Response,
+        acks: Acknowledgments,
+        haves: Sequence[Oid],
+        before: _LocalRefs,
+        after: _LocalRefs,
     ) -> FetchResult:
         """Push what the peer lacks, now that we know what it has; return what it received."""
         buckets = len(after.digest.buckets)
-        differing = {*answer.differing, *after.digest.differing(before.digest)}
+        differing = {*acks.differing, *after.digest.differing(before.digest)}
         theirs = {named[:2]: named.ref for named in response.refs}
         ours = in_buckets(after.refs, differing, buckets)
-        news = [named for named in ours if theirs.get(named[:2]) != named.ref]
+        updates = [named for named in ours if theirs.get(named[:2]) != named.ref]
         common = [
-            *(haves[number] for number in answer.known if number < len(haves)),
+            *(haves[number] for number in acks.known if number < len(haves)),
             *heads_in(response.refs),
             *heads_outside(after.refs, differing, buckets),
         ]
-        if not news:
+        if not updates:
             return FetchResult()
         with object_receiver(self._replica) as receiver:
-            request = self._push_request(after.digest, news, common, response.held)
+            request = self._push_request(after.digest, updates, common, response.resumed)
             latest = self._send(request, receiver)
             if not latest.refs:
                 return FetchResult()
             return publish(self._replica, receiver, refs_of(latest.refs))
 
     def _push_request(
-        self, ours: RefDigest, news: list[NamedRef], common: list[Oid], held: tuple[bytes, ...]
+        self,
+        ours: RefDigest,
+        updates: list[NamedRef],
+        common: list[Oid],
+        resumed: tuple[bytes, ...],
     ) -> Iterator[Message]:
         yield hello(self._replica)
         if self._options.pull:  # a server may merge what it receives
-            yield Ask(ours, pull=True, push=False, allow_unrelated=True)
+            yield FetchRequest(ours, pull=True, push=False, allow_unrelated=True)
             yield Haves((), complete=True)
-        yield from self._objects_and_refs(news, common, held)
-        yield Over()
+        yield from self._objects_and_refs(updates, common, resumed)
+        yield EndOfMessage()
 
     def _objects_and_refs(
-        self, news: list[NamedRef], common: list[Oid], held: tuple[bytes, ...]
+        self, updates: list[NamedRef], common: list[Oid], resumed: tuple[bytes, ...]
     ) -> Iterator[Objects | RefStates]:
         for message in objects_and_refs(
-            self._replica, news, common=common, held=held, thin=self._thin
+            self._replica, updates, common=common, resumed=resumed, thin=self._thin
         ):
             if isinstance(message, RefStates):
-                self._left_out.update(lost_refs(refs_of(message.refs)))
+                self._skipped.update(lost_refs(refs_of(message.refs)))
             yield message
 
-    def _remember(
+    def _update_peer_cache(
         self, response: _Response, refs: list[NamedRef], buckets: tuple[bytes, ...]
     ) -> None:
         """Cache that the peer now has these refs."""
         replica = self._replica
-        commits = commits_here(replica.store, heads_in(refs))
+        commits = local_commits(replica.store, heads_in(refs))
         note_shared(replica, commits)
         heads = newest_heads(commits, replica.history.graph)
         if response.replica is not None:
-            told = {} if response.peers is None else response.peers.digest
-            peer = PeerCache(response.replica, heads, buckets, told)
+            peers_digest = {} if response.peers is None else response.peers.digest
+            peer = PeerCache(response.replica, heads, buckets, peers_digest)
             peer.save(replica.backend, self._transport.address)
 
     # -- one round trip --------------------------------------------------------------------------
@@ -249,13 +262,13 @@ class Client:
             elif isinstance(event, KnownPeers):
                 response.peers = event
                 merge_peers(self._replica, event.entries)
-            elif isinstance(event, Answer):
-                response.answer = event
+            elif isinstance(event, Acknowledgments):
+                response.acks = event
             elif isinstance(event, Report):
                 commits = self._pushed.commits + event.commits
                 self._pushed = FetchResult(commits, self._pushed.moved + event.moved)
-            elif isinstance(event, Held):
-                response.held = event.objects
+            elif isinstance(event, ResumeFrom):
+                response.resumed = event.objects
             elif isinstance(event, RefStates):
                 response.refs += event.refs
             elif isinstance(event, Block):
@@ -265,21 +278,21 @@ class Client:
         return response
 
     def _events(self, request: Iterable[Message]) -> Iterator[Event]:
-        for data in self._transport.exchange(self._sent(request)):
+        for data in self._transport.exchange(self._encoded(request)):
             events = self.session.receive(data)
             self._show_bytes()
             for event in events:
                 if isinstance(event, Failure):
                     raise error_of(event, self._transport.address)
                 yield event
-                if isinstance(event, Over):
+                if isinstance(event, EndOfMessage):
                     return
         raise ConnectionLost(
             f"the connection to {self._transport.address} was lost during the sync",
             hint="sync again: it continues where this one stopped",
         )
 
-    def _sent(self, request: Iterable[Message]) -> Iterator[bytes]:
+    def _encoded(self, request: Iterable[Message]) -> Iterator[bytes]:
         for message in request:
             yield self.session.send(message)
             self._show_bytes()
@@ -288,12 +301,12 @@ class Client:
         self._replica.progress(BYTES, self.session.sent_bytes + self.session.received_bytes)
 
 
-def _known_there(before: _Ours, answer: Answer, response: _Response) -> Refs:
+def _remote_refs(before: _LocalRefs, acks: Acknowledgments, response: _Response) -> Refs:
     """Return the refs of the peer before it received ours."""
     buckets = len(before.digest.buckets)
-    same = set(range(buckets)).difference(answer.differing)
+    same = set(range(buckets)).difference(acks.differing)
     known = refs_of([*in_buckets(before.refs, same, buckets), *response.refs])
-    return replace(known, position=Position(answer.branch or None))
+    return replace(known, position=Position(acks.branch or None))
 
 
 def _changed_since(now: RefDigest, before: tuple[bytes, ...]) -> list[int]:

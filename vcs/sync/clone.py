@@ -133,7 +133,7 @@ def _copy_packs(replica: Replica, there: Replica) -> None:
             with copier:
                 for pack in there.store.packs.values():
                     copier.add(pack, there.store)
-                copier.check_whole(wants)
+                copier.check_connectivity(wants)
                 copier.publish()
         except (ObjectMissing, ObjectsLacking):
             return

@@ -34,14 +34,14 @@ from pyvcs.sync.transfer.merge_refs import (
     are_related,
     branch_heads,
     check_refs,
-    commits_here,
     commits_of,
-    has_news,
     heads_of,
+    local_commits,
     lost_refs,
     merge_known,
     offered_refs,
     unrelated,
+    would_update_refs,
 )
 from pyvcs.sync.transfer.parts import count_commits, lacking, new_part, receive_part
 from pyvcs.sync.transfer.reachable_objects import leaving_out_lost
@@ -73,11 +73,11 @@ def exchange_with_folder(
         hint = "`push=False` only reads"
         why = f"cannot be written: {error.strerror}; what it had was received; {hint}"
         raise OSError(error.errno, why, str(folder.root)) from error
-    told = visit.told()
+    declared = visit.declared()
     return (
         pulled,
         pushed,
-        merge_known(replica, told, offered_refs(replica)) if options.push else told,
+        merge_known(replica, declared, offered_refs(replica)) if options.push else declared,
     )
 
 
@@ -107,7 +107,7 @@ class _Visit:
         self._files = read_heads(folder, notes)
         own, refs = self._own().refs, replica.refs
         replica.store.refresh()  # last: another process of this replica may be committing
-        if has_news(replica, own, to=refs):
+        if would_update_refs(replica, own, to=refs):
             replica.renew_id()  # a copy of this replica wrote it, and needs a heads file of its own
 
     def _own(self) -> HeadsFile:
@@ -118,16 +118,16 @@ class _Visit:
                 return heads
         return HeadsFile(self._replica.id, Refs(Position(None)))
 
-    def told(self) -> Refs:
+    def declared(self) -> Refs:
         """Return the refs in the folder, as they were before we wrote."""
         return self._joined([file.refs for file in self._files])
 
     def _joined(self, known: Iterable[Refs]) -> Refs:
         """Merge the refs of several heads files."""
-        told = Refs(Position(None))
+        declared = Refs(Position(None))
         for refs in known:
-            told = merge_known(self._replica, told, refs)
-        return told
+            declared = merge_known(self._replica, declared, refs)
+        return declared
 
     # -- receiving -----------------------------------------------------------------------------
 
@@ -137,14 +137,16 @@ class _Visit:
         Raises Refused if both sides have commits, but none in common, unless the options allow it.
         """
         replica = self._replica
-        news = [file for file in self._files if has_news(replica, file.refs, to=replica.refs)]
+        news = [
+            file for file in self._files if would_update_refs(replica, file.refs, to=replica.refs)
+        ]
         tops = {top for file in self._files for part in file.parts for top in part.tops}
         is_related = not news or options.allow_unrelated or are_related(replica, tops)
         if not news or (is_related and not options.pull):
             return FetchResult()
         count = self._receive_parts()
         heads = {oid for file in self._files for oid in heads_of(file.refs)}
-        if not is_related and not are_related(replica, commits_here(replica.store, heads)):
+        if not is_related and not are_related(replica, local_commits(replica.store, heads)):
             raise unrelated()
         if not options.pull:
             return FetchResult()
@@ -204,18 +206,18 @@ class _Visit:
 
         Parts are written without the lock of the repository, because a USB stick may be slow.
         """
-        replica, told = self._replica, self.told()
+        replica, declared = self._replica, self.declared()
 
         def write(refs: Refs) -> int | None:
-            return self._write(refs, told, repack=repack)
+            return self._write(refs, declared, repack=repack)
 
         count, refs = leaving_out_lost(replica.store, offered_refs(replica), write)
         if count is None:
             return FetchResult(lost=lost_refs(refs))
         note_shared(replica, commits_of(replica.store, refs))
-        return FetchResult(count, moved_branches(replica, told, refs), lost_refs(refs))
+        return FetchResult(count, moved_branches(replica, declared, refs), lost_refs(refs))
 
-    def _write(self, refs: Refs, told: Refs, *, repack: bool) -> int | None:
+    def _write(self, refs: Refs, declared: Refs, *, repack: bool) -> int | None:
         """Write refs and what they need; return the number of new commits, or None if the folder
         had everything.
 
@@ -233,7 +235,7 @@ class _Visit:
             replaced = [part for part in own if all(map(replica.store.has, part.tops))]
             heads.update(top for part in replaced for top in part.tops)
             known = set()
-        elif not new and not has_news(replica, refs, to=told):
+        elif not new and not would_update_refs(replica, refs, to=declared):
             return None
         tops, blocks = new_part(replica, heads, known)
         added = [self._folder.write_part(replica.id, blocks, tops)] if tops else []

@@ -1,12 +1,12 @@
-"""Gossip: sync with random peers at intervals, so that news reaches all replicas.
+"""Gossip: sync with random peers at intervals, so that changes reach all replicas.
 
 Idea.        At random intervals, a replica syncs with a random peer that it knows. Both receive
              what the other has: commits, branches, tags, and the list of peers itself. After a
              failure, a peer is left alone for a while. The pause doubles with each failure, but the
              attempts never end, so a peer that returns catches up.
 Invariant.   A meeting is a sync, so it may be lost, repeated or overtaken. The choice of peers
-             affects how fast news spreads, never the final state of the replicas.
-Cost.        One sync per interval for each replica. News reaches all N of them after about
+             affects how fast changes spread, never the final state of the replicas.
+Cost.        One sync per interval for each replica. Changes reach all N of them after about
              log2(N) + ln(N) intervals (Pittel, "On spreading a rumor", 1987).
 Result.      A `Meeting` for each step: what was exchanged, or why it failed.
 Source.      Demers et al., "Epidemic algorithms for replicated database maintenance" (PODC
@@ -39,7 +39,7 @@ LEARN_KEY = "gossip.learn"
 _PORTS = {"http": 80, "https": 443}
 
 
-class Dice(Protocol):
+class RandomSource(Protocol):
     """A source of random choices, such as `random.Random`."""
 
     def choice(self, seq: Sequence[str], /) -> str:
@@ -49,7 +49,7 @@ class Dice(Protocol):
         """Return a number between `a` and `b`."""
 
 
-class Flag(Protocol):
+class StopEvent(Protocol):
     """Tells a loop to end, like `threading.Event`."""
 
     def wait(self, timeout: float | None = None, /) -> bool:
@@ -80,7 +80,7 @@ class Gossip:
     def __init__(
         self,
         open_replica: Callable[[], Replica],
-        dice: Dice,
+        dice: RandomSource,
         *,
         every: float = EVERY_SECONDS,
         only: Sequence[str] = (),
@@ -97,7 +97,7 @@ class Gossip:
         self._sync = sync
         self._records: dict[str, PeerRecord] = {}
 
-    def run(self, stop: Flag, tell: Callable[[Meeting | None], None]) -> None:
+    def run(self, stop: StopEvent, tell: Callable[[Meeting | None], None]) -> None:
         """Sync with peers until `stop`, and report each step."""
         pause = 0.0
         while not stop.wait(pause):
@@ -113,14 +113,14 @@ class Gossip:
             return Meeting("this repository", None, str(error))
         now_ms = replica.now_ms()
         due = [each for each in addresses if self._is_due(each, now_ms)]
-        return self._meet(replica, self._dice.choice(due)) if due else None
+        return self._sync_with(replica, self._dice.choice(due)) if due else None
 
     def _addresses(self, replica: Replica) -> list[str]:
         if self._only:
             return list(self._only)
         patterns = patterns_of(replica)
         store = PeerStore(replica.backend)
-        named_here = _named_here(replica)
+        named_here = _configured_addresses(replica)
         known = [
             peer.address
             for peer in store.read().live()
@@ -137,7 +137,7 @@ class Gossip:
             return True
         return now_ms - record.tried_ms >= 1000 * backoff_seconds(record.failures, self._every)
 
-    def _meet(self, replica: Replica, address: str) -> Meeting:
+    def _sync_with(self, replica: Replica, address: str) -> Meeting:
         before = self._records.get(address, PeerRecord())
         try:
             report = self._sync(replica, address, self._token_for(replica, address))
@@ -156,10 +156,10 @@ class Gossip:
 
     def _token_for(self, replica: Replica, address: str) -> str | None:
         """Return the given token if a person added this peer here, as `pyvcs sync` would."""
-        return self._token if address in (*self._only, *_named_here(replica)) else None
+        return self._token if address in (*self._only, *_configured_addresses(replica)) else None
 
 
-def _named_here(replica: Replica) -> set[str]:
+def _configured_addresses(replica: Replica) -> set[str]:
     """Return the addresses that a person added to this replica: peers and remotes."""
     records = PeerStore(replica.backend).records().items()
     named = {address for address, record in records if record.is_named}

@@ -24,7 +24,7 @@ from pyvcs.sync.protocol.peer_list import (
     check_room,
 )
 from pyvcs.sync.protocol.ref_digest import heads_in, named_refs
-from pyvcs.sync.transfer.merge_refs import commits_here
+from pyvcs.sync.transfer.merge_refs import local_commits
 
 RECORDS_KEY = "peer-records"
 FORMAT = 1
@@ -104,7 +104,7 @@ def encode_peers(peers: Peers) -> bytes:
         address: {"name": peer.name, "removed": peer.is_removed, "stamp": str(peer.stamp)}
         for address, peer in peers.entries.items()
     }
-    return _spelled({"format": FORMAT, "peers": entries})
+    return _canonical_json({"format": FORMAT, "peers": entries})
 
 
 def decode_peers(content: bytes | None) -> Peers:
@@ -149,7 +149,7 @@ def record_fields(record: PeerRecord) -> dict[str, bool | int | str | None]:
 
 def _encode_records(records: Mapping[str, PeerRecord]) -> bytes:
     shapes = {address: record_fields(record) for address, record in records.items()}
-    return _spelled({"format": FORMAT, "records": shapes})
+    return _canonical_json({"format": FORMAT, "records": shapes})
 
 
 def _decode_records(content: bytes | None) -> dict[str, PeerRecord]:
@@ -174,7 +174,7 @@ def _decode_records(content: bytes | None) -> dict[str, PeerRecord]:
         return {}
 
 
-def _spelled(document: Mapping[str, Any]) -> bytes:
+def _canonical_json(document: Mapping[str, Any]) -> bytes:
     return json.dumps(document, sort_keys=True, indent=1).encode() + b"\n"
 
 
@@ -217,17 +217,17 @@ def response_peers(replica: Replica, asked: KnownPeers, *, is_trusted: bool) -> 
     if not is_trusted:
         return KnownPeers({})
     # Peers that came from the client are in our list by now. Don't send them back.
-    told = Peers(asked.entries).digest()
-    clocks = {r: max(c, told.get(r, c)) for r, c in {**told, **asked.digest}.items()}
+    received = Peers(asked.entries).digest()
+    clocks = {r: max(c, received.get(r, c)) for r, c in {**received, **asked.digest}.items()}
     return KnownPeers.of(PeerStore(replica.backend).read(), clocks)
 
 
-def merge_peers(replica: Replica, told: Mapping[str, Peer]) -> None:
+def merge_peers(replica: Replica, received: Mapping[str, Peer]) -> None:
     """Merge received peers into our list. Raises InvalidObject for an invalid entry."""
-    if told:
-        news = Peers(told)
-        check_peers(news)
-        PeerStore(replica.backend).update(lambda known: known.join(news))
+    if received:
+        updates = Peers(received)
+        check_peers(updates)
+        PeerStore(replica.backend).update(lambda known: known.join(updates))
 
 
 def commits_behind(replica: Replica, address: str) -> int | None:
@@ -235,6 +235,6 @@ def commits_behind(replica: Replica, address: str) -> int | None:
     peer = PeerCache.load(replica.backend, address)
     if peer is None:
         return None
-    ours = commits_here(replica.store, heads_in(named_refs(replica.refs)))
+    ours = local_commits(replica.store, heads_in(named_refs(replica.refs)))
     theirs = [oid for oid in peer.heads if replica.store.has(oid)]
     return len(replica.history.missing(wants=ours, haves=theirs))

@@ -71,7 +71,7 @@ def repair(replica: Replica, *, source: str | None = None, token: str | None = N
         if count:
             done.append(f"copied {count} missing objects from {source}")
     with replica.locked("fsck"):
-        done += _leave_lost_commits(replica)
+        done += _rewind_lost_refs(replica)
     return done
 
 
@@ -83,7 +83,7 @@ def _find_branches(replica: Replica) -> list[str]:
     store, here = replica.store, StatCache.load(replica.backend).commit
     commits = {oid: store.commit(oid) for oid, kind in store.oids() if kind is Kind.COMMIT}
     refs = Refs(Position(None, here if here in commits else None))
-    for number, head in enumerate(_tops(commits), 1):
+    for number, head in enumerate(_heads(commits), 1):
         name = f"recovered-{number}"
         refs = refs.with_branch(name, Ref().moved([head]), head)
         if head == here:
@@ -93,7 +93,7 @@ def _find_branches(replica: Replica) -> list[str]:
     return sorted(refs.tips)
 
 
-def _tops(commits: Mapping[Oid, Commit]) -> list[Oid]:
+def _heads(commits: Mapping[Oid, Commit]) -> list[Oid]:
     """Return the commits that no other one descends from, without canonical merges.
 
     The commit graph can't tell, because it needs a complete history.
@@ -130,7 +130,7 @@ def _restore_from_files(replica: Replica) -> int:
     return 0
 
 
-def _leave_lost_commits(replica: Replica) -> list[str]:
+def _rewind_lost_refs(replica: Replica) -> list[str]:
     """Move branches from lost commits to their newest ancestors here, and leave out lost tags.
 
     Returns a message for each. Files stay as they are, so they show what the lost commits changed.
@@ -204,7 +204,7 @@ def copy_missing(replica: Replica, other: Replica) -> int:
             for block in blocks_from(other.store, wants, skip=replica.store.has):
                 receiver.add(block)
             with replica.locked("fsck"):
-                receiver.check_whole(wants, commits=())
+                receiver.check_connectivity(wants, commits=())
                 replica.history.graph.extend(receiver.publish(), receiver.commits)
         copied += len(wants)
     return copied

@@ -73,7 +73,7 @@ def report_of(
         remote=remote,
         pulled=pulled,
         pushed=pushed,
-        followed=stands_on_tip(replica),
+        followed=is_at_tip(replica),
         conflicts=_conflicts(replica, [*(move.after for move in pulled.moved), following.commit]),
         following=following,
         notes=(*notes, *_lost(pulled, pushed)),
@@ -90,12 +90,12 @@ def _lost(pulled: FetchResult, pushed: FetchResult) -> Iterator[str]:
         )
 
 
-def moved_branches(replica: Replica, told: Refs, ours: Refs) -> tuple[BranchUpdate, ...]:
-    """Return the branches whose heads in a folder or bucket, `told`, differed from ours."""
+def moved_branches(replica: Replica, declared: Refs, ours: Refs) -> tuple[BranchUpdate, ...]:
+    """Return the branches whose heads in a folder or bucket, `declared`, differed from ours."""
     found = []
     for name, ref in ours.branches.items():
-        if ref != Ref() and told.branch(name).oids != ref.oids:
-            before = _tip(replica, told.branch(name))
+        if ref != Ref() and declared.branch(name).oids != ref.oids:
+            before = _tip(replica, declared.branch(name))
             found.append(BranchUpdate(name, before, ours.tips.get(name), ref.oids))
     return tuple(sorted(found, key=lambda move: move.branch))
 
@@ -107,7 +107,7 @@ def _tip(replica: Replica, ref: Ref) -> Oid | None:
     return canonical_merge(Draft(replica.store), replica.history, ref.oids)
 
 
-def stands_on_tip(replica: Replica) -> bool:
+def is_at_tip(replica: Replica) -> bool:
     """Return whether the working tree is at the tip of its branch. True without a working tree."""
     return not replica.has_worktree or not replica.refs.is_behind
 

@@ -23,16 +23,16 @@ from pyvcs.replica import Replica
 from pyvcs.sync.peers import merge_peers, response_peers
 from pyvcs.sync.protocol.blocks import short
 from pyvcs.sync.protocol.messages import (
-    MAX_HELD,
     MAX_MOVED,
-    Answer,
-    Ask,
+    MAX_RESUMED,
+    Acknowledgments,
+    EndOfMessage,
     Failure,
+    FetchRequest,
     Haves,
-    Held,
-    Over,
     RefStates,
     Report,
+    ResumeFrom,
     Status,
     failure_of,
 )
@@ -52,14 +52,14 @@ from pyvcs.sync.protocol.ref_digest import (
 )
 from pyvcs.sync.protocol.session import Block, Event, Role, Session
 from pyvcs.sync.report import FetchResult
-from pyvcs.sync.transfer.merge_refs import commits_here, has_news, offered_refs
+from pyvcs.sync.transfer.merge_refs import local_commits, offered_refs, would_update_refs
 from pyvcs.sync.transfer.quarantine import ObjectReceiver
 from pyvcs.sync.transfer.receive import PublishQueue, Push, object_receiver
 from pyvcs.sync.transfer.send import hello, objects_and_refs
 from pyvcs.sync.transfer.visible_store import VisibleStore
 
 _LARGE_BLOCK = Lock()
-"""Held while a large block is decompressed: a few bytes can become 64 MiB in each thread."""
+"""Locked while a large block is decompressed: a few bytes can become 64 MiB in each thread."""
 
 _NO_HAVES = Haves((), complete=True)
 _ONLY_PULL = "`sync(push=False)` only receives"
@@ -74,9 +74,9 @@ class _Request:
 
     def __init__(self) -> None:
         self.peers: KnownPeers | None = None
-        self.ask: Ask | None = None
+        self.fetch: FetchRequest | None = None
         self.haves: Haves = _NO_HAVES
-        self.held: tuple[bytes, ...] = ()
+        self.resumed: tuple[bytes, ...] = ()
         self.is_push = False
         self.refs: list[NamedRef] = []
         self.lacking: ObjectsLacking | None = None
@@ -102,7 +102,7 @@ class Server:
         self._queue = queue or PublishQueue()
         self._thin = thin
         self.session = Session(Role.SERVER)
-        self.had_no_news = False
+        self.was_up_to_date = False
         """Whether both sides had the same refs."""
 
     @cached_property
@@ -149,7 +149,7 @@ class Server:
                 self._handle(event, request, receiver)
                 if isinstance(event, Failure):
                     return None
-                if isinstance(event, Over):
+                if isinstance(event, EndOfMessage):
                     return request
         if some:
             raise ConnectionLost("the other side disconnected in the middle of its request")
@@ -158,12 +158,12 @@ class Server:
     def _handle(self, event: Event, request: _Request, receiver: ObjectReceiver) -> None:
         if isinstance(event, KnownPeers):
             request.peers = event
-        elif isinstance(event, Ask):
-            request.ask = event
+        elif isinstance(event, FetchRequest):
+            request.fetch = event
         elif isinstance(event, Haves):
             request.haves = event
-        elif isinstance(event, Held):
-            request.held = event.objects
+        elif isinstance(event, ResumeFrom):
+            request.resumed = event.objects
         elif isinstance(event, RefStates):
             self._check_rights(event.refs)
             request.is_push = True
@@ -174,7 +174,7 @@ class Server:
                 with _LARGE_BLOCK if _is_large(event.content) else nullcontext():
                     receiver.add(event.content)
             except ObjectsLacking as error:
-                self._lack(request, error)
+                self._note_missing_objects(request, error)
 
     def _check_rights(self, named_refs: Sequence[NamedRef]) -> None:
         rights = self._rights
@@ -182,15 +182,17 @@ class Server:
             raise Refused("you may read this repository, but not write to it", hint=_ONLY_PULL)
         refs = self._replica.refs
         for named in named_refs:
-            if not rights.may_move(named) and has_news(self._replica, refs_of([named]), to=refs):
+            if not rights.may_move(named) and would_update_refs(
+                self._replica, refs_of([named]), to=refs
+            ):
                 raise Refused(
                     f"you may not move the {named.sort} {named.name!r},"
                     f" only: {', '.join(rights.move)}",
                     hint=_ONLY_PULL,
                 )
 
-    def _lack(self, request: _Request, error: ObjectsLacking) -> None:
-        if request.ask is None or not request.ask.push:
+    def _note_missing_objects(self, request: _Request, error: ObjectsLacking) -> None:
+        if request.fetch is None or not request.fetch.push:
             raise error  # the client knew which objects we have
         request.lacking = error
 
@@ -199,7 +201,7 @@ class Server:
             try:
                 return self._queue.publish(self._replica, Push(receiver, refs_of(request.refs)))
             except ObjectsLacking as error:
-                self._lack(request, error)
+                self._note_missing_objects(request, error)
         return FetchResult()
 
     # -- answering -------------------------------------------------------------------------------
@@ -215,55 +217,62 @@ class Server:
             yield send(response_peers(self._replica, request.peers, is_trusted=is_trusted))
         known_refs = offered_refs(self._replica)
         refs = self._rights.seen(named_refs(known_refs))
-        buckets = len(request.ask.digest.buckets) if request.ask is not None else 1
+        buckets = len(request.fetch.digest.buckets) if request.fetch is not None else 1
         digest = digest_of(refs, buckets)
         if request.is_push:
             yield send(_report(request, received, digest))
-        if request.ask is not None:
+        if request.fetch is not None:
             branch = known_refs.position.branch or ""
             if not self._rights.may_see(NamedRef(BRANCH, branch, Ref())):
                 branch = ""
-            yield from self._answer(request.ask, request, refs, digest, branch)
-        yield send(Over())
+            yield from self._respond_to_fetch(request.fetch, request, refs, digest, branch)
+        yield send(EndOfMessage())
 
-    def _answer(
-        self, ask: Ask, request: _Request, refs: list[NamedRef], digest: RefDigest, branch: str
+    def _respond_to_fetch(
+        self,
+        fetch: FetchRequest,
+        request: _Request,
+        refs: list[NamedRef],
+        digest: RefDigest,
+        branch: str,
     ) -> Iterator[bytes]:
         send = self.session.send
-        differing = digest.differing(ask.digest)
-        self.had_no_news = not differing and not request.is_push
-        buckets = len(ask.digest.buckets)
+        differing = digest.differing(fetch.digest)
+        self.was_up_to_date = not differing and not request.is_push
+        buckets = len(fetch.digest.buckets)
         had = common_commits(self._store, request.haves.commits) if differing else {}
         common = [*had.values(), *heads_outside(refs, differing, buckets)]
         if request.lacking is None:
             common += heads_in(request.refs)
-        status = self._status(ask, request.haves, refs, common)
-        yield send(Answer(status, digest.root, tuple(differing), tuple(had), branch))
-        if ask.push and (tops := self._receiver().partial.tops()):
-            yield send(Held(tuple(map(short, tops))[:MAX_HELD]))
+        status = self._status(fetch, request.haves, refs, common)
+        yield send(Acknowledgments(status, digest.root, tuple(differing), tuple(had), branch))
+        if fetch.push and (partial_heads := self._receiver().partial.heads()):
+            yield send(ResumeFrom(tuple(map(short, partial_heads))[:MAX_RESUMED]))
         if status is Status.READY:
             wanted = in_buckets(refs, differing, buckets)
             gifts = objects_and_refs(
                 self._replica,
                 wanted,
                 common=common,
-                held=request.held,
+                resumed=request.resumed,
                 thin=self._thin,
-                with_objects=ask.pull,
+                with_objects=fetch.pull,
             )
             for message in gifts:
                 yield send(message)
-            if ask.pull and wanted:
+            if fetch.pull and wanted:
                 with suppress(OSError):  # the repository may be read-only, or the disk full
-                    note_shared(self._replica, commits_here(self._replica.store, heads_in(wanted)))
+                    note_shared(self._replica, local_commits(self._replica.store, heads_in(wanted)))
 
-    def _status(self, ask: Ask, haves: Haves, refs: list[NamedRef], common: list[Oid]) -> Status:
+    def _status(
+        self, fetch: FetchRequest, haves: Haves, refs: list[NamedRef], common: list[Oid]
+    ) -> Status:
         has = self._replica.store.has
         if any(map(has, common)) or not haves.commits or not any(map(has, heads_in(refs))):
             return Status.READY
         if not haves.complete:
             return Status.MORE
-        return Status.READY if ask.allow_unrelated else Status.UNRELATED
+        return Status.READY if fetch.allow_unrelated else Status.UNRELATED
 
 
 def _is_large(block: bytes) -> bool:

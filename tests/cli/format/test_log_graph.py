@@ -10,7 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pyvcs.cli.format.log_graph import GraphDrawing
-from pyvcs.objects.graph.walk import line_by_line
+from pyvcs.objects.graph.walk import topological_order
 
 History = Mapping[str, tuple[str, ...]]
 
@@ -181,7 +181,7 @@ def test_every_commit_appears_once_and_the_lines_are_those_to_its_parents(
 ) -> None:
     names = {number: chr(ord("A") + number) for number in history}
     tips = sorted(set(history) - {parent for parents in history.values() for parent in parents})
-    nodes = list(line_by_line(history.__getitem__, tips))
+    nodes = list(topological_order(history.__getitem__, tips))
     if order == "as they came":
         nodes = sorted(history, reverse=True)
     named = {names[node]: tuple(names[parent] for parent in history[node]) for node in nodes[::-1]}

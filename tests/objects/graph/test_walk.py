@@ -14,8 +14,8 @@ from pyvcs.objects.graph.walk import (
     heads,
     is_ancestor,
     latest_first,
-    line_by_line,
     missing,
+    topological_order,
 )
 
 # 0 <- 1 <- 2 <- 4
@@ -101,7 +101,7 @@ def test_line_by_line_gives_every_ancestor_once_and_children_before_parents(
     history: dict[int, tuple[int, ...]], data: st.DataObject
 ) -> None:
     tips = data.draw(st.lists(st.sampled_from(sorted(history)), min_size=1, max_size=4))
-    walk = list(line_by_line(history.__getitem__, tips))
+    walk = list(topological_order(history.__getitem__, tips))
     assert set(walk) == slow_missing(history, tips, [])
     assert_parents_first(history, walk[::-1])
 
@@ -110,4 +110,4 @@ def test_line_by_line_keeps_what_was_merged_together() -> None:
     #  0 <- 1 <- 3 <- 5 <- 7
     #   \- 2 <- 4 <- 6 <--/
     history = {0: (), 1: (0,), 2: (0,), 3: (1,), 4: (2,), 5: (3,), 6: (4,), 7: (5, 6)}
-    assert list(line_by_line(history.__getitem__, [7])) == [7, 6, 4, 2, 5, 3, 1, 0]
+    assert list(topological_order(history.__getitem__, [7])) == [7, 6, 4, 2, 5, 3, 1, 0]

@@ -210,7 +210,7 @@ def test_a_crash_while_edits_are_carried_can_be_gone_on_from(tmp_path: Path) -> 
         for name in names:
             write(tmp_path / "here", {name: rng.choice([edited, merged])})
         position = here._replica.refs
-        assert update_worktree(here._replica).stands_on_tip
+        assert update_worktree(here._replica).is_at_tip
         assert set(files_in(tmp_path / "here").values()) == {merged.encode()}
         here._replica.ref_store.swap(
             here._replica.refs,

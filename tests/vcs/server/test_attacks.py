@@ -20,7 +20,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import encode_block
 from pyvcs.refs.ref import Ref
 from pyvcs.repository import Repository
-from pyvcs.sync.protocol.messages import Hello, Message, Over, RefStates
+from pyvcs.sync.protocol.messages import EndOfMessage, Hello, Message, RefStates
 from pyvcs.sync.protocol.permissions import READ_ONLY
 from pyvcs.sync.protocol.ref_digest import BRANCH, NamedRef
 from pyvcs.sync.protocol.session import Role, Session
@@ -105,7 +105,7 @@ def test_blocks_that_unpack_to_much_more_share_the_memory(there: Repository) -> 
     states = RefStates((NamedRef(BRANCH, "x", Ref().moved([Oid(b"1" * 32)])),))
     block = encode_block(codec.encode(bytes(63 * 1024 * 1024)))
     hello = Hello(1, 1, ReplicaId("ab" * 16))
-    messages: list[Message] = [hello, *in_pieces(block), states, Over()]
+    messages: list[Message] = [hello, *in_pieces(block), states, EndOfMessage()]
     request = b"".join(map(session.send, messages))
     headers = {"content-type": MEDIA_TYPE, "authorization": f"Bearer {token}"}
 

@@ -31,12 +31,12 @@ from pyvcs.repository import Repository
 from pyvcs.sync.protocol.blocks import Bases, thin_block
 from pyvcs.sync.protocol.frames import MAX_BODY, frame
 from pyvcs.sync.protocol.messages import (
-    Ask,
+    EndOfMessage,
     Failure,
+    FetchRequest,
     Haves,
     Hello,
     Message,
-    Over,
     RefStates,
     Report,
     encode_message,
@@ -81,7 +81,7 @@ def gift(commit: Oid, *blocks: bytes) -> list[Message]:
         HELLO,
         *(piece for block in blocks for piece in in_pieces(block)),
         named(commit),
-        Over(),
+        EndOfMessage(),
     ]
 
 
@@ -109,7 +109,7 @@ def test_an_honest_gift_is_taken() -> None:
     oid = codec.oid_of(codec.encode(commit))
     receiver, events = answer_to(said(gift(oid, encode_block(content))))
     assert receiver.tip() == oid
-    assert [type(event) for event in events] == [Hello, Report, Over]
+    assert [type(event) for event in events] == [Hello, Report, EndOfMessage]
 
 
 def lies() -> dict[str, Callable[[], list[Message]]]:
@@ -166,7 +166,7 @@ def lies() -> dict[str, Callable[[], list[Message]]]:
             oid, encode_block(part + b"chunks %d\0" % (2 * len(nested)) + nested + nested)
         ),
         "a chunk list of nothing": lambda: gift(oid, encode_block(b"chunks 0\0")),
-        "a bad name": lambda: [HELLO, named(oid, name="../x"), Over()],
+        "a bad name": lambda: [HELLO, named(oid, name="../x"), EndOfMessage()],
         "a head that is a blob": lambda: gift(codec.oid_of(blob), encode_block(blob)),
     }
 
@@ -220,8 +220,10 @@ def test_a_question_of_a_full_sample_is_answered_within_limits() -> None:
     team = Team(1)
     team.commit(0, {"a": b"1"})
     haves = Haves(tuple(number.to_bytes(8, "big") for number in range(1024)), complete=False)
-    ask = Ask(digest_of([], 4096), pull=True, push=True)
-    answer = list(Server(team.replicas[0]._replica).answer(said([HELLO, ask, haves, Over()])))
+    ask = FetchRequest(digest_of([], 4096), pull=True, push=True)
+    answer = list(
+        Server(team.replicas[0]._replica).answer(said([HELLO, ask, haves, EndOfMessage()]))
+    )
     assert sum(map(len, answer)) < 10_000
 
 
@@ -236,7 +238,7 @@ from pyvcs.sync.server import Server
 from pyvcs.sync.protocol import session
 from pyvcs.sync.protocol.frames import frame
 from pyvcs.sync.protocol.ref_digest import BRANCH, NamedRef
-from pyvcs.sync.protocol.messages import Hello, Over, RefStates, encode_message
+from pyvcs.sync.protocol.messages import Hello, EndOfMessage, RefStates, encode_message
 from pyvcs.sync.transfer.send import in_pieces
 
 def say(message):
@@ -261,7 +263,7 @@ def turn():
     else:
         for _ in range(4_000):
             yield frame(6, b"\\0" + bytes(60_000))
-    yield say(Over())
+    yield say(EndOfMessage())
 
 before = peak_kib()
 answer = b"".join(Server(Repository.in_memory()).answer(turn()))
@@ -298,7 +300,7 @@ def test_what_a_gc_removed_while_objects_came_is_missed() -> None:
     def turn() -> Iterable[bytes]:
         yield from said(gift(oid, without_blob)[:-1])
         collect(receiver._replica, prune=True)
-        yield from said([Over()])
+        yield from said([EndOfMessage()])
 
     answer = b"".join(Server(receiver._replica).answer(turn()))
     assert b"did not send the object" in answer
@@ -313,8 +315,8 @@ def test_errors_of_ours_are_told_and_do_not_break_the_answer() -> None:
 
     replica = Repository.in_memory()
     replica._replica.__class__ = Full
-    ask = Ask(digest_of([], 1), pull=True, push=True)
-    turn: list[Message] = [HELLO, ask, Haves((), complete=True), Over()]
+    ask = FetchRequest(digest_of([], 1), pull=True, push=True)
+    turn: list[Message] = [HELLO, ask, Haves((), complete=True), EndOfMessage()]
     answer = b"".join(Server(replica._replica).answer(said(turn)))
     assert b"No space left on device" in answer
 

@@ -22,7 +22,14 @@ from pyvcs.objects.tree import Tree, TreeEntry
 from pyvcs.refs.ref import Ref
 from pyvcs.repository import Repository
 from pyvcs.sync.protocol.blocks import Bases, short, thin_block
-from pyvcs.sync.protocol.messages import Answer, Ask, Haves, Hello, Over, RefStates
+from pyvcs.sync.protocol.messages import (
+    Acknowledgments,
+    EndOfMessage,
+    FetchRequest,
+    Haves,
+    Hello,
+    RefStates,
+)
 from pyvcs.sync.protocol.permissions import Rights
 from pyvcs.sync.protocol.ref_digest import BRANCH, NamedRef, digest_of
 from pyvcs.sync.protocol.session import Role, Session
@@ -48,7 +55,7 @@ def ask(there: Repository, *messages: object) -> list[object]:
     """What a guest gets for a request."""
     hello = Hello(1, 1, ReplicaId("ab" * 16))
     session = Session(Role.CLIENT)
-    request = [session.send(each) for each in (hello, *messages, Over())]  # type: ignore[arg-type]
+    request = [session.send(each) for each in (hello, *messages, EndOfMessage())]  # type: ignore[arg-type]
     answer = Server(Repository.open(os.fspath(root_of(there)))._replica, rights=GUEST).answer(
         request
     )
@@ -112,8 +119,8 @@ def test_a_hidden_object_can_not_be_named(there: Repository, attack: str) -> Non
 
 def test_nobody_learns_whether_a_hidden_commit_exists(there: Repository) -> None:
     haves = Haves((short(there.resolve("plans")), short(there.resolve("main"))), complete=True)
-    events = ask(there, Ask(digest_of([], 1), pull=True, push=False), haves)
-    assert [event.known for event in events if isinstance(event, Answer)] == [(1,)]
+    events = ask(there, FetchRequest(digest_of([], 1), pull=True, push=False), haves)
+    assert [event.known for event in events if isinstance(event, Acknowledgments)] == [(1,)]
 
 
 def test_a_guest_works_as_usual(there: Repository, tmp_path: Path) -> None:

@@ -43,8 +43,8 @@ MAGIC = b"pyvcsSY\x01"
 MAX_HAVES = 1024
 """Enough: a sample of a billion commits has about 200."""
 
-MAX_HELD = 120_000
-"""The most objects in one Held, which then takes a megabyte. Others are sent again."""
+MAX_RESUMED = 120_000
+"""The most objects in one ResumeFrom, which then takes a megabyte. Others are sent again."""
 
 MAX_MOVED = 10_000
 """The most branches in one report. Further ones are only counted."""
@@ -85,7 +85,7 @@ class Status(IntEnum):
 
     READY = 0
     MORE = 1
-    """None of the haves is here, but the sample was incomplete. Ask again with a full one."""
+    """None of the haves is here, but the sample was incomplete. Retry with a full one."""
     UNRELATED = 2
 
 
@@ -99,7 +99,7 @@ class Hello:
 
 
 @dataclass(frozen=True, slots=True)
-class Ask:
+class FetchRequest:
     """Whether the client wants to pull or push, and the digest of its refs."""
 
     digest: RefDigest
@@ -121,7 +121,7 @@ class Haves:
 
 
 @dataclass(frozen=True, slots=True)
-class Held:
+class ResumeFrom:
     """Objects in the partial pack of an interrupted sync, with everything that they refer to."""
 
     objects: tuple[ShortOid, ...]
@@ -143,10 +143,11 @@ class Objects:
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
-    """The server's answer: which buckets of refs differ, and which haves it has, by number.
+class Acknowledgments:
+    """The server's reply to a FetchRequest: which buckets of refs differ, and which haves it has.
 
-    `branch` is the current branch of the server, or "" for none. A clone checks it out.
+    Both are given by number. `branch` is the current branch of the server, or "" for none. A clone
+    checks it out.
     """
 
     status: Status
@@ -176,12 +177,22 @@ class Failure:
 
 
 @dataclass(frozen=True, slots=True)
-class Over:
+class EndOfMessage:
     """The end of a request or response."""
 
 
 Message: TypeAlias = (
-    Hello | KnownPeers | Ask | Haves | Held | RefStates | Objects | Answer | Report | Failure | Over
+    Hello
+    | KnownPeers
+    | FetchRequest
+    | Haves
+    | ResumeFrom
+    | RefStates
+    | Objects
+    | Acknowledgments
+    | Report
+    | Failure
+    | EndOfMessage
 )
 
 
@@ -204,21 +215,21 @@ def _read_hello(body: FieldReader) -> Hello:
     return Hello(newest, oldest, replica)
 
 
-def _write_ask(ask: Ask, out: FieldWriter) -> None:
-    out.u8(ask.pull | ask.push << 1 | ask.allow_unrelated << 2)
-    out.raw(ask.digest.root)
-    out.u16(len(ask.digest.buckets))
-    out.raw(b"".join(ask.digest.buckets))
+def _write_fetch_request(fetch: FetchRequest, out: FieldWriter) -> None:
+    out.u8(fetch.pull | fetch.push << 1 | fetch.allow_unrelated << 2)
+    out.raw(fetch.digest.root)
+    out.u16(len(fetch.digest.buckets))
+    out.raw(b"".join(fetch.digest.buckets))
 
 
-def _read_ask(body: FieldReader) -> Ask:
+def _read_fetch_request(body: FieldReader) -> FetchRequest:
     flags = body.u8()
     root = body.raw(ROOT_BYTES)
     count = body.count(MAX_BUCKETS, BUCKET_DIGEST_BYTES)
     if not count or count & (count - 1):
         raise RemoteProtocolError(f"{count} buckets of refs; the number must be a power of two")
     buckets = tuple(body.raw(BUCKET_DIGEST_BYTES) for _ in range(count))
-    return Ask(RefDigest(root, buckets), bool(flags & 1), bool(flags & 2), bool(flags & 4))
+    return FetchRequest(RefDigest(root, buckets), bool(flags & 1), bool(flags & 2), bool(flags & 4))
 
 
 def _write_haves(haves: Haves, out: FieldWriter) -> None:
@@ -233,14 +244,14 @@ def _read_haves(body: FieldReader) -> Haves:
     return Haves(tuple(body.raw(SHORT_OID_BYTES) for _ in range(count)), complete)
 
 
-def _write_held(held: Held, out: FieldWriter) -> None:
-    out.u32(len(held.objects))
-    out.raw(b"".join(held.objects))
+def _write_resume_from(resumed: ResumeFrom, out: FieldWriter) -> None:
+    out.u32(len(resumed.objects))
+    out.raw(b"".join(resumed.objects))
 
 
-def _read_held(body: FieldReader) -> Held:
-    count = body.large_count(MAX_HELD, SHORT_OID_BYTES)
-    return Held(tuple(body.raw(SHORT_OID_BYTES) for _ in range(count)))
+def _read_resume_from(body: FieldReader) -> ResumeFrom:
+    count = body.large_count(MAX_RESUMED, SHORT_OID_BYTES)
+    return ResumeFrom(tuple(body.raw(SHORT_OID_BYTES) for _ in range(count)))
 
 
 def _write_objects(objects: Objects, out: FieldWriter) -> None:
@@ -253,24 +264,24 @@ def _read_objects(body: FieldReader) -> Objects:
     return Objects(body.rest(), last)
 
 
-def _write_answer(answer: Answer, out: FieldWriter) -> None:
-    out.u8(answer.status)
-    out.raw(answer.root)
-    for numbers in (answer.differing, answer.known):
+def _write_acknowledgments(acks: Acknowledgments, out: FieldWriter) -> None:
+    out.u8(acks.status)
+    out.raw(acks.root)
+    for numbers in (acks.differing, acks.known):
         out.u16(len(numbers))
         for number in numbers:
             out.u16(number)
-    out.text(answer.branch)
+    out.text(acks.branch)
 
 
-def _read_answer(body: FieldReader) -> Answer:
+def _read_acknowledgments(body: FieldReader) -> Acknowledgments:
     status = body.u8()
     if status not in {known.value for known in Status}:
         raise RemoteProtocolError(f"the other side sent an answer with the unknown status {status}")
     root = body.raw(ROOT_BYTES)
     differing = tuple(body.u16() for _ in range(body.count(MAX_BUCKETS, 2)))
     known = tuple(body.u16() for _ in range(body.count(MAX_HAVES, 2)))
-    return Answer(Status(status), root, differing, known, body.text())
+    return Acknowledgments(Status(status), root, differing, known, body.text())
 
 
 def _write_report(report: Report, out: FieldWriter) -> None:
@@ -310,19 +321,19 @@ def _read_failure(body: FieldReader) -> Failure:
 
 _CODECS: Mapping[type, tuple[int, Callable[..., None], Callable[[FieldReader], Message]]] = {
     Hello: (1, _write_hello, _read_hello),
-    Ask: (2, _write_ask, _read_ask),
+    FetchRequest: (2, _write_fetch_request, _read_fetch_request),
     Haves: (3, _write_haves, _read_haves),
-    Held: (4, _write_held, _read_held),
+    ResumeFrom: (4, _write_resume_from, _read_resume_from),
     RefStates: (
         5,
         lambda states, out: write_ref_states(states.refs, out),
         lambda body: RefStates(read_ref_states(body)),
     ),
     Objects: (6, _write_objects, _read_objects),
-    Answer: (7, _write_answer, _read_answer),
+    Acknowledgments: (7, _write_acknowledgments, _read_acknowledgments),
     Report: (8, _write_report, _read_report),
     Failure: (9, _write_failure, _read_failure),
-    Over: (10, lambda *_: None, lambda _: Over()),
+    EndOfMessage: (10, lambda *_: None, lambda _: EndOfMessage()),
     KnownPeers: (11, write_known_peers, read_known_peers),
 }
 """The number of each message, and how to write and read its body."""

@@ -66,7 +66,7 @@ def common_commits(store: ObjectStore, haves: Iterable[ShortOid]) -> dict[int, O
     """Return the haves that are commits here, by their number."""
     found: dict[int, Oid] = {}
     for number, prefix in enumerate(haves):
-        oid = store.one_by_short(prefix)
+        oid = store.resolve_short_oid(prefix)
         if oid is not None and store.kind(oid) is Kind.COMMIT:
             found[number] = oid
     return found

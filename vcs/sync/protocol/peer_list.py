@@ -162,7 +162,7 @@ class KnownPeers:
     """The digest of a list of peers, and the entries that the other side lacks.
 
     The client sends entries newer than the digest in its peer cache. The server sends entries newer
-    than the digest in the request. So only news is sent, in one round trip.
+    than the digest in the request. So only changes are sent, in one round trip.
     """
 
     digest: Digest
@@ -170,14 +170,14 @@ class KnownPeers:
 
     @classmethod
     def of(cls, peers: Peers, known: Digest) -> KnownPeers:
-        """Return what to send to a side with this digest: the oldest news first, as much as fits.
+        """Return what to send to a side with this digest: the oldest changes, as many as fit.
 
         Entries are sorted by stamp, so a side with one entry of a replica has its earlier ones too.
         """
         entries: dict[str, Peer] = {}
         room = _ROOM
-        news = peers.newer_than(known).entries.values()
-        for peer in sorted(news, key=lambda peer: peer.stamp):
+        updates = peers.newer_than(known).entries.values()
+        for peer in sorted(updates, key=lambda peer: peer.stamp):
             room -= len(peer.address.encode()) + len(peer.name.encode()) + _STAMP_BYTES + 5
             if room < 0:
                 break

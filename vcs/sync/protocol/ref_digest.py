@@ -3,9 +3,9 @@
 Idea.        The hash of its name puts each ref into one of B buckets. The digest of a bucket is a
              hash of the states in it, the root is a hash of all states. The client sends its
              digests; the server returns the refs of the buckets that differ.
-Invariant.   Equal digests mean equal states: the hash covers the whole state, with all heads,
-             stamps and what it has seen. Neither side has to remember anything. So a difference is
-             found even after a restored backup, or if states were joined in another order.
+Invariant.   Equal digests mean equal states: the hash covers the whole state, with all heads and
+             deletions. Neither side has to remember anything. So a difference is found even
+             after a restored backup, or if states were joined in another order.
 Cost.        For n refs about 4·√n digests of 8 bytes, and √n/4 refs for each that differs.
 Result.      The same digests on every replica that has the same refs.
 Source.      Merkle, "A digital signature based on a conventional encryption function" (CRYPTO

@@ -1,7 +1,7 @@
 """Session: the state machine of the sync protocol, without a socket, for client and server.
 
 A client sends a request and the server a response. Each is a series of messages that ends with
-Over. This works for pipes and for HTTP, and the two sides never wait for each other.
+EndOfMessage. This works for pipes and for HTTP, and the two sides never wait for each other.
 
 Rules
 1. Both sides use the same table, TRANSITIONS. It maps a state and a message to the next state.
@@ -14,16 +14,18 @@ Rules
 docs/formats/wire.md shows the table; a test compares them.
 
 >>> from pyvcs.objects.clock import ReplicaId
->>> from pyvcs.sync.protocol.messages import Ask, Answer, Haves, Hello, Over, Status
+>>> from pyvcs.sync.protocol.messages import Acknowledgments, EndOfMessage, FetchRequest
+>>> from pyvcs.sync.protocol.messages import Haves, Hello, Status
 >>> from pyvcs.sync.protocol.ref_digest import digest_of
 >>> ada, bob = Session(Role.CLIENT), Session(Role.SERVER)
 >>> nothing = digest_of([], 1)
->>> request = [Hello(1, 1, ReplicaId("0a" * 16)), Ask(nothing, pull=True, push=True),
-...            Haves((), complete=True), Over()]
+>>> request = [Hello(1, 1, ReplicaId("0a" * 16)), FetchRequest(nothing, pull=True, push=True),
+...            Haves((), complete=True), EndOfMessage()]
 >>> stream = b"".join(map(ada.send, request))
 >>> [type(event).__name__ for event in bob.receive(stream)]
-['Hello', 'Ask', 'Haves', 'Over']
->>> reply = [Hello(1, 1, ReplicaId("0b" * 16)), Answer(Status.READY, nothing.root, (), ()), Over()]
+['Hello', 'FetchRequest', 'Haves', 'EndOfMessage']
+>>> acks = Acknowledgments(Status.READY, nothing.root, (), ())
+>>> reply = [Hello(1, 1, ReplicaId("0b" * 16)), acks, EndOfMessage()]
 >>> for message in reply:
 ...     ada.receive(bob.send(message))[0] == message
 True
@@ -47,17 +49,17 @@ from pyvcs.sync.protocol.frames import FrameReader, frame
 from pyvcs.sync.protocol.messages import (
     OLDEST,
     VERSION,
-    Answer,
-    Ask,
+    Acknowledgments,
+    EndOfMessage,
     Failure,
+    FetchRequest,
     Haves,
-    Held,
     Hello,
     Message,
     Objects,
-    Over,
     RefStates,
     Report,
+    ResumeFrom,
     decode_message,
     encode_message,
 )
@@ -82,17 +84,17 @@ class State(Enum):
     IDLE = "idle"
     REQUEST = "request"
     REQUEST_PEERS = "request: peers"
-    REQUEST_ASK = "request: ask"
+    REQUEST_FETCH = "request: fetch"
     REQUEST_HAVES = "request: haves"
-    REQUEST_HELD = "request: held"
+    REQUEST_RESUME = "request: resume"
     REQUEST_OBJECTS = "request: objects"
     REQUEST_REFS = "request: refs"
     REQUEST_END = "request: end"
     RESPONSE = "response"
     RESPONSE_PEERS = "response: peers"
     RESPONSE_REPORT = "response: report"
-    RESPONSE_ANSWER = "response: answer"
-    RESPONSE_HELD = "response: held"
+    RESPONSE_ACKS = "response: acks"
+    RESPONSE_RESUME = "response: resume"
     RESPONSE_OBJECTS = "response: objects"
     RESPONSE_REFS = "response: refs"
     FAILED = "failed"
@@ -105,47 +107,47 @@ TRANSITIONS: Mapping[State, Mapping[type, State]] = MappingProxyType(
         S.IDLE: {Hello: S.REQUEST},
         S.REQUEST: {
             KnownPeers: S.REQUEST_PEERS,
-            Ask: S.REQUEST_ASK,
+            FetchRequest: S.REQUEST_FETCH,
             Objects: S.REQUEST_OBJECTS,
             RefStates: S.REQUEST_REFS,
         },
-        S.REQUEST_PEERS: {Ask: S.REQUEST_ASK},
-        S.REQUEST_ASK: {Haves: S.REQUEST_HAVES},
+        S.REQUEST_PEERS: {FetchRequest: S.REQUEST_FETCH},
+        S.REQUEST_FETCH: {Haves: S.REQUEST_HAVES},
         S.REQUEST_HAVES: {
-            Held: S.REQUEST_HELD,
+            ResumeFrom: S.REQUEST_RESUME,
             Objects: S.REQUEST_OBJECTS,
             RefStates: S.REQUEST_REFS,
-            Over: S.REQUEST_END,
+            EndOfMessage: S.REQUEST_END,
         },
-        S.REQUEST_HELD: {
+        S.REQUEST_RESUME: {
             Objects: S.REQUEST_OBJECTS,
             RefStates: S.REQUEST_REFS,
-            Over: S.REQUEST_END,
+            EndOfMessage: S.REQUEST_END,
         },
         S.REQUEST_OBJECTS: {Objects: S.REQUEST_OBJECTS, RefStates: S.REQUEST_REFS},
-        S.REQUEST_REFS: {RefStates: S.REQUEST_REFS, Over: S.REQUEST_END},
+        S.REQUEST_REFS: {RefStates: S.REQUEST_REFS, EndOfMessage: S.REQUEST_END},
         # The server responds.
         S.REQUEST_END: {Hello: S.RESPONSE},
         S.RESPONSE: {
             KnownPeers: S.RESPONSE_PEERS,
             Report: S.RESPONSE_REPORT,
-            Answer: S.RESPONSE_ANSWER,
+            Acknowledgments: S.RESPONSE_ACKS,
         },
-        S.RESPONSE_PEERS: {Report: S.RESPONSE_REPORT, Answer: S.RESPONSE_ANSWER},
-        S.RESPONSE_REPORT: {Answer: S.RESPONSE_ANSWER, Over: S.IDLE},
-        S.RESPONSE_ANSWER: {
-            Held: S.RESPONSE_HELD,
+        S.RESPONSE_PEERS: {Report: S.RESPONSE_REPORT, Acknowledgments: S.RESPONSE_ACKS},
+        S.RESPONSE_REPORT: {Acknowledgments: S.RESPONSE_ACKS, EndOfMessage: S.IDLE},
+        S.RESPONSE_ACKS: {
+            ResumeFrom: S.RESPONSE_RESUME,
             Objects: S.RESPONSE_OBJECTS,
             RefStates: S.RESPONSE_REFS,
-            Over: S.IDLE,
+            EndOfMessage: S.IDLE,
         },
-        S.RESPONSE_HELD: {
+        S.RESPONSE_RESUME: {
             Objects: S.RESPONSE_OBJECTS,
             RefStates: S.RESPONSE_REFS,
-            Over: S.IDLE,
+            EndOfMessage: S.IDLE,
         },
         S.RESPONSE_OBJECTS: {Objects: S.RESPONSE_OBJECTS, RefStates: S.RESPONSE_REFS},
-        S.RESPONSE_REFS: {RefStates: S.RESPONSE_REFS, Over: S.IDLE},
+        S.RESPONSE_REFS: {RefStates: S.RESPONSE_REFS, EndOfMessage: S.IDLE},
         S.FAILED: {},
     }
 )
@@ -153,7 +155,7 @@ TRANSITIONS: Mapping[State, Mapping[type, State]] = MappingProxyType(
 
 REQUEST_STATES = frozenset(
     {
-        *(S.IDLE, S.REQUEST, S.REQUEST_PEERS, S.REQUEST_ASK, S.REQUEST_HAVES, S.REQUEST_HELD),
+        *(S.IDLE, S.REQUEST, S.REQUEST_PEERS, S.REQUEST_FETCH, S.REQUEST_HAVES, S.REQUEST_RESUME),
         *(S.REQUEST_REFS, S.REQUEST_OBJECTS),
     }
 )
@@ -167,7 +169,17 @@ class Block:
 
 
 Event: TypeAlias = (
-    Hello | KnownPeers | Ask | Haves | Held | RefStates | Block | Answer | Report | Failure | Over
+    Hello
+    | KnownPeers
+    | FetchRequest
+    | Haves
+    | ResumeFrom
+    | RefStates
+    | Block
+    | Acknowledgments
+    | Report
+    | Failure
+    | EndOfMessage
 )
 
 
@@ -246,7 +258,7 @@ class Session:
         return TRANSITIONS[self.state].get(type(message)) if self.is_ours == is_ours else None
 
     def _go(self, following: State, message: Message) -> None:
-        if isinstance(message, Over):
+        if isinstance(message, EndOfMessage):
             self._refs = 0
             self.round_trips += following is State.IDLE
         self.state = following

@@ -85,7 +85,7 @@ def can_copy_packs(sender: ObjectStore) -> bool:
 
 
 class PackCopier:
-    """A context: `add` each pack, then `check_whole`, then `publish`."""
+    """A context: `add` each pack, then `check_connectivity`, then `publish`."""
 
     def __init__(self, replica: Replica) -> None:
         self._receiver = replica.store
@@ -165,7 +165,7 @@ class PackCopier:
             facts = CommitFacts(tuple(map(Oid, parents)), Oid(tree), clock, is_automatic)
             self.commits[Oid(oid)] = facts
 
-    def check_whole(self, wants: Collection[Oid]) -> None:
+    def check_connectivity(self, wants: Collection[Oid]) -> None:
         """Raise an error unless all wanted and linked objects were copied with the right kind."""
         blobs = self._objects[PLAIN_BLOB]
         for chunk in map(Oid, sorted(self._links[CHUNK_LIST] - blobs)):

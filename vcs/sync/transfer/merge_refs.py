@@ -23,12 +23,15 @@ def offered_refs(replica: Replica) -> Refs:
     refs, store = replica.refs, replica.store
     while not all(map(store.has, heads_of(refs))):
         if not store.refresh():  # otherwise another process has just written or merged packs
-            branches, tags = _left_whole(store, refs.branches), _left_whole(store, refs.tags)
+            branches, tags = (
+                _without_lost_heads(store, refs.branches),
+                _without_lost_heads(store, refs.tags),
+            )
             return replace(refs, branches=branches, tags=tags)
     return refs
 
 
-def _left_whole(store: ObjectStore, refs: Mapping[str, Ref]) -> dict[str, Ref]:
+def _without_lost_heads(store: ObjectStore, refs: Mapping[str, Ref]) -> dict[str, Ref]:
     return {name: ref if all(map(store.has, ref.heads)) else Ref() for name, ref in refs.items()}
 
 
@@ -76,24 +79,24 @@ def merge_known(replica: Replica, refs: Refs, theirs: Refs) -> Refs:
     return Refs(refs.position, branches={**refs.branches, **branches}, tags={**refs.tags, **tags})
 
 
-def has_news(replica: Replica, theirs: Refs, *, to: Refs) -> bool:
+def would_update_refs(replica: Replica, theirs: Refs, *, to: Refs) -> bool:
     """Return whether `theirs` would change a head, or delete something that still exists."""
     merged = merge_known(replica, to, theirs)
     return any(
         merged_refs.get(name, Ref()).heads != (ours := known.get(name, Ref())).heads
         or any(epoch > ours.deleted.get(oid, -1) for oid, epoch in ref.deleted.items())
-        for known, told, merged_refs in (
+        for known, declared, merged_refs in (
             (to.branches, theirs.branches, merged.branches),
             (to.tags, theirs.tags, merged.tags),
         )
-        for name, ref in told.items()
+        for name, ref in declared.items()
     )
 
 
 def are_related(replica: Replica, theirs: Collection[Oid]) -> bool:
     """Return whether these heads and ours have a commit in common, as far as they are here."""
     ours, others = (
-        commits_here(replica.store, heads) for heads in (heads_of(replica.refs), theirs)
+        local_commits(replica.store, heads) for heads in (heads_of(replica.refs), theirs)
     )
     return not (ours and theirs) or bool(others and replica.history.merge_bases(ours, others))
 
@@ -127,7 +130,7 @@ def commits_of(store: ObjectStore, refs: Refs) -> set[Oid]:
     return {oid for oid in found if store.kind(oid) is Kind.COMMIT}
 
 
-def commits_here(store: ObjectStore, oids: Iterable[Oid]) -> list[Oid]:
+def local_commits(store: ObjectStore, oids: Iterable[Oid]) -> list[Oid]:
     """Return the commits that these heads point to, if they are in the store."""
     found = (store.peeled(oid) for oid in oids if store.has(oid))
     return [oid for oid in dict.fromkeys(found) if store.kind(oid) is Kind.COMMIT]

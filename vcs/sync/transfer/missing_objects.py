@@ -26,7 +26,7 @@ from pyvcs.objects.packs.pack_index import PackEntry
 from pyvcs.objects.partial_decode import FOLDER, Row, tree_and_conflicts, tree_entries
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.sync.protocol.blocks import ShortOid, short
-from pyvcs.sync.transfer.merge_refs import commits_here
+from pyvcs.sync.transfer.merge_refs import local_commits
 
 LARGE = 4096
 """Files of at least this many bytes, and folders, are looked up in the common commits."""
@@ -55,14 +55,14 @@ class MissingObjects:
         store: ObjectStore,
         history: CommitHistory,
         common: Collection[Oid],
-        held: Collection[ShortOid],
+        resumed: Collection[ShortOid],
         *,
         thin: bool,
     ) -> None:
         self._store = store
         self._history = history
         self._common = common
-        self._held = frozenset(held)
+        self._held = frozenset(resumed)
         self._sent: set[Oid] = set()
         self._is_thin = thin
         self._boundary: Sequence[Oid] = ()
@@ -75,7 +75,7 @@ class MissingObjects:
 
     def objects(self, wants: Collection[Oid]) -> _Found:
         """Yield objects that `wants` reach and the receiver lacks."""
-        commits = commits_here(self._store, wants)
+        commits = local_commits(self._store, wants)
         missing = self._history.missing(wants=commits, haves=self._common)
         new = set(missing)
         boundary = {parent for oid in missing for parent in self._parents(oid)} - new

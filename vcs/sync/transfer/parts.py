@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterable, Iterator
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import BYTES, Replica
-from pyvcs.sync.transfer.merge_refs import commits_here
+from pyvcs.sync.transfer.merge_refs import local_commits
 from pyvcs.sync.transfer.receive import object_receiver
 from pyvcs.sync.transfer.send import blocks_to_send
 
@@ -20,7 +20,7 @@ def lacking(replica: Replica, heads: Collection[Oid], known: Collection[Oid]) ->
     """Return the commits that `heads` reach and these tops don't, and the tags among `heads`."""
     store = replica.store
     commits = replica.history.missing(
-        wants=commits_here(store, heads), haves=commits_here(store, known)
+        wants=local_commits(store, heads), haves=local_commits(store, known)
     )
     others = {oid for oid in heads if store.kind(oid) is not Kind.COMMIT}
     return [*commits, *others.difference(known)]
@@ -31,7 +31,7 @@ def new_part(
 ) -> tuple[tuple[Oid, ...], Iterator[bytes]]:
     """Return the tops and blocks of a part with what `heads` reach and these tops don't."""
     store, history = replica.store, replica.history
-    common = commits_here(store, known)
+    common = local_commits(store, known)
     commits = {oid for oid in heads if store.kind(oid) is Kind.COMMIT}
     new = {*history.heads({*commits, *common})}.difference(common)
     tops = (*sorted(new), *sorted({*heads}.difference(commits, known)))
@@ -57,7 +57,7 @@ def receive_part(
             else:
                 receiver.leave_out(block)
         with replica.locked("sync"):
-            receiver.check_whole(tops, commits=())
+            receiver.check_connectivity(tops, commits=())
             commits = receiver.publish()
             replica.history.graph.extend(commits, receiver.commits)
             replica.collect_if_many()

@@ -51,7 +51,7 @@ Progress = Callable[[str, int], None]
 _Links: TypeAlias = tuple[Oid, Kind, Collection[bytes]]
 """An object, and the oids of one kind that it refers to."""
 
-_NOTHING_KEPT = "run `pyvcs fsck` there; nothing from this sync was saved"
+_FSCK_HINT = "run `pyvcs fsck` there; nothing from this sync was saved"
 
 
 class _Unpacked:
@@ -108,7 +108,7 @@ class ObjectReceiver:
         self._check(unpacked)
         writer, found = self._writer(), unpacked.records
         new = {oid: record for oid, record in found.items() if not writer.has(oid)}
-        if new and not self._add_as_it_came(stored, bases, new):
+        if new and not self._add_unchanged(stored, bases, new):
             writer.add_block(encode_block(unpacked.content), new)
         self.count += len(unpacked.records)
         self._progress("receiving objects", self.count)
@@ -117,7 +117,7 @@ class ObjectReceiver:
         """Count a block of blobs, which stays in object storage. The store knows them already."""
         self._numbered += blobs
 
-    def _add_as_it_came(
+    def _add_unchanged(
         self, stored: StoredBlock, bases: Bases, objects: Mapping[Oid, Record]
     ) -> bool:
         """Write a block without compressing it again. Returns False unless its only base, if any,
@@ -197,7 +197,7 @@ class ObjectReceiver:
 
     def _by_short(self, name: bytes) -> Oid | None:
         """Find a base in the store or in the partial pack."""
-        return self._store.one_by_short(name) or self.partial.one_by_short(name)
+        return self._store.resolve_short_oid(name) or self.partial.resolve_short_oid(name)
 
     def _chunk(self, unpacked: _Unpacked, oid: Oid) -> bytes | None:
         """Return the content of a chunk, or None if no blob is stored whole under this oid."""
@@ -233,7 +233,7 @@ class ObjectReceiver:
             if kind is not wanted:
                 raise InvalidObject(
                     f"the other side sent {link} as a {wanted.value}, but it is a {kind.value}",
-                    hint=_NOTHING_KEPT,
+                    hint=_FSCK_HINT,
                 )
             known.add(link)
             self._relied.add(link)
@@ -242,9 +242,9 @@ class ObjectReceiver:
         for kind, known in self._known.items():
             if oid in known:
                 return kind
-        return self._store.kind_here(oid) or self.partial.kind_here(oid)
+        return self._store.local_kind(oid) or self.partial.local_kind(oid)
 
-    def check_whole(self, wants: Collection[Oid], *, commits: Collection[Oid]) -> None:
+    def check_connectivity(self, wants: Collection[Oid], *, commits: Collection[Oid]) -> None:
         """Raise an error unless everything that `wants` need is here.
 
         `commits` are the wants that must be commits. Our own objects that the stream relied on must
@@ -267,14 +267,14 @@ class ObjectReceiver:
 
         The caller must hold the lock.
         """
-        commits = [*self._with_kept(), *self.commits]
+        commits = [*self._add_partial_pack(), *self.commits]
         if self._pack is not None:
             self._pack.out.publish(pack_key(self._pack.finish()))
             self._store.refresh()
         self.partial.remove()
         return commits
 
-    def _with_kept(self) -> list[Oid]:
+    def _add_partial_pack(self) -> list[Oid]:
         """Add the partial pack of earlier attempts; return its commits that are new here."""
         commits: list[Oid] = []
         for block, found in self.partial.blocks():

@@ -59,11 +59,11 @@ def publish(
     Raises an error and changes nothing if a ref is invalid or an object is missing.
     """
     push = Push(receiver, theirs)
-    publish_together(replica, [push], command)
+    publish_batch(replica, [push], command)
     return push.result
 
 
-def publish_together(replica: Replica, pushes: Sequence[Push], command: str = "sync") -> None:
+def publish_batch(replica: Replica, pushes: Sequence[Push], command: str = "sync") -> None:
     """Publish several pushes with one merge and one update of the refs.
 
     If one is invalid, the others are still published.
@@ -72,7 +72,7 @@ def publish_together(replica: Replica, pushes: Sequence[Push], command: str = "s
         for push in pushes:
             with _errors_to([push]):
                 heads = branch_heads(push.theirs)
-                push.receiver.check_whole(heads_of(push.theirs), commits=heads)
+                push.receiver.check_connectivity(heads_of(push.theirs), commits=heads)
                 push.commits = push.receiver.publish()
         whole = [push for push in pushes if push.outcome is None]
         replica.store.refresh()  # the receivers may use different stores
@@ -90,18 +90,18 @@ class PublishQueue:
     """
 
     def __init__(self) -> None:
-        self._turn = Lock()
+        self._lock = Lock()
         self._waiting: list[Push] = []
 
     def publish(self, replica: Replica, push: Push) -> FetchResult:
         """Publish a push, perhaps together with others. Raises the error of this push."""
         self._waiting.append(push)
-        with self._turn:
+        with self._lock:
             if push.outcome is None:
                 group = self._waiting[:]
                 del self._waiting[: len(group)]  # others may have been added since
                 with replica.ref_store.one_command():
-                    publish_together(replica, group)
+                    publish_batch(replica, group)
                     follow_if_allowed(replica)
         replica.store.refresh()  # another thread may have published it through another store
         return push.result

@@ -1,7 +1,7 @@
 """Send the objects that another replica lacks: pack them into blocks, and these into messages.
 
 If the receiver has nothing, `full_history` copies the blocks of the packs unchanged. Otherwise
-`missing_objects` finds what to send. A folder or bundle has no commit graph, so there it is
+`missing_objects` finds what to send. A repair can't rely on the commit graph, so it walks with
 `reachable_objects`.
 """
 
@@ -32,7 +32,7 @@ from pyvcs.sync.protocol.messages import OLDEST, VERSION, Hello, Objects, RefSta
 from pyvcs.sync.protocol.negotiate import common_commits
 from pyvcs.sync.protocol.ref_digest import NamedRef, named_refs, refs_of
 from pyvcs.sync.transfer.full_history import FullHistory
-from pyvcs.sync.transfer.merge_refs import commits_here, heads_of
+from pyvcs.sync.transfer.merge_refs import heads_of, local_commits
 from pyvcs.sync.transfer.missing_objects import MissingObjects
 from pyvcs.sync.transfer.reachable_objects import reachable_objects, without_lost
 
@@ -49,16 +49,16 @@ def objects_and_refs(
     refs: Collection[NamedRef],
     *,
     common: Collection[Oid],
-    held: Collection[ShortOid],
+    resumed: Collection[ShortOid],
     thin: bool,
     with_objects: bool = True,
 ) -> Iterator[Objects | RefStates]:
     """Yield messages with the objects that refs need and the receiver lacks, then with the refs.
 
-    `common` are commits that the receiver has, `held` are objects in its partial pack. With `thin`,
-    files are compressed against versions in common commits, which both sides have to read: that is
-    for networks, not for one disk. If an object is found to be missing or damaged, the refs that
-    need it are left out. What the others need is then sent again.
+    `common` are commits that the receiver has, `resumed` are objects in its partial pack. With
+    `thin`, files are compressed against versions in common commits, which both sides have to read:
+    that is for networks, not for one disk. If an object is found to be missing or damaged, the refs
+    that need it are left out. What the others need is then sent again.
     """
     store = replica.store
 
@@ -67,8 +67,8 @@ def objects_and_refs(
             store,
             replica.history,
             wants=heads_of(refs),
-            common=[*commits_here(store, common), *common_commits(store, held).values()],
-            held=held,
+            common=[*local_commits(store, common), *common_commits(store, resumed).values()],
+            resumed=resumed,
             thin=thin,
             progress=replica.progress,
         )
@@ -101,11 +101,11 @@ def blocks_to_send(
     *,
     wants: Collection[Oid],
     common: Collection[Oid],
-    held: Collection[ShortOid] = (),
+    resumed: Collection[ShortOid] = (),
     thin: bool = True,
     progress: Callable[[str, int], None],
 ) -> Iterator[bytes]:
-    """Yield blocks with everything that `wants` reach, except what `common` reach or is `held`.
+    """Yield blocks with everything that `wants` reach, except what `common` reach or is `resumed`.
 
     With `thin`, files and folders are compressed against their earlier versions. Without, blocks
     can follow those of an attempt that failed.
@@ -113,14 +113,14 @@ def blocks_to_send(
     if not all(map(store.has, wants)):
         store.refresh()  # another process has just published them
     objects: Iterator[tuple[Oid, PackEntry, bytes, Oid | None]] | None = None
-    if thin and not common and not held and store.fits_in_memory:
+    if thin and not common and not resumed and store.fits_in_memory:
         full = FullHistory(store, history, wants)
         for count, block in enumerate(full.blocks()):
             progress("sending blocks", count)
             yield block
         objects = ((*found, None) for found in full.rest())
     if objects is None:
-        missing = MissingObjects(store, history, common, held, thin=thin)
+        missing = MissingObjects(store, history, common, resumed, thin=thin)
         objects = ((oid, *missing.record(oid), base) for oid, base in missing.objects(wants))
     yield from _in_blocks(store, objects, progress, quick=not thin)
 

@@ -49,13 +49,13 @@ class VisibleStore(ObjectStore):
             self._seen.add(found)
         return oid in self._seen
 
-    def kind_here(self, oid: Oid) -> Kind | None:
+    def local_kind(self, oid: Oid) -> Kind | None:
         """Return the kind of a visible object, or None."""
-        return super().kind_here(oid) if self.has(oid) else None
+        return super().local_kind(oid) if self.has(oid) else None
 
-    def one_by_short(self, prefix: bytes) -> Oid | None:
+    def resolve_short_oid(self, prefix: bytes) -> Oid | None:
         """Return the one visible object whose oid begins with these bytes."""
-        oid = super().one_by_short(prefix)
+        oid = super().resolve_short_oid(prefix)
         return oid if oid is not None and self.has(oid) else None
 
     def _objects(self) -> Iterator[Oid]:

@@ -124,8 +124,8 @@ class Bucket:
             self.sweep(new)
         return True
 
-    def without_others(self, index: BucketIndex) -> BucketIndex:
-        """Return an index whose operation is so late that `sweep` removes all other pieces."""
+    def expire_unreferenced(self, index: BucketIndex) -> BucketIndex:
+        """Advance the operation past the grace period of all unreferenced pieces, for `sweep`."""
         return replace(index, operation=operation_without(self._pieces(), index))
 
     def sweep(self, index: BucketIndex) -> None:

@@ -42,7 +42,7 @@ class HttpTransport:
         self._client = httpx.Client(
             headers=headers,
             timeout=httpx.Timeout(seconds, connect=min(seconds, _CONNECT_SECONDS)),
-            trust_env=not _is_here(url),
+            trust_env=not _is_loopback(url),
             verify=ssl.create_default_context() if url.startswith("https:") else False,
         )
 
@@ -83,7 +83,9 @@ class HttpTransport:
                 raise RemoteProtocolError(f"the server at {self.address} is not pyvcs")
             return
         kind, hint = _KINDS.get(response.status_code, (RemoteProtocolError, None))
-        raise kind(f"{self.address} answers {response.status_code}: {_words(response)}", hint=hint)
+        raise kind(
+            f"{self.address} answers {response.status_code}: {_error_text(response)}", hint=hint
+        )
 
     def __enter__(self) -> Self:
         return self
@@ -113,7 +115,7 @@ _KINDS: dict[int, tuple[type[PyvcsError], str]] = {
 }
 
 
-def _words(response: httpx.Response) -> str:
+def _error_text(response: httpx.Response) -> str:
     """Return the beginning of an error response, as one line."""
     if not response.headers.get("content-type", "").startswith("text/plain"):
         return response.reason_phrase
@@ -139,7 +141,7 @@ def _checked(url: str) -> str:
     return url
 
 
-def _is_here(url: str) -> bool:
+def _is_loopback(url: str) -> bool:
     """Return whether a URL names this machine, which no proxy can reach for us."""
     host = urlsplit(url).hostname or ""
     return host in ("localhost", "::1") or host.startswith("127.")

@@ -22,11 +22,11 @@ def open_transport(
 ) -> AbstractContextManager[Transport]:
     """Return a context with the transport to a URL. A server receives the token of `token_for`."""
     if url.startswith(_SSH):
-        return ssh_transport(url, replica.environ, seconds=_patience(replica))
+        return ssh_transport(url, replica.environ, seconds=_timeout_seconds(replica))
     if is_http(url):
         from pyvcs.sync.transports.http import HttpTransport
 
-        return HttpTransport(url, token_for(replica, url, token), seconds=_patience(replica))
+        return HttpTransport(url, token_for(replica, url, token), seconds=_timeout_seconds(replica))
     raise Usage(
         f"{url.partition('://')[0]}:// is not a protocol that pyvcs supports",
         hint="use https://HOST[:PORT]/, ssh://[USER@]HOST[:PORT]/PATH, s3://BUCKET/PREFIX, gs://,"
@@ -34,7 +34,7 @@ def open_transport(
     )
 
 
-def _patience(replica: Replica) -> float:
+def _timeout_seconds(replica: Replica) -> float:
     """Return how many seconds the other side may be silent."""
     found = replica.config.get("sync.timeout")
     if found is None:

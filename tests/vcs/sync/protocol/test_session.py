@@ -12,17 +12,17 @@ from pyvcs.errors import LocalProtocolError, RemoteProtocolError, UnsupportedFor
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.sync.protocol.frames import HEAD, MAX_BODY, frame
 from pyvcs.sync.protocol.messages import (
-    Answer,
-    Ask,
+    Acknowledgments,
+    EndOfMessage,
     Failure,
+    FetchRequest,
     Haves,
-    Held,
     Hello,
     Message,
     Objects,
-    Over,
     RefStates,
     Report,
+    ResumeFrom,
     Status,
     encode_message,
 )
@@ -33,14 +33,14 @@ NOTHING = digest_of([], 1)
 HELLO = Hello(1, 1, ReplicaId("0a" * 16))
 SAMPLES: dict[type, Message] = {
     Hello: HELLO,
-    Ask: Ask(NOTHING, pull=True, push=True),
+    FetchRequest: FetchRequest(NOTHING, pull=True, push=True),
     Haves: Haves((), complete=True),
-    Held: Held(()),
+    ResumeFrom: ResumeFrom(()),
     RefStates: RefStates(()),
     Objects: Objects(b"", last=True),
-    Answer: Answer(Status.READY, NOTHING.root, (), ()),
+    Acknowledgments: Acknowledgments(Status.READY, NOTHING.root, (), ()),
     Report: Report(True, NOTHING.root, 0, ()),
-    Over: Over(),
+    EndOfMessage: EndOfMessage(),
 }
 
 
@@ -76,7 +76,7 @@ def test_the_table_is_whole() -> None:
     for state, row in TRANSITIONS.items():
         for message, following in row.items():
             passes = (state in REQUEST_STATES) != (following in REQUEST_STATES)
-            assert passes == (message is Over)
+            assert passes == (message is EndOfMessage)
 
 
 def at(state: State, role: Role) -> Session:
@@ -137,9 +137,9 @@ def test_a_newer_hello_may_say_more() -> None:
 
 def test_bytes_may_come_one_by_one() -> None:
     session = Session(Role.SERVER)
-    data = frame(*encode_message(HELLO)) + frame(*encode_message(SAMPLES[Ask]))
+    data = frame(*encode_message(HELLO)) + frame(*encode_message(SAMPLES[FetchRequest]))
     events = [event for byte in data for event in session.receive(bytes([byte]))]
-    assert events == [HELLO, SAMPLES[Ask]]
+    assert events == [HELLO, SAMPLES[FetchRequest]]
 
 
 @pytest.mark.parametrize(

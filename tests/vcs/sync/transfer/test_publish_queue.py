@@ -18,7 +18,7 @@ from pyvcs.sync.transfer.receive import (
     PublishQueue,
     Push,
     object_receiver,
-    publish_together,
+    publish_batch,
 )
 from pyvcs.sync.transfer.send import blocks_to_send
 
@@ -48,7 +48,7 @@ def test_a_push_that_lacks_objects_fails_alone_and_the_others_are_one_operation(
         received(writer._replica, there._replica, is_whole=number != 2)
         for number, writer in enumerate(writers)
     ]
-    publish_together(there._replica, pushes)
+    publish_batch(there._replica, pushes)
     with pytest.raises(ObjectsLacking):
         pushes.pop(2).result  # noqa: B018 - it raises
     assert [push.result.commits for push in pushes] == [1, 1, 1]
