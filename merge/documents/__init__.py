@@ -1,1 +1,1 @@
-"""Merge YAML and TOML by value, and keep every other byte of the text."""
+"""Merge JSON, YAML, TOML and INI by value, and keep every other byte of the text."""

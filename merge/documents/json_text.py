@@ -73,7 +73,7 @@ _COMMENTS_ON_LINE = re.compile(
 )
 
 
-def comments_in(text: str) -> list[str]:
+def _comments_in(text: str) -> list[str]:
     """Return the comments of a document. Raises NotJson if one is not closed."""
     comments = [found[1] for found in re.finditer(_COMMENTS, text) if found[1]]
     if any(comment[1] == "*" and not comment.endswith("*/", 2) for comment in comments):
@@ -87,7 +87,7 @@ def without_comments(text: str) -> str:
     Comments and trailing commas are replaced by blanks of the same length. The rest is strict JSON,
     in which every value has the same position.
     """
-    comments_in(text)
+    _comments_in(text)
     return _blanked(_COMMAS, _blanked(_COMMENTS, text))
 
 
@@ -282,7 +282,7 @@ def _formatting(style: JsonStyle) -> tuple[FormatValue, str]:
 
 
 def _comments(text: str) -> Counter[str]:
-    return Counter(comments_in(text))
+    return Counter(_comments_in(text))
 
 
 JSON = DocumentFormat("json", _read_json, lambda _: Counter(), _formatting, is_strict=True)

@@ -1,4 +1,4 @@
-"""Read YAML as values with their positions, from the events of PyYAML.
+"""Read YAML as values with their positions, from the events of PyYAML, and write its scalars.
 
 The result is the same for YAML 1.1 and 1.2: a plain scalar is null, a boolean or a number
 only if all versions of YAML agree. Otherwise it stays text (`no`, `010`, `1e3`). An alias is the
@@ -59,13 +59,13 @@ _MARK = re.compile(
 )
 
 
-def format_block(value: str, like: str, indent: str) -> str | None:
+def _format_block(value: str, like: str, indent: str) -> str | None:
     r"""Return a string in the style of the block scalar `like`; None if that is no block scalar.
 
     `indent` reaches to the key or the dash of the value. The header only changes if the string
     needs another one. The caller parses the result again: a block can't hold every character.
 
-    >>> format_block("a\nb", "| # why\n    old", "")
+    >>> _format_block("a\nb", "| # why\n    old", "")
     '|- # why\n    a\n    b'
     """
     old = _BLOCK.match(like)
@@ -248,19 +248,19 @@ def _scalar(event: Event) -> Json:
     return _PLAIN[value] if value in _PLAIN else number_or_text(value)
 
 
-def yaml_marks(text: str) -> Counter[str]:
+def _yaml_marks(text: str) -> Counter[str]:
     """Count comments, anchors and tags, which values don't contain."""
     return Counter(mark.rstrip(" \t") for mark in _MARK.findall(text))
 
 
-def format_yaml_value(value: Json, like: str, indent: str = "") -> str:
+def _format_yaml_value(value: Json, like: str, indent: str = "") -> str:
     """Format a value with the same quotes or block style as its neighbour, if possible.
 
     A new list or mapping is written like JSON, on one line. The caller parses the result again.
     """
     if isinstance(value, str) and value.startswith(_ALIAS):
         return value.split("\0")[1]
-    block = format_block(value, like, indent) if isinstance(value, str) else None
+    block = _format_block(value, like, indent) if isinstance(value, str) else None
     if block and _reads_as(f"{indent}- {block}\n", [value]):
         return block
     if isinstance(value, str) and "\n" not in value:
@@ -282,4 +282,4 @@ def _reads_as(text: str, value: Json) -> bool:
         return False
 
 
-YAML = node_format("yaml", read_yaml, yaml_marks, format_yaml_value)
+YAML = node_format("yaml", read_yaml, _yaml_marks, _format_yaml_value)

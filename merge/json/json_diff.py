@@ -59,7 +59,7 @@ def compare_json(before: Any, after: Any) -> tuple[JsonChange, ...]:
     return tuple(differ.changes)
 
 
-def matching_items(before: list[Json], after: list[Json]) -> dict[int, int]:
+def _matching_items(before: list[Json], after: list[Json]) -> dict[int, int]:
     """Return the indices of matching items in `before`, by indices into `after`."""
     return _Differ().matches(before, after)
 
@@ -242,7 +242,7 @@ class PreviousPaths:
 def _matches(before: Json, after: Json) -> Iterator[tuple[str, str]]:
     """Yield pairs of a later and an earlier index, or of an added and a deleted key."""
     if isinstance(before, list) and isinstance(after, list):
-        yield from ((str(new), str(old)) for new, old in matching_items(before, after).items())
+        yield from ((str(new), str(old)) for new, old in _matching_items(before, after).items())
     elif isinstance(before, dict) and isinstance(after, dict):
         yield from renamed_members(before, after, ValueKeys()).items()
 

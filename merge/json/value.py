@@ -110,12 +110,12 @@ def decimal(number: float | Number) -> Decimal:
     return bool(sign), short, int(power or "0") - len(fraction) + len(digits) - len(short)
 
 
-def read_int(spelling: str) -> int | Number:
+def _read_int(spelling: str) -> int | Number:
     """Parse an integer."""
     return int(spelling) if len(spelling) < 16 and spelling != "-0" else Number(spelling)
 
 
-def read_float(spelling: str) -> float | Number:
+def _read_float(spelling: str) -> float | Number:
     """Parse a number with a fraction or an exponent."""
     if len(spelling) < 24 and "e" not in spelling and "E" not in spelling and spelling != "-0.0":
         value = float(spelling)
@@ -132,7 +132,7 @@ def number_or_text(scalar: str) -> float | Number | str:
     """
     if not _PLAIN.fullmatch(scalar):
         return scalar
-    return read_float(scalar) if "." in scalar else int(scalar)
+    return _read_float(scalar) if "." in scalar else int(scalar)
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -386,7 +386,7 @@ def _refuse(name: str) -> NoReturn:
 
 
 _DECODER = json.JSONDecoder(
-    object_pairs_hook=_object, parse_int=read_int, parse_float=read_float, parse_constant=_refuse
+    object_pairs_hook=_object, parse_int=_read_int, parse_float=_read_float, parse_constant=_refuse
 )
 
 

@@ -52,8 +52,8 @@ def interned(*sequences: Iterable[Hashable]) -> list[list[int]]:
 def matched_runs(a: Elements, b: Elements) -> list[Run]:
     """Return the runs of equal elements of a and b, see the top of this file."""
     changes_a, changes_b = _compared(a, b)
-    changes_a = compact_changes(a, changes_a, {kept for kept, _ in changes_b})
-    changes_b = compact_changes(b, changes_b, {kept for kept, _ in changes_a})
+    changes_a = _compact_changes(a, changes_a, {kept for kept, _ in changes_b})
+    changes_b = _compact_changes(b, changes_b, {kept for kept, _ in changes_a})
     return _runs(changes_a, changes_b, len(a))
 
 
@@ -168,7 +168,7 @@ def longest_increasing(numbers: Sequence[int]) -> list[int]:
     return chosen
 
 
-def compact_changes(
+def _compact_changes(
     elements: Sequence[object], changes: Sequence[Change], other_changes: Collection[int]
 ) -> list[Change]:
     """Return the changes of `elements`, each moved to its final position.

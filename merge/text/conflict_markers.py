@@ -101,7 +101,7 @@ def write_blocks(text: Text, *, style: Style = "diff3", min_length: int = MARKER
     out: list[bytes] = []
     for part in text:
         if isinstance(part, Block):
-            write_conflict(out, part, style, length)
+            _write_conflict(out, part, style, length)
         else:
             out.append(part)
     return b"".join(out)
@@ -120,7 +120,7 @@ def marker_length(contents: Iterable[bytes], min_length: int = MARKER_LENGTH) ->
     return max((min_length, *(length + 1 for length in lengths if length >= min_length)))
 
 
-def write_conflict(out: list[bytes], conflict: Block, style: Style, length: int) -> None:
+def _write_conflict(out: list[bytes], conflict: Block, style: Style, length: int) -> None:
     """Append a conflict with its markers to the lines of a text."""
     first, *others = conflict.sides
     last = others.pop() if others else first

@@ -113,7 +113,7 @@ def merge_lines(
     if resolve is not None:
         chunks = tuple(resolve_conflicts(chunks, resolve, line_ending(base) or LF))
     parts = (
-        split_conflict(chunk)
+        _split_conflict(chunk)
         if chunk.is_conflict and (style == "merge" or not chunk.base)
         else [chunk]
         for chunk in chunks
@@ -146,14 +146,14 @@ def _conflicts(chunks: Sequence[Chunk[bytes]]) -> tuple[LineConflict, ...]:
     return tuple(conflicts)
 
 
-def split_conflict(chunk: Chunk[bytes]) -> Iterator[Chunk[bytes]]:
+def _split_conflict(chunk: Chunk[bytes]) -> Iterator[Chunk[bytes]]:
     """Split a chunk in conflict at lines that both sides share, and yield the parts in order.
 
     Blank lines and brackets don't split a conflict, because unrelated paragraphs would get mixed.
     The lines of the base stay with the first conflict.
 
     >>> whole = Chunk.unstable((), (b"# June\\n", b"sun\\n"), (b"# June\\n", b"rain\\n"))
-    >>> [part.ours for part in split_conflict(whole)]
+    >>> [part.ours for part in _split_conflict(whole)]
     [(b'# June\\n',), (b'sun\\n',)]
     """
     base, ours, theirs = chunk.base, chunk.ours, chunk.theirs

@@ -1,7 +1,7 @@
 """The interface of a backend: bytes by key, and which keys are valid.
 
 A key is a relative path of lower-case ASCII words, joined by `/` (`objects/ab12.pack`, `refs`). Any
-other key raises ValueError; `keys.is_key` is the exact rule. A key is never the folder of another
+other key raises ValueError; `is_key` is the exact rule. A key is never the folder of another
 one. There are two kinds of keys, and the caller knows which is which:
 
 - **write-once**: packs, which are named by their content. `writer` publishes them atomically.

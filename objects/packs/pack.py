@@ -1,4 +1,4 @@
-"""A pack: many objects in one file, on disk and on the wire. Format: docs/formats/pack.md.
+"""Write and read packs: many objects in one file. Format: docs/formats/pack.md.
 
 Objects are grouped in *blocks* of about BLOCK_BYTES. Each block is compressed as a whole, which is
 smaller and faster than object by object. The index at the end has the position of each object. A

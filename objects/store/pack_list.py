@@ -1,4 +1,7 @@
-"""The packs of a backend: which ones there are, and where each object is."""
+"""The packs of a backend: which ones there are, and where each object is.
+
+`PartialPacks` are those of interrupted syncs.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,7 @@ STORAGE_PREFIX = "storage/"
 """For the indexes of packs in object storage. The backend downloads a pack when it is read."""
 
 PARTIAL_PREFIX = "partial/"
-"""For the packs of interrupted syncs; see `partial_packs`."""
+"""For the packs of interrupted syncs; see `PartialPacks`."""
 
 MANY_PACKS = 24
 """With more packs than this, commands that write one also merge packs of similar size."""

@@ -1,4 +1,7 @@
-"""Write objects to a store. New objects are collected in one pack, and published together."""
+"""Write objects to a store. New objects are collected in one pack, and published together.
+
+A large blob is cut into chunks first.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """Validate objects from other machines, and return what a receiver needs to know about them.
 
 Most commits and trees have a common form, which a regular expression can validate quickly. All
-others are decoded, and encoded again to compare.
+others are decoded, and encoded again to compare. A chunk list must add up to its blob.
 """
 
 from __future__ import annotations

@@ -46,12 +46,12 @@ def sync_with_git(replica: Replica) -> Sequence[str]:
     Nothing is exported while git is in the middle of a merge.
     """
     with replica.locked("git import"):
-        agreed, notes = exchange_refs(replica, read_agreed(replica))
+        agreed, notes = _exchange_refs(replica, read_agreed(replica))
         save_agreed(replica, agreed)
     return notes
 
 
-def exchange_refs(replica: Replica, agreed: AgreedRefs) -> tuple[AgreedRefs, Sequence[str]]:
+def _exchange_refs(replica: Replica, agreed: AgreedRefs) -> tuple[AgreedRefs, Sequence[str]]:
     """Import and export what changed since git and pyvcs agreed; return the new refs, and notes.
 
     The caller holds the lock, and saves the refs as the last step.
@@ -63,14 +63,14 @@ def exchange_refs(replica: Replica, agreed: AgreedRefs) -> tuple[AgreedRefs, Seq
     notes: Sequence[str] = ()
     there = folder.refs()
     if there != agreed.git:
-        oids = import_refs(replica, git, agreed, there, action=folder.last_action())
+        oids = _import_refs(replica, git, agreed, there, action=folder.last_action())
         agreed = AgreedRefs(agreed.operation, there, oids)
     if replica.refs.operation != agreed.operation and folder.unfinished() is None:
-        agreed, notes = export_refs(replica, git, agreed, folder.branches_elsewhere())
+        agreed, notes = _export_refs(replica, git, agreed, folder.branches_elsewhere())
     return agreed, notes
 
 
-def import_refs(
+def _import_refs(
     replica: Replica, git: GitRepository, agreed: AgreedRefs, there: GitRefs, *, action: str
 ) -> Mapping[str, Oid]:
     """Import git's changes since both last agreed; return the oid for each of git's refs.
@@ -145,7 +145,7 @@ def _commit(replica: Replica, oid: Oid | None) -> str:
     return COMMIT if oid is None else f"{COMMIT} {replica.store.commit(oid).subject}"
 
 
-def export_refs(
+def _export_refs(
     replica: Replica, git: GitRepository, agreed: AgreedRefs, elsewhere: Mapping[str, str]
 ) -> tuple[AgreedRefs, list[str]]:
     """Export the changes since both last agreed; return the refs that agree now, and notes.
@@ -267,7 +267,7 @@ def adopt(replica: Replica) -> tuple[str, ...]:
         _ignore(git)
     replica.git = GitFolder.of(replica.worktree.root)
     with replica.locked("git import"):
-        agreed, _ = exchange_refs(replica, NOTHING)
+        agreed, _ = _exchange_refs(replica, NOTHING)
         _check_same_changes(replica, git)
         # The operation log starts here, because undoing the adoption would delete all branches in
         # git. Until the last step, other commands don't use the repository.

@@ -49,7 +49,7 @@ def export_git(
         named = run.refs(refs)
     _check_known(replica, target, named, run)
     target.follow(f"{HEADS}{replica.refs.position.branch}", named)
-    move_checked_out(target, named)
+    _move_checked_out(target, named)
     target.set_refs(named)
     if len(run.new) > len(there):  # a repack reads the whole history, so wait until it has doubled
         target.repack()
@@ -109,7 +109,7 @@ def _folders(name: str) -> Iterator[str]:
         yield name
 
 
-def move_checked_out(git: GitRepository, refs: Mapping[str, Sha]) -> None:
+def _move_checked_out(git: GitRepository, refs: Mapping[str, Sha]) -> None:
     """Fast-forward the branches in `refs` that are checked out, and keep edits.
 
     Raises Refused if git can't do this without losing something.

@@ -82,7 +82,7 @@ class Change(NamedTuple):
         return cls(committed.seconds, author, subject_of(message_of(git.message, git.encoding)))
 
 
-def author_of_merge(changes: Sequence[Change]) -> Identity:
+def _author_of_merge(changes: Sequence[Change]) -> Identity:
     """Return the author of the latest change.
 
     A canonical merge has no author, but git's log should show who changed what. Both are computed
@@ -91,11 +91,11 @@ def author_of_merge(changes: Sequence[Change]) -> Identity:
     return max(changes, key=lambda change: change.seconds).author
 
 
-def message_of_merge(changes: Sequence[Change]) -> str:
+def _message_of_merge(changes: Sequence[Change]) -> str:
     r"""Return a message that lists the changes and their authors.
 
     >>> ada, bob = Identity("Ada", "a@x"), Identity("Bob", "b@x")
-    >>> message_of_merge([Change(1, ada, "more guests"), Change(2, bob, "it is leek")])
+    >>> _message_of_merge([Change(1, ada, "more guests"), Change(2, bob, "it is leek")])
     'Merge changes by Ada and Bob\n\n* more guests (Ada)\n* it is leek (Bob)\n'
     """
     names = [change.author.name or change.author.email for change in changes]
@@ -145,26 +145,26 @@ def to_git(
 
     `carried` is the header with its conflicts. `merged` are the parents of a canonical merge.
     """
-    raw = extra_of(commit, RAW)
+    raw = _extra_of(commit, RAW)
     if raw is not None:
         return raw
-    headers = _headers(commit, tree, parents, author_of_merge(merged) if merged else NOBODY)
-    if extra_of(commit, SHA) is None:
+    headers = _headers(commit, tree, parents, _author_of_merge(merged) if merged else NOBODY)
+    if _extra_of(commit, SHA) is None:
         _, body = codec.split(codec.encode(commit))
         headers.append((HEADER, body.partition(b"\n\n")[0]))
         if carried:
             headers.append((CONFLICTS, carried))
-    message = message_of_merge(merged) if merged else commit.message
+    message = _message_of_merge(merged) if merged else commit.message
     return write_commit(headers, message.encode())
 
 
 def sha_of(commit: Commit) -> Sha | None:
     """Return the git hash of a commit, or None if it did not come from git."""
-    found = extra_of(commit, SHA)
+    found = _extra_of(commit, SHA)
     return None if found is None else found.decode("ascii", "replace")
 
 
-def extra_of(commit: Commit, key: str) -> bytes | None:
+def _extra_of(commit: Commit, key: str) -> bytes | None:
     """Return the value of an extra field, or None."""
     return next((value for known, value in commit.extra if known == key), None)
 

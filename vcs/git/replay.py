@@ -88,7 +88,7 @@ class Replayed:
 
 @dataclass(frozen=True, slots=True)
 class Replay:
-    """Replays merges of one history, one after the other. `replaying` opens it."""
+    """Replays merges of one history, one after the other. `_replaying` opens it."""
 
     git: GitRepository
     objects: GitObjects
@@ -153,7 +153,7 @@ class Replay:
 
 
 @contextmanager
-def replaying(folder: str, graph: GitGraph, *, is_text_only: bool) -> Iterator[Replay]:
+def _replaying(folder: str, graph: GitGraph, *, is_text_only: bool) -> Iterator[Replay]:
     """Open a history to replay merges of it."""
     with tempfile.TemporaryDirectory(
         prefix="pyvcs-replay-", ignore_cleanup_errors=True
@@ -239,7 +239,7 @@ def replay_git(
     merges = list(islice(graph.merges(), limit))
     for done, one in enumerate(_replayed(source.folder, graph, merges, is_text_only, jobs)):
         found.add(one)
-        progress("replaying merges", done + 1)
+        progress("_replaying merges", done + 1)
     return found
 
 
@@ -251,7 +251,7 @@ def _replayed(
     jobs: int,
 ) -> Iterator[Replayed]:
     if jobs == 1:
-        with replaying(folder, graph, is_text_only=is_text_only) as replay:
+        with _replaying(folder, graph, is_text_only=is_text_only) as replay:
             for merge in merges:
                 yield replay.merge(*merge)
         return
@@ -275,7 +275,7 @@ _worker: list[Replay] = []
 def _begin(folder: str, graph: GitGraph, is_text_only: bool) -> None:
     stack = ExitStack()
     atexit.register(stack.close)
-    _worker.append(stack.enter_context(replaying(folder, graph, is_text_only=is_text_only)))
+    _worker.append(stack.enter_context(_replaying(folder, graph, is_text_only=is_text_only)))
 
 
 def _merge(merge: tuple[Sha, Sha, Sha]) -> Replayed:

@@ -10,6 +10,7 @@ from pyvcs.merge.sequence.diff3 import diff3
 from pyvcs.merge.text.conflict_markers import (
     ConflictText,
     Labels,
+    Piece,
     PlainText,
     Style,
     marker_length,
@@ -110,3 +111,22 @@ def test_a_label_is_one_line() -> None:
 def test_labels_that_are_not_utf_8_survive() -> None:
     labels = Labels(ours=b"\xff".decode("utf-8", "surrogateescape"))
     assert labels.as_bytes() == (b"base", b"\xff", b"theirs")
+
+
+@pytest.mark.parametrize(
+    ("content", "pieces"),
+    [
+        (b"", ()),
+        (b"plain\n", (PlainText(b"plain\n"),)),
+        (b"<<<<<<< left\nX\n", (PlainText(b"<<<<<<< left\nX\n"),)),
+        (b"<<<<<<< x\na\n=======\nb\n>>>>>>> y", (ConflictText(None, b"a\n", b"b\n"),)),
+        (b"<<<<<<\na\n======\nb\n>>>>>>\n", (PlainText(b"<<<<<<\na\n======\nb\n>>>>>>\n"),)),
+    ],
+)
+def test_what_is_no_whole_conflict_is_plain(content: bytes, pieces: tuple[Piece, ...]) -> None:
+    assert parse_conflicts(content) == pieces
+
+
+def test_a_long_file_without_an_end_of_conflict_parses_in_linear_time() -> None:
+    content = b"<<<<<<< a\n" * 20_000 + b"x\n" * 20_000
+    assert parse_conflicts(content) == (PlainText(content),)

@@ -1,4 +1,4 @@
-"""Gossip: servers that keep each other in step, and what they learn of peers."""
+"""Gossip: servers that keep each other in sync, and what they learn of peers."""
 
 from __future__ import annotations
 

@@ -1,7 +1,8 @@
 """The messages of a sync, and their bytes. The protocol is described in docs/formats/wire.md.
 
 A message is a frame: one byte for its kind, four for the length of its body, the body. Each length
-is compared with a limit, or with the bytes received, before memory is allocated for it.
+is compared with a limit, or with the bytes received, before memory is allocated for it. An error
+crosses the wire as a Failure, with its name and text.
 """
 
 from __future__ import annotations
@@ -326,8 +327,8 @@ _CODECS: Mapping[type, tuple[int, Callable[..., None], Callable[[FieldReader], M
     ResumeFrom: (4, _write_resume_from, _read_resume_from),
     RefStates: (
         5,
-        lambda states, out: write_ref_states(states.refs, out),
-        lambda body: RefStates(read_ref_states(body)),
+        lambda states, out: _write_ref_states(states.refs, out),
+        lambda body: RefStates(_read_ref_states(body)),
     ),
     Objects: (6, _write_objects, _read_objects),
     Acknowledgments: (7, _write_acknowledgments, _read_acknowledgments),
@@ -360,7 +361,7 @@ def decode_message(code: int, body: bytes) -> Message:
     return message
 
 
-def write_ref_states(refs: Sequence[NamedRef], out: FieldWriter) -> None:
+def _write_ref_states(refs: Sequence[NamedRef], out: FieldWriter) -> None:
     """Write refs one after another."""
     for sort, name, ref in refs:
         out.u8(_SORTS.index(sort))
@@ -372,7 +373,7 @@ def write_ref_states(refs: Sequence[NamedRef], out: FieldWriter) -> None:
                 out.u32(epochs[oid])
 
 
-def read_ref_states(body: FieldReader) -> tuple[NamedRef, ...]:
+def _read_ref_states(body: FieldReader) -> tuple[NamedRef, ...]:
     """Read the refs of a message. Raises InvalidObject for a bad name, else RemoteProtocolError."""
     refs: list[NamedRef] = []
     while not body.is_at_end:
