@@ -13,8 +13,8 @@ from pyvcs.errors import NotARepository, PyvcsError, Usage
 from pyvcs.worktree.path_text import show_paths_from
 
 if TYPE_CHECKING:
-    from pyvcs.cli.terminal.progress import TerminalProgress
-    from pyvcs.replica import Progress
+    from pyvcs.cli.terminal.progress import ProgressBar
+    from pyvcs.objects.progress import Progress
     from pyvcs.repository import Repository
 
 
@@ -24,7 +24,7 @@ class Session:
     def __init__(self, folder: str) -> None:
         self.folder = folder
         self._repository: Repository | None = None
-        self._progress: TerminalProgress | None = None
+        self._progress: ProgressBar | None = None
         self._warned_of = ""
 
     @property
@@ -76,15 +76,15 @@ class Session:
 
     @property
     def progress(self) -> Progress:
-        """A progress line on stderr if it is a terminal."""
+        """A progress bar on stderr if it is a terminal."""
         if not sys.stderr.isatty():
-            from pyvcs.replica import quiet
+            from pyvcs.objects.progress import quiet
 
             return quiet
         if self._progress is None:
-            from pyvcs.cli.terminal.progress import TerminalProgress
+            from pyvcs.cli.terminal.progress import ProgressBar
 
-            self._progress = TerminalProgress()
+            self._progress = ProgressBar()
         return self._progress
 
     @property
@@ -99,7 +99,7 @@ class Session:
         return repository
 
     def close(self) -> None:
-        """Clear the progress line, and forget the folder: a program may run many commands."""
+        """Clear the progress bar, and forget the folder: a program may run many commands."""
         show_paths_from(self.folder, None)
         if self._progress is not None:
             self._progress.clear()

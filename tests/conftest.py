@@ -34,8 +34,9 @@ def pytest_runtest_makereport(
 ) -> Generator[None, pytest.TestReport, pytest.TestReport]:
     """Skip a test that failed because git is not installed, so that no test needs a marker."""
     report = yield
-    if report.failed and call.excinfo and shutil.which("git") is None:
-        if _NO_GIT.search(repr(call.excinfo.value) + str(call.excinfo.value)):
-            path, line, _ = item.location
-            report.outcome, report.longrepr = "skipped", (path, line or 0, "git is not installed")
+    if not report.failed or call.excinfo is None or shutil.which("git"):
+        return report
+    if _NO_GIT.search(f"{call.excinfo.value} {call.excinfo.value!r}"):
+        path, line, _ = item.location
+        report.outcome, report.longrepr = "skipped", (path, line or 0, "git is not installed")
     return report

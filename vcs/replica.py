@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import cached_property
 from threading import Lock
-from typing import Any, NoReturn, Self, TypeAlias
+from typing import Any, NoReturn, Self
 
 from pyvcs.errors import NotARepository, Refused
 from pyvcs.history.commit_history import CommitHistory
@@ -23,6 +23,7 @@ from pyvcs.objects.clock import ZERO, Clock, ReplicaId, tick
 from pyvcs.objects.commit import CommitFacts, Identity, Timestamp
 from pyvcs.objects.graph.commit_graph import CommitGraph
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import MANY_PACKS
 from pyvcs.objects.store.repack import merge_packs, packs_to_merge
@@ -55,22 +56,10 @@ def wall_clock_ms() -> int:
     return time.time_ns() // 1_000_000
 
 
-Progress: TypeAlias = "Callable[[str, int], None]"
-"""Called with the name of what is processed, and how many are done."""
-
-
 _LEAVE_FILES_ALONE = (
     *("branch", "bundle apply", "clone", "fsck", "gc", "git import", "status", "sync", "tag"),
 )
 """Commands that may run while git waits for someone to finish a merge."""
-
-
-BYTES = "bytes"
-"""The name for transferred bytes, which are shown next to the current step."""
-
-
-def quiet(what: str, done: int) -> None:
-    """Show no progress."""
 
 
 class Replica:

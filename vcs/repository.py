@@ -12,7 +12,8 @@ from typing import TYPE_CHECKING, Any, Self
 from pyvcs.errors import NothingToCommit, RevisionUnknown, Usage
 from pyvcs.objects.arguments import check_several, check_type, path_bytes
 from pyvcs.objects.oid import Oid
-from pyvcs.replica import DEFAULT_BRANCH, Progress, Replica, quiet, wall_clock_ms
+from pyvcs.objects.progress import Progress, quiet
+from pyvcs.replica import DEFAULT_BRANCH, Replica, wall_clock_ms
 from pyvcs.state.location import is_bucket
 
 if TYPE_CHECKING:

@@ -30,7 +30,7 @@ _before_text: list[Callable[[], None]] = []
 
 
 def before_text(act: Callable[[], None]) -> None:
-    """Call a function once, before the next output, for example to clear a progress line."""
+    """Call a function once, before the next output, for example to clear a progress bar."""
     _before_text.append(act)
 
 

@@ -1,72 +1,63 @@
-"""The progress line. It appears on a terminal after a second, and never in a pipe."""
+"""The progress bar. It appears on a terminal after a second, and never in a pipe."""
 
 from __future__ import annotations
 
+import os
 import sys
+import threading
 import time
+from typing import Any
 
 from pyvcs.cli.terminal.output import before_text
-from pyvcs.replica import BYTES
+from pyvcs.objects.progress import BYTES
 
 QUIET_SECONDS = 1.0
-_EVERY_SECONDS = 0.1
 
 
-class TerminalProgress:
-    """Shows the current step and its progress on one line of stderr, and clears it at the end."""
+class ProgressBar:
+    """A `Progress` that shows the current step on stderr, with its total, rate and time left."""
 
     def __init__(self) -> None:
         self._begun = time.monotonic()
-        self._shown = 0.0
-        self._width = 0
-        self._counted = ""
-        self._bytes = 0
-        self._first_byte = 0.0
+        self._step = ""
+        self._bar: Any = None
 
-    def __call__(self, what: str, done: int) -> None:
-        """Report progress: `done` is the number of `what` so far."""
-        now = time.monotonic()
-        if what == BYTES:
-            self._first_byte = self._first_byte or now
-            self._bytes = done
-        else:
-            self._counted = f"{what}: {done:,}"
-        if now - self._begun < QUIET_SECONDS or now - self._shown < _EVERY_SECONDS:
+    def __call__(self, step: str, done: int, total: int | None) -> None:
+        """Report progress. Bytes are shown next to the current step."""
+        if time.monotonic() - self._begun < QUIET_SECONDS:
             return
-        self._shown = now
-        if not self._width:
+        if step == BYTES:
+            if self._bar is not None:
+                self._bar.set_postfix_str(self._bar.format_sizeof(done, "B"), refresh=False)
+                self._bar.update(0)
+            return
+        if step != self._step:
+            self.clear()
+            self._step, self._bar = step, _new_bar(step, done, total)
             before_text(self.clear)
-        self._write(self._line(now))
-
-    def _line(self, now: float) -> str:
-        """Return the text, with the speed for bytes: `objects: 12, 3.4 MiB, 1.2 MiB/s`."""
-        if not self._bytes:
-            return self._counted
-        rate = self._bytes / max(now - self._first_byte, 0.1)
-        travelled = f"{bytes_text(self._bytes)}, {bytes_text(rate)}/s"
-        return f"{self._counted}, {travelled}" if self._counted else travelled
+        self._bar.total = total
+        self._bar.update(done - self._bar.n)
 
     def clear(self) -> None:
-        """Clear the line."""
-        if self._width:
-            self._write("")
-            sys.stderr.write("\r")
-            sys.stderr.flush()
-
-    def _write(self, text: str) -> None:
-        sys.stderr.write("\r" + text.ljust(self._width))
-        sys.stderr.flush()
-        self._width = len(text)
+        """Remove the bar from the terminal."""
+        if self._bar is not None:
+            self._bar.close()
+        self._step, self._bar = "", None
 
 
-def bytes_text(number: float) -> str:
-    """Return a number of bytes in a readable unit.
+def _new_bar(step: str, done: int, total: int | None) -> Any:
+    from tqdm import tqdm
 
-    >>> bytes_text(512), bytes_text(3_500_000)
-    ('512 B', '3.3 MiB')
-    """
-    for unit in ("B", "KiB", "MiB"):
-        if number < 1000:
-            return f"{number:.0f} B" if unit == "B" else f"{number:.1f} {unit}"
-        number /= 1024
-    return f"{number:.1f} GiB"
+    tqdm.monitor_interval = 0  # no thread of its own
+    tqdm.set_lock(threading.RLock())  # its default lock needs shared memory
+    columns, lines = os.get_terminal_size(sys.stderr.fileno())  # 0 if the terminal doesn't say
+    return tqdm(
+        desc=step,
+        initial=done,
+        total=total,
+        unit="",
+        miniters=0,
+        leave=False,
+        ncols=(columns or 80) - 1,
+        nrows=lines or 24,
+    )

@@ -16,6 +16,7 @@ from pyvcs.objects.packs.pack import PackReader, PackWriter, decode_chunk_list
 from pyvcs.objects.packs.pack_index import CHUNK_LIST, CODES, PLAIN_BLOB, EntryFields
 from pyvcs.objects.partial_decode import FOLDER, clock_of, tree_entries, tree_of
 from pyvcs.objects.partial_decode import Row as Entry
+from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import MANY_PACKS, pack_key
 
@@ -77,7 +78,11 @@ def packs_out_of_order(store: ObjectStore) -> list[str]:
 
 
 def merge_packs(
-    store: ObjectStore, keys: Collection[str], *, keep: Callable[[Oid], bool] | None = None
+    store: ObjectStore,
+    keys: Collection[str],
+    *,
+    keep: Callable[[Oid], bool] | None = None,
+    progress: Progress = quiet,
 ) -> int:
     """Merge some packs into one. Returns how many objects `keep` dropped.
 
@@ -90,7 +95,7 @@ def merge_packs(
     while packs:
         merge = _Merge(packs.values(), keep)
         try:
-            name = merge.write(store)
+            name = merge.write(store, progress)
         except _Damaged as damage:
             del packs[damage.key]
             continue
@@ -133,19 +138,21 @@ class _Merge:
         if other is not place:
             self._copies.append((oid, place))
 
-    def write(self, store: ObjectStore) -> str:
+    def write(self, store: ObjectStore, progress: Progress) -> str:
         """Write and publish the new pack, and return its key, or "" if no object is left."""
         if not self._places:
             return ""
         for oid, place in self._copies:
             self._read(oid, place)
         with store.backend.writer() as out:
-            writer = PackWriter(out)
+            writer, done = PackWriter(out), 0
             for rows in self._parts(PathOrder(self._places, self._record).rows()):
                 records = self._records(chain.from_iterable(oids for oids, _ in rows))
                 for oids, base in rows:
                     row = [(Oid(oid), self._places[oid][1][3], records.pop(oid)) for oid in oids]
                     writer.add_row(row, None if base is None else Oid(base))
+                    done += len(oids)
+                    progress("packing objects", done, len(self._places))
             key = pack_key(writer.finish(by_path=True))
             out.publish(key)
         return key

@@ -23,6 +23,7 @@ from pyvcs.errors import GitFailed, ObjectMissing
 from pyvcs.git import import_commits
 from pyvcs.git.import_history import import_git
 from pyvcs.git.run_git import GitReader, GitRepository
+from pyvcs.objects.progress import Progress
 from pyvcs.operations.gc import collect
 from pyvcs.queries.git_ids import known_commits
 from pyvcs.repository import Repository
@@ -49,10 +50,10 @@ class Watched(GitRepository):
             yield self.reader
 
 
-def at_commit(number: int, act: Callable[[], None]) -> Callable[[str, int], None]:
+def at_commit(number: int, act: Callable[[], None]) -> Progress:
     """Progress that does something when so many commits have come."""
 
-    def progress(what: str, done: int) -> None:
+    def progress(what: str, done: int, total: int | None) -> None:
         assert what == "importing commits"
         if done == number:
             act()

@@ -16,7 +16,7 @@ from people import ADA, commit, files_in, new_repository
 from replicas import assert_whole
 from terminal import NO_BYTECODE, Terminal
 
-from pyvcs.replica import quiet
+from pyvcs.objects.progress import quiet
 from pyvcs.repository import Repository
 from pyvcs.sync.transports.folder import Folder
 from pyvcs.sync.transports.heads_file import decode_heads

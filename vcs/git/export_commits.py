@@ -170,9 +170,10 @@ class CommitExport:
         """
         commits = {name: self._commit_behind(oid) for name, oid in refs.items()}
         wants = {oid for oid in commits.values() if oid is not None}
-        for number, oid in enumerate(self.replica.history.missing(wants=wants, haves=haves), 1):
+        missing = self.replica.history.missing(wants=wants, haves=haves)
+        for number, oid in enumerate(missing, 1):
             self.commit(oid)
-            self.replica.progress("exporting commits", number)
+            self.replica.progress("exporting commits", number, len(missing))
         return {name: self.tag(oid) for name, oid in refs.items() if commits[name] is not None}
 
     def tag(self, oid: Oid) -> Sha:

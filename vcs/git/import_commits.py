@@ -86,7 +86,7 @@ class CommitImport:
                     raise ObjectMissing(
                         f"{error.message}, but the commit {sha} needs it", hint=error.hint
                     ) from None
-                self.replica.progress("importing commits", number + 1)
+                self.replica.progress("importing commits", number + 1, len(order))
                 if self.writer.count >= _PACK_OBJECTS:
                     self.keep()
 

@@ -69,7 +69,7 @@ def import_git(
         for name, oid in sorted(found.items()):
             new = with_ref(replica, new, name, None, oid)
         update_refs(replica, old, _follow_head(old, new, source), "git import")
-        merge_packs(replica.store, packs_out_of_order(replica.store))
+        merge_packs(replica.store, packs_out_of_order(replica.store), progress=replica.progress)
     heads, tags = (
         tuple(sorted(name.removeprefix(kind) for name in found if name.startswith(kind)))
         for kind in (HEADS, TAGS)

@@ -34,8 +34,8 @@ from pyvcs.merge.rules.rules import PathRule, Rules
 from pyvcs.merge.tree.merge_trees import MergedTree
 from pyvcs.merge.virtual_bases import merge_commits
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.tree_files import differences
-from pyvcs.replica import Progress, quiet
 
 NEEDED = (2, 38)
 """The first version of git with `merge-tree --write-tree`."""
@@ -239,7 +239,7 @@ def replay_git(
     merges = list(islice(graph.merges(), limit))
     for done, one in enumerate(_replayed(source.folder, graph, merges, is_text_only, jobs)):
         found.add(one)
-        progress("_replaying merges", done + 1)
+        progress("_replaying merges", done + 1, len(merges))
     return found
 
 

@@ -113,7 +113,7 @@ def _pick_all(replica: Replica, changes: Sequence[_Change], command: str) -> Pic
         left = list(changes)
         while left and not (made and made[-1].conflicts):
             change = left.pop(0)
-            replica.progress("applying commits", len(changes) - len(left))
+            replica.progress("applying commits", len(changes) - len(left), len(changes))
             picked = _pick(replica, made[-1].oid if made else here, change)
             if picked is None:
                 skipped.append(change.source)

@@ -80,10 +80,13 @@ def check(replica: Replica) -> CheckReport:
     oids = dict(store.oids())
     commits: dict[Oid, _Facts] = {}
     unreadable: set[Oid | None] = set()
-    for pack in list(store.packs.values()):
+    packs = list(store.packs.values())
+    done, total = 0, sum(len(pack.index) for pack in packs)
+    for pack in packs:
         damage = _DamagedBlocks(pack)
-        for number, (oid, place) in enumerate(pack.index.by_position()):  # reads each block once
-            replica.progress("checking objects", number)
+        for oid, place in pack.index.by_position():  # reads each block once
+            done += 1
+            replica.progress("checking objects", done, total)
             problems = list(
                 _check_copy(oid, partial(store.verify_copy, pack, oid, place), oids, commits)
             )

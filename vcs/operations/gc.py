@@ -55,12 +55,12 @@ def _merge(replica: Replica, *, prune: bool) -> int:
     kept = _reachable(replica) if prune else None
     if kept is None or all(oid in kept for oid, _ in store.oids()):
         if keys := packs_out_of_order(store):
-            merge_packs(store, keys)
+            merge_packs(store, keys, progress=replica.progress)
         return 0
     # First merge everything into one pack. Then unused objects disappear together with one file, so
     # a crash can't leave a commit without its tree.
-    merge_packs(store, list(store.packs))
-    return merge_packs(store, list(store.packs), keep=kept.__contains__)
+    merge_packs(store, list(store.packs), progress=replica.progress)
+    return merge_packs(store, list(store.packs), keep=kept.__contains__, progress=replica.progress)
 
 
 def _renew_graph(replica: Replica) -> None:

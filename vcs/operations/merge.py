@@ -102,11 +102,12 @@ def _with_few_heads(replica: Replica, refs: Refs, branch: str) -> Refs:
     heads = refs.branch(branch).oids
     if len(heads) <= MAX_HEADS:
         return refs
+    total = len(heads)
     while len(heads) > MAX_HEADS:
         message = f"Merge {MAX_HEADS} heads of {branch}"
         merged = _authored_merge(replica, heads[:MAX_HEADS], message)
         heads = (*heads[MAX_HEADS:], merged)
-        replica.progress("merging heads, left", len(heads))
+        replica.progress("merging heads", total - len(heads), total)
     return with_heads(replica, refs, branch, heads)
 
 

@@ -85,7 +85,7 @@ def put_commit(
     tree = None if before is None else before.tree
     files: dict[bytes, File | None] = {}
     for number, (path, content) in enumerate(contents.items()):
-        replica.progress("recording files", number)
+        replica.progress("recording files", number, len(contents))
         if isinstance(content, bytes):
             files[path] = (_mode_at(replica, tree, path), writer.put(content))
         elif isinstance(content, Found):

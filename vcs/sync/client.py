@@ -8,10 +8,11 @@ from dataclasses import dataclass, replace
 from pyvcs.errors import ConnectionLost, RemoteProtocolError
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.progress import BYTES
 from pyvcs.operations.remote_tracking import note_shared
 from pyvcs.refs.branch_update import branch_updates
 from pyvcs.refs.ref import Position, Refs
-from pyvcs.replica import BYTES, Replica
+from pyvcs.replica import Replica
 from pyvcs.sync.peer_cache import PeerCache, newest_heads
 from pyvcs.sync.peers import merge_peers, request_peers
 from pyvcs.sync.protocol.blocks import short
@@ -274,7 +275,7 @@ class Client:
             elif isinstance(event, Block):
                 if receiver is None or not self._options.pull:
                     raise RemoteProtocolError("the other side sent objects that were not requested")
-                receiver.add(event.content)
+                receiver.add(event.content, event.total)
         return response
 
     def _events(self, request: Iterable[Message]) -> Iterator[Event]:
@@ -298,7 +299,7 @@ class Client:
             self._show_bytes()
 
     def _show_bytes(self) -> None:
-        self._replica.progress(BYTES, self.session.sent_bytes + self.session.received_bytes)
+        self._replica.progress(BYTES, self.session.sent_bytes + self.session.received_bytes, None)
 
 
 def _remote_refs(before: _LocalRefs, acks: Acknowledgments, response: _Response) -> Refs:

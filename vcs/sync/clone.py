@@ -15,13 +15,14 @@ from pyvcs.errors import (
     Refused,
 )
 from pyvcs.objects.arguments import FilePath, path_bytes
+from pyvcs.objects.progress import Progress, quiet
 from pyvcs.operations.checkout import check_out_clone
 from pyvcs.operations.gc import collect
 from pyvcs.operations.heads import update_refs
 from pyvcs.operations.remote_tracking import lost_branches, lost_there, note_remote, note_shared
 from pyvcs.operations.remotes import DEFAULT_REMOTE, add_remote, is_url, open_remote, url_hint
 from pyvcs.refs.ref import Position, check_ref_name
-from pyvcs.replica import Progress, Replica, quiet
+from pyvcs.replica import Replica
 from pyvcs.state.location import RepositoryLocation, is_plain_folder
 from pyvcs.sync.bundle import check_complete, receive_bundle
 from pyvcs.sync.exchange import exchange

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import os
 import time
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import islice
 
 from pyvcs.objects.backends.directory import write_all
@@ -21,6 +21,7 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import FOLDER, tree_entries
 from pyvcs.objects.partial_decode import Row as TreeRow
+from pyvcs.objects.progress import Progress
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import differences
 from pyvcs.objects.tree import is_too_deep
@@ -45,7 +46,7 @@ def write_new_tree(
     store: ObjectStore,
     root: bytes,
     commit: Oid,
-    progress: Callable[[str, int], None],
+    progress: Progress,
     *,
     may_fork: bool = False,
 ) -> StatCache:
@@ -77,7 +78,7 @@ class _TreeWriter:
         store: ObjectStore,
         root: bytes,
         left_out: Collection[bytes],
-        progress: Callable[[str, int], None],
+        progress: Progress,
     ) -> None:
         self._store = store
         self._left_out = left_out
@@ -143,7 +144,7 @@ class _TreeWriter:
     def _tell(self, written: int) -> None:
         self._written += written
         if os.getpid() == self._process:  # only one process may print
-            self._progress("writing files", self._written)
+            self._progress("writing files", self._written, None)
 
     def _file(self, letter: bytes, name: bytes, oid: bytes, here: int) -> tuple[int, int, int, int]:
         """Write a file or symlink. Returns the numbers of its stat, or UNKNOWN."""

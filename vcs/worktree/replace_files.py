@@ -11,7 +11,7 @@ Invariant.   The content of an old file is in the store before it is replaced. E
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 from stat import S_ISDIR
 from typing import NamedTuple, Self, TypeAlias
@@ -21,6 +21,7 @@ from pyvcs.merge.tree.side import MAX_MERGE_BYTES
 from pyvcs.objects.backends.directory import write_all
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.store_writer import StoreWriter
@@ -55,7 +56,7 @@ def replace_files(
     replacements: Sequence[Replacement],
     *,
     operation: int,
-    progress: Callable[[str, int], None] = lambda _what, _done: None,
+    progress: Progress = quiet,
 ) -> dict[bytes, Found | None]:
     """Replace or remove files. Returns the new ones by path; None for those that can't exist here.
 
@@ -198,12 +199,12 @@ class _Exchange:
 
     def stage(
         self,
-        replacements: Iterable[Replacement],
-        progress: Callable[[str, int], None] = lambda _what, _done: None,
+        replacements: Collection[Replacement],
+        progress: Progress = quiet,
     ) -> None:
         """Write the new files to their temporary place, and flush them to disk."""
         for number, (path, _, before, after) in enumerate(replacements):
-            progress("writing files", number)
+            progress("writing files", number, len(replacements))
             if after is not None and after != before:
                 mode, oid = after
                 self._staged[path] = aside = b"%s-%d" % (self._aside, number)

@@ -1,85 +1,99 @@
-"""Progress: on a terminal after a second, wiped out at the end; nothing in a pipe."""
+"""The progress bar: on a terminal after a second, removed at the end; nothing in a pipe."""
 
 from __future__ import annotations
 
 import os
-import shlex
+import re
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
-from people import commit, new_repository
-from screen import Screen
+from pseudo_terminal import shown_until_the_end
 from terminal import Terminal
 
-from pyvcs.cli.terminal.progress import TerminalProgress
-from pyvcs.replica import BYTES
+from pyvcs.cli.terminal.progress import ProgressBar
 
-SYNC = """
-import sys
+AT_ONCE = """
 from pyvcs.cli.terminal import progress
 progress.QUIET_SECONDS = 0.0
-progress._EVERY_SECONDS = 0.0
 from pyvcs.cli.main import main
-main(["clone", "source", "clone"])
+main()
 """
 
 
 @pytest.fixture
-def source(tmp_path: Path) -> Path:
-    repository = new_repository(tmp_path / "source")
-    commit(repository, {f"d/{number}": os.urandom(2000) for number in range(200)})
-    return tmp_path
+def terminal(tmp_path: Path) -> Terminal:
+    """A repository with two commits of 100 files each, and 100 more to commit."""
+    made = Terminal.init(tmp_path / "source")
+    for folder in "abc":
+        for number in range(100):
+            made.write(f"{folder}/{number}", os.urandom(2000))
+        if folder != "c":
+            made.run("commit", "-m", folder)
+    return made
 
 
-def test_a_sync_shows_objects_bytes_and_rate_on_a_terminal(source: Path) -> None:
-    pty = pytest.importorskip("pty", reason="there are no pseudo-terminals here")
-    here, there = pty.openpty()
+def screen(terminal: Terminal, *words: str) -> list[str]:
+    """Run pyvcs on a pseudo-terminal; return each text that starts at its left edge."""
+    ours, theirs = os.openpty()
+    command = [sys.executable, "-c", AT_ONCE, *words]
     with subprocess.Popen(
-        [sys.executable, "-c", SYNC], cwd=source, stderr=there, stdout=subprocess.DEVNULL
+        command, cwd=terminal.folder, env=terminal.environ, stdout=theirs, stderr=theirs
     ) as process:
-        os.close(there)
-        said = b""
-        while data := _read(here):
-            said += data
-        assert process.wait(60) == 0
-    os.close(here)
-    lines = said.decode().split("\r")
-    assert any("receiving objects: 20" in line and "B/s" in line for line in lines), lines
-    assert lines[-1] == ""
-    assert not lines[-2].strip()
+        os.close(theirs)
+        shown = shown_until_the_end(ours)
+    assert process.returncode == 0, shown
+    return shown.split("\r")
 
 
-def _read(descriptor: int) -> bytes:
-    try:
-        return os.read(descriptor, 65536)
-    except OSError:  # a terminal whose other end was closed
-        return b""
+def has_bar(lines: list[str], step: str, total: str) -> bool:
+    """Whether a line has the step, a bar, the total, time spent and left, and a rate."""
+    bar = re.compile(rf"{step}: +\d+%\|.*\| \d+/{total} \[\d\d:\d\d<.*/s")
+    return any(map(bar.match, lines))
 
 
-def test_is_wiped_out_before_anything_else_is_printed(source: Path) -> None:
-    """It stood before the first line that a sync printed, for it was wiped out at the very end."""
-    screen = Screen(source)
-    done = screen.type_line(f"{shlex.quote(sys.executable)} -c {shlex.quote(SYNC)}")
-    assert done.code == 0
-    assert done.out == f"Cloned into {source / 'clone'}\n"
+@pytest.mark.parametrize(
+    ("command", "step", "total"),
+    [
+        ("commit -m c", "recording files", "100"),
+        ("fsck", "checking objects", "206"),
+        ("gc", "packing objects", "206"),
+        ("clone . ../clone", "receiving objects", "206"),
+    ],
+)
+def test_long_work_shows_total_rate_and_time_left(
+    terminal: Terminal, command: str, step: str, total: str
+) -> None:
+    lines = screen(terminal, *command.split())
+    assert has_bar(lines, step, total), lines
+    assert not lines[-2].strip()  # the bar is removed before the result is printed
+    assert lines[-1].strip()
+    assert "%|" not in lines[-1]
 
 
-def test_nothing_is_shown_in_a_pipe(source: Path) -> None:
-    done = subprocess.run(
-        [sys.executable, "-c", SYNC], cwd=source, capture_output=True, text=True, check=True
-    )
-    assert done.stderr == ""
+def test_both_ends_of_a_sync_know_the_total(terminal: Terminal) -> None:
+    for name in ("pulls", "pushed"):
+        terminal.run("init", "--bare", f"../{name}")
+    assert has_bar(screen(terminal, "sync", "../pushed"), "sending objects", "206")
+    pull = ["-C", "../pulls", "sync", "../source"]
+    assert has_bar(screen(terminal, *pull), "receiving objects", "206")
+    terminal.run("commit", "-m", "c")
+    assert has_bar(screen(terminal, *pull), "receiving objects", "103")
+
+
+def test_export_and_import_count_commits(terminal: Terminal) -> None:
+    assert has_bar(screen(terminal, "git", "export", "../git"), "exporting commits", "2")
+    assert has_bar(screen(terminal, "git", "import", "../git", "../new"), "importing commits", "2")
+
+
+def test_nothing_is_shown_in_a_pipe(terminal: Terminal) -> None:
+    command = [sys.executable, "-c", AT_ONCE, "clone", ".", "../clone"]
+    assert not subprocess.run(command, cwd=terminal.folder, capture_output=True, check=True).stderr
 
 
 def test_short_work_shows_nothing(capsys: pytest.CaptureFixture[str]) -> None:
-    progress = TerminalProgress()
-    progress("receiving objects", 5)
-    progress(BYTES, 5_000)
+    progress = ProgressBar()
+    progress("receiving objects", 5, 10)
     progress.clear()
     assert capsys.readouterr().err == ""
-
-
-def test_a_command_says_nothing_of_progress_by_itself(tmp_path: Path) -> None:
-    assert Terminal(tmp_path).run("init").err == ""

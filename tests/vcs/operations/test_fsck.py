@@ -65,7 +65,7 @@ def test_a_commit_made_during_the_check_is_no_problem(tmp_path: Path) -> None:
     commit(repository, {"a": "1"})
     other = Repository.open(str(tmp_path))
 
-    def commit_meanwhile(_what: str, done: int) -> None:
+    def commit_meanwhile(_what: str, done: int, total: int | None) -> None:
         commit(other, {"a": f"meanwhile {done}"})
 
     repository._replica.progress = commit_meanwhile

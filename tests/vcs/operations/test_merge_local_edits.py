@@ -15,9 +15,9 @@ from replicas import pull_from
 from terminal import Terminal
 
 from pyvcs.objects.codec import encode, oid_of
+from pyvcs.objects.progress import quiet
 from pyvcs.operations.checkout import WorktreeUpdate, update_worktree
 from pyvcs.operations.merge import MergeKind
-from pyvcs.replica import quiet
 from pyvcs.repository import Repository
 
 LINES = "one\ntwo\nthree\nfour\nfive\nsix\nseven\n"
@@ -225,7 +225,7 @@ def test_a_file_saved_while_a_sync_writes_is_merged_too(tmp_path: Path) -> None:
     commit(there, {"a": LINES.replace("one", "ONE"), "b": "B"})
     saved = LINES.replace("seven", "SEVEN")
 
-    def save(what: str, done: int) -> None:
+    def save(what: str, done: int, total: int | None) -> None:
         if (what, done) == ("writing files", 1):
             write(tmp_path / "here", {"a": saved})
             here._replica.progress = quiet

@@ -267,7 +267,7 @@ def test_packs_are_merged_while_many_parts_arrive(tmp_path: Path, stick: Path) -
         through(stick, ada)
     most = 0
 
-    def count(_what: str, _done: int) -> None:
+    def count(_what: str, _done: int, total: int | None) -> None:
         nonlocal most
         most = max(most, len(bob._replica.store.packs))
 
@@ -307,7 +307,7 @@ def test_the_repository_is_free_while_a_part_is_written(tmp_path: Path, stick: P
     ada = replica_in(tmp_path / "ada", stick, {"a": "1"})
     made: list[object] = []
 
-    def commit_meanwhile(what: str, _done: int) -> None:
+    def commit_meanwhile(what: str, _done: int, total: int | None) -> None:
         if what.startswith("sending") and not made:
             made.append(commit(Repository.open(os.fspath(tmp_path / "ada")), {"b": "2"}))
 

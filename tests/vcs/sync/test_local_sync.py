@@ -17,10 +17,11 @@ from wires import run_session
 from pyvcs.errors import ObjectsLacking, PyvcsError
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.clock import ReplicaId
+from pyvcs.objects.progress import BYTES, Progress
 from pyvcs.operations.branch import create_branch, delete_branch
 from pyvcs.operations.gc import collect
 from pyvcs.refs.ref import Position, Refs
-from pyvcs.replica import BYTES, Replica
+from pyvcs.replica import Replica
 from pyvcs.repository import Repository
 from pyvcs.sync.client import Client
 from pyvcs.sync.exchange import LocalTransport, exchange
@@ -113,7 +114,7 @@ def test_packs_of_the_other_end_may_be_merged_meanwhile(tmp_path: Path) -> None:
         commit(there, {f"d/{number}": os.urandom(200_000).hex(), "a": f"{number}"})
     calls: list[str] = []
 
-    def gc(what: str, done: int) -> None:
+    def gc(what: str, done: int, total: int | None) -> None:
         del done
         if not calls:
             collect(Repository.open(os.fspath(tmp_path / "there"))._replica, prune=True)
@@ -146,7 +147,7 @@ def test_what_is_committed_here_meanwhile_goes_along(tmp_path: Path) -> None:
     commit(there, {"a": "1"})
     edits = [{"b": b"meanwhile"}]
 
-    def edit(what: str, done: int) -> None:
+    def edit(what: str, done: int, total: int | None) -> None:
         del what, done
         if edits:
             other = Repository.open(os.fspath(tmp_path / "here"))
@@ -218,16 +219,16 @@ def test_objects_come_in_blocks_and_an_interrupted_try_is_gone_on_from() -> None
         there.commit("big", changes={f"big{number}": rng.randbytes(900_000)}, author=ADA)
     sizes: list[int] = []
 
-    def note(what: str, done: int) -> None:
+    def note(what: str, done: int, total: int | None) -> None:
         if what == BYTES:
             sizes.append(done)
 
-    def interrupt(what: str, done: int) -> None:
-        note(what, done)
+    def interrupt(what: str, done: int, total: int | None) -> None:
+        note(what, done, total)
         if sizes[-1:] > [1_500_000]:
             raise KeyboardInterrupt
 
-    def take(progress: Callable[[str, int], None]) -> int:
+    def take(progress: Progress) -> int:
         here._replica.progress = progress
         return exchange(here._replica, there._replica, SyncOptions(push=False), [])[0].commits
 

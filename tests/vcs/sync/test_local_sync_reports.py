@@ -17,10 +17,11 @@ from pyvcs.errors import Corrupt, InvalidObject
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.graph import commit_graph_format
 from pyvcs.objects.graph.commit_graph import KEY
+from pyvcs.objects.progress import BYTES
 from pyvcs.operations.branch import create_branch
 from pyvcs.operations.gc import collect
 from pyvcs.refs.ref_codec import encode_refs
-from pyvcs.replica import BYTES, Replica
+from pyvcs.replica import Replica
 from pyvcs.repository import Repository
 from pyvcs.sync.peers import add_peer
 
@@ -28,7 +29,7 @@ from pyvcs.sync.peers import add_peer
 def test_a_push_of_few_commits_shows_the_bytes_that_go() -> None:
     here, there = two_replicas({"big": random.Random(9).randbytes(900_000)})
     shown: list[tuple[str, int]] = []
-    there._replica.progress = lambda what, done: shown.append((what, done))
+    there._replica.progress = lambda what, done, _: shown.append((what, done))
     there.sync(here, pull=False)
     bytes_shown = [done for what, done in shown if what == BYTES]
     assert bytes_shown == sorted(bytes_shown)

@@ -14,7 +14,8 @@ from people import commit, files_in, new_repository
 from replicas import assert_whole
 
 from pyvcs.errors import Corrupt, NotARepository
-from pyvcs.replica import Replica, quiet
+from pyvcs.objects.progress import quiet
+from pyvcs.replica import Replica
 from pyvcs.repository import Repository
 from pyvcs.worktree import initial_checkout, open_folders
 

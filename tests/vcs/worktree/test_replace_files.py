@@ -43,7 +43,7 @@ def replace_all(repository: Repository, meanwhile: Callable[[], object]) -> None
     """Give each file new content, and `c` none; `meanwhile` happens before the first one goes."""
     new = Mode.FILE, publish_object(repository._replica, b"new")
 
-    def tell(_what: str, done: int) -> None:
+    def tell(_what: str, done: int, total: int | None) -> None:
         if done == len(files) - 1:
             meanwhile()
 
@@ -234,7 +234,7 @@ def test_a_conflict_stays_open_if_its_file_is_saved_while_it_is_resolved(
 ) -> None:
     here = tmp_path / "here"
 
-    def save_meanwhile(_what: str, _done: int) -> None:
+    def save_meanwhile(_what: str, _done: int, total: int | None) -> None:
         write(here, {"a": "saved meanwhile"})
 
     repository.switch("other", create=True)

@@ -137,10 +137,14 @@ class RefStates:
 
 @dataclass(frozen=True, slots=True)
 class Objects:
-    """A piece of a block of objects. The last piece completes the block."""
+    """A piece of a block of objects. The last piece completes the block.
+
+    `total` is how many objects the sender expects to send, or 0. It is only for progress.
+    """
 
     piece: bytes
     last: bool
+    total: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -257,12 +261,13 @@ def _read_resume_from(body: FieldReader) -> ResumeFrom:
 
 def _write_objects(objects: Objects, out: FieldWriter) -> None:
     out.u8(objects.last)
+    out.u32(min(objects.total, 0xFFFF_FFFF))
     out.raw(objects.piece)
 
 
 def _read_objects(body: FieldReader) -> Objects:
-    last = bool(body.u8())
-    return Objects(body.rest(), last)
+    last, total = bool(body.u8()), body.u32()
+    return Objects(body.rest(), last, total)
 
 
 def _write_acknowledgments(acks: Acknowledgments, out: FieldWriter) -> None:

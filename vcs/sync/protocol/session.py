@@ -163,9 +163,10 @@ REQUEST_STATES = frozenset(
 
 @dataclass(frozen=True, slots=True)
 class Block:
-    """A complete block of objects, not yet checked."""
+    """A complete block of objects, not yet checked. `total` is that of `Objects`."""
 
     content: bytes
+    total: int = 0
 
 
 Event: TypeAlias = (
@@ -248,7 +249,7 @@ class Session:
             raise RemoteProtocolError(f"the other side sent a block of more than {MAX_BLOCK} bytes")
         if not message.last:
             return []
-        block = Block(bytes(self._pieces))
+        block = Block(bytes(self._pieces), message.total)
         self._pieces.clear()
         return [block]
 

@@ -32,9 +32,10 @@ from pyvcs.objects.packs.block import (
 )
 from pyvcs.objects.packs.pack import MAGIC, PackReader
 from pyvcs.objects.packs.pack_index import CHUNK_LIST, CODES, PLAIN_BLOB
+from pyvcs.objects.progress import BYTES
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.untrusted_objects import check_oid, decode_untrusted, join_chunks, missing
-from pyvcs.replica import BYTES, Replica
+from pyvcs.replica import Replica
 from pyvcs.state.parallel import in_two_processes
 
 MAX_PACKS = 8
@@ -110,6 +111,7 @@ class PackCopier:
         """Check a pack of `sender`, and write it."""
         out = self._streams.enter_context(self._receiver.backend.writer())
         end = out.write(MAGIC)
+        total = sum(len(each.index) for each in sender.packs.values())
         may_fork = self._may_fork and len(pack.index) >= MUCH
 
         def check(blocks: Iterable[_Block]) -> tuple[Any, ...]:
@@ -125,8 +127,8 @@ class PackCopier:
                 if offset != end:
                     raise Corrupt(f"{pack.key} has bytes before {offset} that belong to no object")
                 end += out.write(stored.encoded())
-            self._progress(BYTES, self._copied + end)
-            self._progress("receiving objects", sum(map(len, self._objects.values())))
+            self._progress(BYTES, self._copied + end, None)
+            self._progress("receiving objects", sum(map(len, self._objects.values())), total)
         pack.index.verify(pack.key)
         if pack.index.offset != end:
             raise Corrupt(f"{pack.key} has bytes before its index that belong to no object")

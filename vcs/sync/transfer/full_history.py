@@ -75,6 +75,9 @@ class FullHistory:
             self._visit(oid, store.kind(oid))
         for each in self._order.keys() - self._block_of.keys():
             store.record(Oid(each))  # if it is missing, nothing was sent yet
+        self.total = len(self._order)
+        self.sent = 0
+        """The number of objects that `blocks` has yielded."""
 
     def _locate(self, pack: PackReader) -> None:
         """Note in which block each object of a pack lies."""
@@ -133,7 +136,7 @@ class FullHistory:
         waiting = sorted(
             self._blocks, key=lambda n: (self._blocks[n].pack.key, self._blocks[n].offset)
         )
-        count, before = 0, -1
+        before = -1
         while len(waiting) != before:
             before, later = len(waiting), []
             for number in waiting:
@@ -151,8 +154,8 @@ class FullHistory:
                     ]
                 )
                 if block.objects:
-                    block.first = count
-                    count += len(block.objects)
+                    block.first = self.sent
+                    self.sent += len(block.objects)
                     yield self._encoded(block)
             waiting = later
 

@@ -72,6 +72,8 @@ class MissingObjects:
         self._tree_entries = 0
         self._records: dict[Oid, tuple[PackEntry, bytes]] = {}
         self._record_bytes = 0
+        self.total: int | None = None
+        """An estimate of the number of objects, from the commits so far."""
 
     def objects(self, wants: Collection[Oid]) -> _Found:
         """Yield objects that `wants` reach and the receiver lacks."""
@@ -81,8 +83,9 @@ class MissingObjects:
         boundary = {parent for oid in missing for parent in self._parents(oid)} - new
         self._boundary = sorted(boundary)[:_MAX_BOUNDARY]
         self._is_thin = self._is_thin and len(missing) <= THIN_COMMITS
-        for oid in missing:
+        for done, oid in enumerate(missing, 1):
             yield from self._commit(oid)
+            self.total = len(self._sent) * len(missing) // done
         for oid in wants:
             if self._store.kind(oid) is not Kind.COMMIT:
                 yield from self._any_object(oid)

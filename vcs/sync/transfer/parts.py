@@ -10,7 +10,8 @@ from collections.abc import Collection, Iterable, Iterator
 
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.replica import BYTES, Replica
+from pyvcs.objects.progress import BYTES
+from pyvcs.replica import Replica
 from pyvcs.sync.transfer.merge_refs import local_commits
 from pyvcs.sync.transfer.receive import object_receiver
 from pyvcs.sync.transfer.send import blocks_to_send
@@ -53,7 +54,7 @@ def receive_part(
             if isinstance(block, bytes):
                 receiver.add(block)
                 size += len(block)
-                replica.progress(BYTES, size)
+                replica.progress(BYTES, size, None)
             else:
                 receiver.leave_out(block)
         with replica.locked("sync"):

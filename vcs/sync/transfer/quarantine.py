@@ -15,7 +15,7 @@ Not handled. If the process is killed, or interrupted while it writes a block, t
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 from types import TracebackType
@@ -35,6 +35,7 @@ from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import StoredBlock, encode_block, open_block
 from pyvcs.objects.packs.pack import PackWriter, Record, decode_chunk_list
+from pyvcs.objects.progress import Progress
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import PARTIAL_PREFIX, PartialPacks, pack_key
 from pyvcs.objects.store.store_writer import MAX_OBJECT_BYTES
@@ -45,8 +46,6 @@ from pyvcs.sync.protocol.blocks import (
     records,
     split_block,
 )
-
-Progress = Callable[[str, int], None]
 
 _Links: TypeAlias = tuple[Oid, Kind, Collection[bytes]]
 """An object, and the oids of one kind that it refers to."""
@@ -97,8 +96,11 @@ class ObjectReceiver:
             if error is not None and not is_lie and pack is not None and pack.is_open:
                 pack.out.publish(pack_key(pack.finish(), PARTIAL_PREFIX))
 
-    def add(self, block: bytes) -> None:
-        """Accept a block of objects. After an error, don't call `add` or `publish` again."""
+    def add(self, block: bytes, total: int = 0) -> None:
+        """Accept a block of objects. After an error, don't call `add` or `publish` again.
+
+        `total` is the number of objects that the sender expects to send, or 0.
+        """
         with _as_received():
             stored, bases = split_block(block)
         before = self._bases(bases)
@@ -111,7 +113,7 @@ class ObjectReceiver:
         if new and not self._add_unchanged(stored, bases, new):
             writer.add_block(encode_block(unpacked.content), new)
         self.count += len(unpacked.records)
-        self._progress("receiving objects", self.count)
+        self._progress("receiving objects", self.count, max(total, self.count) if total else None)
 
     def leave_out(self, blobs: Collection[Oid]) -> None:
         """Count a block of blobs, which stays in object storage. The store knows them already."""

@@ -8,6 +8,7 @@ If the receiver has nothing, `full_history` copies the blocks of the packs uncha
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator
+from functools import partial
 
 from pyvcs.errors import Corrupt, NotFound
 from pyvcs.history.commit_history import CommitHistory
@@ -16,6 +17,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BLOCK_BYTES, compressed, encode_block
 from pyvcs.objects.packs.pack import chunk_list_head
 from pyvcs.objects.packs.pack_index import PackEntry
+from pyvcs.objects.progress import Progress
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
@@ -61,6 +63,12 @@ def objects_and_refs(
     that need it are left out. What the others need is then sent again.
     """
     store = replica.store
+    total = 0
+
+    def progress(step: str, done: int, expected: int | None) -> None:
+        nonlocal total
+        total = expected or 0  # for the progress of the receiver
+        replica.progress(step, done, expected)
 
     def sent(refs: Refs, *, thin: bool) -> Iterator[Objects]:
         blocks = blocks_to_send(
@@ -70,10 +78,10 @@ def objects_and_refs(
             common=[*local_commits(store, common), *common_commits(store, resumed).values()],
             resumed=resumed,
             thin=thin,
-            progress=replica.progress,
+            progress=progress,
         )
         for block in blocks:
-            yield from in_pieces(block)
+            yield from in_pieces(block, total)
 
     if with_objects:
         wanted = refs_of(refs)
@@ -88,11 +96,11 @@ def objects_and_refs(
     yield from map(RefStates, in_messages(refs))
 
 
-def in_pieces(block: bytes) -> Iterator[Objects]:
+def in_pieces(block: bytes, total: int = 0) -> Iterator[Objects]:
     """Split a block into messages."""
     for start in range(0, len(block), PIECE_BYTES):
         end = start + PIECE_BYTES
-        yield Objects(block[start:end], last=end >= len(block))
+        yield Objects(block[start:end], last=end >= len(block), total=total)
 
 
 def blocks_to_send(
@@ -103,7 +111,7 @@ def blocks_to_send(
     common: Collection[Oid],
     resumed: Collection[ShortOid] = (),
     thin: bool = True,
-    progress: Callable[[str, int], None],
+    progress: Progress,
 ) -> Iterator[bytes]:
     """Yield blocks with everything that `wants` reach, except what `common` reach or is `resumed`.
 
@@ -112,17 +120,22 @@ def blocks_to_send(
     """
     if not all(map(store.has, wants)):
         store.refresh()  # another process has just published them
-    objects: Iterator[tuple[Oid, PackEntry, bytes, Oid | None]] | None = None
+    report = partial(progress, "sending objects")
     if thin and not common and not resumed and store.fits_in_memory:
         full = FullHistory(store, history, wants)
-        for count, block in enumerate(full.blocks()):
-            progress("sending blocks", count)
+        for block in full.blocks():
+            report(full.sent, full.total)
             yield block
-        objects = ((*found, None) for found in full.rest())
-    if objects is None:
-        missing = MissingObjects(store, history, common, resumed, thin=thin)
-        objects = ((oid, *missing.record(oid), base) for oid, base in missing.objects(wants))
-    yield from _in_blocks(store, objects, progress, quick=not thin)
+        rest = ((*found, None) for found in full.rest())
+        yield from _in_blocks(
+            store, rest, lambda count: report(full.sent + count, full.total), quick=False
+        )
+        return
+    missing = MissingObjects(store, history, common, resumed, thin=thin)
+    objects = ((oid, *missing.record(oid), base) for oid, base in missing.objects(wants))
+    yield from _in_blocks(
+        store, objects, lambda count: report(count, missing.total), quick=not thin
+    )
 
 
 def blocks_from(
@@ -137,16 +150,18 @@ def blocks_from(
 def _in_blocks(
     store: ObjectStore,
     objects: Iterator[tuple[Oid, PackEntry, bytes, Oid | None]],
-    progress: Callable[[str, int], None],
+    report: Callable[[int], None],
     *,
     quick: bool,
 ) -> Iterator[bytes]:
     writer = BlockWriter(lambda oid: store.record(oid)[1], quick=quick)
-    for count, (oid, place, record, base) in enumerate(objects):
+    count = 0
+    for count, (oid, place, record, base) in enumerate(objects, 1):
         writer.add(oid, place.kind, record, is_chunk_list=place.chunked, base=base)
         for block in writer.full():
-            progress("sending objects", count)
+            report(count)
             yield block
+    report(count)
     yield from writer.finish()
 
 

@@ -12,8 +12,9 @@ from people import commit, new_repository
 from replicas import Team, assert_whole, pull_from
 
 from pyvcs.errors import ObjectsLacking
+from pyvcs.objects.progress import quiet
 from pyvcs.refs.ref import Position, Refs
-from pyvcs.replica import Replica, quiet
+from pyvcs.replica import Replica
 from pyvcs.sync.transfer.receive import (
     PublishQueue,
     Push,
