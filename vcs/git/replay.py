@@ -239,7 +239,7 @@ def replay_git(
     merges = list(islice(graph.merges(), limit))
     for done, one in enumerate(_replayed(source.folder, graph, merges, is_text_only, jobs)):
         found.add(one)
-        progress("_replaying merges", done + 1, len(merges))
+        progress("replaying merges", done + 1, len(merges))
     return found
 
 
