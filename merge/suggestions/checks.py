@@ -1,7 +1,4 @@
-"""Check a clean merge of a file. docs/suggestions.md lists the checks.
-
-Each check is imported when a file needs it, because the git driver starts for every file.
-"""
+"""Check a clean merge of a file. docs/suggestions.md lists the checks."""
 
 from __future__ import annotations
 
@@ -14,7 +11,6 @@ from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.suggestions.check_changelog import changelog_faults
 from pyvcs.merge.suggestions.check_lock_file import lock_file_faults
-from pyvcs.merge.suggestions.check_schema import schema_faults
 from pyvcs.merge.suggestions.names import is_changelog
 
 
@@ -64,6 +60,8 @@ def failed_checks(
     if is_lock_file(path):
         faults += [(None, it) for it in lock_file_faults(path, sides=sides, merged=merged)]
     if rules.schema is not None:
+        from pyvcs.merge.suggestions.check_schema import schema_faults  # loads jsonschema
+
         named = rules.driver if rules.driver in ("json", "jsonl", "yaml", "toml") else None
         file_format = named or format_of(path) or "json"
         broken = schema_faults(rules.schema, file_format, sides=sides, merged=merged)
