@@ -48,14 +48,17 @@ def resolve(world: World, name: str) -> None:
     outcome = checked(world, name, "resolve", *place, *answer, removes=True)
     what = " ".join([*place, *answer])
     before = outcome.before
-    may_refuse = answer == ["--both"] or not before.is_clean or _is_path_taken(asked, before)
+    may_refuse = answer == ["--both"] or not before.is_clean
     if outcome.has_run:
         _check_tokens(world, what, asked, outcome, removed)
         _check_exit_code(world, name, what, asked, outcome.done.code)
         if side is not None and asked[0].pointer is not None and asked[0].kind != "order":
             _check_side(world, what, asked[0].sides[side], outcome)
     elif not may_refuse and outcome.done.code != KILLED:
-        world.fault("unresolvable", f"{what}: {outcome.done.err}")
+        if _is_path_taken(asked, before):  # the hint says to keep the current path
+            outcome = checked(world, name, "resolve", *place, removes=True)
+        if not outcome.has_run:
+            world.fault("unresolvable", f"{what}: {outcome.done.err}")
     if world.chance(0.7):
         commit(world, name)
 
@@ -92,12 +95,9 @@ def _choose_answer(world: World, asked: list[Listed]) -> tuple[list[str], int | 
 
 
 def _is_path_taken(asked: list[Listed], state: State) -> bool:
-    """Return whether an unrelated file is where a side has the file. It must not be replaced."""
-    return any(
-        path in state.files and not tokens(state.text(path)) & _in_sides([each])
-        for each in asked
-        for path in each.other_paths
-    )
+    """Return whether another file is where a side has a new file. It must not be replaced."""
+    moves = (each for each in asked if each.kind == "location")
+    return any(path in state.files for each in moves for path in each.other_paths)
 
 
 def _check_tokens(
