@@ -32,7 +32,7 @@ def person(tmp_path: Path) -> Terminal:
 
 def commit(person: Terminal, answers: str, *paths: str) -> Done:
     stdin = "".join(f"{answer}\n" for answer in answers)
-    return person.run_process("commit", "-p", "-m", "some", *paths, stdin=stdin, check=False)
+    return person.run("commit", "-p", "-m", "some", *paths, stdin=stdin, check=False)
 
 
 def committed(person: Terminal, path: str) -> str:
@@ -64,7 +64,7 @@ def test_the_message_is_written_after_the_choice(person: Terminal) -> None:
     person.write("old", "new\n")
     person.write("text", "new\n")
     person.environ["PYVCS_EDITOR"] = 'sh -c \'cp "$0" ../seen; echo some > "$0"\''
-    done = person.run_process("commit", "-p", stdin="y\nn\n")
+    done = person.run("commit", "-p", stdin="y\nn\n")
     assert "Record this change?" in done.err
     assert person.read("../seen").endswith("\n#\n# On main:\n# M old\n")
     assert person.run("diff", "HEAD~1", "HEAD", "--name-only").out == "old\n"

@@ -53,7 +53,7 @@ def test_the_edits_of_both_are_in_the_merged_documents(terminal: Terminal, done:
 
 def test_a_folder_with_files_is_refused(terminal: Terminal) -> None:
     terminal.write("full/x", "1")
-    done = terminal.run_process("demo", "full", check=False)
+    done = terminal.run("demo", "full", check=False)
     assert done.code == 5
     assert "not empty" in done.err
     assert terminal.read("full/x") == "1"

@@ -46,7 +46,7 @@ def test_by_hand(terminal: Terminal) -> None:
 def test_by_a_command(terminal: Terminal) -> None:
     terminal.run("bisect", "start", "main", "v1")
     code = "import sys; sys.exit(open('state').read() == 'bug\\n')"
-    done = terminal.run_process("bisect", "run", sys.executable, "-c", code)
+    done = terminal.run("bisect", "run", sys.executable, "-c", code)
     assert done.out.endswith(" commit 8 is the first bad commit\n")
     assert "is bad" in done.err
     assert "is good" in done.err
@@ -55,11 +55,11 @@ def test_by_a_command(terminal: Terminal) -> None:
 def test_a_command_that_skips_all_or_cannot_run_is_told(terminal: Terminal) -> None:
     terminal.run("bisect", "start", "main", "v1")
     for code in (126, 200):
-        done = terminal.run_process("bisect", "run", "sh", "-c", f"exit {code}", check=False)
+        done = terminal.run("bisect", "run", "sh", "-c", f"exit {code}", check=False)
         assert done.code == 5
         assert f"exited with {code}" in done.err
     assert terminal.run("bisect", "run", "no-such-program", check=False).code == 9
-    done = terminal.run_process("bisect", "run", "sh", "-c", "exit 125", check=False)
+    done = terminal.run("bisect", "run", "sh", "-c", "exit 125", check=False)
     assert done.code == 1
     assert "one of these" in done.out
     assert done.out.count(" commit ") == 12  # the first line, and eleven candidates

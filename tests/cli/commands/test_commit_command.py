@@ -58,7 +58,7 @@ def test_an_empty_message_records_nothing(terminal: Terminal) -> None:
 def test_without_an_editor_or_a_change_nobody_is_asked(terminal: Terminal) -> None:
     for name in ("PYVCS_EDITOR", "VISUAL", "EDITOR"):
         terminal.environ.pop(name, None)
-    assert "give a message with -m" in terminal.run_process("commit", check=False).err
+    assert "give a message with -m" in terminal.run("commit", check=False).err
     terminal.run("commit", "-m", "first")
     use_editor(terminal, "open(path, 'w').write('written in vain')")
     assert "nothing to commit" in terminal.run("commit", check=False).err

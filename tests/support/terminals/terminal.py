@@ -71,12 +71,12 @@ class Terminal:
         """The content of a file below the folder."""
         return (self.folder / name).read_text(encoding="utf-8")
 
-    def run(self, *arguments: str, check: bool = True) -> Done:
+    def run(self, *arguments: str, check: bool = True, stdin: str = "") -> Done:
         """Run pyvcs in this process; with `check` it must end with 0."""
         from pyvcs.cli.main import run
 
         out, err = (io.TextIOWrapper(io.BytesIO(), encoding="utf-8") for _ in range(2))
-        with self._here(), contextlib.redirect_stdout(out), contextlib.redirect_stderr(err):
+        with self._here(stdin), contextlib.redirect_stdout(out), contextlib.redirect_stderr(err):
             code = run(arguments)
         done = Done(code, _text(out), _text(err))
         assert not check or done.code == 0, done
@@ -109,14 +109,16 @@ class Terminal:
         return Done(found.returncode, found.stdout, found.stderr)
 
     @contextlib.contextmanager
-    def _here(self) -> Iterator[None]:
-        before, environ = os.getcwd(), dict(os.environ)
+    def _here(self, stdin: str) -> Iterator[None]:
+        before, environ, keyboard = os.getcwd(), dict(os.environ), sys.stdin
+        sys.stdin = io.TextIOWrapper(io.BytesIO(stdin.encode()), encoding="utf-8")
         os.chdir(self.folder)
         os.environ.clear()
         os.environ.update(self.environ)
         try:
             yield
         finally:
+            sys.stdin = keyboard
             os.chdir(before)
             os.environ.clear()
             os.environ.update(environ)

@@ -64,16 +64,16 @@ def terminal(tmp_path: Path) -> Terminal:
 
 def test_status_and_commit_see_every_change(terminal: Terminal) -> None:
     def changed() -> list[str]:
-        return sorted(terminal.run_process("status", "--porcelain").out.splitlines())
+        return sorted(terminal.run("status", "--porcelain").out.splitlines())
 
-    assert "clean" in terminal.run_process("status").out
+    assert "clean" in terminal.run("status").out
     write(terminal.folder, {"d3/f30": "edited", "d4/f40": None, "d24/new": "", "d9/below/x": ""})
     assert changed() == [" D d4/f40", " M d3/f30", "?? d24/new", "?? d9/below/x"]
-    terminal.run_process("commit", "-m", "all of it")
+    terminal.run("commit", "-m", "all of it")
     assert changed() == []
-    assert "clean" in terminal.run_process("status").out
+    assert "clean" in terminal.run("status").out
     (terminal.folder / "d20/f200").write_text("edited")
-    assert "d20/f200" in terminal.run_process("status").out
+    assert "d20/f200" in terminal.run("status").out
 
 
 def test_a_link_to_the_repository_is_not_recorded(terminal: Terminal) -> None:

@@ -76,11 +76,11 @@ def test_a_clone_keeps_in_step_with_its_server(
     token = new_token(there)
     ada = Terminal(tmp_path)
     ada.environ["PYVCS_TOKEN"] = token
-    ada.run_process("clone", server.url, "clone")
+    ada.run("clone", server.url, "clone")
     assert files_in(tmp_path / "clone") == {"a": b"1"}
     ada.write("clone/b", "2")
-    ada.run_process("-C", "clone", "commit", "-m", "two")
-    ada.run_process("-C", "clone", "sync")
+    ada.run("-C", "clone", "commit", "-m", "two")
+    ada.run("-C", "clone", "sync")
     assert files_in(root_of(there)) == {"a": b"1"}
     there.merge()
     assert files_in(root_of(there)) == {"a": b"1", "b": b"2"}
@@ -173,10 +173,10 @@ def test_tls_is_checked(here: Repository, there: Repository, tmp_path: Path) -> 
     ada = Terminal(root_of(here))
     with Server(root_of(there), "--public-read", "--tls-cert", os.fspath(certificate)) as server:
         assert server.url.startswith("https://")
-        refused = ada.run_process("sync", "--pull", server.url, check=False)
+        refused = ada.run("sync", "--pull", server.url, check=False)
         assert (refused.code, "is not trusted here" in refused.err) == (9, True), refused
         ada.environ["SSL_CERT_FILE"] = os.fspath(trusted)
-        ada.run_process("sync", "--pull", server.url)
+        ada.run("sync", "--pull", server.url)
     assert here.tip() == there.tip()
 
 
