@@ -14,7 +14,7 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.tree import Tree, TreeEntry
-from pyvcs.operations.heads import update_refs, with_heads
+from pyvcs.operations.heads import with_heads
 from pyvcs.repository import Repository
 
 START = 1_600_000_000
@@ -71,12 +71,8 @@ class History:
                 self._commit(writer, number, changed)
             writer.publish()
         refs = self.ours._replica.refs
-        update_refs(
-            self.ours._replica,
-            refs,
-            with_heads(self.ours._replica, refs, "main", self._tip),
-            "grow",
-        )
+        with self.ours._replica.transaction("commit") as tx:
+            tx.commit(with_heads(self.ours._replica, refs, "main", self._tip), "grow")
 
     def _commit(self, writer: StoreWriter, number: int, changed: dict[int, bytes]) -> None:
         for file, content in changed.items():

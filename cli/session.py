@@ -95,7 +95,6 @@ class Session:
     def with_progress(self, repository: Repository) -> Repository:
         """Return the repository. It shows its progress if stderr is a terminal."""
         repository._replica.progress = self.progress
-        repository._replica.may_fork = True  # the process has no other threads
         return repository
 
     def close(self) -> None:

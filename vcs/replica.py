@@ -8,7 +8,7 @@ from __future__ import annotations
 import os
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from functools import cached_property
 from threading import Lock
 from typing import Any, NoReturn, Self
@@ -44,9 +44,10 @@ from pyvcs.state.location import (
     replica_of,
 )
 from pyvcs.state.lock import lock
+from pyvcs.transaction import Scope, Transaction
 from pyvcs.worktree.files import Worktree
-from pyvcs.worktree.replace_files import restore_files
 from pyvcs.worktree.stat_cache import StatCache
+from pyvcs.worktree.update import WorktreeUpdater
 
 DEFAULT_BRANCH = "main"
 
@@ -54,12 +55,6 @@ DEFAULT_BRANCH = "main"
 def wall_clock_ms() -> int:
     """Return the current time in milliseconds since 1970 UTC."""
     return time.time_ns() // 1_000_000
-
-
-_LEAVE_FILES_ALONE = (
-    *("branch", "bundle apply", "clone", "fsck", "gc", "git import", "status", "sync", "tag"),
-)
-"""Commands that may run while git waits for someone to finish a merge."""
 
 
 class Replica:
@@ -85,9 +80,6 @@ class Replica:
             self._memory_lock = Lock()
         self.is_server = False
         """Whether to merge heads without conflicts in a commit, so that others can build on it."""
-        self.may_fork = False
-        """Whether pyvcs may fork this process to work in parallel, because it has no other
-        threads."""
 
     # -- making and opening --------------------------------------------------------------------
 
@@ -190,14 +182,6 @@ class Replica:
 
         return CommitHistory(store, CommitGraph(self.backend, load_commit=load_commit))
 
-    def collect_if_many(self) -> None:
-        """Merge packs of similar size if there are many. The caller holds the lock."""
-        if len(self.store.packs) <= MANY_PACKS:
-            return  # the usual case, without slow imports
-        keys = packs_to_merge({key: len(pack.index) for key, pack in self.store.packs.items()})
-        if keys:
-            merge_packs(self.store, keys)
-
     @cached_property
     def config(self) -> Config:
         """The settings of this repository, and the user's own as defaults."""
@@ -229,8 +213,7 @@ class Replica:
 
     def stat_cache(self, commit: Oid | None) -> StatCache:
         """Return the stat cache of the working tree for a commit."""
-        cache = StatCache.load(self.backend)
-        return cache if cache.commit == commit else cache.moved_to(self.store, commit)
+        return StatCache.for_commit(self.store, commit)
 
     @property
     def has_worktree(self) -> bool:
@@ -254,61 +237,54 @@ class Replica:
         """The current refs."""
         return self.ref_store.read()
 
-    @contextmanager
-    def locked(self, command: str) -> Iterator[None]:
-        """Lock the repository while `command` changes it.
-
-        If a process was killed while it changed files, this restores them, unless `command` is an
-        import from git, a gc, or a repair, which may have to come first. Raises Locked if waiting
-        takes too long.
-        Raises Refused for a command that changes files while a merge or similar command of git is
-        unfinished.
-        """
-        if command not in _LEAVE_FILES_ALONE and self.git is not None:
-            unfinished = self.git.unfinished()
-            if unfinished is not None:
-                raise Refused(
-                    f"git is in the middle of a {unfinished}",
-                    hint=f"`git {unfinished} --continue` or `git {unfinished} --abort` ends it",
-                )
-        if self.location is None:
-            with self._memory_lock:
-                yield
-            return
-        with lock(os.fsdecode(self.location.folder), command=command):
-            if command not in ("fsck", "gc", "git import"):
-                self.restore_files()
-            yield
-
     @property
-    def is_interrupted(self) -> bool:
-        """Whether a command is changing files, or was killed while it did."""
-        return self.has_worktree and self.backend.size(REPLACED_KEY) is not None
+    def updater(self) -> WorktreeUpdater:
+        """Plans updates of the working tree for `Transaction.commit`. Raises Refused if bare."""
+        return WorktreeUpdater(self.store, self.worktree, self.progress)
 
-    def settle_files(self) -> None:
+    @contextmanager
+    def transaction(self, command: str, scope: Scope = Scope.WORKTREE) -> Iterator[Transaction]:
+        """Lock the repository to change it. Other processes see the name `command` while they wait.
+
+        First restores the files if a process was killed while it changed them, and at the end
+        merges packs if there are many. Raises Locked if waiting takes too long, and Refused if the
+        scope is the working tree while a merge or similar command of git is unfinished.
+        """
+        if scope is Scope.WORKTREE and self.git and (unfinished := self.git.unfinished()):
+            raise Refused(
+                f"git is in the middle of a {unfinished}",
+                hint=f"`git {unfinished} --continue` or `git {unfinished} --abort` ends it",
+            )
+        with self._lock(command):
+            files = self.updater if self.has_worktree else None
+            tx = Transaction(self.store, self.ref_store, files, self.now_ms)
+            if scope is not Scope.MAINTENANCE:
+                tx.recover_checkout()
+            yield tx
+            if scope is not Scope.MAINTENANCE:
+                self._auto_repack()
+
+    def _lock(self, command: str) -> AbstractContextManager[object]:
+        if self.location is None:
+            return self._memory_lock
+        return lock(os.fsdecode(self.location.folder), command=command)
+
+    def _auto_repack(self) -> None:
+        """Merge packs of similar size if there are many."""
+        packs = self.store.packs
+        if len(packs) > MANY_PACKS and (
+            keys := packs_to_merge({key: len(pack.index) for key, pack in packs.items()})
+        ):
+            merge_packs(self.store, keys)
+
+    def recover_checkout(self) -> None:
         """Wait for a command that is changing files. If it was killed, restore them.
 
-        Call this before you compare the working tree, if you don't hold the lock.
+        Call this before you compare the working tree outside a transaction.
         """
-        if self.is_interrupted:
-            with self.locked("status"):
-                pass  # this restores the files
-
-    def restore_files(self) -> None:
-        """Restore the files if a command was killed while it changed them.
-
-        Those that were edited since are only logged. The caller holds the lock.
-        """
-        if not self.is_interrupted:
-            return
-        refs = self.refs
-        edited = restore_files(self.store, self.worktree, refs.operation)
-        if edited:
-            with self.ref_store.one_command():  # not a part of the command that found them
-                self.ref_store.swap(
-                    refs, refs, command="interrupted", now_ms=self.now_ms(), files=edited
-                )
-        self.backend.delete(REPLACED_KEY)
+        if self.has_worktree and self.backend.size(REPLACED_KEY) is not None:
+            with self.transaction("status", Scope.REFS):
+                pass  # every transaction begins with it
 
     def clock_after(self, parents: Iterable[Oid]) -> Clock:
         """Return the clock of a commit made now: later than those of its parents."""

@@ -24,7 +24,7 @@ from pyvcs.git.import_history import Imported, import_git
 from pyvcs.git.mirror import fetched, opened
 from pyvcs.git.replay import Replayed, Replays, Verdict, replay_git
 from pyvcs.git.run_git import worktree_of
-from pyvcs.operations.checkout import check_out_clone, update_worktree
+from pyvcs.operations.follow import check_out_tip, update_worktree
 from pyvcs.repository import Repository
 from pyvcs.state.location import FOLDER
 from pyvcs.worktree.path_text import quoted_path
@@ -163,7 +163,7 @@ def _is_inside(folder: str, top: str) -> bool:
 
 def _follow(repository: Repository, *, is_new: bool) -> None:
     if is_new:
-        check_out_clone(repository._replica)
+        check_out_tip(repository._replica)
         return
     in_the_way = update_worktree(repository._replica).in_the_way
     if in_the_way:

@@ -123,12 +123,7 @@ def log(
     printer = LogPrinter(repository, paint, look, patch=patch, oneline=oneline, template=template)
     tips, hidden, paths = _range(session, arguments, after, all_branches=all_branches)
     shown = _filter(repository, since, until, author, grep, merges, ignore_case=ignore_case)
-    is_text = not (graph or as_json or reverse or patch or look.is_summary or template)
-    is_whole = (shown, wanted_text) == (None, None) and not (hidden or paths or first_parent)
     with pager(session):
-        if oneline and is_text and is_whole and max_count is None:
-            printer.print_short(tips)
-            return
         steps = walk(
             repository._replica,
             tips,
@@ -144,7 +139,10 @@ def log(
             printer.print_graph(_until_shown(steps, max_count))
             return
         steps = (step for step in steps if step.is_shown)
-        if is_text and not oneline:
+        if (
+            not (graph or as_json or reverse or patch or look.is_summary or template)
+            and not oneline
+        ):
             steps = fold_live_edits(repository._replica.store, steps)
         found = reversed([*islice(steps, max_count)]) if reverse else islice(steps, max_count)
         (printer.print_json if as_json else printer.print)(found)

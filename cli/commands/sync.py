@@ -18,7 +18,7 @@ from pyvcs.cli.session import Session
 from pyvcs.cli.suggestions import warn_of_checks
 from pyvcs.cli.terminal.output import info, write, write_json, write_notes, write_warning
 from pyvcs.errors import NotARepository, Usage
-from pyvcs.operations.checkout import heads_since
+from pyvcs.operations.follow import heads_since
 from pyvcs.operations.remotes import DEFAULT_REMOTE, remote_called, remotes
 from pyvcs.refs.branch_update import BranchUpdate
 from pyvcs.sync.report import FetchResult, SyncReport

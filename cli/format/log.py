@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 import time
-from collections.abc import Callable, Collection, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from itertools import zip_longest
 from typing import Any, TypeVar
 
@@ -15,23 +15,16 @@ from pyvcs.cli.format.diff import Form, file_lines, stat_shape
 from pyvcs.cli.format.json import commit_shape, time_shape
 from pyvcs.cli.format.log_graph import GraphDrawing
 from pyvcs.cli.format.text import commit_lines, counted, names_text, time_text
-from pyvcs.cli.terminal.output import clean, write, write_json, write_pieces
+from pyvcs.cli.terminal.output import clean, write_json, write_pieces
 from pyvcs.errors import Usage
 from pyvcs.objects.commit import Commit, Identity, Timestamp
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.tag import TagEntry, tags_by_commit
 from pyvcs.queries.diff import count_lines
 from pyvcs.queries.log import Step, changed_files
-from pyvcs.queries.short_log import short_log
 from pyvcs.repository import Repository
 
 Command = TypeVar("Command", bound=Callable[..., Any])
-
-_BYTES = 6
-"""Length of the short oids from `Oid.short`, in bytes."""
-
-_AT_ONCE = 500
-"""The number of lines that are printed together."""
 
 
 def commit_options(command: Command) -> Command:
@@ -81,22 +74,6 @@ class LogPrinter:
         for step in steps:
             write_pieces([between, *(f"{line}\n" for line in self._lines(step))])
             between = "" if self.is_short else "\n"
-
-    def print_short(self, tips: Collection[Oid]) -> None:
-        """Print oids and subjects of all ancestors, many at a time."""
-        commits = short_log(self._repository._replica, tips)
-        named = {oid: self._names_text(oid) for oid in {*self._names, *self._tags}}
-        line = self._paint("commit", "%s") + "%s %s"
-        lines: list[str] = []
-        try:
-            for oid, subject in commits:
-                lines.append(line % (oid[:_BYTES].hex(), named.get(oid, ""), subject))
-                if len(lines) == _AT_ONCE:
-                    write("\n".join(lines))
-                    lines.clear()
-        finally:  # also the commits above a damaged one
-            if lines:
-                write("\n".join(lines))
 
     def print_graph(self, steps: Iterable[Step]) -> None:
         """Print the steps next to a graph; hidden ones only connect others."""

@@ -17,7 +17,7 @@ from pyvcs.cli.format.text import (
 )
 from pyvcs.conflicts.unresolved import sorted_conflicts
 from pyvcs.objects.kind import Mode
-from pyvcs.operations.checkout import edits_in_the_way
+from pyvcs.operations.follow import edits_in_the_way
 from pyvcs.operations.remote_tracking import Standing
 from pyvcs.operations.status import Status
 from pyvcs.refs.ref import Refs

@@ -16,6 +16,7 @@ from pyvcs.refs.ref import Refs
 from pyvcs.sync.gossip import Meeting
 from pyvcs.sync.open_replica import open_replica
 from pyvcs.sync.report import SyncReport
+from pyvcs.transaction import Scope
 
 _PATIENCE_SECONDS = 2.0
 
@@ -36,7 +37,7 @@ def in_background(work: Callable[[threading.Event], None], folder: str) -> Itera
         stop.set()
         thread.join(_PATIENCE_SECONDS)
         if thread.is_alive():
-            with suppress(PyvcsError), open_replica(folder).locked("stop"):
+            with suppress(PyvcsError), open_replica(folder).transaction("stop", Scope.REFS):
                 pass
 
 

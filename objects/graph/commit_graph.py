@@ -11,8 +11,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import TypeAlias
 
-from blake3 import blake3
-
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.commit import CommitFacts
 from pyvcs.objects.graph import commit_graph_format as record
@@ -106,10 +104,6 @@ class CommitGraph:
     def parents_for_a_walk(self) -> Callable[[int], tuple[int, ...]]:
         """Return a faster `parent_positions` for the commits that are in the graph now."""
         return record.parents_in(self._data)
-
-    def digest(self, lines: int) -> bytes:
-        """Return a hash of the first lines. Graphs with equal hashes have the same commits."""
-        return blake3(memoryview(self._data)[: LINE + lines * LINE]).digest()
 
     def rank_at(self, position: int) -> tuple[int, int, int, bytes, int]:
         """Return a key that sorts commits in the order of a log, with the latest first.

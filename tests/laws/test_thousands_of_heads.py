@@ -16,7 +16,6 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.tree import Tree, TreeEntry
-from pyvcs.operations.heads import update_refs
 from pyvcs.operations.new_commit import CommitInfo, new_commit
 from pyvcs.repository import Repository
 
@@ -43,7 +42,8 @@ def add_heads(repository: Repository, count: int) -> list[Oid]:
             )
         writer.publish()
     branch = refs.branch("main").moved(heads)
-    update_refs(repository._replica, refs, replace(refs, branches={"main": branch}), "commits")
+    with repository._replica.transaction("commit") as tx:
+        tx.commit(replace(refs, branches={"main": branch}), "commits")
     return heads
 
 

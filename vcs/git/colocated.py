@@ -22,8 +22,6 @@ from pyvcs.git.import_history import with_ref
 from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import display
-from pyvcs.operations.checkout import with_head
-from pyvcs.operations.heads import update_refs
 from pyvcs.operations.undo import COMMIT
 from pyvcs.queries.git_ids import known_commits
 from pyvcs.queries.snapshot import WorktreeSnapshot
@@ -33,6 +31,7 @@ from pyvcs.replica import Replica
 from pyvcs.state.atomic_write import replace_file
 from pyvcs.state.git_folder import HEAD, HEADS, TAGS, GitFolder, GitRefs
 from pyvcs.state.location import FOLDER, IN_GIT, is_repository
+from pyvcs.transaction import Scope, Transaction
 from pyvcs.worktree.path_text import some_of
 
 _EMPTY_TREE = "4b825dc642cb6eb9a060e54bf8d69288fbee4904"
@@ -45,16 +44,18 @@ def sync_with_git(replica: Replica) -> Sequence[str]:
 
     Nothing is exported while git is in the middle of a merge.
     """
-    with replica.locked("git import"):
-        agreed, notes = _exchange_refs(replica, read_agreed(replica))
+    with replica.transaction("git import", Scope.MAINTENANCE) as tx:
+        agreed, notes = _exchange_refs(replica, tx, read_agreed(replica))
         save_agreed(replica, agreed)
     return notes
 
 
-def _exchange_refs(replica: Replica, agreed: AgreedRefs) -> tuple[AgreedRefs, Sequence[str]]:
+def _exchange_refs(
+    replica: Replica, tx: Transaction, agreed: AgreedRefs
+) -> tuple[AgreedRefs, Sequence[str]]:
     """Import and export what changed since git and pyvcs agreed; return the new refs, and notes.
 
-    The caller holds the lock, and saves the refs as the last step.
+    The caller saves the refs as the last step.
     """
     folder = replica.git
     assert folder is not None
@@ -63,7 +64,7 @@ def _exchange_refs(replica: Replica, agreed: AgreedRefs) -> tuple[AgreedRefs, Se
     notes: Sequence[str] = ()
     there = folder.refs()
     if there != agreed.git:
-        oids = _import_refs(replica, git, agreed, there, action=folder.last_action())
+        oids = _import_refs(replica, tx, git, agreed, there, action=folder.last_action())
         agreed = AgreedRefs(agreed.operation, there, oids)
     if replica.refs.operation != agreed.operation and folder.unfinished() is None:
         agreed, notes = _export_refs(replica, git, agreed, folder.branches_elsewhere())
@@ -71,21 +72,26 @@ def _exchange_refs(replica: Replica, agreed: AgreedRefs) -> tuple[AgreedRefs, Se
 
 
 def _import_refs(
-    replica: Replica, git: GitRepository, agreed: AgreedRefs, there: GitRefs, *, action: str
+    replica: Replica,
+    tx: Transaction,
+    git: GitRepository,
+    agreed: AgreedRefs,
+    there: GitRefs,
+    *,
+    action: str,
 ) -> Mapping[str, Oid]:
     """Import git's changes since both last agreed; return the oid for each of git's refs.
 
     `action` is the last action that moved git's HEAD. Refs that can't exist here are skipped: tags
-    of files, and invalid names. Raises Usage if HEAD points to a branch with an invalid name. The
-    caller must hold the lock.
+    of files, and invalid names. Raises Usage if HEAD points to a branch with an invalid name.
     """
     if there.branch is not None:
         check_ref_name(there.branch)
     oids = _import_objects(replica, git, agreed, there)
     stayed = (there.branch, there.ids.get(HEAD)) == (agreed.git.branch, agreed.git.ids.get(HEAD))
     if stayed:
-        replica.restore_files()  # only possible until the refs change
-    old = new = replica.refs
+        tx.recover_checkout()
+    old = new = tx.refs
     for name in sorted({*agreed.oids, *oids}):
         before, after = agreed.oids.get(name), oids.get(name)
         if before != after:
@@ -93,21 +99,21 @@ def _import_refs(
     at = old.position
     if stayed:
         # The action is an older one, and pyvcs may have commits that git doesn't have yet.
-        update_refs(replica, old, new, "git tag" if new.tips == old.tips else "git branch")
+        tx.commit(new, "git tag" if new.tips == old.tips else "git branch")
         return oids
     if at.branch == agreed.git.branch != there.branch:
         # The commits on the previous branch are a separate operation, so `undo` works for each.
         left = Position(at.branch, oids.get(f"{HEADS}{at.branch}", at.commit))
         is_commit = left.commit != at.commit
         command = _commit(replica, left.commit) if is_commit else "git"
-        old = new = update_refs(replica, old, with_head(replica, old, new, left), command)
+        new = tx.commit(tx.with_head(new, left), command)
     elif there.branch == agreed.git.branch != at.branch:
-        update_refs(replica, old, new, f"git {action}")  # pyvcs has switched, but git has not
+        tx.commit(new, f"git {action}")  # pyvcs has switched, but git has not
         return oids
     position = Position(there.branch, oids.get(HEAD))
     is_commit = action.startswith(COMMIT) and there.branch == agreed.git.branch
     command = _commit(replica, position.commit) if is_commit else f"git {action}"
-    update_refs(replica, old, with_head(replica, old, new, position), command)
+    tx.commit(tx.with_head(new, position), command)
     return oids
 
 
@@ -266,8 +272,8 @@ def adopt(replica: Replica) -> tuple[str, ...]:
     if replica.location is not None and os.path.basename(replica.location.folder) == FOLDER:
         _ignore(git)
     replica.git = GitFolder.of(replica.worktree.root)
-    with replica.locked("git import"):
-        agreed, _ = _exchange_refs(replica, NOTHING)
+    with replica.transaction("git import", Scope.MAINTENANCE) as tx:
+        agreed, _ = _exchange_refs(replica, tx, NOTHING)
         _check_same_changes(replica, git)
         # The operation log starts here, because undoing the adoption would delete all branches in
         # git. Until the last step, other commands don't use the repository.

@@ -11,13 +11,14 @@ from pyvcs.git.import_commits import importing
 from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.repack import merge_packs, packs_out_of_order
-from pyvcs.operations.heads import update_refs, with_heads, without_branch
+from pyvcs.operations.heads import with_heads, without_branch
 from pyvcs.operations.remote_tracking import is_shared
 from pyvcs.queries.git_ids import known_commits
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.state.git_folder import HEADS, TAGS
 from pyvcs.sync.transfer.merge_refs import are_related, unrelated
+from pyvcs.transaction import Scope
 from pyvcs.worktree.path_text import some_of
 
 REMOTES = "refs/remotes/"
@@ -53,9 +54,9 @@ def import_git(
         )
     refs = {**_wanted(source, branches), **source.refs(TAGS)}
     order = source.commits(refs.values())
-    with replica.locked("git import"):
-        replica.restore_files()  # only possible until the refs change
-        old = new = replica.refs
+    with replica.transaction("git import", Scope.MAINTENANCE) as tx:
+        tx.recover_checkout()
+        old = new = tx.refs
         known = known_commits(replica)
         with importing(replica, source, known) as run:
             run.all(order)
@@ -68,7 +69,7 @@ def import_git(
             raise unrelated()
         for name, oid in sorted(found.items()):
             new = with_ref(replica, new, name, None, oid)
-        update_refs(replica, old, _follow_head(old, new, source), "git import")
+        tx.commit(_follow_head(old, new, source), "git import")
         merge_packs(replica.store, packs_out_of_order(replica.store), progress=replica.progress)
     heads, tags = (
         tuple(sorted(name.removeprefix(kind) for name in found if name.startswith(kind)))

@@ -13,7 +13,6 @@ from pyvcs.errors import DECODE_ERRORS, Corrupt, Refused, UnsupportedFormat
 from pyvcs.history.bisection import choose
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import switch
-from pyvcs.operations.checkout import move_head
 from pyvcs.operations.status import BISECT_KEY
 from pyvcs.refs.ref import Position
 from pyvcs.replica import Replica
@@ -126,12 +125,12 @@ def reset_bisection(replica: Replica) -> Position:
         state = decode_bisection(stored)
     except Corrupt:
         state = Bisection(replica.refs.position.branch, replica.refs.position.commit)
-    with replica.locked("bisect"):
-        refs = replica.refs
+    with replica.transaction("bisect") as tx:
+        refs = tx.refs
         commit = refs.tips.get(state.branch, state.commit) if state.branch else state.commit
         is_there = state.branch in refs.tips or state.commit is None
         position = Position(state.branch if is_there else None, commit)
-        move_head(replica, refs, refs, position, "bisect reset")
+        tx.move_head(refs, position, "bisect reset")
     replica.backend.delete(BISECT_KEY)
     return position
 

@@ -7,19 +7,19 @@ from dataclasses import replace
 
 from pyvcs.errors import PyvcsError, Refused, RevisionUnknown
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.checkout import move_head
-from pyvcs.operations.heads import reachable_heads, update_refs, with_heads, without_branch
+from pyvcs.operations.heads import reachable_heads, with_heads, without_branch
 from pyvcs.queries.revision import resolve_revision
 from pyvcs.refs.ref import Position, Refs, check_ref_name
 from pyvcs.replica import Replica
+from pyvcs.transaction import Scope
 
 
 def create_branch(replica: Replica, name: str, start: str = "HEAD") -> Oid:
     """Create a branch at a revision, and return its tip. Raises Refused if the branch exists."""
-    with replica.locked("branch"):
-        refs = replica.refs
+    with replica.transaction("branch", Scope.REFS) as tx:
+        refs = tx.refs
         moved = with_new_branch(replica, refs, name, start)
-        update_refs(replica, refs, moved, f"branch {name}")
+        tx.commit(moved, f"branch {name}")
     return moved.tips[name]
 
 
@@ -43,14 +43,14 @@ def delete_branch(replica: Replica, name: str) -> Oid:
 
     Raises Refused for the current branch, and RevisionUnknown for an unknown one.
     """
-    with replica.locked("branch"):
-        refs = replica.refs
+    with replica.transaction("branch", Scope.REFS) as tx:
+        refs = tx.refs
         if name not in refs.tips:
             raise RevisionUnknown(f"there is no branch {name!r}", hint="`pyvcs branch` lists them")
         if name == refs.position.branch:
             raise Refused(f"you are on the branch {name!r}", hint="switch to another one first")
         tip = refs.tips[name]
-        update_refs(replica, refs, without_branch(replica, refs, name), f"branch --delete {name}")
+        tx.commit(without_branch(replica, refs, name), f"branch --delete {name}")
     return tip
 
 
@@ -63,8 +63,8 @@ def rename_branch(replica: Replica, old: str, new: str) -> Oid | None:
     RevisionUnknown if there is no such branch.
     """
     check_ref_name(new)
-    with replica.locked("branch"):
-        refs = replica.refs
+    with replica.transaction("branch", Scope.REFS) as tx:
+        refs = tx.refs
         stands_here = refs.position.branch == old
         if old not in refs.tips and not stands_here:
             raise RevisionUnknown(f"there is no branch {old!r}", hint="`pyvcs branch` lists them")
@@ -78,7 +78,7 @@ def rename_branch(replica: Replica, old: str, new: str) -> Oid | None:
             moved = without_branch(replica, moved, old)
         if stands_here:
             moved = replace(moved, position=replace(refs.position, branch=new))
-        update_refs(replica, refs, moved, f"branch --move {old} {new}")
+        tx.commit(moved, f"branch --move {old} {new}")
     return moved.tips.get(new)
 
 
@@ -100,12 +100,13 @@ def switch(
     Edits are kept if the switch doesn't change their files. Otherwise raises WouldOverwrite before
     anything changes; with `merge`, only if the edits conflict with the new commit.
     """
-    with replica.locked("switch"):
-        refs = replica.refs
+    with replica.transaction("switch") as tx:
+        refs = tx.refs
         if detach:
             target: Oid | None = resolve_revision(replica, refs, name)
             position = Position(None, target)
-            return move_head(replica, refs, refs, position, f"switch {name}", merge=merge)
+            tx.move_head(refs, position, f"switch {name}", merge=merge)
+            return tx.refs.position.commit
         moved = refs
         if create and not refs.tips and start == "HEAD" and refs.position.commit is None:
             moved = replace(refs, position=Position(check_ref_name(name)))  # no commits yet
@@ -120,7 +121,8 @@ def switch(
                 hint=f"work there, or start a branch: `switch(NAME, create=True, start='{name}')`",
             )
         position = Position(name, moved.tips.get(name))
-        return move_head(replica, refs, moved, position, f"switch {name}", merge=merge)
+        tx.move_head(moved, position, f"switch {name}", merge=merge)
+        return tx.refs.position.commit
 
 
 def _no_branch(replica: Replica, refs: Refs, name: str) -> RevisionUnknown:

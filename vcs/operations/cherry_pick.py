@@ -21,11 +21,11 @@ from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.tree import Tree
-from pyvcs.operations.checkout import move_head
 from pyvcs.operations.heads import publish, with_heads
 from pyvcs.operations.new_commit import CommitInfo, new_commit
-from pyvcs.refs.ref import Position, Refs
+from pyvcs.refs.ref import Position
 from pyvcs.replica import Replica
+from pyvcs.transaction import Transaction
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,8 +103,8 @@ def _parent_of(replica: Replica, oid: Oid, number: int | None) -> Oid | None:
 
 def _pick_all(replica: Replica, changes: Sequence[_Change], command: str) -> Picking:
     """Create the commits one after the other, and check out the last one."""
-    with replica.locked(command):
-        refs = replica.refs
+    with replica.transaction(command) as tx:
+        refs = tx.refs
         here = refs.position.commit
         if here is None:
             raise Usage("there is no commit to apply it to", hint="create one with `pyvcs commit`")
@@ -123,7 +123,7 @@ def _pick_all(replica: Replica, changes: Sequence[_Change], command: str) -> Pic
             names = ", ".join(oid.short() for oid in skipped)
             raise NothingToCommit(f"nothing to do: the changes of {names} are already here")
         what = made[0].source.short() if len(made) == 1 else f"{len(made)} commits"
-        _advance(replica, refs, made[-1].oid, f"{command} {what}")
+        _advance(replica, tx, made[-1].oid, f"{command} {what}")
     return Picking(tuple(made), tuple(skipped), tuple(change.source for change in left))
 
 
@@ -148,12 +148,12 @@ def _pick(replica: Replica, here: Oid, change: _Change) -> Picked | None:
     return Picked(oid, change.source, sorted_conflicts(replica.store, new))
 
 
-def _advance(replica: Replica, refs: Refs, oid: Oid, command: str) -> None:
+def _advance(replica: Replica, tx: Transaction, oid: Oid, command: str) -> None:
     """Update the branch and the working tree to the new commit."""
+    refs = tx.refs
     branch = refs.position.branch
     moved, tip = refs, oid
     if branch is not None:
         moved = with_heads(replica, refs, branch, {*refs.branch(branch).oids, oid})
         tip = moved.tips[branch]
-    move_head(replica, refs, moved, Position(branch, tip), command)
-    replica.collect_if_many()
+    tx.move_head(moved, Position(branch, tip), command)

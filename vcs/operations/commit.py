@@ -11,12 +11,13 @@ from pyvcs.errors import IdentityUnknown, NothingToCommit, Refused
 from pyvcs.objects.commit import Commit, Identity, Timestamp
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import Changes
-from pyvcs.operations.heads import update_refs, with_heads
+from pyvcs.operations.heads import with_heads
 from pyvcs.operations.new_commit import CommitInfo, nothing_to_commit, write_commit
 from pyvcs.operations.remote_tracking import is_shared
 from pyvcs.queries.snapshot import WorktreeSnapshot, unknown_path
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
+from pyvcs.transaction import Transaction
 from pyvcs.worktree.changes import Change
 from pyvcs.worktree.files import Found, is_selected
 from pyvcs.worktree.path_text import in_quotes
@@ -51,7 +52,7 @@ def commit_worktree(
     Raises NothingToCommit if nothing changed, PathUnknown if a path exists neither in the commit
     nor in the working tree, and Refused if the commit to amend was synced.
     """
-    replica.settle_files()
+    replica.recover_checkout()
     while True:
         position = replica.refs.position
         snapshot = WorktreeSnapshot(replica, position.commit)
@@ -61,11 +62,11 @@ def commit_worktree(
         else:
             contents = choose(found, {} if paths else snapshot.worktree.skipped)
         message = message if isinstance(message, str) else message()
-        with replica.locked("commit"):
-            refs = replica.refs
+        with replica.transaction("commit") as tx:
+            refs = tx.refs
             if refs.position == position:
                 info = _info(replica, refs, message, author, time, amend=amend)
-                return _record(replica, refs, info, snapshot, contents, paths)
+                return _record(replica, tx, info, snapshot, contents, paths)
 
 
 def changes_to_commit(
@@ -143,25 +144,25 @@ def amendable(replica: Replica, refs: Refs) -> Commit:
 
 def _record(
     replica: Replica,
-    refs: Refs,
+    tx: Transaction,
     info: CommitInfo,
     snapshot: WorktreeSnapshot,
     contents: Contents,
     paths: Collection[bytes],
 ) -> Oid:
     """Write the commit, and update the refs and the stat cache."""
+    refs = tx.refs
     cache, parent = snapshot.cache, refs.position.commit
     found = {path: change for path, change in snapshot.changes.items() if path in contents}
     position, later = _split_marks(replica, refs.position, paths)
     info = replace(info, conflicts=_open_conflicts(replica, position, snapshot, found))
     oid, files = write_commit(replica, info, contents, snapshot.worktree)
-    _advance(replica, refs, oid, later, replaced=None if parent in info.parents else parent)
+    _advance(replica, tx, oid, later, replaced=None if parent in info.parents else parent)
     _update_cache(cache, found.values(), contents, files)
     cache.commit = oid
     if not info.conflicts:
         cache.note_conflict_free(oid)
     cache.save(replica.backend)
-    replica.collect_if_many()
     return oid
 
 
@@ -199,16 +200,16 @@ def _split_marks(
 
 
 def _advance(
-    replica: Replica, refs: Refs, oid: Oid, resolved: tuple[Oid, ...], *, replaced: Oid | None
+    replica: Replica, tx: Transaction, oid: Oid, resolved: tuple[Oid, ...], *, replaced: Oid | None
 ) -> None:
     """Update the current branch and the working tree to a new commit."""
+    refs = moved = tx.refs
     branch = refs.position.branch
-    moved = refs
     if branch is not None:
         heads = {*refs.branch(branch).oids, oid} - {replaced}
         moved = with_heads(replica, refs, branch, heads)
     moved = replace(moved, position=Position(branch, oid, resolved))
-    update_refs(replica, refs, moved, f"commit {replica.store.commit(oid).subject}")
+    tx.commit(moved, f"commit {replica.store.commit(oid).subject}")
 
 
 def _selected(snapshot: WorktreeSnapshot, paths: Collection[bytes]) -> list[Change]:

@@ -23,7 +23,7 @@ from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import entry_at, files_of
 from pyvcs.objects.tree import display
-from pyvcs.operations.heads import update_refs, with_heads
+from pyvcs.operations.heads import with_heads
 from pyvcs.operations.new_commit import CommitInfo, put_commit
 from pyvcs.replica import Replica
 
@@ -78,8 +78,8 @@ def commit_together(replica: Replica, edits: Sequence[NewEdit]) -> list[Oid | Py
     made: list[Oid | PyvcsError] = []
     commits: dict[Oid, Commit] = {}
     heads: dict[str, set[Oid]] = {}
-    with replica.locked("commit"):
-        refs = moved = replica.refs
+    with replica.transaction("commit") as tx:
+        refs = moved = tx.refs
         with StoreWriter(replica.store) as writer:
             for edit in edits:
                 branch = edit.branch or refs.position.branch
@@ -104,8 +104,7 @@ def commit_together(replica: Replica, edits: Sequence[NewEdit]) -> list[Oid | Py
                 moved = with_heads(replica, moved, branch, oids)
             messages = dict.fromkeys(commit.message.rstrip("\n") for commit in commits.values())
             are_live = all(commit.is_live_edit for commit in commits.values())
-            update_refs(replica, refs, moved, f"commit {', '.join(messages)}", in_run=are_live)
-            replica.collect_if_many()
+            tx.commit(moved, f"commit {', '.join(messages)}", in_run=are_live)
     return made
 
 

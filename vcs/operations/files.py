@@ -10,15 +10,13 @@ from pyvcs.errors import InvalidObject, Refused, Usage, WouldOverwrite
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File, commit_differences
 from pyvcs.objects.tree import check_path
-from pyvcs.operations.checkout import all_or_nothing, change_files, logged_command, save_files
-from pyvcs.operations.heads import update_refs
 from pyvcs.queries.revision import resolve_revision
 from pyvcs.queries.snapshot import WorktreeSnapshot, unknown_path
+from pyvcs.refs.operation_log import logged_command
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.worktree.files import Worktree, is_below, is_selected
 from pyvcs.worktree.path_text import in_quotes
-from pyvcs.worktree.replace_files import Replacement, move_files
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,14 +37,14 @@ def restore(
     `paths` names them. Raises PathUnknown if a path exists neither in the revision nor in the
     working tree.
     """
-    with replica.locked("restore"):
-        refs = replica.refs
+    with replica.transaction("restore") as tx:
+        refs = tx.refs
         source = resolve_revision(replica, refs, revision)
         snapshot = WorktreeSnapshot(replica, refs.position.commit)
         files = _files_to_restore(replica, snapshot, source, paths)
-        command = logged_command("restore", paths)
-        before = change_files(replica, refs, _without_marks(replica, refs, paths), command, files)
-    changed = {path: file for path, file in before.items() if file != files[path]}
+        update = replica.updater.plan_files(refs.position.commit, files)
+        tx.commit(_without_marks(replica, refs, paths), logged_command("restore", paths), update)
+    changed = {path: file for path, file in update.old_files.items() if file != files[path]}
     return restored(snapshot, changed, files)
 
 
@@ -102,8 +100,8 @@ def remove(
     which saves the edits to the store; and PathUnknown if a path doesn't exist. Then nothing was
     removed. `undo` restores the files.
     """
-    with replica.locked("rm"):
-        refs = replica.refs
+    with replica.transaction("rm") as tx:
+        refs = tx.refs
         snapshot = WorktreeSnapshot(replica, refs.position.commit)
         wanted = {file for path in paths for file in _files(snapshot, path, recursive=recursive)}
         edited = set(filter(snapshot.is_edited, wanted))
@@ -113,10 +111,10 @@ def remove(
                 f"uncommitted edits would be lost: {names}",
                 hint="commit them first, or use `rm(force=True)`, which saves them to the store",
             )
-        command = logged_command("rm", paths)
         files = dict.fromkeys(sorted(wanted))
-        before = change_files(replica, refs, refs, command, files)
-    return restored(snapshot, before, files)
+        update = replica.updater.plan_files(refs.position.commit, files)
+        tx.commit(refs, logged_command("rm", paths), update)
+    return restored(snapshot, update.old_files, files)
 
 
 def _files(snapshot: WorktreeSnapshot, path: bytes, *, recursive: bool) -> list[bytes]:
@@ -142,23 +140,17 @@ def move(replica: Replica, sources: Collection[bytes], target: bytes) -> list[tu
     moved. `undo` moves the files back. Ignored files stay where they are.
     """
     worktree = replica.worktree
-    with replica.locked("mv"):
-        refs = replica.refs
+    with replica.transaction("mv") as tx:
+        refs = tx.refs
         moves = _plan(worktree, sources, target)
         snapshot = WorktreeSnapshot(replica, refs.position.commit)
-        planned: list[Replacement] = []
-        for source, new in moves:
-            paths = snapshot.below(source)
-            if not paths:
+        paths: list[bytes] = []
+        for source, _ in moves:
+            if not (below := snapshot.below(source)):
                 raise snapshot.unknown(source)
-            for old in save_files(replica, refs, dict.fromkeys(paths)):
-                path = new + old.path[len(source) :]
-                planned += [old, Replacement(path, None, None, old.before)]
-        command = logged_command("mv", (*sources, target))
-        with all_or_nothing(replica):
-            move_files(replica.store, worktree, moves, planned, operation=refs.operation)
-            files = {each.path: (each.before, each.after) for each in planned}
-            update_refs(replica, refs, refs, command, files=files)
+            paths += below
+        update = replica.updater.plan_moves(refs.position.commit, moves, paths)
+        tx.commit(refs, logged_command("mv", (*sources, target)), update)
     return moves
 
 

@@ -10,9 +10,9 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.pack_list import PARTIAL_PREFIX
 from pyvcs.objects.store.repack import merge_packs, packs_out_of_order
 from pyvcs.operations.heads import reachable_heads
-from pyvcs.queries import short_log
 from pyvcs.replica import Replica
-from pyvcs.worktree.replace_files import replaced_oids
+from pyvcs.transaction import Scope
+from pyvcs.worktree.update import replaced_oids
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,7 +35,7 @@ def collect(replica: Replica, *, prune: bool = False) -> Collected:
     With `prune`, also remove objects that are not reached by any ref, by earlier states in the
     operation log, or by the working tree. Nothing else is ever removed.
     """
-    with replica.locked("gc"):
+    with replica.transaction("gc", Scope.MAINTENANCE):
         store = replica.store
         replica.backend.sweep()
         for key in replica.backend.keys(PARTIAL_PREFIX):
@@ -64,10 +64,9 @@ def _merge(replica: Replica, *, prune: bool) -> int:
 
 
 def _renew_graph(replica: Replica) -> None:
-    """Rebuild the commit graph. This also invalidates the cache of subjects."""
+    """Rebuild the commit graph."""
     commits = [oid for oid, kind in replica.store.oids() if kind is Kind.COMMIT]
     replica.history.graph.rebuild(commits)
-    replica.backend.delete(short_log.KEY)
 
 
 def _reachable(replica: Replica) -> set[Oid]:

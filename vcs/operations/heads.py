@@ -1,7 +1,4 @@
-"""Compute the heads and the tip of a branch, and publish new refs.
-
-A command does this last, when all objects are in the store.
-"""
+"""Compute the heads and the tip of a branch, and publish the objects that they need."""
 
 from __future__ import annotations
 
@@ -17,7 +14,6 @@ from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.store.store_writer import StoreWriter
-from pyvcs.refs.operation_log import NO_FILES, FileChanges
 from pyvcs.refs.ref import MAX_DELETED, Ref, Refs
 from pyvcs.replica import Replica
 
@@ -157,32 +153,6 @@ def publish_object(replica: Replica, value: codec.Object) -> Oid:
         oid = writer.put(value)
         writer.publish()
     return oid
-
-
-def update_refs(
-    replica: Replica,
-    old: Refs,
-    new: Refs,
-    command: str,
-    *,
-    files: FileChanges = NO_FILES,
-    in_run: bool = False,
-) -> Refs:
-    """Replace the refs by compare-and-swap, log this as `command`, and return the new refs.
-
-    `files` are the files of the working tree that the command changed, for `undo`. With `in_run`,
-    the change belongs to the last operation, if that has the same command and is recent.
-    """
-    if new == old and not files:
-        return old
-    return replica.ref_store.swap(
-        old,
-        new,
-        command=command,
-        now_ms=replica.now_ms(),
-        files=files,
-        in_run=in_run,
-    )
 
 
 def reachable_heads(refs: Refs) -> Iterable[Oid]:

@@ -13,12 +13,12 @@ from pyvcs.merge.virtual_bases import merge_commits
 from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
-from pyvcs.operations.checkout import move_head
 from pyvcs.operations.heads import publish, with_heads
 from pyvcs.operations.new_commit import CommitInfo, new_commit
 from pyvcs.queries.revision import resolve_revision
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
+from pyvcs.transaction import Transaction
 
 
 class MergeKind(Enum):
@@ -61,8 +61,8 @@ def merge(replica: Replica, *others: str, message: str | None = None) -> MergeOu
     have moved, and merge edits as after a sync. If the branch has more heads than a tip can merge,
     combine them in merge commits first.
     """
-    with replica.locked("merge"):
-        refs = replica.refs
+    with replica.transaction("merge") as tx:
+        refs = tx.refs
         command = " ".join(("merge", *others))
         branch = refs.position.branch
         if branch is None:
@@ -75,25 +75,25 @@ def merge(replica: Replica, *others: str, message: str | None = None) -> MergeOu
             raise Usage(f"nothing to merge: {branch} {reason}")
         coming = [oid for other in others for oid in _heads_of(replica, refs, other)]
         if before is not None and all(replica.history.is_ancestor(oid, before) for oid in coming):
-            return _update(replica, refs, branch, command)
+            return _update(replica, tx, branch, command)
         heads = {*refs.branch(branch).oids, *coming}
         if message is not None and before is not None:
             parents = (before, *_tips_beyond(replica, refs, before, others))
             heads |= {_authored_merge(replica, parents, message)}
         moved = with_heads(replica, refs, branch, heads)
         tip = moved.tips[branch]
-        move_head(replica, refs, moved, Position(branch, tip), command)
-        replica.collect_if_many()
+        tx.move_head(moved, Position(branch, tip), command)
     return _outcome(replica, _kind(replica, before, tip), before, tip)
 
 
-def _update(replica: Replica, refs: Refs, branch: str, command: str) -> MergeOutcome:
+def _update(replica: Replica, tx: Transaction, branch: str, command: str) -> MergeOutcome:
     """Update the working tree to the tip, if another replica has moved it."""
+    refs = tx.refs
     moved = _with_few_heads(replica, refs, branch)
     at, tip = refs.position.commit, moved.tips[branch]
     if moved == refs and (at == tip or not replica.has_worktree):
         return _outcome(replica, MergeKind.UP_TO_DATE, tip, tip)
-    move_head(replica, refs, moved, Position(branch, tip), command, merge=True)
+    tx.move_head(moved, Position(branch, tip), command, merge=True)
     return _outcome(replica, MergeKind.FAST_FORWARD, at, tip)
 
 

@@ -30,8 +30,9 @@ from pyvcs.merge.text.blocks import blocks_of, read_blocks
 from pyvcs.merge.tree.side import is_inside, marker_commits
 from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.store.tree_files import content_at
-from pyvcs.operations.checkout import change_files, logged_command
+from pyvcs.refs.operation_log import logged_command
 from pyvcs.replica import Replica
+from pyvcs.transaction import Transaction
 from pyvcs.worktree.files import is_below
 from pyvcs.worktree.path_text import in_quotes
 
@@ -60,7 +61,7 @@ def resolve(
         raise Usage("a value needs a pointer, and no side")
     if value is not None:
         _check_value(value)
-    with replica.locked("resolve"):
+    with replica.transaction("resolve") as tx:
         as_it_stands = take is None and value is None
         asked = (conflicts_at(replica, at, pointer, resolved_too=as_it_stands) for at in paths)
         found = list({item.oid: item for items in asked for item in items}.values())
@@ -69,7 +70,7 @@ def resolve(
             by_path = groupby(found, key=lambda item: item.conflict.path)
             found = [x for at, items in by_path for x in _answer(files, at, [*items], take, value)]
         if found or files.changes:
-            _finish(logged_command("resolve", paths), found, files)
+            _finish(tx, logged_command("resolve", paths), found, files)
     return found
 
 
@@ -101,20 +102,23 @@ def conflicts_at(
 
 def resolve_with_content(replica: Replica, path: bytes, content: bytes) -> list[OpenConflict]:
     """Resolve the conflicts of a whole file with new content, and return them. Raises NotFound."""
-    with replica.locked("resolve"):
+    with replica.transaction("resolve") as tx:
         found = conflicts_at(replica, path)
         files = PlannedFiles(replica)
         files.write(path, content)
-        _finish(logged_command("resolve", [path]), found, files)
+        _finish(tx, logged_command("resolve", [path]), found, files)
     return found
 
 
-def _finish(command: str, found: Collection[OpenConflict], files: PlannedFiles) -> None:
+def _finish(
+    tx: Transaction, command: str, found: Collection[OpenConflict], files: PlannedFiles
+) -> None:
     """Mark conflicts as resolved, and write the planned files."""
-    replica, refs = files.replica, files.replica.refs
+    refs = tx.refs
     resolved = {*refs.position.resolved, *(item.oid for item in found)}
     position = replace(refs.position, resolved=tuple(sorted(resolved)))
-    change_files(replica, refs, replace(refs, position=position), command, files.changes)
+    update = files.replica.updater.plan_files(refs.position.commit, files.changes)
+    tx.commit(replace(refs, position=position), command, update)
 
 
 def _answer(

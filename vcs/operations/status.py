@@ -70,7 +70,7 @@ class Status:
 
 def status(replica: Replica) -> Status:
     """Return the status of a repository. Raises Refused if it has no working tree."""
-    replica.settle_files()
+    replica.recover_checkout()
     refs = replica.refs
     position = refs.position
     snapshot = WorktreeSnapshot(replica, position.commit)

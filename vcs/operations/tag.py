@@ -9,10 +9,11 @@ from pyvcs.errors import Refused, RevisionUnknown
 from pyvcs.objects.commit import Tag
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.heads import publish_object, update_refs
+from pyvcs.operations.heads import publish_object
 from pyvcs.queries.revision import resolve_revision
 from pyvcs.refs.ref import Refs, check_ref_name
 from pyvcs.replica import Replica
+from pyvcs.transaction import Scope, Transaction
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,8 +72,8 @@ def create_tag(
     also if it had several heads.
     """
     check_ref_name(name)
-    with replica.locked("tag"):
-        refs = replica.refs
+    with replica.transaction("tag", Scope.REFS) as tx:
+        refs = tx.refs
         if not refs.tag(name).is_deleted and not force:
             raise Refused(
                 f"the tag {name!r} already exists",
@@ -81,24 +82,24 @@ def create_tag(
         head = resolve_revision(replica, refs, revision)
         if message is not None:
             head = publish_object(replica, _annotated(replica, name, head, message))
-        _set(replica, refs, name, [head], f"tag {name}")
+        _set(tx, name, [head], f"tag {name}")
     return _entry(replica, name, (head,))
 
 
 def delete_tag(replica: Replica, name: str) -> tuple[Oid, ...]:
     """Delete a tag, here and with the next syncs everywhere. Returns its last heads."""
-    with replica.locked("tag"):
-        refs = replica.refs
+    with replica.transaction("tag", Scope.REFS) as tx:
+        refs = tx.refs
         heads = refs.tag(name).oids
         if not heads:
             raise RevisionUnknown(f"there is no tag {name!r}", hint="`pyvcs tag` lists them")
-        _set(replica, refs, name, [], f"tag --delete {name}")
+        _set(tx, name, [], f"tag --delete {name}")
     return heads
 
 
-def _set(replica: Replica, refs: Refs, name: str, heads: list[Oid], command: str) -> None:
-    ref = refs.tag(name)
-    update_refs(replica, refs, refs.with_tag(name, ref.moved(heads, deleted=ref.heads)), command)
+def _set(tx: Transaction, name: str, heads: list[Oid], command: str) -> None:
+    ref = tx.refs.tag(name)
+    tx.commit(tx.refs.with_tag(name, ref.moved(heads, deleted=ref.heads)), command)
 
 
 def _annotated(replica: Replica, name: str, target: Oid, message: str) -> Tag:

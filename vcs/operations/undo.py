@@ -13,13 +13,10 @@ from typing import TypeAlias
 
 from pyvcs.errors import ObjectMissing, Refused, WouldOverwrite
 from pyvcs.objects.store.tree_files import File, file_at
-from pyvcs.operations.checkout import check_out, replaced_files
 from pyvcs.refs.operation_log import Operation
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
-from pyvcs.worktree.changes import oid_of_file
-from pyvcs.worktree.path_text import in_quotes
-from pyvcs.worktree.replace_files import Replacement
+from pyvcs.transaction import Transaction
 
 UNDO, REDO, COMMIT = "undo", "redo", "commit"
 
@@ -42,26 +39,26 @@ def undo(replica: Replica) -> Undone:
     restores the files, too. Raises Refused at the beginning of the log, and WouldOverwrite if a
     later edit is in the way.
     """
-    with replica.locked(UNDO):
+    with replica.transaction(UNDO) as tx:
         log = _log(replica)
         last = _effective_operation(log, max(log, default=0))
         if last not in log:
             raise Refused("there is no operation to undo", hint="see `pyvcs op log`")
         first = _first_step(log, last)
         taken = [log[number] for number in range(first, last + 1)]
-        return _go_to(replica, first - 1, f"{UNDO} {first}", taken)
+        return _go_to(replica, tx, first - 1, f"{UNDO} {first}", taken)
 
 
 def redo(replica: Replica) -> Undone:
     """Redo what the last `undo` undid. Raises Refused if anything else was done since."""
-    with replica.locked(REDO):
+    with replica.transaction(REDO) as tx:
         log = _log(replica)
         undone = _to_redo(log)
         if undone is None:
             raise Refused("there is nothing to redo", hint="see `pyvcs op log`")
         first, last = _number(undone), _effective_operation(log, undone.number - 1)
         again = [log[number] for number in range(first, last + 1)]
-        return _go_to(replica, last, f"{REDO} {last}", again, undone)
+        return _go_to(replica, tx, last, f"{REDO} {last}", again, undone)
 
 
 def restore_operation(replica: Replica, number: int) -> Undone:
@@ -70,10 +67,9 @@ def restore_operation(replica: Replica, number: int) -> Undone:
     Uncommitted edits are kept. Raises WouldOverwrite if one is in the way, and NotFound for an
     unknown number.
     """
-    with replica.locked("op restore"):
-        old, new = replica.refs, _state_after(replica, number)
-        check_out(replica, old, new, f"op restore {number}")
-        return Undone((), replica.refs)
+    with replica.transaction("op restore") as tx:
+        tx.check_out(_state_after(replica, number), f"op restore {number}")
+        return Undone((), tx.refs)
 
 
 def _state_after(replica: Replica, number: int) -> Refs:
@@ -91,6 +87,7 @@ def _state_after(replica: Replica, number: int) -> Refs:
 
 def _go_to(
     replica: Replica,
+    tx: Transaction,
     number: int,
     command: str,
     steps: Sequence[Operation],
@@ -100,7 +97,7 @@ def _go_to(
 
     With `undone`, redo them: that is the undo, which may have merged edits into the old files.
     """
-    old, new, back = replica.refs, _state_after(replica, number), undone is None
+    old, new, back = tx.refs, _state_after(replica, number), undone is None
     files: dict[bytes, tuple[File | None, File | None]] = {}
     for step in reversed(steps) if back else steps:
         standing, wanted = step.files(before=not back), step.files(before=back)
@@ -112,21 +109,19 @@ def _go_to(
     if undone is not None:
         left = undone.files(before=False)
         files |= {path: (left[path], file) for path, file in undone.files(before=True).items()}
-    planned: list[Replacement] = []
+    update = None
     if replica.has_worktree and not steps[0].command.startswith(COMMIT):
         if old.position.commit != new.position.commit:
             try:
-                check_out(replica, old, new, command, merge=True, known=files)
+                tx.check_out(new, command, merge=True, known=files)
             except WouldOverwrite as error:  # running `undo` again would undo a commit
                 hint = f"run `pyvcs op restore {number}`"
                 error.hint = (error.hint or "").replace("try again", hint)
                 raise
-            return Undone(tuple(steps), replica.refs)
-        planned = [_put_back(replica, path, *versions) for path, versions in files.items()]
-    with replaced_files(replica, planned):
-        # Log it even if no ref changes, so that the next undo knows about this one.
-        done = replica.ref_store.swap(old, new, command=command, now_ms=replica.now_ms())
-    return Undone(tuple(steps), done)
+            return Undone(tuple(steps), tx.refs)
+        update = replica.updater.plan_undo(files)
+    # Log it even if no ref changes, so that the next undo knows about this one.
+    return Undone(tuple(steps), tx.commit(new, command, update, always_log=True))
 
 
 def _committed(replica: Replica, refs: Refs, path: bytes) -> File | None:
@@ -134,20 +129,6 @@ def _committed(replica: Replica, refs: Refs, path: bytes) -> File | None:
     commit = refs.position.commit
     store = replica.store
     return None if commit is None else file_at(store, store.commit(commit).tree, path)
-
-
-def _put_back(
-    replica: Replica, path: bytes, standing: File | None, file: File | None
-) -> Replacement:
-    """Plan to write a file. It must still be as the operation left it."""
-    found = replica.worktree.look(path)
-    there = None if found is None else (found.mode, oid_of_file(replica.worktree, found))
-    if there not in (None, standing, file):
-        raise WouldOverwrite(
-            f"{in_quotes(path)} was changed since, and this edit would be lost",
-            hint="move it away, and try again",
-        )
-    return Replacement(path, found, there, file)
 
 
 def _log(replica: Replica) -> Log:

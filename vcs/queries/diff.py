@@ -98,7 +98,7 @@ def diff_worktree(
 
     New files are included unless they are ignored, as in a commit.
     """
-    replica.settle_files()
+    replica.recover_checkout()
     cache = replica.stat_cache(before)
     for change in changes(replica.worktree, cache):
         if is_selected(change.path, paths):

@@ -7,7 +7,7 @@ reads the log.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from json import dumps, loads
 from operator import index
@@ -17,6 +17,7 @@ from pyvcs.errors import DECODE_ERRORS, Corrupt
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File
+from pyvcs.objects.tree import display
 from pyvcs.refs.ref import Refs
 from pyvcs.refs.ref_codec import (
     add_checksum,
@@ -164,3 +165,8 @@ def _changed_parts(old: Document, new: Document) -> Document:
         if found := {name: ref for name, ref in was.items() if ref != new[part].get(name)}:
             changed[part] = found
     return changed
+
+
+def logged_command(name: str, paths: Iterable[bytes]) -> str:
+    """Return a command as the operation log shows it: `rm 'old.json'`."""
+    return " ".join((name, *(display(path or b".") for path in paths)))

@@ -11,8 +11,7 @@ Cost.        One request to read, three to commit. The first time, the history i
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import AbstractContextManager, nullcontext, suppress
 from functools import cache
 from hashlib import sha256
 from pathlib import Path
@@ -100,9 +99,8 @@ class _Backend(DirectoryBackend):
 class _Cache(Replica):
     """The repository in the cache folder, while somebody else holds its lock."""
 
-    @contextmanager
-    def locked(self, command: str) -> Iterator[None]:  # noqa: ARG002
-        yield
+    def _lock(self, command: str) -> AbstractContextManager[object]:  # noqa: ARG002
+        return nullcontext()
 
 
 class _RefStore(RefStore):

@@ -17,7 +17,7 @@ from pyvcs.errors import (
 )
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.checkout import update_worktree
+from pyvcs.operations.follow import update_worktree
 from pyvcs.operations.remote_tracking import note_shared
 from pyvcs.operations.remotes import Remote, address_of, open_remote, remote_called
 from pyvcs.queries.revision import resolve_revision

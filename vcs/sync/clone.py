@@ -16,9 +16,8 @@ from pyvcs.errors import (
 )
 from pyvcs.objects.arguments import FilePath, path_bytes
 from pyvcs.objects.progress import Progress, quiet
-from pyvcs.operations.checkout import check_out_clone
+from pyvcs.operations.follow import check_out_tip
 from pyvcs.operations.gc import collect
-from pyvcs.operations.heads import update_refs
 from pyvcs.operations.remote_tracking import lost_branches, lost_there, note_remote, note_shared
 from pyvcs.operations.remotes import DEFAULT_REMOTE, add_remote, is_url, open_remote, url_hint
 from pyvcs.refs.ref import Position, check_ref_name
@@ -36,6 +35,7 @@ from pyvcs.sync.transfer.merge_refs import (
     offered_refs,
 )
 from pyvcs.sync.transports.bundle import Bundle
+from pyvcs.transaction import Scope
 
 
 def clone(
@@ -95,7 +95,7 @@ def _fill(replica: Replica, source: str | Bundle, token: str | None) -> None:
         receive_bundle(replica, source)
     choose_branch(replica, branch)
     if replica.has_worktree:
-        check_out_clone(replica)
+        check_out_tip(replica)
     replica.complete()
 
 
@@ -129,7 +129,7 @@ def _copy_packs(replica: Replica, there: Replica) -> None:
     check_refs(theirs)
     wants = heads_of(theirs)
     copier = PackCopier(replica)
-    with replica.locked("clone"):
+    with replica.transaction("clone", Scope.REFS) as tx:
         try:
             with copier:
                 for pack in there.store.packs.values():
@@ -139,8 +139,7 @@ def _copy_packs(replica: Replica, there: Replica) -> None:
         except (ObjectMissing, ObjectsLacking):
             return
         replica.history.graph.extend(list(copier.commits), copier.commits)
-        refs = replica.refs
-        update_refs(replica, refs, merge_refs(replica, refs, theirs), "clone")
+        tx.commit(merge_refs(replica, tx.refs, theirs), "clone")
         with suppress(OSError, Corrupt):  # it may be read-only or damaged
             note_shared(there, commits_of(replica.store, theirs))
     if copier.has_more_than(wants):
@@ -155,4 +154,5 @@ def choose_branch(replica: Replica, branch: str) -> None:
         branch = "" if refs.position.branch in names else names[0]
     if branch and branch != refs.position.branch:
         position = Position(check_ref_name(branch))
-        update_refs(replica, refs, replace(refs, position=position), "clone")
+        with replica.transaction("clone", Scope.REFS) as tx:
+            tx.commit(replace(tx.refs, position=position), "clone")

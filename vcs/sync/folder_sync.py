@@ -48,6 +48,7 @@ from pyvcs.sync.transfer.reachable_objects import leaving_out_lost
 from pyvcs.sync.transfer.receive import object_receiver, publish
 from pyvcs.sync.transports.folder import Folder
 from pyvcs.sync.transports.heads_file import HeadsFile, Part, decode_heads
+from pyvcs.transaction import Scope
 
 _LEFT_BEHIND_MS = 24 * 60 * 60 * 1000
 """An unlisted file that is older than this was left behind by a killed process."""
@@ -247,7 +248,7 @@ class _Visit:
 
         The file is read again, because another process of this replica may have changed it.
         """
-        with self._replica.locked("sync"):
+        with self._replica.transaction("sync", Scope.REFS):
             own = self._own()
             kept = [part for part in own.parts if part not in replaced]
             parts = [*added, *kept] if replaced else [*kept, *added]  # others may build on the old

@@ -25,7 +25,7 @@ from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import pack_key
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import apply_changes
-from pyvcs.operations.heads import reachable_heads, update_refs, with_heads
+from pyvcs.operations.heads import reachable_heads, with_heads
 from pyvcs.operations.remotes import address_of, is_url, open_remote
 from pyvcs.refs.ref import Position, Ref, Refs
 from pyvcs.replica import Replica
@@ -37,6 +37,7 @@ from pyvcs.sync.transfer.send import blocks_from
 from pyvcs.sync.transports.bundle import Bundle
 from pyvcs.sync.transports.folder import Folder
 from pyvcs.sync.transports.open_url import token_for
+from pyvcs.transaction import Scope, Transaction
 from pyvcs.worktree.changes import oid_of_file, store_file
 from pyvcs.worktree.stat_cache import StatCache
 
@@ -50,7 +51,7 @@ def repair(replica: Replica, *, source: str | None = None, token: str | None = N
     `source` is a remote, path or URL to copy missing objects from. `token` is for a server.
     """
     done: list[str] = []
-    with replica.locked("fsck"):
+    with replica.transaction("fsck", Scope.MAINTENANCE):
         try:
             if replica.ref_store.repair():
                 done.append("restored the refs and the operation log")
@@ -70,8 +71,8 @@ def repair(replica: Replica, *, source: str | None = None, token: str | None = N
             count = copy_missing(replica, other)
         if count:
             done.append(f"copied {count} missing objects from {source}")
-    with replica.locked("fsck"):
-        done += _rewind_lost_refs(replica)
+    with replica.transaction("fsck", Scope.MAINTENANCE) as tx:
+        done += _rewind_lost_refs(replica, tx)
     return done
 
 
@@ -130,7 +131,7 @@ def _restore_from_files(replica: Replica) -> int:
     return 0
 
 
-def _rewind_lost_refs(replica: Replica) -> list[str]:
+def _rewind_lost_refs(replica: Replica, tx: Transaction) -> list[str]:
     """Move branches from lost commits to their newest ancestors here, and leave out lost tags.
 
     Returns a message for each. Files stay as they are, so they show what the lost commits changed.
@@ -164,7 +165,7 @@ def _rewind_lost_refs(replica: Replica) -> list[str]:
         before = next(_newest(replica, commit, store.has), commit)
         at = before if refs.is_behind else new.tips.get(branch or "", before)
         new = replace(new, position=Position(branch, at))
-    update_refs(replica, refs, new, "fsck --repair")
+    tx.commit(new, "fsck --repair")
     return done
 
 
@@ -203,7 +204,7 @@ def copy_missing(replica: Replica, other: Replica) -> int:
         with object_receiver(replica) as receiver:
             for block in blocks_from(other.store, wants, skip=replica.store.has):
                 receiver.add(block)
-            with replica.locked("fsck"):
+            with replica.transaction("fsck", Scope.MAINTENANCE):
                 receiver.check_connectivity(wants, commits=())
                 replica.history.graph.extend(receiver.publish(), receiver.commits)
         copied += len(wants)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from contextlib import suppress
 
 from pyvcs.errors import NotARepository, Usage
-from pyvcs.operations.checkout import UP_TO_DATE, update_worktree
+from pyvcs.operations.follow import UP_TO_DATE, update_worktree
 from pyvcs.operations.heads import reachable_heads
 from pyvcs.operations.remotes import address_of, note_met, remote_name
 from pyvcs.replica import Replica

@@ -1,11 +1,8 @@
-"""Replace and remove files of the working tree. Only this module does it.
+"""The system calls that replace, move and remove files. Only `update.py` makes them.
 
-Idea.        Write all new files to a temporary place, and flush them to disk. Then rename each to
-             its path, if the old file hasn't changed since it was read. Before the first one, write
-             down all old and new files, so that `restore_files` can undo it after any error or
-             crash, unless the refs were updated, too.
-Invariant.   The content of an old file is in the store before it is replaced. Each file is either
-             the old or the new one, also after a power failure.
+Files are created, replaced and removed relative to their open directory. So nothing outside the
+tree changes, even if a symlink replaces a directory at the same time. Systems without `dir_fd`
+(Windows) check the directories right before.
 """
 
 from __future__ import annotations
@@ -14,31 +11,25 @@ import os
 from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 from stat import S_ISDIR
-from typing import NamedTuple, Self, TypeAlias
+from typing import NamedTuple, Self
 
 from pyvcs.errors import ChangedWhileRead, WouldOverwrite
-from pyvcs.merge.tree.side import MAX_MERGE_BYTES
 from pyvcs.objects.backends.directory import write_all
 from pyvcs.objects.kind import Mode
-from pyvcs.objects.oid import Oid
 from pyvcs.objects.progress import Progress, quiet
-from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File
 from pyvcs.state.atomic_write import flush_files
-from pyvcs.state.cache_file import checked, with_checksum
-from pyvcs.state.location import REPLACED_KEY
-from pyvcs.worktree.changes import oid_of_file
 from pyvcs.worktree.files import IMPOSSIBLE, Found, Worktree, found_at
-from pyvcs.worktree.merge_edit import merge_edit
-from pyvcs.worktree.open_folders import OpenFolders
 from pyvcs.worktree.path_text import in_quotes
 
-_Plain: TypeAlias = tuple[str, bytes]
-_Row: TypeAlias = tuple[bytes, _Plain | None, _Plain | None]
+HAS_DIR_FD = {os.open, os.mkdir, os.symlink, os.stat, os.unlink, os.rename} <= os.supports_dir_fd
+_ROOT = os.O_RDONLY | getattr(os, "O_DIRECTORY", 0) | getattr(os, "O_CLOEXEC", 0)
+_DIRECTORY = _ROOT | getattr(os, "O_NOFOLLOW", 0)
+"""Flags for opening a directory that must not be a symlink."""
 
-_MAGIC = b"pyvcsRF\x01"
+Place = tuple[bytes, "int | None"]
+"""A name and its open directory: `path` and `dir_fd` of the functions in `os`."""
 
 
 class Replacement(NamedTuple):
@@ -50,44 +41,12 @@ class Replacement(NamedTuple):
     after: File | None
 
 
-def replace_files(
-    store: ObjectStore,
-    worktree: Worktree,
-    replacements: Sequence[Replacement],
-    *,
-    operation: int,
-    progress: Progress = quiet,
-) -> dict[bytes, Found | None]:
-    """Replace or remove files. Returns the new ones by path; None for those that can't exist here.
-
-    `operation` is the last one in the operation log. Raises ChangedWhileRead if a file has changed
-    since it was found, and WouldOverwrite if a directory with files is in the way. The caller calls
-    `restore_files` after an error, and deletes REPLACED_KEY when the refs are updated.
-    """
-    with _Exchange(store, worktree) as exchange:
-        exchange.stage(replacements, progress)
-        _write_down(store, replacements, operation)
-        return exchange.put_all(replacements)
-
-
-def move_files(
-    store: ObjectStore,
-    worktree: Worktree,
-    moves: Sequence[tuple[bytes, bytes]],
-    replacements: Sequence[Replacement],
-    *,
-    operation: int,
-) -> None:
-    """Move files or directories to free paths, and remove directories that become empty.
-
-    `replacements` say the same for each file, as for `replace_files`; so an error or a crash is
-    handled in the same way.
-    """
+def rename_paths(worktree: Worktree, moves: Sequence[tuple[bytes, bytes]]) -> None:
+    """Move files or directories to free paths, and remove directories that become empty."""
     old, new = OpenFolders(worktree.root), OpenFolders(worktree.root)
     try:
         for _, target in moves:
             new.place(target, create=True)
-        _write_down(store, replacements, operation)
         for source, target in moves:
             from_name, from_folder = old.place(source)
             to_name, to_folder = new.place(target, create=True)
@@ -100,85 +59,7 @@ def move_files(
         new.close()
 
 
-def restore_files(
-    store: ObjectStore, worktree: Worktree, operation: int
-) -> dict[bytes, tuple[File | None, File | None]]:
-    """Restore the old files if the refs were not updated after `replace_files`.
-
-    `operation` is the last one in the operation log now. If a file was edited since, the edit is
-    merged with the old file. It stays if that conflicts, if the store has lost the old file, or if
-    something else took the place of a removed one. Returns these files: two versions that are in
-    the store, but maybe nowhere else. The caller then deletes REPLACED_KEY.
-    """
-    began, rows = _read(store)
-    if began != operation:
-        return {}
-    edited: dict[bytes, tuple[File | None, File | None]] = {}
-    back: dict[bytes, Replacement] = {}
-    for path, *files in rows:
-        old, new = map(_file, files)
-        found = worktree.look(path)
-        there = None if found is None else (found.mode, oid_of_file(worktree, found))
-        if there == new:
-            back[path] = Replacement(path, found, new, old)
-        elif there != old:
-            edited[path] = old, new
-            if found and old and new and (merged := _merged(store, worktree, found, new, old)):
-                back[path] = merged
-                edited[path] = merged.before, merged.after
-    leaving = {path for path, each in back.items() if each.after is None}
-    for path, found, new, old in [*back.values()]:
-        is_lost = old is not None and not store.has(old[1])
-        if is_lost or (found is None and worktree.is_blocked(path, leaving)):
-            del back[path]
-            edited[path] = old, new
-    with _Exchange(store, worktree) as exchange:
-        exchange.stage(back.values())
-        exchange.put_all([*back.values()])
-    return edited
-
-
-def _merged(
-    store: ObjectStore, worktree: Worktree, found: Found, base: File, theirs: File
-) -> Replacement | None:
-    """Merge an edited file, and save it and the result; return None if there is a conflict."""
-    if found.stat.size > MAX_MERGE_BYTES or not (store.has(base[1]) and store.has(theirs[1])):
-        return None
-    draft = Draft(store)
-    edited = found.mode, draft.put(worktree.content(found))
-    merged = merge_edit(draft, found.path, base=base, ours=edited, theirs=theirs)
-    if merged is None:
-        return None
-    with StoreWriter(store) as writer:
-        for _, oid in (edited, merged):
-            writer.put(draft.blob(oid))
-        writer.publish()
-    return Replacement(found.path, found, edited, merged)
-
-
-def replaced_oids(store: ObjectStore) -> list[Oid]:
-    """Return the old and new files of a command that was killed. `gc` keeps them."""
-    return [Oid(file[1]) for _, *files in _read(store)[1] for file in files if file is not None]
-
-
-def _write_down(store: ObjectStore, replacements: Sequence[Replacement], operation: int) -> None:
-    rows = [(path, _plain(old), _plain(new)) for path, _, old, new in replacements if old != new]
-    store.backend.append(REPLACED_KEY, with_checksum(_MAGIC, (operation, rows)), at=0)
-
-
-def _read(store: ObjectStore) -> tuple[int | None, Sequence[_Row]]:
-    return checked(_MAGIC, store.backend.read(REPLACED_KEY)) or (None, ())
-
-
-def _plain(file: File | None) -> _Plain | None:
-    return None if file is None else (file[0].value, bytes(file[1]))
-
-
-def _file(row: _Plain | None) -> File | None:
-    return None if row is None else (Mode(row[0]), Oid(row[1]))
-
-
-class _Exchange:
+class FileWriter:
     """New files in a temporary place, and the old files that they replace."""
 
     def __init__(self, store: ObjectStore, worktree: Worktree) -> None:
@@ -312,3 +193,81 @@ def _make(aside: bytes, mode: Mode, content: Iterable[bytes]) -> None:
         raise
     finally:
         os.close(descriptor)
+
+
+def _open_folder(root: bytes, folder: bytes, *, create: bool = False) -> int:
+    """Open the directory `folder` below `root`, and return its descriptor."""
+    here = os.open(root, _ROOT)
+    for name in folder.split(b"/") if folder else ():
+        try:
+            if create:
+                with suppress(FileExistsError):
+                    os.mkdir(name, dir_fd=here)
+            below = os.open(name, _DIRECTORY, dir_fd=here)
+        finally:
+            os.close(here)
+        here = below
+    return here
+
+
+class OpenFolders:
+    """Opens the directory of each file. The last one stays open."""
+
+    def __init__(self, root: bytes) -> None:
+        self._root = root
+        self._folder: bytes | None = None
+        self._descriptor: int | None = None
+
+    def place(self, path: bytes, *, create: bool = False) -> Place:
+        """Return the place of a file. With `create`, create missing directories.
+
+        Raises FileNotFoundError if its directory is missing, and WouldOverwrite if a file or
+        symlink is there instead.
+        """
+        folder, _, name = path.rpartition(b"/")
+        try:
+            if not HAS_DIR_FD:
+                _check_real(self._root, folder, create=create)
+                return os.path.join(self._root, path), None
+            if folder != self._folder:
+                self.close()
+                self._descriptor = _open_folder(self._root, folder, create=create)
+                self._folder = folder
+        except NotADirectoryError:
+            raise WouldOverwrite(
+                f"{in_quotes(path)} can't be written, because {in_quotes(folder)} is not a folder",
+                hint="move it away, or commit it first",
+            ) from None
+        return name, self._descriptor
+
+    def close(self) -> None:
+        """Close the open directory."""
+        if self._descriptor is not None:
+            os.close(self._descriptor)
+        self._folder = self._descriptor = None
+
+    def remove_empty(self, folder: bytes) -> None:
+        """Remove a directory if it is empty, and then each parent directory that becomes empty.
+
+        As in git, people keep the folder that they are in.
+        """
+        with suppress(OSError, WouldOverwrite):
+            while folder:
+                name, directory = self.place(folder)
+                if os.path.samestat(os.stat(name, dir_fd=directory), os.stat(os.curdir)):
+                    return
+                os.rmdir(name, dir_fd=directory)
+                folder = folder.rpartition(b"/")[0]
+
+
+def _check_real(root: bytes, folder: bytes, *, create: bool) -> None:
+    """Raise NotADirectoryError if `folder` or one above it is not a real directory."""
+    if not folder:
+        return
+    _check_real(root, folder.rpartition(b"/")[0], create=create)
+    path = os.path.join(root, folder)
+    if create:
+        with suppress(FileExistsError):
+            os.mkdir(path)
+    if not S_ISDIR(os.lstat(path).st_mode):
+        raise NotADirectoryError(path)

@@ -14,7 +14,7 @@ from typing import NamedTuple
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
 from pyvcs.objects.store.tree_files import File
 from pyvcs.state.cache_file import checked, with_checksum
 from pyvcs.worktree.files import FileStat
@@ -81,6 +81,12 @@ class StatCache:
         cache.changed = False
         return cache
 
+    @classmethod
+    def for_commit(cls, store: ObjectStore, commit: Oid | None) -> StatCache:
+        """Load the saved cache, and adapt it if it is for another commit."""
+        cache = cls.load(store.backend)
+        return cache if cache.commit == commit else cache.moved_to(store, commit)
+
     def moved_to(self, objects: ObjectReader, commit: Oid | None) -> StatCache:
         """Return the cache for another commit, with the stats of files that are the same there."""
         cache = StatCache(commit)
@@ -108,11 +114,6 @@ class StatCache:
         mode, oid = file
         known = UNKNOWN if stat is None or self._is_racy(stat) else stat
         self._folder(folder)[name] = (_LETTERS[mode], oid, *known)
-        self.changed = True
-
-    def put_directory(self, folder: bytes, packed: bytes) -> None:
-        """Set all files of a directory, with stats that are not racy."""
-        self._packed[folder] = packed
         self.changed = True
 
     def note_conflict_free(self, commit: Oid) -> None:
@@ -174,10 +175,5 @@ class StatCache:
 
     def _is_racy(self, stat: FileStat) -> bool:
         """Return whether an edit in the same clock tick may leave the stat unchanged, as in git."""
-        tick = _COARSE_TICK_NS if is_whole_second(stat.changed) else _TICK_NS
+        tick = _COARSE_TICK_NS if stat.changed % _SECOND_NS == 0 else _TICK_NS
         return max(stat.modified, stat.changed) >= self.begun - tick
-
-
-def is_whole_second(time: int) -> bool:
-    """Return whether a time in ns may come from a clock with full seconds."""
-    return time % _SECOND_NS == 0

@@ -27,7 +27,9 @@ def recorded() -> Repository:
     """The repository, in memory."""
     team = Team(2)
     here, there = team.replicas
-    here.__dict__["id"], there.__dict__["id"] = (ReplicaId(digit * 32) for digit in "12")
+    here._replica.__dict__["id"], there._replica.__dict__["id"] = (
+        ReplicaId(digit * 32) for digit in "12"
+    )
     rng = random.Random(1)
     lines = [b"the line that has the number %d\n" % number for number in range(5000)]
     big = b"".join(rng.choices([b"%d" % digit * 60 + b"\n" for digit in range(10)], k=13_000))

@@ -15,7 +15,7 @@ from pyvcs.merge.json.value import Json
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import apply_changes
-from pyvcs.operations.heads import update_refs, with_heads
+from pyvcs.operations.heads import with_heads
 from pyvcs.repository import Repository
 from pyvcs.server.documents import Documents
 from pyvcs.server.edit_together import EditRequest, edit_together
@@ -93,12 +93,8 @@ def test_an_edit_of_a_version_a_thousand_commits_ago_merges(repository: Reposito
             tip = writer.put(replace(first, tree=tree, parents=(tip,), clock=clock))
         writer.publish()
     refs = repository._replica.refs
-    update_refs(
-        repository._replica,
-        refs,
-        with_heads(repository._replica, refs, "main", [tip]),
-        "a thousand edits",
-    )
+    with repository._replica.transaction("commit") as tx:
+        tx.commit(with_heads(repository._replica, refs, "main", [tip]), "a thousand edits")
     reader = DocumentReader(repository._replica)
     patch: Json = {"op": "replace", "path": "/title", "value": "Dock"}
     body: Json = {"id": "1", "rev": str(seen), "ops": [patch]}

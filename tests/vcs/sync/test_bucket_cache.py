@@ -17,6 +17,7 @@ from pyvcs.errors import Corrupt
 from pyvcs.operations.gc import collect
 from pyvcs.repository import Repository
 from pyvcs.sync.transports.bucket_index import decode_index
+from pyvcs.transaction import Scope
 
 FILES = {f"{number:02}": os.urandom(600_000) for number in range(40)}
 
@@ -89,7 +90,7 @@ def test_a_file_can_be_read_while_another_process_syncs(
 ) -> None:
     first = Repository.open(server.address())
     assert first.tip() == ada.tip()
-    with first._replica.locked("sync"):
+    with first._replica.transaction("sync", Scope.REFS):
         assert Repository.open(server.address()).read("HEAD", "07") == FILES["07"]
 
 

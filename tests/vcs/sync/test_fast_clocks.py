@@ -67,7 +67,7 @@ def test_after_the_last_clock_of_all_people_go_on_working(
 ) -> None:
     """Nobody's wall clock gets there, but a forged commit can have it."""
     ada = new_repository(tmp_path / "ada")
-    monkeypatch.setattr(ada, "clock_after", lambda _: LAST)
+    monkeypatch.setattr(ada._replica, "clock_after", lambda _: LAST)
     forged = commit(ada, {"a": "1"})
     assert ada._replica.store.commit(forged).clock == LAST
     bo = Repository.clone(os.fspath(tmp_path / "ada"), os.fspath(tmp_path / "bo"))

@@ -181,7 +181,7 @@ def test_copies_with_one_id_get_heads_files_of_their_own(tmp_path: Path, stick: 
     ada = replica_in(tmp_path / "ada", stick, {"a": "1"})
     through(stick, ada)
     copy = Repository.clone(os.fspath(tmp_path / "ada"), os.fspath(tmp_path / "copy"))
-    copy.__dict__["id"] = ada._replica.id  # as in a container of the same image
+    copy._replica.__dict__["id"] = ada._replica.id  # as in a container of the same image
     ours, theirs = commit(ada, {"b": "1"}), commit(copy, {"c": "1"})
     through(stick, ada, copy, ada)
     assert copy._replica.id != ada._replica.id

@@ -43,7 +43,7 @@ def played(seed: int, sync: Sync) -> list[Repository]:
     rng, now = random.Random(seed), [START_MS]
     team = [Repository.in_memory(now_ms=lambda: now[0]) for _ in range(3)]
     for number, replica in enumerate(team):
-        replica.__dict__["id"] = ReplicaId(f"{number + 1:032x}")
+        replica._replica.__dict__["id"] = ReplicaId(f"{number + 1:032x}")
     team[0].commit("first", changes={"d/a": b"1\n" * 20, "b": rng.randbytes(700_000)}, author=ADA)
     for other in (1, 2):
         sync(team[other], team[0])

@@ -14,7 +14,7 @@ from pyvcs.objects.commit import Commit
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.tree import Tree, TreeEntry
-from pyvcs.operations.heads import update_refs, with_heads
+from pyvcs.operations.heads import with_heads
 from pyvcs.queries.diff import diff_commits
 from pyvcs.repository import Repository
 from pyvcs.worktree.repeated_folders import repeated_folders
@@ -63,12 +63,8 @@ def with_repeated_folder(repository: Repository, *, width: int, depth: int) -> N
         new = writer.put(made)
         writer.publish()
     refs = repository._replica.refs
-    update_refs(
-        repository._replica,
-        refs,
-        with_heads(repository._replica, refs, "main", [new]),
-        "commit big",
-    )
+    with repository._replica.transaction("commit") as tx:
+        tx.commit(with_heads(repository._replica, refs, "main", [new]), "commit big")
 
 
 @pytest.fixture

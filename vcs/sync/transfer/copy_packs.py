@@ -1,22 +1,22 @@
 """PackCopier: clone a repository on this disk by copying its packs, and check every object.
 
 Idea.        The receiver is still empty. So blocks are copied unchanged, and all links are looked
-             up once, at the end. Two processes share the work of checking a large pack.
+             up once, at the end.
 Invariant.   Each object is hashed and strictly decoded before anything refers to it. Before the
              pack appears, all linked objects exist and are of the right kind. A damaged store ends
              the copying, and nothing becomes visible.
 Cost.        Each object is hashed once, and each tree and commit is decoded once. Bytes are written
-             as they were read. Memory: the oids, and one block; PART_BYTES if two processes check.
+             as they were read. Memory: the oids, and one block.
 Result.      The facts of all commits, and whether there are more objects than the wants reach.
 Not handled. Garbage is copied too. A gc of the copy removes it.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection
 from contextlib import ExitStack
 from functools import lru_cache
-from typing import Any, NamedTuple, Self
+from typing import Self
 
 from pyvcs.errors import Corrupt, InvalidObject
 from pyvcs.objects import codec
@@ -36,48 +36,18 @@ from pyvcs.objects.progress import BYTES
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.untrusted_objects import check_oid, decode_untrusted, join_chunks, missing
 from pyvcs.replica import Replica
-from pyvcs.state.parallel import in_two_processes
 
 MAX_PACKS = 8
 """Each pack is flushed to the disk separately, so many packs are better sent as one."""
 
-PART_BYTES = 32 * 1024 * 1024
-"""Two processes check about this many bytes of a pack at a time. One process checks each block."""
-
-MUCH = 20_000
-"""With this many objects, a second process pays off. If the second processor is only a hyper-thread
-of the first, it doesn't help to hash 10,000 files."""
 
 _KINDS = {code: kind for kind, code in CODES.items()}
 _Found = tuple[int, int, int, bytes]
 """An object in a block: start, length, code of its kind, oid."""
 
-_Block = tuple[int, StoredBlock, list[_Found]]
-"""A block: its offset in the pack, the stored block, and its objects in order."""
-
-_CommitRow = tuple[bytes, tuple[bytes, ...], bytes, tuple[int, int], bool]
-"""The oid of a commit, and its facts."""
-
 
 _Oids = dict[int, set[bytes]]
 """Oids by a code of the index."""
-
-
-class _Contents(NamedTuple):
-    """The objects of some blocks by code, and what they refer to, by the code of its kind.
-
-    The chunks in chunk lists have the code CHUNK_LIST, because they must be blobs that are stored
-    whole.
-    """
-
-    objects: _Oids
-    links: _Oids
-    commits: list[_CommitRow]
-
-    @classmethod
-    def empty(cls) -> _Contents:
-        codes = (*_KINDS, CHUNK_LIST)
-        return cls({code: set() for code in codes}, {code: set() for code in codes}, [])
 
 
 def can_copy_packs(sender: ObjectStore) -> bool:
@@ -91,14 +61,16 @@ class PackCopier:
     def __init__(self, replica: Replica) -> None:
         self._receiver = replica.store
         self._progress = replica.progress
-        self._may_fork = replica.may_fork
         self._cache = replica.store.block_cache  # the checkout reads them again
         if not replica.has_worktree:
             self._cache = BlockCache(MAX_STEPS * BLOCK_BYTES)  # the bases of the current block
         self._streams = ExitStack()
         self._written: list[tuple[str, BackendWriter]] = []
         self._copied = 0
-        self._objects, self._links, _ = _Contents.empty()
+        codes = (*_KINDS, CHUNK_LIST)
+        self._objects: _Oids = {code: set() for code in codes}
+        self._links: _Oids = {code: set() for code in codes}
+        """What the objects refer to. Chunks have the code CHUNK_LIST: they must be whole blobs."""
         self.commits: dict[Oid, CommitFacts] = {}
 
     def __enter__(self) -> Self:
@@ -112,21 +84,13 @@ class PackCopier:
         out = self._streams.enter_context(self._receiver.backend.writer())
         end = out.write(MAGIC)
         total = sum(len(each.index) for each in sender.packs.values())
-        may_fork = self._may_fork and len(pack.index) >= MUCH
-
-        def check(blocks: Iterable[_Block]) -> tuple[Any, ...]:
-            found = _Contents.empty()
-            for block in blocks:
-                self._check_block(block, pack, sender, found)
-            return tuple(found)  # a plain one, because it may come from another process
-
-        for part in _parts(pack, PART_BYTES if may_fork else 0):
-            for found in in_two_processes(check, part, may_fork=may_fork):
-                self._note(_Contents(*found))
-            for offset, stored, _ in part:
-                if offset != end:
-                    raise Corrupt(f"{pack.key} has bytes before {offset} that belong to no object")
-                end += out.write(stored.encoded())
+        for offset, objects in sorted(_blocks(pack).items()):
+            stored = pack.stored(offset)
+            objects.sort()  # by position: commits come after their parents
+            self._check_block(offset, stored, objects, pack, sender)
+            if offset != end:
+                raise Corrupt(f"{pack.key} has bytes before {offset} that belong to no object")
+            end += out.write(stored.encoded())
             self._progress(BYTES, self._copied + end, None)
             self._progress("receiving objects", sum(map(len, self._objects.values())), total)
         pack.index.verify(pack.key)
@@ -137,10 +101,14 @@ class PackCopier:
         self._written.append((pack.key, out))
 
     def _check_block(
-        self, block: _Block, pack: PackReader, sender: ObjectStore, found: _Contents
+        self,
+        offset: int,
+        stored: StoredBlock,
+        objects: list[_Found],
+        pack: PackReader,
+        sender: ObjectStore,
     ) -> None:
-        """Hash the objects of a block, decode those with links, and add all to `found`."""
-        offset, stored, objects = block
+        """Hash the objects of a block, decode those with links, and record all."""
 
         def stored_at(at: int) -> StoredBlock:
             return stored if at == offset else pack.stored(at)
@@ -148,24 +116,19 @@ class PackCopier:
         content = read_block(offset, stored_at, self._cache, pack.key)
         _check_hashes(content, [each for each in objects if each[2] != CHUNK_LIST], pack)
         for start, size, code, oid in objects:
-            found.objects[code].add(oid)
+            self._objects[code].add(oid)
             if code == CHUNK_LIST:
                 chunk_list = content[start : start + size]
-                found.links[code].update(_check_chunks(Oid(oid), chunk_list, sender))
+                self._links[code].update(_check_chunks(Oid(oid), chunk_list, sender))
             elif code != PLAIN_BLOB:
                 links, facts = decode_untrusted(_KINDS[code], content[start : start + size])
                 for kind, oids in links.items():
-                    found.links[CODES[kind]].update(oids)
+                    self._links[CODES[kind]].update(oids)
                 if facts is not None:
-                    found.commits.append((oid, *facts))
-
-    def _note(self, found: _Contents) -> None:
-        for code in found.objects:
-            self._objects[code] |= found.objects[code]
-            self._links[code] |= found.links[code]
-        for oid, parents, tree, clock, is_automatic in found.commits:
-            facts = CommitFacts(tuple(map(Oid, parents)), Oid(tree), clock, is_automatic)
-            self.commits[Oid(oid)] = facts
+                    parents, tree, clock, is_automatic = facts
+                    self.commits[Oid(oid)] = CommitFacts(
+                        tuple(map(Oid, parents)), Oid(tree), clock, is_automatic
+                    )
 
     def check_connectivity(self, wants: Collection[Oid]) -> None:
         """Raise an error unless all wanted and linked objects were copied with the right kind."""
@@ -235,23 +198,6 @@ def _check_chunks(oid: Oid, chunk_list: bytes, sender: ObjectStore) -> list[Oid]
     found, chunks = join_chunks(chunk_list, chunk_content)
     check_oid(oid, found)
     return chunks
-
-
-def _parts(pack: PackReader, most: int) -> Iterator[list[_Block]]:
-    """Yield the blocks of a pack in order, in groups of up to `most` bytes, or one block."""
-    part: list[_Block] = []
-    size = 0
-    blocks = _blocks(pack)
-    for offset in sorted(blocks):
-        objects = sorted(blocks[offset])  # by position: commits come after their parents
-        stored = pack.stored(offset)
-        part.append((offset, stored, objects))
-        size += len(stored.payload)
-        if size >= most:
-            yield part
-            part, size = [], 0
-    if part:
-        yield part
 
 
 def _blocks(pack: PackReader) -> dict[int, list[_Found]]:

@@ -15,6 +15,7 @@ from pyvcs.replica import Replica
 from pyvcs.sync.transfer.merge_refs import local_commits
 from pyvcs.sync.transfer.receive import object_receiver
 from pyvcs.sync.transfer.send import blocks_to_send
+from pyvcs.transaction import Scope
 
 
 def lacking(replica: Replica, heads: Collection[Oid], known: Collection[Oid]) -> list[Oid]:
@@ -57,11 +58,10 @@ def receive_part(
                 replica.progress(BYTES, size, None)
             else:
                 receiver.leave_out(block)
-        with replica.locked("sync"):
+        with replica.transaction("sync", Scope.REFS):
             receiver.check_connectivity(tops, commits=())
             commits = receiver.publish()
             replica.history.graph.extend(commits, receiver.commits)
-            replica.collect_if_many()
     return count_commits(replica, commits)
 
 

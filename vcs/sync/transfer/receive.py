@@ -8,8 +8,7 @@ from threading import Lock
 
 from pyvcs.objects.commit import CommitFacts
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.checkout import follow_if_allowed
-from pyvcs.operations.heads import update_refs
+from pyvcs.operations.follow import follow_if_allowed
 from pyvcs.operations.remote_tracking import note_shared
 from pyvcs.refs.branch_update import BranchUpdate, branch_updates
 from pyvcs.refs.ref import Refs
@@ -23,6 +22,7 @@ from pyvcs.sync.transfer.merge_refs import (
     merge_refs,
 )
 from pyvcs.sync.transfer.quarantine import ObjectReceiver
+from pyvcs.transaction import Scope, Transaction
 
 
 def object_receiver(replica: Replica) -> ObjectReceiver:
@@ -68,7 +68,7 @@ def publish_batch(replica: Replica, pushes: Sequence[Push], command: str = "sync
 
     If one is invalid, the others are still published.
     """
-    with _errors_to(pushes), replica.locked(command):
+    with _errors_to(pushes), replica.transaction(command, Scope.REFS) as tx:
         for push in pushes:
             with _errors_to([push]):
                 heads = branch_heads(push.theirs)
@@ -78,8 +78,7 @@ def publish_batch(replica: Replica, pushes: Sequence[Push], command: str = "sync
         replica.store.refresh()  # the receivers may use different stores
         for push in whole:
             replica.history.graph.extend(push.commits, push.receiver.commits)
-        _merge_pushes(replica, whole, command)
-        replica.collect_if_many()
+        _merge_pushes(replica, tx, whole, command)
 
 
 class PublishQueue:
@@ -117,17 +116,17 @@ def _errors_to(pushes: Sequence[Push]) -> Iterator[None]:
             push.outcome = push.outcome or error
 
 
-def _merge_pushes(replica: Replica, pushes: Sequence[Push], command: str) -> None:
+def _merge_pushes(replica: Replica, tx: Transaction, pushes: Sequence[Push], command: str) -> None:
     """Merge the refs of all pushes together. If that fails, merge them one by one."""
     with _errors_to(pushes):
-        moved = _merge(replica, [push.theirs for push in pushes], command)
+        moved = _merge(replica, tx, [push.theirs for push in pushes], command)
         for push in pushes:
             own = tuple(move for move in moved if move.branch in push.theirs.branches)
             push.outcome = FetchResult(_count(push.commits, push.receiver.commits), own)
         return
     for push in pushes if len(pushes) > 1 else ():
         push.outcome = None
-        _merge_pushes(replica, [push], command)
+        _merge_pushes(replica, tx, [push], command)
 
 
 def _count(commits: Collection[Oid], facts: Mapping[Oid, CommitFacts]) -> int:
@@ -135,10 +134,12 @@ def _count(commits: Collection[Oid], facts: Mapping[Oid, CommitFacts]) -> int:
     return sum(not (oid in facts and facts[oid].is_automatic) for oid in commits)
 
 
-def _merge(replica: Replica, theirs: Sequence[Refs], command: str) -> tuple[BranchUpdate, ...]:
+def _merge(
+    replica: Replica, tx: Transaction, theirs: Sequence[Refs], command: str
+) -> tuple[BranchUpdate, ...]:
     """Merge refs whose objects are in the store, and return the branches that changed."""
-    refs = replica.refs
+    refs = tx.refs
     known = merge_refs(replica, refs, *theirs)
-    update_refs(replica, refs, known, command)
+    tx.commit(known, command)
     note_shared(replica, {oid for each in theirs for oid in commits_of(replica.store, each)})
     return branch_updates(refs, known)

@@ -9,11 +9,11 @@ from __future__ import annotations
 import os
 import random
 import time
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from io import BytesIO
 from itertools import chain, islice
-from typing import TypeAlias
+from typing import TypeAlias, TypeVar
 
 from blake3 import blake3
 
@@ -24,7 +24,6 @@ from pyvcs.objects.backends.probe_storage import probe_storage
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Position, Refs
-from pyvcs.state.parallel import in_threads
 from pyvcs.sync.transports.bucket_index import (
     MAX_DELAY,
     BucketIndex,
@@ -38,6 +37,9 @@ from pyvcs.sync.transports.bucket_index import (
     operation_without,
 )
 from pyvcs.sync.transports.bucket_pieces import MARK, PIECE_BYTES, blocks_in, cut
+
+Item = TypeVar("Item")
+Result = TypeVar("Result")
 
 Block: TypeAlias = bytes | Sequence[Oid]
 """A block, or the oids in one that stays in the bucket."""
@@ -161,7 +163,7 @@ class Bucket:
                 self._storage.put(PART_PREFIX + piece.name, content)
             return piece, is_for_files
 
-        found = list(in_threads(upload, chain([first], cuts), at_once=MAX_TRANSFERS))
+        found = list(_in_threads(upload, chain([first], cuts), at_once=MAX_TRANSFERS))
         history, files = (
             tuple(piece for piece, is_for_files in found if is_for_files == wanted)
             for wanted in (False, True)
@@ -185,7 +187,7 @@ class Bucket:
         return chain.from_iterable(map(blocks_in, self._download(pieces)))
 
     def _download(self, pieces: Sequence[Piece]) -> Iterator[BytesIO]:
-        return map(BytesIO, in_threads(self.read_piece, pieces, at_once=MAX_TRANSFERS))
+        return map(BytesIO, _in_threads(self.read_piece, pieces, at_once=MAX_TRANSFERS))
 
     def read_piece(self, piece: Piece) -> bytes:
         """Download a piece. Raises ObjectMissing, and Corrupt if it is damaged."""
@@ -213,3 +215,26 @@ def _digest(content: bytes) -> str:
 
 def _digest_in(piece: Piece) -> str:
     return piece.name.partition("-")[2]
+
+
+def _in_threads(
+    work: Callable[[Item], Result], items: Iterable[Item], *, at_once: int
+) -> Iterator[Result]:
+    """Yield the result for each item, in order. At most `at_once` are worked on, or wait for you.
+
+    The items are made in your thread, while others are worked on.
+    """
+    from concurrent.futures import Future, ThreadPoolExecutor
+
+    with ThreadPoolExecutor(at_once) as threads:
+        started: list[Future[Result]] = []
+        try:
+            for item in items:
+                if len(started) == at_once:
+                    yield started.pop(0).result()
+                started.append(threads.submit(work, item))
+            while started:
+                yield started.pop(0).result()
+        finally:
+            for future in started:
+                future.cancel()

@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 import os
-import subprocess
-import sys
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from cores import CORES
 from packs import put_all
 from people import commit, new_repository
 from replicas import assert_whole
@@ -184,50 +181,3 @@ def test_a_damaged_or_lying_store_is_refused_and_nothing_is_left(
         clone(tmp_path / "ada")
     assert "Error" not in str(refused.value)
     assert sorted(each.name for each in tmp_path.iterdir()) == ["ada"]
-
-
-CLONE = """
-import os, sys
-from pyvcs.errors import Corrupt
-from pyvcs.repository import Repository
-from pyvcs.sync.transfer import copy_packs as copying
-copying.MUCH = int(sys.argv[1])
-forks = []
-sys.addaudithook(lambda event, _: forks.append(event) if event == "os.fork" else None)
-try:
-    Repository.clone("ada", "bob", bare=True, may_fork=True)
-except Corrupt:
-    print("refused", end=" ")
-print(len(forks))
-"""
-
-
-@pytest.mark.parametrize("damaged", [None, 0, 1])
-def test_two_processes_check_a_large_pack_and_either_refuses_damage(
-    tmp_path: Path, damaged: int | None
-) -> None:
-    """Half of its blocks each: the first and the second one lie in different halves."""
-    ada = new_repository(tmp_path / "ada")
-    commit(ada, {f"f{number}": os.urandom(300_000).hex() for number in range(12)})
-    ((key, pack),) = ada._replica.store.packs.items()
-    if damaged is not None:
-        blocks = sorted({place.block for _, place in pack.index.items()})
-        assert ada._replica.location is not None
-        path = Path(os.fsdecode(ada._replica.location.folder), key)
-        content = bytearray(path.read_bytes())
-        content[blocks[damaged] + 5000] ^= 1
-        path.chmod(0o666)
-        path.write_bytes(content)
-    done = subprocess.run(
-        [sys.executable, "-c", CLONE, f"{len(pack.index)}"],
-        cwd=tmp_path,
-        capture_output=True,
-        text=True,
-        check=True,
-    )
-    forks = "1" if CORES > 1 else "0"
-    assert done.stdout.split() == ([forks] if damaged is None else ["refused", forks])
-    if damaged is None:
-        bob = Repository.open(os.fspath(tmp_path / "bob"))
-        assert packs(bob) == packs(ada)
-        assert_whole([bob])

@@ -15,6 +15,7 @@ from pyvcs.errors import ObjectsLacking
 from pyvcs.objects.progress import quiet
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
+from pyvcs.repository import Repository
 from pyvcs.sync.transfer.receive import (
     PublishQueue,
     Push,
@@ -70,10 +71,10 @@ def test_threads_that_push_at_once_all_get_their_work_in(tmp_path: Path) -> None
         writers.commit(number, {f"{number}": b"mine"})
     queue, start = PublishQueue(), Barrier(count)
 
-    def push(writer: Replica) -> int:
+    def push(writer: Repository) -> int:
         replica = Replica.open(folder)
         replica.is_server = True
-        mine = received(writer, replica)
+        mine = received(writer._replica, replica)
         start.wait(60)
         return queue.publish(replica, mine).commits
 

@@ -17,26 +17,36 @@ from pyvcs.git.import_history import import_git
 from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import File
-from pyvcs.operations.checkout import change_files, replaced_files, save_files
 from pyvcs.operations.gc import collect
 from pyvcs.operations.heads import publish_object
 from pyvcs.operations.resolve import resolve
 from pyvcs.operations.status import status
 from pyvcs.operations.tag import create_tag
 from pyvcs.queries.diff import FileDiff, diff_worktree
+from pyvcs.replica import Replica
 from pyvcs.repository import Repository
 from pyvcs.sync.repair import repair
-from pyvcs.worktree import open_folders
+from pyvcs.worktree import replace_files
 
 
 @pytest.fixture(params=["with dir_fd", "without"])
 def repository(
     tmp_path: Path, request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch
 ) -> Repository:
-    monkeypatch.setattr(open_folders, "HAS_DIR_FD", request.param == "with dir_fd")
+    monkeypatch.setattr(replace_files, "HAS_DIR_FD", request.param == "with dir_fd")
     made = new_repository(tmp_path / "here")
     commit(made, {"a": "one", "d/b": "two", "d/c": "three", "z": "four"})
     return made
+
+
+def change_files(
+    repository: Repository, files: dict[bytes, File | None]
+) -> dict[bytes, File | None]:
+    """Replace files in a transaction, and return the old ones."""
+    with repository._replica.transaction("test") as tx:
+        update = repository._replica.updater.plan_files(tx.refs.position.commit, files)
+        tx.commit(tx.refs, "test", update)
+    return update.old_files
 
 
 def replace_all(repository: Repository, meanwhile: Callable[[], object]) -> None:
@@ -48,9 +58,8 @@ def replace_all(repository: Repository, meanwhile: Callable[[], object]) -> None
             meanwhile()
 
     repository._replica.progress = tell
-    refs = repository._replica.refs
     files = {b"a": new, b"d/b": new, b"d/c": None, b"z": new}
-    change_files(repository._replica, refs, refs, "test", files)
+    change_files(repository, files)
 
 
 def test_files_are_replaced_and_removed(repository: Repository, tmp_path: Path) -> None:
@@ -88,8 +97,7 @@ def test_nothing_is_written_outside_through_a_new_symlink(
 def test_an_edit_is_named_in_the_operation_log(repository: Repository, tmp_path: Path) -> None:
     write(tmp_path / "here", {"a": "edited"})
     (tmp_path / "here/link").symlink_to("target")
-    refs = repository._replica.refs
-    old = change_files(repository._replica, refs, refs, "test", {b"a": None, b"link": None})
+    old = change_files(repository, {b"a": None, b"link": None})
     operation = next(repository._replica.ref_store.operations())
     assert operation.files(before=True) == old
     contents = [
@@ -104,9 +112,9 @@ def test_an_edit_is_named_in_the_operation_log(repository: Repository, tmp_path:
 def replace_and_die(repository: Repository, files: dict[bytes, File | None]) -> None:
     """Let another process replace files, and end before it updates the refs."""
     if not os.fork():
-        with replaced_files(
-            repository._replica, save_files(repository._replica, repository._replica.refs, files)
-        ):
+        refs, updater = repository._replica.refs, repository._replica.updater
+        update = updater.plan_files(refs.position.commit, files)
+        with updater.applying(update, lambda: refs.operation):
             os._exit(0)
     os.wait()
 
@@ -132,18 +140,18 @@ def test_the_next_command_restores_the_files_of_a_killed_one_but_not_later_edits
     assert repository._replica.store.blob(old[1]) == b"an edit"
 
 
-def differing(repository: Repository) -> list[FileDiff]:
-    return list(diff_worktree(repository._replica, repository._replica.refs.position.commit))
+def differing(replica: Replica) -> list[FileDiff]:
+    return list(diff_worktree(replica, replica.refs.position.commit))
 
 
 @CAN_FORK
 @pytest.mark.parametrize("look", [status, differing, open_conflicts])
 def test_who_compares_files_sees_none_of_a_killed_command(
-    repository: Repository, tmp_path: Path, look: Callable[[Repository], object]
+    repository: Repository, tmp_path: Path, look: Callable[[Replica], object]
 ) -> None:
-    before, seen = files_in(tmp_path / "here"), look(repository)
+    before, seen = files_in(tmp_path / "here"), look(repository._replica)
     replace_and_die(repository, dict.fromkeys([b"a", b"d/b"]))
-    assert look(repository) == seen
+    assert look(repository._replica) == seen
     assert files_in(tmp_path / "here") == before
 
 
@@ -252,10 +260,9 @@ def test_a_conflict_stays_open_if_its_file_is_saved_while_it_is_resolved(
 def test_a_folder_with_files_is_not_replaced(repository: Repository, tmp_path: Path) -> None:
     write(tmp_path / "here", {"new/file": "x"})
     file = Mode.FILE, publish_object(repository._replica, b"new")
-    refs = repository._replica.refs
     with pytest.raises(PyvcsError, match="'new'"):
-        change_files(repository._replica, refs, refs, "test", {b"new": file})
+        change_files(repository, {b"new": file})
     assert (tmp_path / "here/new/file").read_text() == "x"
     (tmp_path / "here/new/file").unlink()
-    change_files(repository._replica, refs, refs, "test", {b"new": file})
+    change_files(repository, {b"new": file})
     assert (tmp_path / "here/new").read_text() == "new"

@@ -3,14 +3,19 @@
 from __future__ import annotations
 
 import functools
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
 from pyvcs.errors import WouldOverwrite
+from pyvcs.merge.tree.merge_entries import EntryVersions, merge_entries
+from pyvcs.merge.tree.side import MAX_MERGE_BYTES
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.objects.store.draft import Draft
+from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
 from pyvcs.objects.store.tree_files import Difference, File, entry_at
+from pyvcs.objects.tree import TreeEntry
+from pyvcs.refs.operation_log import NO_FILES, FileChanges
 from pyvcs.worktree.changes import changes, oid_of_file
 from pyvcs.worktree.files import Found, Worktree, is_below
 from pyvcs.worktree.ignore import Ignore
@@ -19,7 +24,7 @@ from pyvcs.worktree.repeated_folders import checkout_differences
 from pyvcs.worktree.replace_files import Replacement
 from pyvcs.worktree.stat_cache import StatCache
 
-FileChanges = Mapping[bytes, tuple[File | None, File | None]]
+_LABELS = ("what the working tree stood on", "the working tree", "what came in")
 
 
 class Step(NamedTuple):
@@ -40,6 +45,7 @@ class CheckoutPlan:
     """
 
     objects: ObjectReader
+    cache: StatCache
     steps: tuple[Step, ...]
     commit: Oid | None
     left_out: tuple[bytes, ...]
@@ -49,38 +55,47 @@ class CheckoutPlan:
 
 
 def plan_checkout(
-    objects: ObjectReader,
+    store: ObjectStore,
     worktree: Worktree,
     cache: StatCache,
     to: Oid | None,
-    merge_edit: Callable[[Difference], Replacement | None] | None = None,
-    known: FileChanges | None = None,
+    *,
+    merge: bool = False,
+    known: FileChanges = NO_FILES,
 ) -> CheckoutPlan:
     """Plan how to get from the cache's commit to `to`.
 
     A file is replaced only if it matches one of the two commits, because other content is not
-    committed. Files that are equal in both commits stay as they are, edited or not. `merge_edit`
-    merges an edited file with the new commit, or returns None if there is a conflict. Deleting or
+    committed. Files that are equal in both commits stay as they are, edited or not. Deleting or
     moving a file is an edit, too.
+
+    With `merge`, an edited file is merged with the new commit, as `hg update` does, and stays
+    uncommitted. It is still in the way if both changed the same place, if one deleted it, if it is
+    over 64 MiB, or if it has a recorded conflict, which only a commit can resolve.
 
     `known` has files that an earlier checkout replaced, with the results. They are replaced again.
     """
+    objects = Draft(store)
     found, left_out = checkout_differences(objects, cache.commit, to, cache.left_out)
     leaving = {difference.path for difference in found if difference.after is None}
     is_ignored = _ignore_rules(objects, to)
-    conflicted = functools.cache(lambda: conflicted_paths(objects, cache.commit))
+    conflicted = functools.cache(lambda: _conflicted_paths(objects, cache.commit))
+    conflicted_there = functools.cache(lambda: _conflicted_paths(objects, to))
     steps: list[Step] = []
     edits, absorbed = {}, {}
     in_the_way: list[bytes] = []
     for difference in found:
         step = _plan_step(worktree, cache, difference, leaving, is_ignored)
-        edit = _known_edit(worktree, cache, difference.path, leaving, known or {})
+        edit = _known_edit(worktree, cache, difference.path, leaving, known)
         if step is not None and _is_deleted(worktree, difference, step):
             # If both delete it, it may only have moved here, and would lose its conflicts.
             is_fine = difference.after is None and difference.path not in conflicted()
             step = step if is_fine else None
-        if not edit and step is None and merge_edit:
-            edit = merge_edit(difference)
+        if not edit and step is None and merge:
+            path, base, theirs = difference
+            ours = worktree.look(path)
+            if ours and theirs and path not in conflicted() and path not in conflicted_there():
+                edit = merge_edit(objects, worktree, ours, base=base, theirs=theirs)
         if edit:
             step = Step(edit, difference.after)
             edits[edit.path] = edit.before, edit.after
@@ -90,10 +105,12 @@ def plan_checkout(
             in_the_way.append(difference.path)
         else:
             steps.append(step)
-    return CheckoutPlan(objects, tuple(steps), to, left_out, edits, tuple(in_the_way), absorbed)
+    return CheckoutPlan(
+        objects, cache, tuple(steps), to, left_out, edits, tuple(in_the_way), absorbed
+    )
 
 
-def conflicted_paths(objects: ObjectReader, commit: Oid | None) -> set[bytes]:
+def _conflicted_paths(objects: ObjectReader, commit: Oid | None) -> set[bytes]:
     """Return the paths with conflicts in a commit."""
     if commit is None:
         return set()
@@ -190,3 +207,21 @@ def would_overwrite(worktree: Worktree, cache: StatCache, paths: Sequence[bytes]
         f"uncommitted changes would be overwritten: {names}",
         hint="commit them, and try again",
     )
+
+
+def merge_edit(
+    draft: Draft, worktree: Worktree, found: Found, *, base: File | None, theirs: File
+) -> Replacement | None:
+    """Merge an edited file with `theirs`; return None if it conflicts, or is too large."""
+    if found.stat.size > MAX_MERGE_BYTES:
+        return None
+    ours = found.mode, draft.put(worktree.content(found))
+    name = found.path.rpartition(b"/")[2]
+    old = None if base is None else TreeEntry(name, *base)
+    versions = EntryVersions(
+        found.path, old, TreeEntry(name, *ours), TreeEntry(name, *theirs), labels=_LABELS
+    )
+    entry, conflicts = merge_entries(draft, versions)
+    if conflicts or entry is None:
+        return None
+    return Replacement(found.path, found, ours, (entry.mode, entry.oid))

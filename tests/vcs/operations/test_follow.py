@@ -15,8 +15,7 @@ from replicas import pull_from
 from terminal import Terminal
 
 from pyvcs.objects.codec import encode, oid_of
-from pyvcs.objects.progress import quiet
-from pyvcs.operations.checkout import WorktreeUpdate, update_worktree
+from pyvcs.operations.follow import WorktreeUpdate, update_worktree
 from pyvcs.operations.merge import MergeKind
 from pyvcs.repository import Repository
 
@@ -226,9 +225,10 @@ def test_a_file_saved_while_a_sync_writes_is_merged_too(tmp_path: Path) -> None:
     saved = LINES.replace("seven", "SEVEN")
 
     def save(what: str, done: int, total: int | None) -> None:
-        if (what, done) == ("writing files", 1):
+        if (what, done) == ("writing files", 1) and files_in(tmp_path / "here")[
+            "a"
+        ] != saved.encode():
             write(tmp_path / "here", {"a": saved})
-            here._replica.progress = quiet
 
     here._replica.progress = save
     assert here.sync(there).following.carried == (b"a",)

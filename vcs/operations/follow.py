@@ -1,0 +1,116 @@
+"""Update the working tree after its branch moved.
+
+Receiving commits only moves refs. The files change only if the owner runs a command (`sync`,
+`merge`) or has set `sync.follow`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from contextlib import suppress
+from dataclasses import dataclass
+
+from pyvcs.errors import ChangedWhileRead, PyvcsError
+from pyvcs.merge.canonical import MAX_HEADS, flatten
+from pyvcs.objects.oid import Oid
+from pyvcs.refs.ref import Position, Refs
+from pyvcs.replica import Replica
+from pyvcs.transaction import Transaction
+
+FOLLOW_KEY = "sync.follow"
+
+
+@dataclass(frozen=True, slots=True)
+class WorktreeUpdate:
+    """Result of updating the working tree after its branch moved.
+
+    `commit` is the new commit, or None if the working tree stayed on its commit.
+    `carried` are edited files that were merged with the new commit. They are still uncommitted.
+    `in_the_way` are edited files with a conflict, because of which the working tree stayed.
+    `is_apart`: it stayed because the branch has several heads, and merging was not allowed, or
+    because it has too many heads for one merge.
+    """
+
+    commit: Oid | None = None
+    carried: tuple[bytes, ...] = ()
+    in_the_way: tuple[bytes, ...] = ()
+    is_apart: bool = False
+
+    @property
+    def is_at_tip(self) -> bool:
+        """Whether the working tree is at the tip of its branch, if it is on one."""
+        return not self.in_the_way and not self.is_apart
+
+
+UP_TO_DATE = WorktreeUpdate()
+"""The working tree is at the tip, and no edits were merged."""
+
+_MAX_RETRIES = 2
+"""How often to try again if another program saves a file at the same time."""
+
+
+def update_worktree(replica: Replica, *, merge: bool = True) -> WorktreeUpdate:
+    """Update the working tree to the tip of its branch, under the lock, and keep edits.
+
+    Edited files that the tip changed, too, are merged, and stay uncommitted. If one of them has a
+    conflict, nothing changes: the working tree stays on its commit, and the next commit there
+    becomes another head of the branch. Without `merge`, neither edits nor several `heads_since` are
+    merged.
+    """
+    if not replica.has_worktree or not replica.refs.is_behind:
+        return UP_TO_DATE
+    with replica.transaction("follow") as tx:
+        for _ in range(_MAX_RETRIES):
+            with suppress(ChangedWhileRead):
+                return _update(replica, tx, merge=merge)
+        return _update(replica, tx, merge=merge)
+
+
+def check_out_tip(replica: Replica) -> None:
+    """Check out the tip of the branch in a new repository, however many heads it has."""
+    with replica.transaction("follow") as tx:
+        branch = tx.refs.position.branch
+        if tip := tx.refs.tips.get(branch or ""):
+            tx.move_head(tx.refs, Position(branch, tip), f"follow {branch}")
+
+
+def follow_if_allowed(replica: Replica) -> None:
+    """Update the working tree after another replica synced to this one, if its owner allows it.
+
+    Raises no errors: the commits are already received, and `status` shows that files are behind.
+    """
+    if replica.has_worktree and replica.config.get(FOLLOW_KEY) is True:
+        with suppress(PyvcsError, OSError):
+            update_worktree(replica)
+
+
+def edits_in_the_way(replica: Replica, refs: Refs) -> tuple[bytes, ...]:
+    """Return the edited files that keep the working tree from moving to the tip of its branch."""
+    tip = refs.tips[refs.position.branch or ""]
+    return replica.updater.plan_checkout(refs.position.commit, tip, merge=True).in_the_way
+
+
+def heads_since(replica: Replica, heads: Collection[Oid], before: Oid | None) -> tuple[Oid, ...]:
+    """Return the heads that people made since a commit, also if a server has merged them."""
+    known = [] if before is None else [before]
+    added = replica.history.missing(wants=heads, haves=known)
+    authored = [oid for oid in added if not replica.store.commit(oid).is_automatic]
+    return flatten(replica.store, replica.history, [*authored, *known])
+
+
+def _update(replica: Replica, tx: Transaction, *, merge: bool) -> WorktreeUpdate:
+    refs = tx.refs
+    branch = refs.position.branch
+    tip = refs.tips.get(branch or "")
+    if branch is None or tip is None or not refs.is_behind:
+        return UP_TO_DATE
+    heads = refs.branch(branch).oids
+    if len(heads) > MAX_HEADS or (
+        not merge and len(heads_since(replica, heads, refs.position.commit)) > 1
+    ):
+        return WorktreeUpdate(is_apart=True)
+    update = replica.updater.plan_checkout(refs.position.commit, tip, merge=True)
+    if update.in_the_way or (update.merged and not merge):
+        return WorktreeUpdate(in_the_way=update.in_the_way or update.merged)
+    tx.commit(tx.with_head(refs, Position(branch, tip)), f"follow {branch}", update)
+    return WorktreeUpdate(tip, carried=update.merged)

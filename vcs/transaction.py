@@ -1,0 +1,136 @@
+"""The transaction: the one way to change a repository.
+
+Idea.        Hold the lock, and write in this order: objects, files of the working tree, one entry
+             of the operation log, refs. The swap of the refs is the point of no return.
+Invariant.   After any error or crash, files and refs are both old or both new. Objects that were
+             written for nothing do no harm.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from enum import Enum, auto
+
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.refs.operation_log import NO_FILES, FileChanges
+from pyvcs.refs.ref import Position, Refs
+from pyvcs.refs.ref_store import RefStore
+from pyvcs.worktree.update import FileUpdate, WorktreeUpdater
+
+
+class Scope(Enum):
+    """What a transaction may change."""
+
+    WORKTREE = auto()
+    """HEAD and the files, too. Refused while git waits for you to finish a merge."""
+
+    REFS = auto()
+    """Objects, branches and tags."""
+
+    MAINTENANCE = auto()
+    """As REFS, but the repository may be damaged or behind git: nothing is recovered or repacked
+    automatically."""
+
+
+class Transaction:
+    """Changes a repository while it is locked. `Replica.transaction` begins one.
+
+    First publish your objects, which flushes them. Then call `commit` with the new refs:
+
+        with replica.transaction("tag", Scope.REFS) as tx:
+            tag = publish_object(replica, ...)
+            tx.commit(tx.refs.with_tag("v1", ...), "tag v1")
+
+    `files` is None without a working tree.
+    """
+
+    def __init__(
+        self,
+        store: ObjectStore,
+        ref_store: RefStore,
+        files: WorktreeUpdater | None,
+        now_ms: Callable[[], int],
+    ) -> None:
+        self._store = store
+        self._ref_store = ref_store
+        self._files = files
+        self._now_ms = now_ms
+        self._refs: Refs | None = None
+
+    @property
+    def refs(self) -> Refs:
+        """The refs that the next `commit` replaces. A repair can begin without reading them."""
+        if self._refs is None:
+            self._refs = self._ref_store.read()
+        return self._refs
+
+    def commit(
+        self,
+        new: Refs,
+        command: str,
+        update: FileUpdate | None = None,
+        *,
+        in_run: bool = False,
+        always_log: bool = False,
+    ) -> Refs:
+        """Apply an `update` of the working tree, log `command`, and swap the refs; return them.
+
+        If nothing changes, nothing is logged, unless `always_log` is set. With `in_run`, the change
+        belongs to the last operation, if that has the same command and is recent. Raises StaleRefs,
+        and the errors of `WorktreeUpdater.applying`; then nothing has changed.
+        """
+        logged = NO_FILES if update is None else update.logged
+        if new == self.refs and not logged and not always_log:
+            return new
+        if update is None:
+            return self._swap(new, command, logged, in_run=in_run)
+        assert self._files is not None
+        with self._files.applying(update, lambda: self.refs.operation):
+            return self._swap(new, command, logged, in_run=in_run)
+
+    def check_out(
+        self, new: Refs, command: str, *, merge: bool = False, known: FileChanges = NO_FILES
+    ) -> None:
+        """Commit new refs, and update the working tree to their position. Edits are kept.
+
+        Raises WouldOverwrite if an edit is in the way. See `WorktreeUpdater.plan_checkout` for
+        `merge` and `known`.
+        """
+        before, after = self.refs.position.commit, new.position.commit
+        update = None
+        if before != after and self._files is not None:
+            update = self._files.plan_checkout(before, after, merge=merge, known=known)
+        self.commit(new, command, update)
+
+    def move_head(
+        self, new: Refs, position: Position, command: str, *, merge: bool = False
+    ) -> None:
+        """Commit new refs with HEAD at `position`, as `check_out` does."""
+        if self._files is None:
+            position = Position(position.branch)
+        self.check_out(self.with_head(new, position), command, merge=merge)
+
+    def with_head(self, new: Refs, position: Position) -> Refs:
+        """Return `new` with another position. Conflicts that are marked as resolved stay marked."""
+        there = self._store.commit(position.commit).conflicts if position.commit else ()
+        resolved = tuple(oid for oid in self.refs.position.resolved if oid in there)
+        return replace(new, position=replace(position, resolved=resolved))
+
+    def recover_checkout(self) -> None:
+        """Restore the files if a command was killed while it changed them.
+
+        This is only possible until the refs change. Files that were edited since are logged.
+        """
+        if self._files is None or not self._files.is_interrupted:
+            return
+        with self._files.recovering(self.refs.operation) as edited:
+            if edited:
+                with self._ref_store.one_command():  # not a part of the command that found them
+                    self._swap(self.refs, "interrupted", edited)
+
+    def _swap(self, new: Refs, command: str, files: FileChanges, *, in_run: bool = False) -> Refs:
+        old, self._refs = self.refs, None  # after an error, only the store knows if they changed
+        return self._ref_store.swap(
+            old, new, command=command, now_ms=self._now_ms(), files=files, in_run=in_run
+        )

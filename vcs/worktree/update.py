@@ -1,0 +1,278 @@
+"""Update the files of the working tree. Every command does it here, through a transaction.
+
+Idea.        Plan first, and refuse before anything changes. Write all new files to a temporary
+             place, and flush them. Record the old and new files in a journal. Then rename each new
+             file to its path, if the old one hasn't changed since it was read. If the refs are not
+             updated afterwards, because of an error or a crash, the journal restores the old files.
+Invariant.   The content of an old file is in the store before it is replaced. Each file is either
+             the old or the new one, also after a power failure.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
+from typing import TypeAlias
+
+from pyvcs.errors import WouldOverwrite
+from pyvcs.objects.kind import Mode
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.progress import Progress
+from pyvcs.objects.store.draft import Draft
+from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
+from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.objects.store.tree_files import File
+from pyvcs.refs.operation_log import NO_FILES, FileChanges
+from pyvcs.state.cache_file import checked, with_checksum
+from pyvcs.state.location import REPLACED_KEY
+from pyvcs.worktree.changes import oid_of_file, store_file
+from pyvcs.worktree.files import Found, Worktree, is_below
+from pyvcs.worktree.path_text import in_quotes
+from pyvcs.worktree.plan_checkout import CheckoutPlan, merge_edit, plan_checkout, would_overwrite
+from pyvcs.worktree.replace_files import FileWriter, Replacement, rename_paths
+from pyvcs.worktree.stat_cache import StatCache
+
+_Plain: TypeAlias = tuple[str, bytes]
+_Row: TypeAlias = tuple[bytes, _Plain | None, _Plain | None]
+
+_MAGIC = b"pyvcsRF\x01"
+
+
+@dataclass(frozen=True, slots=True)
+class FileUpdate:
+    """A planned change of the working tree.
+
+    `logged` are the files that the operation log records for `undo`, because no commit has them.
+    `moves` are old and new paths; if there are any, they are renamed to make the `replacements`.
+    `checkout` is the plan if the working tree moves to another commit.
+    """
+
+    replacements: Sequence[Replacement]
+    logged: FileChanges
+    moves: Sequence[tuple[bytes, bytes]] = ()
+    checkout: CheckoutPlan | None = None
+
+    @property
+    def in_the_way(self) -> tuple[bytes, ...]:
+        """The edited files because of which a checkout can't be applied."""
+        return () if self.checkout is None else self.checkout.in_the_way
+
+    @property
+    def merged(self) -> tuple[bytes, ...]:
+        """The edited files that a checkout merges with the new commit."""
+        return () if self.checkout is None else tuple(self.checkout.edits)
+
+    @property
+    def old_files(self) -> dict[bytes, File | None]:
+        """The files that are replaced, by path. They are in the store."""
+        return {each.path: each.before for each in self.replacements}
+
+
+class WorktreeUpdater:
+    """Plans and applies the updates of one working tree."""
+
+    def __init__(self, store: ObjectStore, worktree: Worktree, progress: Progress) -> None:
+        self._store = store
+        self._worktree = worktree
+        self._progress = progress
+
+    def plan_checkout(
+        self,
+        before: Oid | None,
+        after: Oid | None,
+        *,
+        merge: bool = False,
+        known: FileChanges = NO_FILES,
+    ) -> FileUpdate:
+        """Plan to move from one commit to another; see `plan_checkout` for `merge` and `known`."""
+        cache = StatCache.for_commit(self._store, before)
+        plan = plan_checkout(self._store, self._worktree, cache, after, merge=merge, known=known)
+        replacements = [step.replacement for step in plan.steps]
+        return FileUpdate(replacements, {**plan.absorbed, **plan.edits}, checkout=plan)
+
+    def plan_files(self, commit: Oid | None, files: Mapping[bytes, File | None]) -> FileUpdate:
+        """Plan to replace files (None removes one), and save the current ones to the store.
+
+        `commit` is checked out.
+        """
+        cache = StatCache.for_commit(self._store, commit)
+        planned = []
+        with StoreWriter(self._store) as writer:
+            for path, after in files.items():
+                found, cached = self._worktree.look(path), cache.get(path)
+                before: File | None = None
+                if found is not None and cached is not None and cached.stat == found.stat:
+                    before = cached.mode, cached.oid
+                elif found is not None:
+                    before = found.mode, store_file(self._worktree, writer, found)
+                planned.append(Replacement(path, found, before, after))
+            writer.publish()
+        return FileUpdate(planned, _changes(planned))
+
+    def plan_moves(
+        self, commit: Oid | None, moves: Sequence[tuple[bytes, bytes]], paths: Iterable[bytes]
+    ) -> FileUpdate:
+        """Plan to move files or directories to free paths. `paths` are all files in them."""
+        planned: list[Replacement] = []
+        for old in self.plan_files(commit, dict.fromkeys(paths)).replacements:
+            source, target = next(move for move in moves if is_below(old.path, move[0]))
+            planned += [old, Replacement(target + old.path[len(source) :], None, None, old.before)]
+        return FileUpdate(planned, _changes(planned), moves)
+
+    def plan_undo(self, files: FileChanges) -> FileUpdate:
+        """Plan to change each file from the first version to the second. Both are in the store.
+
+        Raises WouldOverwrite if a file has other content.
+        """
+        planned = []
+        for path, (before, after) in files.items():
+            found, current = self._current(path)
+            if current not in (None, before, after):
+                raise WouldOverwrite(
+                    f"{in_quotes(path)} was changed since, and this edit would be lost",
+                    hint="move it away, and try again",
+                )
+            planned.append(Replacement(path, found, current, after))
+        return FileUpdate(planned, NO_FILES)
+
+    @contextmanager
+    def applying(self, update: FileUpdate, last_operation: Callable[[], int]) -> Iterator[None]:
+        """Change the files, and keep this if the block logs an operation.
+
+        Raises WouldOverwrite if an edit or a directory is in the way, and ChangedWhileRead if a
+        file has changed since it was planned.
+        """
+        if update.checkout is not None:
+            self._save_edits(update.checkout)
+        try:
+            written = self._write(update, last_operation())
+            yield
+        except BaseException:
+            with self.recovering(last_operation()):
+                pass
+            raise
+        self._store.backend.delete(REPLACED_KEY)
+        if update.checkout is not None:
+            self._save_stat_cache(update.checkout, written)
+
+    def _save_edits(self, plan: CheckoutPlan) -> None:
+        """Save the edits that a checkout merges, and the results. Raises WouldOverwrite."""
+        if plan.in_the_way:
+            raise would_overwrite(self._worktree, plan.cache, plan.in_the_way)
+        if plan.edits:
+            self._save(plan.objects, (file for files in plan.edits.values() for file in files))
+
+    def _save(self, objects: ObjectReader, files: Iterable[File | None]) -> None:
+        with StoreWriter(self._store) as writer:
+            for _, oid in filter(None, files):
+                writer.put(objects.blob(oid))
+            writer.publish()
+
+    def _write(self, update: FileUpdate, operation: int) -> Mapping[bytes, Found | None]:
+        """Write the journal and the files. Return the new files; None if one can't exist here."""
+        if not update.replacements:
+            return {}
+        if update.moves:
+            _write_journal(self._store, update.replacements, operation)
+            rename_paths(self._worktree, update.moves)
+            return {}
+        with FileWriter(self._store, self._worktree) as writer:
+            writer.stage(update.replacements, self._progress)
+            _write_journal(self._store, update.replacements, operation)
+            return writer.put_all(update.replacements)
+
+    def _save_stat_cache(self, plan: CheckoutPlan, written: Mapping[bytes, Found | None]) -> None:
+        cache = plan.cache
+        for (path, _, _, after), committed in plan.steps:
+            if committed is None:
+                cache.remove(path)
+            else:
+                found = written[path] if after == committed else None
+                cache.put(path, committed, None if found is None else found.stat)
+        cache.commit, cache.left_out = plan.commit, plan.left_out
+        cache.changed = True
+        cache.save(self._store.backend)
+
+    @property
+    def is_interrupted(self) -> bool:
+        """Whether a command is changing files, or was killed while it did."""
+        return self._store.backend.size(REPLACED_KEY) is not None
+
+    @contextmanager
+    def recovering(self, last_operation: int) -> Iterator[FileChanges]:
+        """Restore the old files of the journal if nothing was logged since, and then remove it.
+
+        If a file was edited since, the edit is merged with the old file. It stays if that
+        conflicts, if the store has lost the old file, or if something else took the place of a
+        removed one. Yields these files: two versions that are in the store, but maybe nowhere else.
+        """
+        began, rows = _read_journal(self._store)
+        yield self._restore(rows) if began == last_operation else NO_FILES
+        self._store.backend.delete(REPLACED_KEY)
+
+    def _restore(self, rows: Iterable[_Row]) -> FileChanges:
+        edited: dict[bytes, tuple[File | None, File | None]] = {}
+        back: dict[bytes, Replacement] = {}
+        for path, *files in rows:
+            old, new = map(_file, files)
+            found, current = self._current(path)
+            if current == new:
+                back[path] = Replacement(path, found, new, old)
+            elif current != old:
+                edited[path] = old, new
+                if found and old and new and (merged := self._merge(found, base=new, theirs=old)):
+                    back[path] = merged
+                    edited[path] = merged.before, merged.after
+        leaving = {path for path, each in back.items() if each.after is None}
+        for path, found, new, old in [*back.values()]:
+            is_lost = old is not None and not self._store.has(old[1])
+            if is_lost or (found is None and self._worktree.is_blocked(path, leaving)):
+                del back[path]
+                edited[path] = old, new
+        with FileWriter(self._store, self._worktree) as writer:
+            writer.stage(back.values())
+            writer.put_all([*back.values()])
+        return edited
+
+    def _current(self, path: bytes) -> tuple[Found | None, File | None]:
+        found = self._worktree.look(path)
+        return found, None if found is None else (found.mode, oid_of_file(self._worktree, found))
+
+    def _merge(self, found: Found, *, base: File, theirs: File) -> Replacement | None:
+        """Merge an edited file, and save it and the result; return None if there is a conflict."""
+        if not (self._store.has(base[1]) and self._store.has(theirs[1])):
+            return None
+        draft = Draft(self._store)
+        merged = merge_edit(draft, self._worktree, found, base=base, theirs=theirs)
+        if merged is not None:
+            self._save(draft, (merged.before, merged.after))
+        return merged
+
+
+def _changes(replacements: Iterable[Replacement]) -> FileChanges:
+    return {each.path: (each.before, each.after) for each in replacements}
+
+
+def replaced_oids(store: ObjectStore) -> list[Oid]:
+    """Return the old and new files of a command that was killed. `gc` keeps them."""
+    return [
+        Oid(file[1]) for _, *files in _read_journal(store)[1] for file in files if file is not None
+    ]
+
+
+def _write_journal(store: ObjectStore, replacements: Sequence[Replacement], operation: int) -> None:
+    rows = [(path, _plain(old), _plain(new)) for path, _, old, new in replacements if old != new]
+    store.backend.append(REPLACED_KEY, with_checksum(_MAGIC, (operation, rows)), at=0)
+
+
+def _read_journal(store: ObjectStore) -> tuple[int | None, Sequence[_Row]]:
+    return checked(_MAGIC, store.backend.read(REPLACED_KEY)) or (None, ())
+
+
+def _plain(file: File | None) -> _Plain | None:
+    return None if file is None else (file[0].value, bytes(file[1]))
+
+
+def _file(row: _Plain | None) -> File | None:
+    return None if row is None else (Mode(row[0]), Oid(row[1]))
