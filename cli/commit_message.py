@@ -6,13 +6,11 @@ import os
 import sys
 from collections.abc import Collection
 
+from pyvcs import Change, Repository
 from pyvcs.cli.format.colour import Paint
 from pyvcs.cli.format.diff import Form, file_lines
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
-from pyvcs.queries.diff import diff_of_change, with_renames
-from pyvcs.repository import Repository
-from pyvcs.worktree.changes import Change
 from pyvcs.worktree.path_text import path_text
 
 _RULE = "Enter a message. Lines starting with '#' are ignored; an empty message aborts the commit."
@@ -34,8 +32,8 @@ def given_message(session: Session, messages: tuple[str, ...], file: str | None)
 
 def last_message(repository: Repository) -> str:
     """Return the message of the current commit; an empty one if there is no commit."""
-    here = repository._replica.refs.position.commit
-    return "" if here is None else repository._replica.store.commit(here).message
+    here = repository.head().commit
+    return "" if here is None else repository.read_commit(here).message
 
 
 def written_message(
@@ -52,10 +50,10 @@ def written_message(
     if editor is None and not sys.stdin.isatty():
         raise Usage("give a message with -m, or set EDITOR")
     notes = [
-        *(_RULE, "", f"On {repository._replica.refs.position.branch or 'no branch'}:"),
+        *(_RULE, "", f"On {repository.head().branch or 'no branch'}:"),
         *(f"{each.kind.name[0]} {path_text(each.path)}" for each in changes),
     ]
-    if verbose or repository._replica.config.get("commit.verbose") is True:
+    if verbose or repository.config.get("commit.verbose") is True:
         notes += ["", *_difference(repository, changes)]
     comments = "".join(f"# {note}".rstrip() + "\n" for note in notes)
     try:
@@ -70,9 +68,9 @@ def written_message(
 
 def keep_message(repository: Repository, message: str, *, amend: bool) -> str:
     """Save a message whose commit failed. Return a hint that says where it is."""
-    if repository._replica.location is None:
+    if repository.directory is None:
         return ""
-    path = os.path.join(os.fsdecode(repository._replica.location.folder), "message.txt")
+    path = os.path.join(repository.directory, "message.txt")
     with open(path, "w", encoding="utf-8", errors="surrogateescape") as file:
         file.write(message)
     command = "commit --amend" if amend else "commit"
@@ -88,26 +86,26 @@ def without_comments(text: str) -> str:
 def _editor(repository: Repository) -> str | None:
     """Return the editor: PYVCS_EDITOR, the setting core.editor, VISUAL or EDITOR."""
     environ = os.environ
-    chosen = environ.get("PYVCS_EDITOR") or repository._replica.config.get("core.editor")
+    chosen = environ.get("PYVCS_EDITOR") or repository.config.get("core.editor")
     return str(chosen or environ.get("VISUAL") or environ.get("EDITOR") or "") or None
 
 
 def _template(repository: Repository) -> str:
-    found = repository._replica.config.get("commit.template")
+    found = repository.config.get("commit.template")
     if not found:
         return ""
-    top = "" if repository._replica.location is None else repository._replica.location.name
+    top = repository.root or repository.directory or ""
     with open(os.path.join(top, os.path.expanduser(str(found))), encoding="utf-8") as file:
         return file.read().rstrip("\n")
 
 
 def _difference(repository: Repository, changes: Collection[Change]) -> list[str]:
-    files = with_renames(diff_of_change(repository._replica, change) for change in changes)
+    files = repository.diff_changes(changes)
     return file_lines(files, Form(), Paint(is_on=False))
 
 
 def _read(session: Session, file: str) -> str:
     if file == "-":
         return sys.stdin.read()
-    with open(session.beside(file), encoding="utf-8", errors="replace") as opened:
+    with open(session.resolve_path(file), encoding="utf-8", errors="replace") as opened:
         return opened.read()

@@ -16,7 +16,6 @@ from contextlib import contextmanager
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info
 from pyvcs.errors import Refused
-from pyvcs.operations.remotes import address_of
 
 HOOKS = (
     "pre-commit",
@@ -75,9 +74,9 @@ def telling_of_moves(session: Session, name: str) -> Iterator[None]:
     if find_hook(session, name) is None:
         yield
         return
-    before = session.repository._replica.refs.position.commit
+    before = session.repository.head().commit
     yield
-    after = session.repository._replica.refs.position.commit
+    after = session.repository.head().commit
     if before != after:
         tell_hook(session, name, str(before or ""), str(after or ""))
 
@@ -85,7 +84,7 @@ def telling_of_moves(session: Session, name: str) -> Iterator[None]:
 @contextmanager
 def around_sync(session: Session, place: str, *, verify: bool) -> Iterator[str]:
     """Run the hooks before and after a sync. Yields the path or URL of the other side."""
-    address = address_of(session.repository._replica, place)
+    address = session.repository.remotes.address(place)
     if verify:
         ask_hook(session, "pre-sync", place, address)
     with telling_of_moves(session, "post-merge"):
@@ -97,24 +96,24 @@ def find_hook(session: Session, name: str) -> str | None:
     """Return the path of a hook, or None if there is none or it must not run."""
     assert name in HOOKS
     repository = session.repository
-    if repository._replica.location is None or _INSIDE in os.environ:
+    own = repository.directory
+    if own is None or _INSIDE in os.environ:
         return None
-    own = os.fsdecode(repository._replica.location.folder)
-    folder = str(repository._replica.config.get("core.hooks") or os.path.join(own, "hooks"))
-    path = os.path.join(repository._replica.location.name, os.path.expanduser(folder), name)
+    folder = str(repository.config.get("core.hooks") or os.path.join(own, "hooks"))
+    path = os.path.join(repository.root or own, os.path.expanduser(folder), name)
     if not os.path.isfile(path):
         return None
-    why = _why_not(path, own, repository._replica.location.root)
+    why = _why_not(path, own, repository.root)
     if why:
         info(f"warning: the hook {path} was skipped: {why}")
         return None
     return path
 
 
-def _why_not(path: str, own: str, root: bytes | None) -> str:
+def _why_not(path: str, own: str, root: str | None) -> str:
     """Return why a hook must not run, or ""."""
     real = os.path.realpath(path)
-    top = os.path.realpath(os.fsdecode(root)) if root is not None else ""
+    top = os.path.realpath(root) if root is not None else ""
     if top and _is_in(real, top) and not _is_in(real, os.path.realpath(own)):
         return "it is in the working tree, so it could come from a sync"
     if not os.access(path, os.X_OK):
@@ -137,15 +136,15 @@ def _run(session: Session, name: str, arguments: Sequence[str]) -> int:
     path = find_hook(session, name)
     if path is None:
         return 0
-    location = session.repository._replica.location
-    assert location is not None
+    own = session.repository.directory
+    assert own is not None
     session.close()
     sys.stdout.flush()
-    environ = {**os.environ, _INSIDE: name, "PYVCS_DIR": os.fsdecode(location.folder)}
+    environ = {**os.environ, _INSIDE: name, "PYVCS_DIR": own}
     try:
         done = subprocess.run(
             [path, *arguments],
-            cwd=location.name,
+            cwd=session.repository.root or own,
             env=environ,
             stdin=subprocess.DEVNULL,
             stdout=2,

@@ -6,6 +6,7 @@ import sys
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Sequence
 
+from pyvcs import Change, ChangeKind, FileDiff, Found, Repository
 from pyvcs.cli.format.colour import Paint
 from pyvcs.cli.format.json_changes import change_lines
 from pyvcs.cli.format.text import counted, some_paths
@@ -18,10 +19,7 @@ from pyvcs.merge.json.json_patch import patch_json
 from pyvcs.merge.json.merge_json import merge_json
 from pyvcs.merge.sequence.diff import Hunk, diff, patch
 from pyvcs.merge.text.lines import split_lines
-from pyvcs.queries.diff import FileDiff, diff_of_change, json_changes, unified_lines
-from pyvcs.repository import Repository
-from pyvcs.worktree.changes import Change, ChangeKind
-from pyvcs.worktree.files import Found
+from pyvcs.merge.text.unified_diff import unified_lines
 from pyvcs.worktree.path_text import path_text, quoted_path
 
 _NAMES = frozenset(
@@ -107,7 +105,7 @@ def choose_changes(
     chosen: dict[bytes, Found | bytes | None] = {}
     for change in changes:
         questions.rest_of_file = ""
-        file = diff_of_change(repository._replica, change)
+        [file] = repository.diff_changes([change])
         content = _chosen_content(file, questions.ask, whole=change.path in in_conflict)
         if content == file.new():
             chosen[change.path] = change.found
@@ -117,9 +115,9 @@ def choose_changes(
 
 
 def _paths_in_conflict(repository: Repository) -> set[bytes]:
-    store, head = repository._replica.store, repository._replica.refs.position.commit
-    conflicts = () if head is None else store.commit(head).conflicts
-    return {path for oid in conflicts for path in store.conflict(oid).paths}
+    head = repository.head().commit
+    oids = () if head is None else repository.read_commit(head).conflicts
+    return {path for conflict in repository.read_conflicts(oids) for path in conflict.paths}
 
 
 class _Questions:
@@ -152,7 +150,7 @@ def _chosen_content(file: FileDiff, ask: Callable[[str], bool], *, whole: bool) 
     whole = whole or file.word != "modified" or file.too_large
     if whole or is_binary(old) or is_binary(new):
         return new if ask(f"{file.word}: {name}") else None
-    values = json_changes(file) if is_json(file.path) else None
+    values = file.json_changes() if is_json(file.path) else None
     if values:
         return _chosen_values(file, values, ask)
     before, after = split_lines(old), split_lines(new)

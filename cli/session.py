@@ -5,17 +5,18 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Iterable
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
+import pyvcs
 from pyvcs.cli.hints import with_options
 from pyvcs.cli.terminal.output import info, write_notes
 from pyvcs.errors import NotARepository, PyvcsError, Usage
 from pyvcs.worktree.path_text import show_paths_from
 
 if TYPE_CHECKING:
+    from pyvcs import Progress, Repository
     from pyvcs.cli.terminal.progress import ProgressBar
-    from pyvcs.objects.progress import Progress
-    from pyvcs.repository import Repository
 
 
 class Session:
@@ -30,32 +31,21 @@ class Session:
     @property
     def repository(self) -> Repository:
         """The repository that contains the folder. Raises NotARepository if there is none."""
-        if self._repository is None:
-            from pyvcs.repository import Repository
+        return self._repository or self.open(self.folder)
 
-            repository = Repository.open(self.folder)
-            if repository._replica.location is not None:
-                show_paths_from(self.folder, repository._replica.location.root)
-            return self.use(repository)
-        return self._repository
-
-    def use(self, repository: Repository) -> Repository:
-        """Work with this repository, and return it."""
-        self._repository = self.with_progress(repository)
+    def open(self, folder: str, *, search: bool = True) -> Repository:
+        """Open a repository, and work with it from now on. Raises NotARepository."""
+        self._repository = pyvcs.Repository.open(folder, search=search, progress=self.progress)
+        if folder == self.folder and self._repository.root is not None:
+            show_paths_from(folder, os.fsencode(self._repository.root))
         self.sync_with_git()
-        return repository
+        return self._repository
 
     def sync_with_git(self) -> None:
         """Exchange changes with git if both share the working tree. If that fails, only warn."""
-        if self._repository is None or self._repository._replica.git is None:
-            return
-        from pyvcs.git.agreed_refs import are_in_sync
-
         try:
-            if not are_in_sync(self._repository._replica):
-                from pyvcs.git.colocated import sync_with_git
-
-                write_notes(sync_with_git(self._repository._replica))
+            if self._repository is not None:
+                write_notes(self._repository.sync_with_git())
         except (PyvcsError, OSError) as error:
             if str(error) == self._warned_of:
                 return
@@ -67,12 +57,10 @@ class Session:
     def catch_up(self, place: str) -> None:
         """Import git's changes into another repository on this disk, before it is read."""
         if os.path.isdir(place):
-            from pyvcs.repository import Repository
-
-            try:
-                Session(place).use(Repository.open(place)).close()
-            except NotARepository:
-                return
+            with suppress(NotARepository):
+                other = Session(place)
+                other.open(place)
+                other.close()
 
     @property
     def progress(self) -> Progress:
@@ -92,11 +80,6 @@ class Session:
         """The token for a server, from the environment."""
         return os.environ.get("PYVCS_TOKEN") or None
 
-    def with_progress(self, repository: Repository) -> Repository:
-        """Return the repository. It shows its progress if stderr is a terminal."""
-        repository._replica.progress = self.progress
-        return repository
-
     def close(self) -> None:
         """Clear the progress bar, and forget the folder: a program may run many commands."""
         show_paths_from(self.folder, None)
@@ -106,19 +89,16 @@ class Session:
     def setting(self, key: str) -> str | int | float | bool | None:
         """Return a setting of the repository, or your own outside a repository."""
         try:
-            return self.repository._replica.config.get(key)
+            return self.repository.config.get(key)
         except NotARepository:
-            from pyvcs.state.config import Config
+            return pyvcs.user_config().get(key)
 
-            return Config.load(None, os.environ).get(key)
-
-    def beside(self, path: str) -> str:
+    def resolve_path(self, path: str) -> str:
         """Return a typed path, relative to the folder that the command runs in.
 
         With `-C s3://…`, this is the current one. Raises Usage if the path is empty, or a URL:
         that would become a folder `https:`.
         """
-        from pyvcs.state.location import is_bucket
 
         _check_typed(path)
         if "://" in path:
@@ -126,27 +106,26 @@ class Session:
                 f"{path.partition('://')[0]}://... is an address, not a path on this machine",
                 hint="`pyvcs sync URL` and `pyvcs git push URL` send commits to an address",
             )
-        is_here = self.folder == os.curdir or is_bucket(self.folder)
+        is_here = self.folder == os.curdir or pyvcs.is_bucket(self.folder)
         if path == os.curdir:
             return self.folder
         return path if is_here else os.path.join(self.folder, path)
 
     def output(self, path: str) -> str:
-        """Return a typed path to write to, as `beside` does; `-` is stdout."""
-        return "/dev/stdout" if path == "-" else self.beside(path)
+        """Return a typed path to write to, as `resolve_path` does; `-` is stdout."""
+        return "/dev/stdout" if path == "-" else self.resolve_path(path)
 
     def remote(self, remote: str) -> str:
         """Return a remote as typed; a path is relative to the folder that the command runs in."""
-        from pyvcs.operations.remotes import is_url, remote_called
 
-        is_path = not is_url(remote) and remote_called(self.repository._replica, remote) is None
-        return self.beside(remote) if is_path else remote
+        is_path = not pyvcs.is_url(remote) and self.repository.remotes.get(remote) is None
+        return self.resolve_path(remote) if is_path else remote
 
     def git_source(self, source: str) -> str:
         """Return the location of a git repository: a folder, or a URL as typed."""
         if "://" in source:
             return source
-        beside = os.path.abspath(self.beside(source))
+        beside = os.path.abspath(self.resolve_path(source))
         return beside if os.path.isdir(beside) else source
 
     def path(self, path: str) -> bytes:
@@ -156,8 +135,8 @@ class Session:
         path is outside, and Usage if it is empty.
         """
         _check_typed(path)
-        start = os.path.abspath(self.folder) if self.repository._replica.has_worktree else ""
-        return self.repository._replica.path(path, start=start)
+        start = os.path.abspath(self.folder) if self.repository.root else ""
+        return self.repository.relative_path(path, start=start)
 
     def paths(self, paths: Iterable[str]) -> list[bytes]:
         """Return several paths, as `path` does."""

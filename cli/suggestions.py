@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator, Sequence
-from typing import NamedTuple
+from dataclasses import replace
 
+import pyvcs
+from pyvcs import Acceptance, Oid
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import Shape
 from pyvcs.cli.format.suggestion import (
@@ -13,35 +15,14 @@ from pyvcs.cli.format.suggestion import (
     check_hints,
     check_lines,
     place_text,
-    reason_text,
+    printable,
     suggestion_shape,
 )
 from pyvcs.cli.format.text import refresh_hints
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
-from pyvcs.conflicts.check_merge import check_merge
-from pyvcs.conflicts.open_conflict import open_conflicts
-from pyvcs.conflicts.suggested import suggestions_for
-from pyvcs.errors import NotARepository, NotFound, Usage
-from pyvcs.git.resolve_in_git import ResolvedInGit, resolve_in_git, unmerged_files
-from pyvcs.git.run_git import worktree_of
-from pyvcs.merge.result import Suggestion
-from pyvcs.objects.oid import Oid
-from pyvcs.operations.accept import accept
-from pyvcs.operations.resolve import conflicts_at
+from pyvcs.errors import NotARepository, Usage
 from pyvcs.worktree.path_text import show_paths_from
-
-_NONE = "there is no suggestion for it"
-_UNFIT = "its suggestion doesn't fit the file as it is now"
-
-
-class Outcome(NamedTuple):
-    """A place in conflict: its accepted suggestion, or why it is still open, or neither."""
-
-    path: bytes
-    pointer: str | None
-    accepted: Suggestion | None = None
-    why_open: str = ""
 
 
 def accept_suggested(
@@ -53,10 +34,13 @@ def accept_suggested(
     """
     top = _top_of_git(session)
     outcomes = (
-        _in_pyvcs(session, paths, pointer) if top is None else _in_git(session, top, paths, pointer)
+        session.repository.accept_suggestions(*session.paths(paths), pointer=pointer)
+        if top is None
+        else _in_git(session, top, paths, pointer)
     )
     seen = []
-    for outcome in outcomes:
+    for each in outcomes:
+        outcome = replace(each, why_open=printable(each.why_open))
         seen.append(outcome)
         if not as_json:
             write(_line(outcome))
@@ -76,61 +60,24 @@ def accept_suggested(
 def _top_of_git(session: Session) -> str | None:
     """Return the working tree of git, if the conflicts to resolve are git's."""
     try:
-        if session.repository._replica.git is None or not unmerged_files(session.folder):
+        if not (session.repository.is_colocated and pyvcs.git_conflicts(session.folder)):
             return None
     except NotARepository:
-        if worktree_of(session.folder) is None:
+        if pyvcs.git_worktree(session.folder) is None:
             raise
-    return worktree_of(session.folder)
-
-
-def _in_pyvcs(session: Session, paths: Sequence[str], pointer: str | None) -> Iterator[Outcome]:
-    repository = session.repository
-    found = (
-        conflicts_at(repository._replica, path, pointer) for path in session.paths(paths) or [b""]
-    )
-    items = list({item.oid: item for each in found for item in each}.values())
-    with repository._replica.ref_store.one_command():
-        accepted = accept(repository._replica, items)
-    for item, suggestion in accepted:
-        yield Outcome(item.conflict.path, item.conflict.pointer, suggestion)
-    asked = {item.oid for item in items}
-    left = [item for item in open_conflicts(repository._replica) if item.oid in asked]
-    unfit = suggestions_for(repository._replica.store, left, repository._replica.worktree.read)
-    for (path, at), item in {(it.conflict.path, it.conflict.pointer): it for it in left}.items():
-        yield Outcome(path, at, why_open=_UNFIT if item.oid in unfit else _NONE)
+    return pyvcs.git_worktree(session.folder)
 
 
 def _in_git(
     session: Session, top: str, paths: Sequence[str], pointer: str | None
-) -> Iterator[Outcome]:
+) -> Iterator[Acceptance]:
     if pointer is not None:
         raise Usage("--pointer doesn't work in a merge of git", hint="name only the file")
-    for asked in [[path] for path in paths] or [[]]:
-        if not unmerged_files(session.folder, asked):
-            raise NotFound(
-                f"git has no conflict in {asked[0] if asked else top}",
-                hint="`git status` lists them",
-            )
     show_paths_from(session.folder, os.fsencode(top))
-    for done in resolve_in_git(top, unmerged_files(session.folder, paths)):
-        yield from _outcomes(done)
+    return pyvcs.accept_suggestions_in_git(session.folder, paths)
 
 
-def _outcomes(done: ResolvedInGit) -> Iterator[Outcome]:
-    if done.merge is None:
-        yield Outcome(done.path, None, why_open=done.obstacle)
-        return
-    for each in done.merge.accepted:
-        yield Outcome(done.path, each.pointer, each.suggestion)
-    for each in done.merge.merged.conflicts:
-        why = reason_text(each) or (_UNFIT if each.suggestion else _NONE)
-        yield Outcome(done.path, each.pointer, why_open=why)
-    if done.merge.is_clean and not done.merge.accepted:
-        yield Outcome(done.path, None)
-
-
-def _line(outcome: Outcome) -> str:
+def _line(outcome: Acceptance) -> str:
     if outcome.accepted:
         return accepted_line(outcome.path, outcome.pointer, outcome.accepted)
     place = place_text(outcome.path, outcome.pointer)
@@ -139,7 +86,7 @@ def _line(outcome: Outcome) -> str:
     return f"{place}: merged by its content, without a conflict"
 
 
-def _shape(outcome: Outcome) -> Shape:
+def _shape(outcome: Acceptance) -> Shape:
     return {
         "path": outcome.path.decode("utf-8", "surrogateescape"),
         "pointer": outcome.pointer,
@@ -161,10 +108,10 @@ def warn_of_checks(
     `branch` is named if it is not the current one. The other arguments are those of `check_merge`.
     """
     repository = session.repository
-    if len(repository._replica.store.commit(merge).parents) < 2:
+    if len(repository.read_commit(merge).parents) < 2:
         return []  # the usual case, which needs none of the imports
-    where = "" if branch in (None, repository._replica.refs.position.branch) else f" (on {branch})"
-    found = check_merge(repository._replica, merge, result=result, schemas=schemas)
+    where = "" if branch in (None, repository.head().branch) else f" (on {branch})"
+    found = repository.check_merge(merge, result=result, schemas=schemas)
     for path, failed in found.items():
         for line in check_lines(path, failed):
             info(f"warning: failed check{where}: {line}")

@@ -1,7 +1,4 @@
-"""Diff and three-way merge of sequences, text, JSON and trees.
-
-Modules are imported on first use, so that commands start fast.
-"""
+"""Diff and three-way merge of sequences, text and documents, without a repository."""
 
 from __future__ import annotations
 
@@ -14,12 +11,20 @@ if TYPE_CHECKING:
     from pyvcs.merge.json.json_diff import diff_json
     from pyvcs.merge.json.json_patch import Operation, patch_json
     from pyvcs.merge.json.merge_json import MergedJson
-    from pyvcs.merge.json.value import ABSENT, Number, dump_json, parse_json
+    from pyvcs.merge.json.value import (
+        ABSENT,
+        Json,
+        JsonDocument,
+        JsonStyle,
+        Number,
+        dump_json,
+        parse_json,
+    )
     from pyvcs.merge.json.value_merge import JsonConflict, SettledByRule
-    from pyvcs.merge.json.value_rules import FileRules
+    from pyvcs.merge.json.value_rules import FileRules, PointerPattern, ValueRule
     from pyvcs.merge.merged_file import FileConflict, MergedFile
     from pyvcs.merge.result import Chunk, ChunkKind, ConflictKind, Merged, Suggestion
-    from pyvcs.merge.rules.rules import Rules
+    from pyvcs.merge.rules.rules import PathRule, Rules
     from pyvcs.merge.rules.rules_file import read_rules
     from pyvcs.merge.sequence.diff import Hunk, diff, patch
     from pyvcs.merge.sequence.diff3 import diff3
@@ -38,7 +43,10 @@ __all__ = [
     "FileRules",
     "Hunk",
     "InvalidRules",
+    "Json",
     "JsonConflict",
+    "JsonDocument",
+    "JsonStyle",
     "Labels",
     "LineConflict",
     "Merged",
@@ -50,10 +58,13 @@ __all__ = [
     "Number",
     "Operation",
     "PatchError",
+    "PathRule",
     "PlainText",
+    "PointerPattern",
     "Rules",
     "SettledByRule",
     "Suggestion",
+    "ValueRule",
     "diff",
     "diff3",
     "diff_json",
@@ -71,56 +82,48 @@ __all__ = [
 ]
 
 _HOMES = {
-    "ABSENT": "merge.json.value",
-    "Chunk": "merge.result",
-    "ChunkKind": "merge.result",
-    "ConflictKind": "merge.result",
-    "ConflictText": "merge.text.conflict_markers",
-    "FileConflict": "merge.merged_file",
-    "FileRules": "merge.json.value_rules",
-    "Hunk": "merge.sequence.diff",
-    "InvalidRules": "errors",
-    "JsonConflict": "merge.json.value_merge",
-    "Labels": "merge.text.conflict_markers",
-    "LineConflict": "merge.text.merge_text",
-    "Merged": "merge.result",
-    "MergedFile": "merge.merged_file",
-    "MergedJson": "merge.json.merge_json",
-    "MergedJsonText": "merge.documents.merge_document",
-    "MergedText": "merge.text.merge_text",
-    "NotJson": "errors",
-    "Number": "merge.json.value",
-    "Operation": "merge.json.json_patch",
-    "PatchError": "errors",
-    "PlainText": "merge.text.conflict_markers",
-    "Rules": "merge.rules.rules",
-    "SettledByRule": "merge.json.value_merge",
-    "Suggestion": "merge.result",
-    "diff": "merge.sequence.diff",
-    "diff3": "merge.sequence.diff3",
-    "diff_json": "merge.json.json_diff",
-    "diff_text": "merge.text.indent_heuristic",
-    "dump_json": "merge.json.value",
-    "merge_file": "merge.suggestions.library",
-    "merge_json": "merge.suggestions.library",
-    "merge_json_text": "merge.suggestions.library",
-    "merge_text": "merge.suggestions.library",
-    "parse_conflicts": "merge.text.conflict_markers",
-    "parse_json": "merge.json.value",
-    "patch": "merge.sequence.diff",
-    "patch_json": "merge.json.json_patch",
-    "read_rules": "merge.rules.rules_file",
+    "pyvcs.errors": ["InvalidRules", "NotJson", "PatchError"],
+    "pyvcs.merge.documents.merge_document": ["MergedJsonText"],
+    "pyvcs.merge.json.json_diff": ["diff_json"],
+    "pyvcs.merge.json.json_patch": ["Operation", "patch_json"],
+    "pyvcs.merge.json.merge_json": ["MergedJson"],
+    "pyvcs.merge.json.value": [
+        "ABSENT",
+        "Json",
+        "JsonDocument",
+        "JsonStyle",
+        "Number",
+        "dump_json",
+        "parse_json",
+    ],
+    "pyvcs.merge.json.value_merge": ["JsonConflict", "SettledByRule"],
+    "pyvcs.merge.json.value_rules": ["FileRules", "PointerPattern", "ValueRule"],
+    "pyvcs.merge.merged_file": ["FileConflict", "MergedFile"],
+    "pyvcs.merge.result": ["Chunk", "ChunkKind", "ConflictKind", "Merged", "Suggestion"],
+    "pyvcs.merge.rules.rules": ["PathRule", "Rules"],
+    "pyvcs.merge.rules.rules_file": ["read_rules"],
+    "pyvcs.merge.sequence.diff": ["Hunk", "diff", "patch"],
+    "pyvcs.merge.sequence.diff3": ["diff3"],
+    "pyvcs.merge.suggestions.library": [
+        "merge_file",
+        "merge_json",
+        "merge_json_text",
+        "merge_text",
+    ],
+    "pyvcs.merge.text.conflict_markers": ["ConflictText", "Labels", "PlainText", "parse_conflicts"],
+    "pyvcs.merge.text.indent_heuristic": ["diff_text"],
+    "pyvcs.merge.text.merge_text": ["LineConflict", "MergedText"],
 }
 
+if not TYPE_CHECKING:  # or type checkers would accept any name
 
-def __getattr__(name: str) -> object:
-    """Import a public name on first use."""
-    home = _HOMES.get(name)
-    if home is None:
+    def __getattr__(name: str) -> object:
+        """Import a public name on first use, so that a command loads only what it needs."""
+        for home, names in _HOMES.items():
+            if name in names:
+                globals()[name] = getattr(import_module(home), name)
+                return globals()[name]
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-    value = getattr(import_module(f"pyvcs.{home}"), name)
-    globals()[name] = value  # so that Python doesn't ask again
-    return value
 
 
 def __dir__() -> list[str]:

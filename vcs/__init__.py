@@ -3,7 +3,8 @@
 >>> import pyvcs
 >>> repository = pyvcs.Repository.in_memory()
 
-`help(pyvcs.Repository)` describes all methods. `pyvcs.merge` merges without a repository.
+`help(pyvcs.Repository)` describes all methods. `pyvcs.merge` merges without a repository, and
+`pyvcs.errors` has all errors. All other modules are private.
 """
 
 from __future__ import annotations
@@ -12,30 +13,261 @@ from importlib import import_module
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
+    from pyvcs.conflicts.conflict_values import ConflictValues
+    from pyvcs.conflicts.open_conflict import Answer, OpenConflict
     from pyvcs.errors import PyvcsError
+    from pyvcs.git.exchange import Git, import_from_git
+    from pyvcs.git.export_history import Exported
+    from pyvcs.git.import_history import Imported
+    from pyvcs.git.install_merge_driver import (
+        Installed,
+        install_merge_driver,
+        uninstall_merge_driver,
+    )
+    from pyvcs.git.replay import Replayed, Replays, Timing, Verdict, replay_merges
+    from pyvcs.git.resolve_in_git import accept_suggestions_in_git, git_conflicts
+    from pyvcs.git.run_git import git_worktree
+    from pyvcs.history.commit_history import LogEntry
     from pyvcs.history.relation import Relation
-    from pyvcs.objects.commit import Identity
+    from pyvcs.live.document import Document
+    from pyvcs.live.document_version import DocumentConflict
+    from pyvcs.live.value_history import ValueChange
+    from pyvcs.objects.arguments import FilePath
+    from pyvcs.objects.clock import Clock, ReplicaId
+    from pyvcs.objects.commit import Commit, Identity, Tag, Timestamp
+    from pyvcs.objects.conflict import Conflict, ConflictSide
+    from pyvcs.objects.kind import Kind, Mode
     from pyvcs.objects.oid import Oid
-    from pyvcs.repository import Repository
+    from pyvcs.objects.progress import Progress
+    from pyvcs.objects.tree import TreeEntry
+    from pyvcs.operations.accept import Acceptance
+    from pyvcs.operations.bisect import Bisect, Bisection, BisectStatus
+    from pyvcs.operations.cherry_pick import Picked, Picking
+    from pyvcs.operations.commit import Contents
+    from pyvcs.operations.files import Restored
+    from pyvcs.operations.follow import WorktreeUpdate
+    from pyvcs.operations.fsck import CheckReport, Problem
+    from pyvcs.operations.gc import Collected
+    from pyvcs.operations.merge import MergeKind, MergeOutcome
+    from pyvcs.operations.remote_tracking import AheadBehind
+    from pyvcs.operations.remotes import DEFAULT_REMOTE, Remote, is_url
+    from pyvcs.operations.status import Status, Unavailable
+    from pyvcs.operations.tag import TagEntry
+    from pyvcs.operations.undo import Undone
+    from pyvcs.queries.blame import Blamed
+    from pyvcs.queries.branches import Branch, Head
+    from pyvcs.queries.diff import FileDiff, LineCounts
+    from pyvcs.queries.grep import FoundLine
+    from pyvcs.queries.log import LogFilter
+    from pyvcs.queries.revision import Range, Revision
+    from pyvcs.refs.branch_update import BranchUpdate
+    from pyvcs.refs.operation_log import Operation
+    from pyvcs.refs.ref import Position, Ref, Refs
+    from pyvcs.repository import Remotes, Repository
+    from pyvcs.server.limits import Limits
+    from pyvcs.server.serve import HttpServer
+    from pyvcs.server.tokens import Token, Tokens
+    from pyvcs.state.config import KNOWN_KEYS, Config, Setting, user_config
+    from pyvcs.state.location import is_bucket
+    from pyvcs.sync.bundle import Bundled, Verified, read_bundle
+    from pyvcs.sync.gossip import Meeting
+    from pyvcs.sync.open_replica import serve_stdio
+    from pyvcs.sync.peer_group import PeerGroup, PeerStatus
+    from pyvcs.sync.peers import PeerRecord
+    from pyvcs.sync.protocol.permissions import Rights
+    from pyvcs.sync.report import FetchResult, SyncReport
+    from pyvcs.sync.transports.bundle import BundleHeader
+    from pyvcs.sync.transports.folder import init_folder
+    from pyvcs.worktree.changes import Change, ChangeKind
+    from pyvcs.worktree.files import FileStat, Found
 
-__all__ = ["Identity", "Oid", "PyvcsError", "Relation", "Repository", "__version__"]
+__all__ = [
+    "DEFAULT_REMOTE",
+    "KNOWN_KEYS",
+    "Acceptance",
+    "AheadBehind",
+    "Answer",
+    "Bisect",
+    "BisectStatus",
+    "Bisection",
+    "Blamed",
+    "Branch",
+    "BranchUpdate",
+    "BundleHeader",
+    "Bundled",
+    "Change",
+    "ChangeKind",
+    "CheckReport",
+    "Clock",
+    "Collected",
+    "Commit",
+    "Config",
+    "Conflict",
+    "ConflictSide",
+    "ConflictValues",
+    "Contents",
+    "Document",
+    "DocumentConflict",
+    "Exported",
+    "FetchResult",
+    "FileDiff",
+    "FilePath",
+    "FileStat",
+    "Found",
+    "FoundLine",
+    "Git",
+    "Head",
+    "HttpServer",
+    "Identity",
+    "Imported",
+    "Installed",
+    "Kind",
+    "Limits",
+    "LineCounts",
+    "LogEntry",
+    "LogFilter",
+    "Meeting",
+    "MergeKind",
+    "MergeOutcome",
+    "Mode",
+    "Oid",
+    "OpenConflict",
+    "Operation",
+    "PeerGroup",
+    "PeerRecord",
+    "PeerStatus",
+    "Picked",
+    "Picking",
+    "Position",
+    "Problem",
+    "Progress",
+    "PyvcsError",
+    "Range",
+    "Ref",
+    "Refs",
+    "Relation",
+    "Remote",
+    "Remotes",
+    "Replayed",
+    "Replays",
+    "ReplicaId",
+    "Repository",
+    "Restored",
+    "Revision",
+    "Rights",
+    "Setting",
+    "Status",
+    "SyncReport",
+    "Tag",
+    "TagEntry",
+    "Timestamp",
+    "Timing",
+    "Token",
+    "Tokens",
+    "TreeEntry",
+    "Unavailable",
+    "Undone",
+    "ValueChange",
+    "Verdict",
+    "Verified",
+    "WorktreeUpdate",
+    "__version__",
+    "accept_suggestions_in_git",
+    "git_conflicts",
+    "git_worktree",
+    "import_from_git",
+    "init_folder",
+    "install_merge_driver",
+    "is_bucket",
+    "is_url",
+    "read_bundle",
+    "replay_merges",
+    "serve_stdio",
+    "uninstall_merge_driver",
+    "user_config",
+]
 
 __version__ = "0.1.0"
 
 _HOMES = {
-    "Identity": "pyvcs.objects.commit",
-    "Oid": "pyvcs.objects.oid",
-    "PyvcsError": "pyvcs.errors",
-    "Relation": "pyvcs.history.relation",
-    "Repository": "pyvcs.repository",
+    "pyvcs.conflicts.conflict_values": ["ConflictValues"],
+    "pyvcs.conflicts.open_conflict": ["Answer", "OpenConflict"],
+    "pyvcs.errors": ["PyvcsError"],
+    "pyvcs.git.exchange": ["Git", "import_from_git"],
+    "pyvcs.git.export_history": ["Exported"],
+    "pyvcs.git.import_history": ["Imported"],
+    "pyvcs.git.install_merge_driver": [
+        "Installed",
+        "install_merge_driver",
+        "uninstall_merge_driver",
+    ],
+    "pyvcs.git.replay": ["Replayed", "Replays", "Timing", "Verdict", "replay_merges"],
+    "pyvcs.git.resolve_in_git": ["accept_suggestions_in_git", "git_conflicts"],
+    "pyvcs.git.run_git": ["git_worktree"],
+    "pyvcs.history.commit_history": ["LogEntry"],
+    "pyvcs.history.relation": ["Relation"],
+    "pyvcs.live.document": ["Document"],
+    "pyvcs.live.document_version": ["DocumentConflict"],
+    "pyvcs.live.value_history": ["ValueChange"],
+    "pyvcs.objects.arguments": ["FilePath"],
+    "pyvcs.objects.clock": ["Clock", "ReplicaId"],
+    "pyvcs.objects.commit": ["Commit", "Identity", "Tag", "Timestamp"],
+    "pyvcs.objects.conflict": ["Conflict", "ConflictSide"],
+    "pyvcs.objects.kind": ["Kind", "Mode"],
+    "pyvcs.objects.oid": ["Oid"],
+    "pyvcs.objects.progress": ["Progress"],
+    "pyvcs.objects.tree": ["TreeEntry"],
+    "pyvcs.operations.accept": ["Acceptance"],
+    "pyvcs.operations.bisect": ["Bisect", "BisectStatus", "Bisection"],
+    "pyvcs.operations.cherry_pick": ["Picked", "Picking"],
+    "pyvcs.operations.commit": ["Contents"],
+    "pyvcs.operations.files": ["Restored"],
+    "pyvcs.operations.follow": ["WorktreeUpdate"],
+    "pyvcs.operations.fsck": ["CheckReport", "Problem"],
+    "pyvcs.operations.gc": ["Collected"],
+    "pyvcs.operations.merge": ["MergeKind", "MergeOutcome"],
+    "pyvcs.operations.remote_tracking": ["AheadBehind"],
+    "pyvcs.operations.remotes": ["DEFAULT_REMOTE", "Remote", "is_url"],
+    "pyvcs.operations.status": ["Status", "Unavailable"],
+    "pyvcs.operations.tag": ["TagEntry"],
+    "pyvcs.operations.undo": ["Undone"],
+    "pyvcs.queries.blame": ["Blamed"],
+    "pyvcs.queries.branches": ["Branch", "Head"],
+    "pyvcs.queries.diff": ["FileDiff", "LineCounts"],
+    "pyvcs.queries.grep": ["FoundLine"],
+    "pyvcs.queries.log": ["LogFilter"],
+    "pyvcs.queries.revision": ["Range", "Revision"],
+    "pyvcs.refs.branch_update": ["BranchUpdate"],
+    "pyvcs.refs.operation_log": ["Operation"],
+    "pyvcs.refs.ref": ["Position", "Ref", "Refs"],
+    "pyvcs.repository": ["Remotes", "Repository"],
+    "pyvcs.server.limits": ["Limits"],
+    "pyvcs.server.serve": ["HttpServer"],
+    "pyvcs.server.tokens": ["Token", "Tokens"],
+    "pyvcs.state.config": ["Config", "KNOWN_KEYS", "Setting", "user_config"],
+    "pyvcs.state.location": ["is_bucket"],
+    "pyvcs.sync.bundle": ["Bundled", "Verified", "read_bundle"],
+    "pyvcs.sync.gossip": ["Meeting"],
+    "pyvcs.sync.open_replica": ["serve_stdio"],
+    "pyvcs.sync.peer_group": ["PeerGroup", "PeerStatus"],
+    "pyvcs.sync.peers": ["PeerRecord"],
+    "pyvcs.sync.protocol.permissions": ["Rights"],
+    "pyvcs.sync.report": ["FetchResult", "SyncReport"],
+    "pyvcs.sync.transports.bundle": ["BundleHeader"],
+    "pyvcs.sync.transports.folder": ["init_folder"],
+    "pyvcs.worktree.changes": ["Change", "ChangeKind"],
+    "pyvcs.worktree.files": ["FileStat", "Found"],
 }
 
+if not TYPE_CHECKING:  # or type checkers would accept any name
 
-def __getattr__(name: str) -> object:
-    """Import a public name on first use, because `pyvcs --help` needs none of them."""
-    if name not in _HOMES:
-        raise AttributeError(f"module 'pyvcs' has no attribute {name!r}")
-    return getattr(import_module(_HOMES[name]), name)
+    def __getattr__(name: str) -> object:
+        """Import a public name on first use, so that a command loads only what it needs."""
+        for home, names in _HOMES.items():
+            if name in names:
+                globals()[name] = getattr(import_module(home), name)
+                return globals()[name]
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
 
 
 def __dir__() -> list[str]:

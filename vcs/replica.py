@@ -15,7 +15,7 @@ from typing import Any, NoReturn, Self
 
 from pyvcs.errors import NotARepository, Refused
 from pyvcs.history.commit_history import CommitHistory
-from pyvcs.objects.arguments import FilePath
+from pyvcs.objects.arguments import FilePath, check_several
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.backends.memory import MemoryBackend
@@ -29,7 +29,7 @@ from pyvcs.objects.store.pack_list import MANY_PACKS
 from pyvcs.objects.store.repack import merge_packs, packs_to_merge
 from pyvcs.refs.ref import Position, Refs, check_ref_name
 from pyvcs.refs.ref_store import RefStore
-from pyvcs.state.config import Config, identity
+from pyvcs.state.config import Config, identity, load_config
 from pyvcs.state.git_folder import GitFolder
 from pyvcs.state.location import (
     FORMAT,
@@ -186,7 +186,7 @@ class Replica:
     def config(self) -> Config:
         """The settings of this repository, and the user's own as defaults."""
         folder = None if self.location is None else os.fsdecode(self.location.folder)
-        return Config.load(folder, self.environ)
+        return load_config(folder, self.environ)
 
     @cached_property
     def id(self) -> ReplicaId:
@@ -224,6 +224,10 @@ class Replica:
         """Return a path as commits have it, see `path_in_repository`."""
         root = None if self.location is None else self.location.root
         return path_in_repository(root, path, name=name, start=start)
+
+    def paths(self, paths: Iterable[FilePath]) -> list[bytes]:
+        """Return several paths as commits have them. Raises TypeError for a single one."""
+        return [self.path(path, "each of paths") for path in check_several("paths", paths)]
 
     @cached_property
     def git(self) -> GitFolder | None:

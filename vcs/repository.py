@@ -1,46 +1,116 @@
-"""The class `Repository`: the API for programs.
+"""The class `Repository`: the one door for programs and for the command line.
 
-Each method calls a function of its own, mostly from `operations/`, which is imported on first use.
+Most methods are operations, which have their signature and docstring. Those written here create a
+repository, or need a subsystem (sync, git, live, server) that loads on first use. Their types are
+named `pyvcs.Name`, so that these load on first use, too.
 """
 
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Iterable, Iterator, Mapping
-from typing import TYPE_CHECKING, Any, Self
+from collections.abc import Callable, Iterable, Sequence
+from typing import Self
 
-from pyvcs.errors import NothingToCommit, RevisionUnknown, Usage
-from pyvcs.objects.arguments import check_several, check_type, path_bytes
+import pyvcs
+from pyvcs.conflicts.check_merge import check_merge, merged_lock_files
+from pyvcs.conflicts.conflict_values import (
+    conflict_values,
+    conflicts_in_worktree,
+    read_conflicts,
+    shows_markers,
+    side_origin,
+    side_value,
+    suggestions,
+)
+from pyvcs.errors import Usage
+from pyvcs.method import method, with_methods
+from pyvcs.objects.arguments import FilePath, check_several, check_type, path_bytes
+from pyvcs.objects.commit import Identity, Timestamp
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.progress import Progress, quiet
+from pyvcs.operations.accept import accept_suggestions
+from pyvcs.operations.bisect import Bisect
+from pyvcs.operations.branch import (
+    count_unreachable,
+    create_branch,
+    delete_branch,
+    rename_branch,
+    switch,
+)
+from pyvcs.operations.cherry_pick import cherry_pick, revert
+from pyvcs.operations.commit import changes_to_commit, commit
+from pyvcs.operations.files import move, remove, restore
+from pyvcs.operations.follow import edits_in_the_way, heads_since
+from pyvcs.operations.fsck import check
+from pyvcs.operations.gc import collect
+from pyvcs.operations.merge import merge
+from pyvcs.operations.remotes import (
+    Remote,
+    add_remote,
+    address_of,
+    remote_called,
+    remote_warnings,
+    remotes,
+    remove_remote,
+)
+from pyvcs.operations.resolve import resolve as resolve_conflicts
+from pyvcs.operations.resolve import resolve_with_tool
+from pyvcs.operations.status import check_rules, count_waiting, status
+from pyvcs.operations.tag import create_tag, delete_tag, describe, read_tag, tags, tags_at
+from pyvcs.operations.undo import operation_log, redo, restore_operation, undo
+from pyvcs.queries.archive import archive
+from pyvcs.queries.blame import blame_lines, blame_values
+from pyvcs.queries.branches import branches, branches_at, head, heads, list_branches, tip
+from pyvcs.queries.commit_files import (
+    cat,
+    find_entry,
+    has_object,
+    left_out,
+    list_files,
+    ls_tree,
+    read_commit,
+    read_file,
+)
+from pyvcs.queries.diff import diff, diff_changes, show
+from pyvcs.queries.grep import search
+from pyvcs.queries.log import log
+from pyvcs.queries.revision import (
+    Revision,
+    is_ancestor,
+    merge_bases,
+    previous_branch,
+    relation,
+    resolve_commit,
+    resolve_range,
+)
 from pyvcs.replica import DEFAULT_BRANCH, Replica, wall_clock_ms
+from pyvcs.state.config import Config
 from pyvcs.state.location import is_bucket
 
-if TYPE_CHECKING:
-    from pyvcs.conflicts.conflict_values import ConflictValues
-    from pyvcs.history.commit_history import LogEntry
-    from pyvcs.history.relation import Relation
-    from pyvcs.live.document import Document
-    from pyvcs.merge.json.value import Json
-    from pyvcs.objects.arguments import FilePath
-    from pyvcs.objects.commit import Identity
-    from pyvcs.operations.merge import MergeOutcome
-    from pyvcs.operations.status import Status
-    from pyvcs.operations.tag import TagEntry
-    from pyvcs.operations.undo import Undone
-    from pyvcs.queries.blame import Blamed
-    from pyvcs.refs.ref import Refs
-    from pyvcs.sync.bundle import Bundled
-    from pyvcs.sync.report import SyncReport
 
-
+@with_methods
 class Repository:
-    """A repository. Open one with `init`, `open`, `clone` or `in_memory`.
+    r"""A repository. Open one with `init`, `open`, `clone` or `in_memory`.
 
-    A path may be str, bytes or os.PathLike. A revision is text, as in `pyvcs help revisions`, or an
-    Oid; by default, methods read the tip of the current branch. "HEAD" is the commit in the working
-    tree, which may be older than the tip. Wrong types raise TypeError; all other errors are a
-    PyvcsError. Threads may share a repository.
+    A path may be str, bytes or os.PathLike, relative to the repository or absolute. Results have
+    paths as commits have them: bytes, unless their type says str. A revision is text, as in
+    `pyvcs help revisions`, or an Oid; by default, methods read the tip of the current branch.
+    "HEAD" is the commit in the working tree, which may be older than the tip. Wrong types raise
+    TypeError, and the system OSError; all other errors are a PyvcsError. Threads may share a
+    repository. Hooks run only in the command line.
+
+    All other examples continue this one, which starts in an empty folder:
+
+    >>> import pyvcs
+    >>> from pathlib import Path
+    >>> repository = pyvcs.Repository.init(".")
+    >>> repository.config.set("user.name", "Ada")
+    >>> repository.config.set("user.email", "ada@example.org")
+    >>> _ = Path("notes.txt").write_text("fresh bread\n")
+    >>> _ = Path("soup.json").write_text('{"price": 4}\n')
+    >>> first = repository.commit("opening day")
+    >>> _ = Path("soup.json").write_text('{"price": 5}\n')
+    >>> second = repository.commit("new price")
     """
 
     def __init__(self, replica: Replica) -> None:
@@ -52,36 +122,59 @@ class Repository:
     def init(
         cls, path: FilePath = ".", *, branch: str = DEFAULT_BRANCH, bare: bool = False
     ) -> Self:
-        """Create a repository at `path`, with a working tree unless `bare`.
+        """Create a repository at `path`, on the branch `branch`, with a working tree unless `bare`.
 
         Raises NotARepository if there already is one.
+
+        >>> pyvcs.Repository.init("../store", bare=True).files()
+        []
         """
         return cls(Replica.init(path, branch=branch, bare=bare))
 
     @classmethod
     def open(
-        cls, path: FilePath = ".", *, search: bool = True, repair_format: bool = False
+        cls,
+        path: FilePath = ".",
+        *,
+        search: bool = True,
+        repair_format: bool = False,
+        progress: Progress = quiet,
     ) -> Self:
         """Open the repository that contains `path`. With `search=False`, it must be exactly there.
 
         `path` may also be in object storage, such as "s3://bucket/notes". With `repair_format`,
-        restore the file that marks the folder as a repository.
+        restore the file that marks the folder as a repository. Long work calls `progress` with the
+        name of the step, how much is done, and the total or None. Raises NotARepository, and
+        UnsupportedFormat if a newer pyvcs wrote it.
+
+        >>> with pyvcs.Repository.open(".") as opened:
+        ...     opened.tip() == second
+        True
         """
         if isinstance(path, str) and is_bucket(path):
             from pyvcs.sync.bucket_repository import open_bucket
 
-            return cls(open_bucket(path))
-        if isinstance(path, str) and "://" in path:
+            replica = open_bucket(path)
+        elif isinstance(path, str) and "://" in path:
             raise Usage(
                 f"{path} is on another machine", hint="copy it with `Repository.clone`, then sync"
             )
-        return cls(Replica.open(path, search=search, repair_format=repair_format))
+        else:
+            replica = Replica.open(path, search=search, repair_format=repair_format)
+        replica.progress = progress
+        return cls(replica)
 
     @classmethod
     def in_memory(
         cls, *, branch: str = DEFAULT_BRANCH, now_ms: Callable[[], int] = wall_clock_ms
     ) -> Self:
-        """Create a repository in memory. It is gone when the process ends."""
+        """Create a repository in memory, without a working tree. It is gone when the process ends.
+
+        `now_ms` returns the time in milliseconds since 1970 UTC.
+
+        >>> pyvcs.Repository.in_memory().sync(repository).pulled.commits
+        2
+        """
         return cls(Replica.in_memory(branch=branch, now_ms=now_ms))
 
     @classmethod
@@ -94,16 +187,24 @@ class Repository:
         token: str | None = None,
         progress: Progress = quiet,
     ) -> Self:
-        """Clone the repository at `source` into the new or empty folder `path`.
+        """Clone a repository, a plain folder or a bundle into the new or empty folder `path`.
 
-        `token` is for an HTTP server.
+        `source` is a path or a URL, and becomes the remote `origin`, unless it is a bundle. `token`
+        is for an HTTP server; `progress` is that of `open`. Raises NotARepository for a wrong
+        source, and Refused if `path` is not empty. A clone that fails leaves nothing behind.
+
+        >>> pyvcs.Repository.clone(".", "../laptop").files()
+        ['notes.txt', 'soup.json']
         """
         from pyvcs.sync.clone import clone
 
         return cls(clone(source, path, bare=bare, token=token, progress=progress))
 
     def close(self) -> None:
-        """Close the files of the repository. Later calls raise Refused."""
+        """Close the files of the repository, as the end of `with` does. Later calls raise Refused.
+
+        >>> repository.close()
+        """
         self._replica.close()
 
     def __enter__(self) -> Self:
@@ -116,293 +217,170 @@ class Repository:
         location = self._replica.location
         return f"<Repository {'in memory' if location is None else repr(location.name)}>"
 
-    def resolve(self, revision: str | Oid = "HEAD") -> Oid:
-        """Return the commit that a revision names. Raises RevisionUnknown or Ambiguous."""
-        from pyvcs.queries.revision import resolve_revision
+    @property
+    def root(self) -> str | None:
+        """The top folder of the working tree; None if there is no working tree."""
+        location = self._replica.location
+        return None if location is None or location.root is None else os.fsdecode(location.root)
 
-        return resolve_revision(
-            self._replica, self._replica.refs, revision_text("revision", revision)
-        )
+    @property
+    def directory(self) -> str | None:
+        """The folder with the objects, refs and settings; None for a repository in memory."""
+        location = self._replica.location
+        return None if location is None else os.fsdecode(location.folder)
 
-    def _commit(self, revision: str | Oid | None) -> Oid | None:
-        """Return the commit of a revision, by default the tip. None if there is no commit yet."""
-        if revision is not None:
-            return self.resolve(revision)
-        refs = self._replica.refs
-        return refs.tips.get(refs.position.branch or "") or refs.position.commit
+    @property
+    def replica_id(self) -> str:
+        """The id of this replica, which the commits made here contain."""
+        return self._replica.id
 
-    def branches(self) -> list[str]:
-        """Return the names of all branches, sorted."""
-        return self._replica.refs.live_branches()
+    @property
+    def is_colocated(self) -> bool:
+        """Whether git shares the working tree; see `sync_with_git`."""
+        return self._replica.git is not None
 
-    def heads(self, branch: str | None = None) -> tuple[Oid, ...]:
-        """Return the heads of a branch (by default the current one), sorted."""
-        refs = self._replica.refs
-        return refs.branch(_branch_name(refs, branch)).oids
+    @property
+    def config(self) -> Config:
+        """The settings of the repository, with your own as defaults."""
+        return self._replica.config
 
-    def tip(self, branch: str | None = None) -> Oid | None:
-        """Return the tip of a branch: its only head, or the canonical merge of its heads.
+    @property
+    def remotes(self) -> Remotes:
+        """The names for other replicas."""
+        return Remotes(self._replica)
 
-        None for a new branch without a commit. Raises RevisionUnknown for an unknown branch.
+    @property
+    def bisect(self) -> Bisect:
+        """The search for the commit that broke something."""
+        return Bisect(self._replica)
+
+    @property
+    def peers(self) -> pyvcs.PeerGroup:
+        """The replicas to stay in sync with."""
+        return pyvcs.PeerGroup(self._replica)
+
+    @property
+    def tokens(self) -> pyvcs.Tokens:
+        """The tokens that clients of an `HttpServer` need."""
+        return pyvcs.Tokens(self._replica)
+
+    @property
+    def git(self) -> pyvcs.Git:
+        """The exchange of commits with git."""
+        return pyvcs.Git(self._replica)
+
+    def relative_path(self, path: FilePath, *, start: str = "") -> bytes:
+        """Return a path as commits have it: relative to the root, with `/`, without `.` and `..`.
+
+        A relative path starts at the folder `start`. Raises PathUnknown if it is outside.
+
+        >>> repository.relative_path("../soup.json", start="menus")
+        b'soup.json'
         """
-        refs = self._replica.refs
-        return refs.tips.get(_branch_name(refs, branch))
+        return self._replica.path(path, start=start)
 
-    def branches_at(self, revision: str | Oid, refs: Refs | None = None) -> list[str]:
-        """Return the names of the branches whose tip is this commit, sorted."""
-        tips = (refs or self._replica.refs).tips
-        oid = revision if isinstance(revision, Oid) else self.resolve(revision)
-        return sorted(name for name, tip in tips.items() if tip == oid)
+    def now(self) -> Timestamp:
+        """Return the time that a new commit would get, with the time zone of this machine.
 
-    def tags(self, refs: Refs | None = None) -> list[TagEntry]:
-        """Return all tags, sorted by name. A tag set on several replicas may have several heads."""
-        from pyvcs.operations.tag import tags
-
-        return tags(self._replica, refs)
-
-    def tags_at(self, revision: str | Oid) -> list[TagEntry]:
-        """Return the tags of this commit, sorted by name."""
-        oid = revision if isinstance(revision, Oid) else self.resolve(revision)
-        return [tag for tag in self.tags() if oid in tag.targets]
-
-    def log(
-        self, revision: str | Oid | None = None, *, path: FilePath | None = None
-    ) -> Iterator[LogEntry]:
-        """Yield the history of a revision (by default the current branch), newest first.
-
-        With `path`, only the commits that changed this file or folder, also under earlier names.
+        >>> repository.now().seconds >= repository.read_commit().committed.seconds
+        True
         """
-        commit = self._commit(revision)
-        if path is None or commit is None:
-            return self._replica.history.log([] if commit is None else [commit])
-        from pyvcs.history.commit_history import LogEntry
-        from pyvcs.queries.commit_files import entry_in
-        from pyvcs.queries.log import walk
+        return self._replica.timestamp()
 
-        where = self._replica.path(path)
-        entry_in(self._replica, commit, where)  # raises PathUnknown
-        steps = walk(self._replica, [commit], paths=[where])
-        return (
-            LogEntry(step.oid, self._replica.store.commit(step.oid))
-            for step in steps
-            if step.is_shown
-        )
+    # History and files
+    resolve = method(resolve_commit)
+    resolve_range = method(resolve_range)
+    relation = method(relation)
+    is_ancestor = method(is_ancestor)
+    merge_bases = method(merge_bases)
+    describe = method(describe)
+    log = method(log)
+    read_commit = method(read_commit)
+    files = method(list_files)
+    ls_tree = method(ls_tree)
+    entry = method(find_entry)
+    read = method(read_file)
+    cat = method(cat)
+    has_object = method(has_object)
+    left_out = method(left_out)
+    show = method(show)
+    diff = method(diff)
+    diff_changes = method(diff_changes)
+    blame = method(blame_lines)
+    blame_values = method(blame_values)
+    grep = method(search)
+    archive = method(archive)
 
-    def relation(self, one: str | Oid, other: str | Oid) -> Relation:
-        """Compare two commits in history: before, after, equal, or concurrent."""
-        return self._replica.history.relation(self.resolve(one), self.resolve(other))
+    # The working tree
+    head = method(head)
+    status = method(status)
+    count_waiting = method(count_waiting)
+    edits_in_the_way = method(edits_in_the_way)
+    check_rules = method(check_rules)
+    changes_to_commit = method(changes_to_commit)
+    commit = method(commit)
+    restore = method(restore)
+    rm = method(remove)
+    mv = method(move)
 
-    def files(self, revision: str | Oid | None = None, folder: FilePath = "") -> list[str]:
-        """Return the paths of all files in a revision, or of those below a folder, sorted."""
-        from pyvcs.queries.commit_files import list_files
+    # Branches and tags
+    branches = method(branches)
+    list_branches = method(list_branches)
+    branches_at = method(branches_at)
+    heads = method(heads)
+    heads_since = method(heads_since)
+    tip = method(tip)
+    previous_branch = method(previous_branch)
+    count_unreachable = method(count_unreachable)
+    create_branch = method(create_branch)
+    rename_branch = method(rename_branch)
+    delete_branch = method(delete_branch)
+    switch = method(switch)
+    tags = method(tags)
+    tags_at = method(tags_at)
+    read_tag = method(read_tag)
+    tag = method(create_tag)
+    delete_tag = method(delete_tag)
 
-        commit, where = self._commit(revision), self._replica.path(folder, "folder")
-        return [] if commit is None else list_files(self._replica, commit, where)
+    # Merges and conflicts
+    merge = method(merge)
+    cherry_pick = method(cherry_pick)
+    revert = method(revert)
+    check_merge = method(check_merge)
+    merged_lock_files = method(merged_lock_files)
+    conflicts = method(conflict_values)
+    read_conflicts = method(read_conflicts)
+    open_conflicts = method(conflicts_in_worktree)
+    side_value = method(side_value)
+    side_origin = method(side_origin)
+    has_markers = method(shows_markers)
+    suggestions = method(suggestions)
+    resolve_conflicts = method(resolve_conflicts)
+    resolve_with_tool = method(resolve_with_tool)
+    accept_suggestions = method(accept_suggestions)
 
-    def read(self, revision: str | Oid, path: FilePath) -> bytes:
-        """Return the content of a file in a revision. Raises PathUnknown if there is none."""
-        from pyvcs.queries.commit_files import file_in
+    # The operation log, and maintenance
+    operations = method(operation_log)
+    undo = method(undo)
+    redo = method(redo)
+    restore_operation = method(restore_operation)
+    gc = method(collect)
+    fsck = method(check)
 
-        return self._replica.store.blob(
-            file_in(self._replica, self.resolve(revision), self._replica.path(path))
-        )
+    def repair(self, *, source: str | None = None, token: str | None = None) -> list[str]:
+        """Restore what `fsck` finds damaged, as far as possible; return a message for each repair.
 
-    def blame(
-        self, path: FilePath, revision: str | Oid | None = None
-    ) -> list[tuple[bytes, Blamed[int]]]:
-        """Return each line of a file with the commit that last changed it."""
-        from pyvcs.queries.blame import blame_lines
+        `source` is a remote, path or URL to copy missing objects from; `token` is for a server. A
+        branch whose newest commits are lost goes back to those that are left. No file changes.
 
-        return blame_lines(
-            self._replica, self._commit(revision) or self.resolve(), self._replica.path(path)
-        )
-
-    def blame_values(
-        self, path: FilePath, pointer: str = "", revision: str | Oid | None = None
-    ) -> list[tuple[str, Json, Blamed[str]]]:
-        """Return the values at and below a pointer of a JSON document, with what last changed them.
-
-        Each is a pointer (RFC 6901), the value, and the commit.
+        >>> repository.repair()
+        []
         """
-        from pyvcs.queries.blame import blame_values
+        from pyvcs.sync.repair import repair
 
-        check_type("pointer", pointer, str)
-        commit = self._commit(revision) or self.resolve()
-        return blame_values(self._replica, commit, self._replica.path(path), pointer)
+        return repair(self._replica, source=source, token=token)
 
-    def conflicts(self, revision: str | Oid | None = None) -> list[ConflictValues]:
-        """Return the conflicts in a revision, with the values of base, ours and theirs.
-
-        To resolve a conflict, commit the file with the right content; see `resolved` in `commit`.
-        """
-        from pyvcs.conflicts.conflict_values import conflict_values
-
-        return (
-            []
-            if (commit := self._commit(revision)) is None
-            else conflict_values(self._replica, commit)
-        )
-
-    def document(self, path: FilePath, *, author: Identity | None = None) -> Document:
-        """Return a JSON file as a live document: edit it like a dict or a list.
-
-        See docs/live.md. Raises PathUnknown if there is no such file, InvalidObject if it is not
-        JSON.
-        """
-        from pyvcs.live.document import open_document
-        from pyvcs.objects.commit import Identity
-
-        check_type("author", author, Identity, type(None))
-        return open_document(self._replica, self._replica.path(path), author=author)
-
-    def status(self) -> Status:
-        """Return the changes in the working tree, and its branch, commit and open conflicts."""
-        from pyvcs.operations.status import status
-
-        return status(self._replica)
-
-    def commit(
-        self,
-        message: str,
-        *,
-        paths: Iterable[FilePath] | None = None,
-        changes: Mapping[Any, bytes | None] | None = None,
-        onto: str | Oid | None = None,
-        resolved: Iterable[str] = (),
-        author: Identity | None = None,
-    ) -> Oid:
-        """Commit the working tree, or only some `paths`, or `changes`; return the commit.
-
-        Paths are relative to the repository, or absolute. `changes` maps paths to new content, or
-        to None to remove a file. The working tree only changes when you call `merge`. The changes
-        are applied to the revision `onto`, by default the tip of the current branch. Pass the
-        revision that you read, so that newer commits are merged, not overwritten. A new value
-        resolves a JSON conflict; to keep the current value, add its pointer to `resolved`, or ""
-        for a conflict of the whole file. Raises NothingToCommit if nothing changed.
-        """
-        from pyvcs.objects.commit import Identity
-        from pyvcs.operations.commit import commit_worktree
-        from pyvcs.operations.commit_changes import commit_changes
-
-        check_type("message", message, str)
-        check_type("author", author, Identity, type(None))
-        marks = check_several("resolved", resolved, str)
-        if changes is not None:
-            if paths is not None:
-                raise TypeError("pass either paths or changes, not both")
-            base = None if onto is None else self.resolve(onto)
-            return commit_changes(
-                self._replica, message, changes, onto=base, author=author, resolved=marks
-            )
-        if onto is not None or marks:
-            raise TypeError("onto and resolved need changes: the working tree has its own commit")
-        selected = []
-        if paths is not None:
-            selected = [
-                self._replica.path(path, "each of paths") for path in check_several("paths", paths)
-            ]
-            if not selected:
-                raise NothingToCommit(
-                    "nothing to commit: paths is empty", hint="leave it out to commit everything"
-                )
-        return commit_worktree(self._replica, message, selected, author=author)
-
-    def merge(self, *others: str | Oid, message: str | None = None) -> MergeOutcome:
-        """Merge branches or commits into the current branch; see `pyvcs.operations.merge.merge`.
-
-        Without arguments, update the working tree to the tip of its branch.
-        """
-        from pyvcs.operations.merge import merge
-
-        check_type("message", message, str, type(None))
-        names = [revision_text("a revision", other) for other in others]
-        return merge(self._replica, *names, message=message)
-
-    def switch(self, branch: str, *, create: bool = False) -> Oid | None:
-        """Switch to another branch, and return its tip."""
-        from pyvcs.operations.branch import switch
-
-        check_type("branch", branch, str)
-        return switch(self._replica, branch, create=create)
-
-    def rename_branch(self, old: str, new: str) -> Oid | None:
-        """Rename a branch, here and with the next syncs everywhere. Returns its tip."""
-        from pyvcs.operations.branch import rename_branch
-
-        check_type("old", old, str)
-        check_type("new", new, str)
-        return rename_branch(self._replica, old, new)
-
-    def delete_branch(self, name: str) -> Oid:
-        """Delete a branch, here and with the next syncs everywhere. Returns its last tip."""
-        from pyvcs.operations.branch import delete_branch
-
-        check_type("name", name, str)
-        return delete_branch(self._replica, name)
-
-    def tag(
-        self,
-        name: str,
-        revision: str | Oid = "HEAD",
-        *,
-        message: str | None = None,
-        force: bool = False,
-    ) -> TagEntry:
-        """Tag a revision. With `force`, replace an existing tag."""
-        from pyvcs.operations.tag import create_tag
-
-        check_type("name", name, str)
-        check_type("message", message, str, type(None))
-        target = revision_text("revision", revision)
-        return create_tag(self._replica, name, target, message=message, force=force)
-
-    def delete_tag(self, name: str) -> tuple[Oid, ...]:
-        """Delete a tag, here and with the next syncs everywhere. Returns its last heads."""
-        from pyvcs.operations.tag import delete_tag
-
-        check_type("name", name, str)
-        return delete_tag(self._replica, name)
-
-    def undo(self) -> Undone:
-        """Undo the last operation. Call it again to go further back."""
-        from pyvcs.operations.undo import undo
-
-        return undo(self._replica)
-
-    def redo(self) -> Undone:
-        """Redo the last operation that was undone."""
-        from pyvcs.operations.undo import redo
-
-        return redo(self._replica)
-
-    def restore_operation(self, number: int) -> Undone:
-        """Restore refs and working tree as they were after an operation of the log."""
-        from pyvcs.operations.undo import restore_operation
-
-        check_type("number", number, int)
-        return restore_operation(self._replica, number)
-
-    def bundle(
-        self, path: FilePath, names: Iterable[str] = (), *, since: Iterable[str | Oid] = ()
-    ) -> Bundled:
-        """Write branches and tags (by default all) to a file, without the history of `since`."""
-        from pyvcs.sync.bundle import commits_since, create_bundle
-
-        wanted = check_several("names", names, str)
-        known = commits_since(
-            self._replica, list(map(str, check_several("since", since, str, Oid)))
-        )
-        return create_bundle(self._replica, path_bytes("path", path), wanted, since=known)
-
-    def apply_bundle(
-        self, path: FilePath, *, allow_unrelated: bool = False, merge: bool = True
-    ) -> SyncReport:
-        """Merge the branches and tags of a bundle, as a sync would."""
-        from pyvcs.sync.bundle import apply_bundle
-        from pyvcs.sync.transports.bundle import Bundle
-
-        bundle = Bundle.open(path_bytes("path", path))
-        return apply_bundle(self._replica, bundle, allow_unrelated=allow_unrelated, merge=merge)
+    # Other replicas
 
     def sync(
         self,
@@ -414,13 +392,19 @@ class Repository:
         merge: bool = True,
         repack: bool = False,
         token: str | None = None,
-    ) -> SyncReport:
-        """Exchange commits, branches and tags with another repository: a path, a URL or an object.
+    ) -> pyvcs.SyncReport:
+        """Exchange commits, branches and tags with a remote, a path, a URL or an open repository.
 
-        The path may be a plain folder to sync through, which `pyvcs init --folder` creates;
-        `repack` then combines our packs there into one. Without `merge`, the working tree is not
-        updated if the branch has several heads. Two histories without a common commit only sync
-        with `allow_unrelated`.
+        `pull` receives, and `push` sends. Then your working tree is updated, but not the other
+        one; without `merge`, only if the branch has one head. The path may be a plain folder from
+        `init_folder`; `repack` then combines our packs there into one. `token` is for a server.
+
+        Raises NotARepository for a wrong path, ConnectionLost, and Refused if the two histories
+        have no common commit, unless you `allow_unrelated` ones.
+
+        >>> report = repository.sync(pyvcs.Repository.init("../store", bare=True))
+        >>> report.pulled.commits, report.pushed.commits, report.conflicts
+        (0, 2, ())
         """
         from pyvcs.sync.sync import sync
 
@@ -438,20 +422,110 @@ class Repository:
             token=token,
         )
 
+    def sync_with_git(self) -> Sequence[str]:
+        """Exchange changes with git if both share the working tree; return notes for the user.
 
-def revision_text(name: str, revision: str | Oid) -> str:
-    """Return a revision as text. Raises TypeError if it is neither text nor an Oid."""
-    check_type(name, revision, str, Oid)
-    if not revision:
-        raise RevisionUnknown(f"{name} is empty", hint="'HEAD' is the checked out commit")
-    return str(revision)
+        The command line does this before and after every command. Raises GitFailed.
+
+        >>> repository.is_colocated, repository.sync_with_git()
+        (False, ())
+        """
+        if not self.is_colocated:
+            return ()
+        from pyvcs.git.agreed_refs import are_in_sync
+
+        if are_in_sync(self._replica):
+            return ()
+        from pyvcs.git.colocated import sync_with_git
+
+        return sync_with_git(self._replica)
+
+    def bundle(
+        self, path: FilePath, names: Iterable[str] = (), *, since: Iterable[Revision] = ()
+    ) -> pyvcs.Bundled:
+        """Write branches and tags (by default all) to a file, and return what it contains.
+
+        `since` are revisions or remotes whose history is left out. Raises RevisionUnknown for an
+        unknown name, and WouldOverwrite if the file exists and is no bundle.
+
+        >>> repository.bundle("../new.bundle", ["main"], since=[first]).commits
+        1
+        """
+        from pyvcs.sync.bundle import commits_since, create_bundle
+
+        wanted = check_several("names", names, str)
+        known = commits_since(self._replica, [*map(str, check_several("since", since, str, Oid))])
+        return create_bundle(self._replica, path_bytes("path", path), wanted, since=known)
+
+    def apply_bundle(
+        self, path: FilePath, *, allow_unrelated: bool = False, merge: bool = True
+    ) -> pyvcs.SyncReport:
+        """Merge the branches and tags of a bundle, as `sync` would with the same options.
+
+        Raises Refused if commits are missing that the bundle builds on, and Corrupt.
+
+        >>> _ = repository.bundle("../all.bundle")
+        >>> pyvcs.Repository.in_memory().apply_bundle("../all.bundle").pulled.commits
+        2
+        """
+        from pyvcs.sync.bundle import apply_bundle, open_bundle
+
+        return apply_bundle(
+            self._replica, open_bundle(path), allow_unrelated=allow_unrelated, merge=merge
+        )
+
+    def verify_bundle(self, path: FilePath) -> pyvcs.Verified:
+        """Check a bundle as if it were applied here, but save nothing. Raises Corrupt.
+
+        >>> _ = repository.bundle("../new.bundle", since=[first])
+        >>> pyvcs.Repository.in_memory().verify_bundle("../new.bundle").missing == (first,)
+        True
+        """
+        from pyvcs.sync.bundle import open_bundle, verify_bundle
+
+        return verify_bundle(open_bundle(path), self._replica)
+
+    def document(self, path: FilePath, *, author: Identity | None = None) -> pyvcs.Document:
+        """Return a JSON file as a live document: edit it like a dict or a list.
+
+        `author` makes its commits. See docs/live.md. Raises PathUnknown if there is no such file,
+        and InvalidObject if it is not JSON.
+
+        >>> soup = repository.document("soup.json")
+        >>> soup["price"] = 6
+        >>> repository.read(soup.flush(), "soup.json")
+        b'{"price": 6}\\n'
+        """
+        from pyvcs.live.document import open_document
+
+        check_type("author", author, Identity, type(None))
+        return open_document(self._replica, self._replica.path(path), author=author)
 
 
-def _branch_name(refs: Refs, branch: str | None) -> str:
-    """Return the name of an existing branch, by default the current one ("" if detached)."""
-    check_type("branch", branch, str, type(None))
-    if branch in (None, refs.position.branch):
-        return refs.position.branch or ""
-    if refs.branch(branch).is_deleted:
-        raise RevisionUnknown(f"there is no branch {branch!r}", hint="`pyvcs branch` lists them")
-    return branch
+@with_methods
+class Remotes:
+    """`repository.remotes`: names for other replicas, stored in the settings."""
+
+    def __init__(self, replica: Replica) -> None:
+        self._replica = replica
+
+    def add(self, name: str, url: str) -> Remote:
+        """Add a remote, and return it. A relative path starts at this repository.
+
+        For object storage, first check that the service is safe for several writers. Raises
+        Refused if the name is taken, and Usage if the URL contains a secret.
+
+        >>> repository.remotes.add("origin", "https://example.org/").name
+        'origin'
+        """
+        if is_bucket(url):
+            from pyvcs.sync.bucket_sync import prepare_bucket
+
+            prepare_bucket(self._replica, url)
+        return add_remote(self._replica, name, url)
+
+    remove = method(remove_remote)
+    all = method(remotes)
+    get = method(remote_called)
+    address = method(address_of)
+    warnings = method(remote_warnings)

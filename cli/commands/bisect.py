@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-import os
 import subprocess
+from typing import Literal
 
 import click
 
+from pyvcs import BisectStatus, Oid
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import oid_shape
 from pyvcs.cli.format.text import counted
@@ -14,9 +15,7 @@ from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.groups import Group
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import flush, info, write, write_json
-from pyvcs.errors import Refused, Usage
-from pyvcs.objects.oid import Oid
-from pyvcs.operations.bisect import Progress, mark, progress_of, reset_bisection, start_bisection
+from pyvcs.errors import Refused
 
 _SKIP = 125
 _CANNOT_RUN = (126, 127)
@@ -46,10 +45,7 @@ def start(session: Session, bad: str | None, good: tuple[str, ...]) -> int:
     Example:
       pyvcs bisect start main v1.0
     """
-    resolve = session.repository.resolve
-    oid = None if bad is None else resolve(bad)
-    progress = start_bisection(session.repository._replica, oid, [resolve(name) for name in good])
-    return _report(session, progress)
+    return _report(session, session.repository.bisect.start(bad, good))
 
 
 @bisect.command("good")
@@ -59,7 +55,7 @@ def start(session: Session, bad: str | None, good: tuple[str, ...]) -> int:
 @click.pass_obj
 def good(session: Session, revisions: tuple[str, ...]) -> int:
     """Mark commits as good (by default the one checked out)."""
-    return _mark(session, "good", revisions)
+    return _report(session, session.repository.bisect.mark("good", *revisions))
 
 
 @bisect.command("bad")
@@ -67,7 +63,7 @@ def good(session: Session, revisions: tuple[str, ...]) -> int:
 @click.pass_obj
 def bad(session: Session, revision: str) -> int:
     """Mark a commit as bad (by default the one checked out)."""
-    return _mark(session, "bad", (revision,))
+    return _report(session, session.repository.bisect.mark("bad", revision))
 
 
 @bisect.command("skip")
@@ -77,7 +73,7 @@ def bad(session: Session, revision: str) -> int:
 @click.pass_obj
 def skip(session: Session, revisions: tuple[str, ...]) -> int:
     """Skip commits that can't be tested (by default this one)."""
-    return _mark(session, "skip", revisions)
+    return _report(session, session.repository.bisect.mark("skip", *revisions))
 
 
 @bisect.command("status")
@@ -85,14 +81,14 @@ def skip(session: Session, revisions: tuple[str, ...]) -> int:
 @click.pass_obj
 def status(session: Session, as_json: bool) -> int:
     """Show how many commits are left, and what to test next."""
-    return _report(session, progress_of(session.repository._replica), as_json=as_json)
+    return _report(session, session.repository.bisect.status(), as_json=as_json)
 
 
 @bisect.command("reset")
 @click.pass_obj
 def reset(session: Session) -> None:
     """End the search, and go back to where you started."""
-    position = reset_bisection(session.repository._replica)
+    position = session.repository.bisect.reset()
     if position.branch is not None:
         write(f"On branch {position.branch}")
     elif position.commit is not None:
@@ -116,17 +112,18 @@ def run(session: Session, words: tuple[str, ...]) -> int:
       pyvcs bisect run sh -c 'make && ./soup --taste'
     """
     repository = session.repository
-    progress = progress_of(repository._replica)
-    if progress.next is None and progress.found is None and not progress.candidates:
-        raise Usage("name a bad and a good commit first: `pyvcs bisect start BAD GOOD`")
-    while progress.next is not None:
-        verdict = _verdict(os.fsdecode(repository._replica.worktree.root), words)
-        info(f"{progress.next.short()} is {verdict}" + ("ped" if verdict == "skip" else ""))
-        progress = mark(repository._replica, verdict, [progress.next])
-    return _report(session, progress)
+
+    def test(commit: Oid) -> Literal["good", "bad", "skip"]:
+        if repository.root is None:
+            raise Refused("this repository has no working tree", hint="clone it to get one")
+        verdict = _verdict(repository.root, words)
+        info(f"{commit.short()} is {verdict}" + ("ped" if verdict == "skip" else ""))
+        return verdict
+
+    return _report(session, repository.bisect.run(test))
 
 
-def _verdict(folder: str, words: tuple[str, ...]) -> str:
+def _verdict(folder: str, words: tuple[str, ...]) -> Literal["good", "bad", "skip"]:
     """Run the command, and return what its exit code says about the current commit."""
     flush()
     code = subprocess.run(words, cwd=folder, check=False).returncode
@@ -140,14 +137,7 @@ def _verdict(folder: str, words: tuple[str, ...]) -> str:
     return "bad" if code else "good"
 
 
-def _mark(session: Session, word: str, names: tuple[str, ...]) -> int:
-    repository = session.repository
-    progress_of(repository._replica)  # raises an error if no bisection is running
-    commits: list[Oid] = [repository.resolve(name) for name in names or ("HEAD",)]
-    return _report(session, mark(repository._replica, word, commits))
-
-
-def _report(session: Session, progress: Progress, *, as_json: bool = False) -> int:
+def _report(session: Session, progress: BisectStatus, *, as_json: bool = False) -> int:
     """Print the state of the search. Return the exit code: 1 if only skipped commits are left."""
     is_stuck = bool(progress.candidates) and progress.next is None and progress.found is None
     if as_json:
@@ -169,10 +159,10 @@ def _report(session: Session, progress: Progress, *, as_json: bool = False) -> i
 
 
 def _named(session: Session, oid: Oid) -> str:
-    return f"{oid.short()} {session.repository._replica.store.commit(oid).subject}"
+    return f"{oid.short()} {session.repository.read_commit(oid).subject}"
 
 
-def _print_json(progress: Progress) -> None:
+def _print_json(progress: BisectStatus) -> None:
     state = progress.state
     write_json(
         {

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 
 import click
 
+from pyvcs import BundleHeader, Ref, Repository, read_bundle
 from pyvcs.cli.commands.sync import finish, print_received, print_update, received_shape
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import Shape, conflict_shape
@@ -15,10 +16,6 @@ from pyvcs.cli.parser.groups import Group
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.errors import NotARepository, Usage
-from pyvcs.refs.ref import Ref
-from pyvcs.repository import Repository
-from pyvcs.sync.bundle import verify_bundle
-from pyvcs.sync.transports.bundle import Bundle, BundleHeader
 
 
 @click.group("bundle", cls=Group)
@@ -91,7 +88,7 @@ def apply(session: Session, file: str, no_merge: bool, allow_unrelated: bool, as
     You can apply bundles in any order, and repeatedly. Exits with 1 if there are conflicts or the
     working tree wasn't updated.
     """
-    path = session.beside(file)
+    path = session.resolve_path(file)
     report = session.repository.apply_bundle(
         path, allow_unrelated=allow_unrelated, merge=not no_merge
     )
@@ -114,12 +111,12 @@ def verify(session: Session, file: str, as_json: bool) -> int:
 
     Exits with 1 if commits are missing.
     """
-    path = session.beside(file)
+    path = session.resolve_path(file)
     try:
         repository = session.repository
     except NotARepository:
         repository = Repository.in_memory()
-    found = verify_bundle(Bundle.open(path), repository._replica)
+    found = repository.verify_bundle(path)
     missing = [str(oid) for oid in found.missing]
     if as_json:
         write_json({"path": path, "objects": found.objects, "missing": missing})
@@ -138,8 +135,8 @@ def verify(session: Session, file: str, as_json: bool) -> int:
 @click.pass_obj
 def list_heads(session: Session, file: str, as_json: bool) -> None:
     """List the branches and tags in a bundle."""
-    path = session.beside(file)
-    header = Bundle.open(path).header
+    path = session.resolve_path(file)
+    header = read_bundle(path)
     if as_json:
         write_json({"path": path, **_shape(header)})
         return

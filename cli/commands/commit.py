@@ -7,6 +7,7 @@ from collections.abc import Mapping
 
 import click
 
+from pyvcs import Change, Contents, Identity, Oid, Repository, Timestamp
 from pyvcs.cli.commit_message import given_message, keep_message, last_message, written_message
 from pyvcs.cli.format.json import commit_shape
 from pyvcs.cli.format.text import counted, orphaned_line, skipped_lines, waiting_line
@@ -20,16 +21,7 @@ from pyvcs.cli.parser.parameters import (
 from pyvcs.cli.review_changes import choose_changes, review_changes, summary
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
-from pyvcs.errors import InvalidRules, NothingToCommit, NotJson, PyvcsError, Usage
-from pyvcs.merge.json.value import parse_json
-from pyvcs.merge.rules.rules_file import read_rules
-from pyvcs.merge.tree.side import MAX_BYTES, RULES_PATH
-from pyvcs.objects.commit import Identity, Timestamp
-from pyvcs.objects.oid import Oid
-from pyvcs.operations.commit import Contents, changes_to_commit, commit_worktree
-from pyvcs.operations.status import count_waiting
-from pyvcs.repository import Repository
-from pyvcs.worktree.changes import Change
+from pyvcs.errors import NothingToCommit, PyvcsError, Usage
 
 
 @click.command("commit")
@@ -95,7 +87,7 @@ def commit(
     _warn_of_deletion(repository)
     text, counts = given, ""
     if text is None:
-        changes = changes_to_commit(repository._replica, inside, author=person, amend=amend)
+        changes = repository.changes_to_commit(paths=inside, author=person, amend=amend)
         if not patch:
             text = written_message(repository, changes, amend=amend, verbose=verbose)
 
@@ -112,10 +104,9 @@ def commit(
         return text if no_verify else checked_message(session, text)
 
     try:
-        oid = commit_worktree(
-            repository._replica,
+        oid = repository.commit(
             message,
-            inside,
+            paths=inside or None,
             author=person,
             time=None if date is None else _time(repository, date),
             amend=amend,
@@ -125,7 +116,8 @@ def commit(
         if given is None and text is not None:
             error.hint = keep_message(repository, text, amend=amend) or error.hint
         raise
-    _warn_of_rules(session)
+    for warning in repository.check_rules():
+        info(f"warning: {warning}")
     _print(repository, oid, counts, as_json)
     tell_hook(session, "post-commit", str(oid))
 
@@ -137,7 +129,7 @@ def _chosen(
     contents: Contents = {change.path: change.found for change in changes}
     if patch:
         contents = choose_changes(repository, changes)
-        if changes and not contents and not repository._replica.refs.position.resolved:
+        if changes and not contents and not repository.head().resolved:
             raise NothingToCommit("nothing to commit: you left out all changes")
         changes = [change for change in changes if change.path in contents]
     review_changes(changes)
@@ -147,23 +139,23 @@ def _chosen(
 
 
 def _print(repository: Repository, oid: Oid, counts: str, as_json: bool) -> None:
-    commit = repository._replica.store.commit(oid)
+    commit = repository.read_commit(oid)
     if as_json:
         write_json(commit_shape(oid, commit, repository.branches_at(oid)))
         return
-    refs = repository._replica.refs
-    branch = refs.position.branch
+    head = repository.head()
+    branch = head.branch
     write(f"[{branch or 'detached'} {oid.short()}] {commit.subject}")
     if counts:
         write(f" {counts}")
-    if branch is not None and refs.is_behind:
-        info(f"hint: {waiting_line(branch, count_waiting(repository._replica, refs))}")
+    if branch is not None and head.is_behind:
+        info(f"hint: {waiting_line(branch, repository.count_waiting())}")
     if commit.conflicts:
         info(f"{counted(len(commit.conflicts), 'conflict')} still to resolve (`pyvcs conflicts`)")
 
 
 def _time(repository: Repository, text: str) -> Timestamp:
-    return parse_time(text, now=repository._replica.timestamp(), option="--date")
+    return parse_time(text, now=repository.now(), option="--date")
 
 
 def _person(text: str) -> Identity:
@@ -174,33 +166,6 @@ def _person(text: str) -> Identity:
 
 
 def _warn_of_deletion(repository: Repository) -> None:
-    refs = repository._replica.refs
-    if refs.position.branch is not None and refs.is_orphaned:
-        info(f"hint: {orphaned_line(refs.position.branch)}")
-
-
-def _warn_of_rules(session: Session) -> None:
-    """Warn if the merge rules are invalid, because merges would ignore them."""
-    worktree = session.repository._replica.worktree
-    found = worktree.look(b".pyvcs.toml")
-    if found is None:
-        return
-
-    def load(schema: bytes) -> bytes | None:
-        content = worktree.read(schema)
-        if content is None:
-            info(f"warning: .pyvcs.toml names a schema that is missing: {schema.decode()!r}")
-        return content
-
-    try:
-        if not found.mode.is_file or found.stat.size > MAX_BYTES:
-            raise InvalidRules(f"it is not a file, or is larger than {MAX_BYTES:,} bytes")
-        rules = read_rules(worktree.read(RULES_PATH) or b"", load)
-    except InvalidRules as error:
-        info(f"warning: .pyvcs.toml is ignored: {error}")
-        return
-    for schema in {each.rules.schema for each in rules.paths if each.rules.schema is not None}:
-        try:
-            parse_json(schema)
-        except NotJson as error:
-            info(f"warning: .pyvcs.toml has a schema that checks nothing: {error}")
+    head = repository.head()
+    if head.branch is not None and head.is_orphaned:
+        info(f"hint: {orphaned_line(head.branch)}")

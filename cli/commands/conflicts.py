@@ -5,15 +5,16 @@ from __future__ import annotations
 import os
 import subprocess
 import tempfile
+from collections.abc import Mapping
 from functools import partial
 
 import click
 
+from pyvcs import Answer, OpenConflict
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.conflict import advice, open_conflict_shape, side_line, side_lines
 from pyvcs.cli.format.json import conflict_shape
 from pyvcs.cli.format.suggestion import suggestion_line, suggestion_shape
-from pyvcs.cli.format.text import conflict_line
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import (
     number,
@@ -21,19 +22,9 @@ from pyvcs.cli.parser.parameters import (
 from pyvcs.cli.session import Session
 from pyvcs.cli.suggestions import accept_suggested
 from pyvcs.cli.terminal.output import info, write, write_json
-from pyvcs.conflicts.answers import text_with_side, value_with_side
-from pyvcs.conflicts.moved_files import has_markers
-from pyvcs.conflicts.open_conflict import Answer, OpenConflict, open_conflicts
-from pyvcs.conflicts.suggested import suggestions_for
-from pyvcs.errors import NotJson, Refused, Usage
-from pyvcs.merge.json.value import ABSENT, dump_json
+from pyvcs.errors import Refused, Usage
 from pyvcs.merge.result import ConflictKind
-from pyvcs.objects.conflict import ConflictSide
-from pyvcs.objects.store.tree_files import content_at
-from pyvcs.operations.resolve import conflicts_at
-from pyvcs.repository import Repository
-from pyvcs.worktree.files import is_selected
-from pyvcs.worktree.path_text import path_text
+from pyvcs.worktree.path_text import conflict_line, path_text
 
 
 @click.command("conflicts")
@@ -52,13 +43,8 @@ def conflicts(session: Session, paths: tuple[str, ...], as_json: bool) -> None:
       pyvcs conflicts package.json
     """
     repository = session.repository
-    wanted = session.paths(paths)
-    items = [
-        item
-        for item in open_conflicts(repository._replica)
-        if is_selected(item.conflict.path, wanted)
-    ]
-    suggestions = suggestions_for(repository._replica.store, items, partial(_read, repository))
+    items = repository.open_conflicts(paths=session.paths(paths))
+    suggestions = repository.suggestions(items)
     if as_json:
         write_json(
             [
@@ -77,14 +63,6 @@ def conflicts(session: Session, paths: tuple[str, ...], as_json: bool) -> None:
             write(f"  suggested: {suggestion_line(suggestion)}")
             to_do = f"`resolve --suggested`, or {to_do}"
         write(f"  {'to do:':7} {to_do}")
-
-
-def _read(repository: Repository, path: bytes) -> bytes | None:
-    """Return a file of the working tree, or of the tip if there is none."""
-    if repository._replica.has_worktree:
-        return repository._replica.worktree.read(path)
-    tip = repository._replica.refs.tips[repository._replica.refs.position.branch or ""]
-    return content_at(repository._replica.store, repository._replica.store.commit(tip).tree, path)
 
 
 @click.command("resolve")
@@ -131,7 +109,6 @@ def resolve(
     Example:
       pyvcs resolve package.json --pointer /version --theirs
     """
-    from pyvcs.operations.resolve import resolve
 
     flags: dict[Answer, bool] = {"ours": ours, "theirs": theirs, "base": base, "both": both}
     sides = [name for name, taken in flags.items() if taken] + ([side] if side else [])
@@ -146,27 +123,20 @@ def resolve(
     if not paths:
         raise Usage("name a PATH, or `.` for all", hint="`pyvcs conflicts` lists the conflicts")
     take = sides[0] if sides else None
+    repository, asked = session.repository, session.paths(paths)
     if tool is None:
         content = None if value is None else value.encode("utf-8", "surrogateescape")
-        asked = session.paths(paths)
-        done = resolve(
-            session.repository._replica, *asked, pointer=pointer, take=take, value=content
-        )
+        done = repository.resolve_conflicts(*asked, pointer=pointer, take=take, value=content)
     else:
-        with session.repository._replica.ref_store.one_command():
-            done = _with_tool(session, paths, pointer, tool)
+        done = repository.resolve_with_tool(*asked, pointer=pointer, tool=partial(_run_tool, tool))
     _print(session, done, take, as_json=as_json)
     return DONE if take is None else _tell_open(session, paths, pointer)
 
 
 def _tell_open(session: Session, paths: tuple[str, ...], pointer: str | None) -> int:
     """Name the conflicts that an answer has left open, and return the exit code."""
-    asked = session.paths(paths)
-    left = [
-        item.conflict
-        for item in open_conflicts(session.repository._replica)
-        if is_selected(item.conflict.path, asked) and pointer in (None, item.conflict.pointer)
-    ]
+    found = session.repository.open_conflicts(paths=session.paths(paths))
+    left = [item.conflict for item in found if pointer in (None, item.conflict.pointer)]
     for conflict in left:
         info(f"Still open, with {len(conflict.sides)} sides: {conflict_line(conflict)}")
     if left:
@@ -174,42 +144,14 @@ def _tell_open(session: Session, paths: tuple[str, ...], pointer: str | None) ->
     return CONFLICTS if left else DONE
 
 
-def _with_tool(
-    session: Session, paths: tuple[str, ...], pointer: str | None, tool: str
-) -> list[OpenConflict]:
-    """Run a merge tool on each conflict, and resolve it with the result."""
-    from pyvcs.operations.resolve import resolve, resolve_with_content
-
-    repository = session.repository
-    found = [conflicts_at(repository._replica, path, pointer) for path in session.paths(paths)]
-    items = [item for conflicts in found for item in conflicts]
-    if many := [item.conflict for item in items if item.others]:
-        raise Refused(
-            f"a merge tool takes two sides, but there are more in {conflict_line(many[0])}",
-            hint="take one with `pyvcs resolve --side N`, or edit the file",
-        )
-    for item in items:
-        made = _run_tool(repository, item, tool)
-        place, at = item.conflict.path, item.conflict.pointer
-        if at is None:
-            resolve_with_content(repository._replica, place, made)
-        else:
-            resolve(repository._replica, place, pointer=at, value=made)
-    return items
-
-
-def _run_tool(repository: Repository, item: OpenConflict, tool: str) -> bytes:
+def _run_tool(tool: str, item: OpenConflict, contents: Mapping[str, bytes]) -> bytes:
     """Run a merge tool on the sides of a conflict, and return the resolved file or value.
 
     The command runs in a shell. The variables BASE, OURS, THEIRS and MERGED are paths of files; in
-    a document, they contain only the value in conflict. Raises Refused if its exit code is not 0,
-    or if it was closed without resolving anything.
+    a document, they contain only the value in conflict. Raises Refused if its exit code is not 0.
     """
     name = os.fsdecode(item.conflict.path.rpartition(b"/")[2])
     suffix = os.path.splitext(name)[1] if item.conflict.pointer is None else ".json"
-    sides = {"BASE": item.conflict.base, "OURS": item.ours, "THEIRS": item.theirs}
-    contents = {name: _content(repository, item, side) for name, side in sides.items()}
-    contents["MERGED"] = _shown(repository, item)
     with tempfile.TemporaryDirectory(prefix="pyvcs-") as folder:
         files = {name: os.path.join(folder, name.lower() + suffix) for name in contents}
         for side, content in contents.items():
@@ -222,37 +164,7 @@ def _run_tool(repository: Repository, item: OpenConflict, tool: str) -> bytes:
                 hint="a merge tool must exit with 0 after it resolved MERGED",
             )
         with open(files["MERGED"], "rb") as file:
-            made = file.read()
-        if made == contents["MERGED"] and has_markers(item.conflict, made):
-            raise Refused(
-                f"the merge tool changed nothing: {name} still has its conflict markers",
-                hint="save the result in MERGED, or take a side with `pyvcs resolve PATH --ours`",
-            )
-        return made
-
-
-def _content(repository: Repository, item: OpenConflict, side: ConflictSide) -> bytes:
-    """Return the content of a side. A value is JSON on one line; an order is its whole list."""
-    if side.oid is None:
-        return b""
-    if item.conflict.pointer is None:
-        shown = _shown(repository, item)
-        take: Answer = "ours" if side is item.ours else "theirs" if side is item.theirs else "base"
-        edited = text_with_side(repository._replica, shown, item, take)  # with the edits made since
-        return repository._replica.store.blob(side.oid) if edited == shown else edited
-    try:
-        value = value_with_side(repository._replica, item, side)
-    except NotJson as error:
-        place = conflict_line(item.conflict)
-        raise Refused(f"{place}: {error}", hint="run `pyvcs resolve` without a side") from None
-    return b"" if value is ABSENT else dump_json(value) + b"\n"
-
-
-def _shown(repository: Repository, item: OpenConflict) -> bytes:
-    """Return the current content of the working tree: the file, or our side of a value."""
-    if item.conflict.pointer is None:
-        return repository._replica.worktree.read(item.conflict.path) or b""
-    return _content(repository, item, item.ours)
+            return file.read()
 
 
 def _print(
@@ -269,8 +181,7 @@ def _print(
             what = "the order of " * (item.conflict.kind == ConflictKind.ORDER)
             info(f"  took {what}{name}: {side_line(repository, item, side)}")
         path = item.conflict.path
-        content = repository._replica.worktree.read(path) or b""
-        if any(has_markers(each.conflict, content) for each in done if each.conflict.path == path):
+        if any(repository.has_markers(each) for each in done if each.conflict.path == path):
             info(f"note: {path_text(path)} still contains conflict markers")
     if done:
         info("hint: `pyvcs commit` records it")

@@ -6,16 +6,14 @@ import os
 
 import click
 
+import pyvcs
+from pyvcs import DEFAULT_REMOTE, Repository, is_url, user_config
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import (
     quiet_option,
 )
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write
-from pyvcs.operations.remote_tracking import lost_branches, lost_there
-from pyvcs.operations.remotes import DEFAULT_REMOTE, is_url
-from pyvcs.repository import Repository
-from pyvcs.state.config import Config
 
 
 @click.command("init")
@@ -43,16 +41,13 @@ def init(
     Example:
       pyvcs init notes
     """
-    path = os.path.normpath(session.beside(directory or os.curdir))
+    path = os.path.normpath(session.resolve_path(directory or os.curdir))
     if folder:
-        from pyvcs.sync.transports.folder import Folder
-
-        write(f"Created a folder to sync through in {Folder.make(path).root}")
+        write(f"Created a folder to sync through in {pyvcs.init_folder(path)}")
         return
-    branch = initial_branch or str(Config.load(None, os.environ).get("init.branch") or "main")
+    branch = initial_branch or str(user_config().get("init.branch") or "main")
     repository = Repository.init(path, branch=branch, bare=bare)
-    assert repository._replica.location is not None
-    write(f"Created an empty repository in {os.fsdecode(repository._replica.location.folder)}")
+    write(f"Created an empty repository in {repository.directory}")
 
 
 @click.command("clone")
@@ -71,10 +66,10 @@ def clone(session: Session, source: str, directory: str | None, bare: bool) -> N
     Example:
       pyvcs clone ../notes my-notes
     """
-    source = source if is_url(source) else session.beside(source)
+    source = source if is_url(source) else session.resolve_path(source)
     place = source.partition("?")[0] if is_url(source) else source
     target = directory or os.path.basename(os.path.abspath(place))
-    path = session.beside(target)
+    path = session.resolve_path(target)
     session.catch_up(source)
     repository = Repository.clone(
         source,
@@ -83,8 +78,6 @@ def clone(session: Session, source: str, directory: str | None, bare: bool) -> N
         token=session.token,
         progress=session.progress,
     )
-    assert repository._replica.location is not None
-    folder = os.fsdecode(repository._replica.location.root or repository._replica.location.folder)
-    if lost := lost_branches(repository._replica, DEFAULT_REMOTE):
-        info(f"warning: {lost_there(lost)}")
-    write(f"Cloned into {folder}")
+    for warning in repository.remotes.warnings(DEFAULT_REMOTE):
+        info(f"warning: {warning}")
+    write(f"Cloned into {repository.root or repository.directory}")

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 
 import click
 
+from pyvcs import FileDiff, Oid, Repository
 from pyvcs.cli.commands.scripting import names_a_file, print_stored
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.colour import paint_for
@@ -22,12 +23,7 @@ from pyvcs.cli.parser.revisions_and_paths import commit_and_paths, ranges_and_pa
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write, write_exact_json
 from pyvcs.cli.terminal.pager import pager
-from pyvcs.conflicts.unresolved import sorted_conflicts
 from pyvcs.errors import Usage
-from pyvcs.objects.kind import Kind
-from pyvcs.objects.oid import Oid
-from pyvcs.queries.diff import FileDiff, diff_commits, diff_worktree, with_renames
-from pyvcs.repository import Repository
 
 
 @click.command("diff", cls=CommandWithPaths)
@@ -66,7 +62,7 @@ def diff(
       pyvcs diff main topic -- locale/
     """
     paint = paint_for(session, color)
-    found = with_renames(_differences(session, arguments, after))
+    found = _differences(session, arguments, after)
     if is_quiet:
         return CONFLICTS if found else DONE
     with pager(session):
@@ -79,7 +75,7 @@ def diff(
 
 def _differences(
     session: Session, words: Sequence[str], after: Sequence[str] | None
-) -> Iterator[FileDiff]:
+) -> list[FileDiff]:
     repository = session.repository
     ranges, paths = ranges_and_paths(session, words, after, max_ranges=2)
     if any(not each.tips for each in ranges):
@@ -89,10 +85,7 @@ def _differences(
     ends: list[Oid] = [oid for each in ranges for oid in each.ends]
     if len(ends) > 2:
         raise Usage("diff compares two commits, but you named more")
-    if len(ends) == 2:
-        return diff_commits(repository._replica, ends[0], ends[1], paths)
-    before = ends[0] if ends else repository._replica.refs.position.commit
-    return diff_worktree(repository._replica, before, paths)
+    return repository.diff(*ends, paths=paths)
 
 
 @click.command("show", cls=CommandWithPaths)
@@ -144,47 +137,37 @@ def show(
     with pager(session):
         if arguments and not printer.is_short:
             _print_tag(repository, arguments[0])
-        for line in printer.commit_lines(oid):
+        for line in printer.commit_lines(oid, repository.read_commit(oid)):
             write(line)
         if not printer.is_short:
             _print_conflicts(repository, oid)
-        if files := () if no_patch else _files(repository, oid, paths):
+        if files := () if no_patch else repository.show(oid, paths=paths):
             if not oneline:
                 write()
             print_files(files, look, paint)
 
 
-def _files(repository: Repository, oid: Oid, paths: Sequence[bytes]) -> Sequence[FileDiff]:
-    parents = repository._replica.store.commit(oid).parents
-    return with_renames(
-        diff_commits(repository._replica, parents[0] if parents else None, oid, paths)
-    )
-
-
 def _print_tag(repository: Repository, name: str) -> None:
     """Print the message of an annotated tag, if this is the name of one."""
-    heads = repository._replica.refs.tag(name).oids
-    if name in repository._replica.refs.tips or len(heads) != 1:
-        return
-    if repository._replica.store.kind(heads[0]) is Kind.TAG:
-        tag = repository._replica.store.tag(heads[0])
+    tag = None if name in repository.branches() else repository.read_tag(name)
+    if tag is not None:
         for line in (f"tag {name}", f"Tagger: {tag.tagger}", f"Date:   {time_text(tag.tagged)}"):
             write(line)
         write(f"\n{tag.message}")
 
 
 def _print_conflicts(repository: Repository, oid: Oid) -> None:
-    conflicts = repository._replica.store.commit(oid).conflicts
+    conflicts = repository.read_commit(oid).conflicts
     if conflicts:
         write()
-    for line in conflict_lines(sorted_conflicts(repository._replica.store, conflicts)):
+    for line in conflict_lines(repository.read_conflicts(conflicts)):
         write(f"Conflict: {line}")
 
 
 def _shape(repository: Repository, oid: Oid, paths: Sequence[bytes]) -> Shape:
-    commit = repository._replica.store.commit(oid)
+    commit = repository.read_commit(oid)
     shape = commit_shape(oid, commit, repository.branches_at(oid), repository.tags_at(oid))
-    conflicts = sorted_conflicts(repository._replica.store, commit.conflicts)
+    conflicts = repository.read_conflicts(commit.conflicts)
     shape["conflicts"] = [conflict_shape(conflict) for conflict in conflicts]
-    shape["files"] = [file_diff_shape(file) for file in _files(repository, oid, paths)]
+    shape["files"] = [file_diff_shape(file) for file in repository.show(oid, paths=paths)]
     return shape

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 import click
 
+import pyvcs
 from pyvcs.cli.exit_codes import DONE
 from pyvcs.cli.format.text import refresh_hints, some_paths
 from pyvcs.cli.parser.completion import complete
@@ -79,11 +80,12 @@ def install_driver(
     Example:
       pyvcs git install-driver --pattern '*.json' --pattern '*.ipynb'
     """
-    from pyvcs.git.install_merge_driver import install
 
     if is_global and is_private:
         raise Usage("use either --private (one repository) or --global (all)")
-    done = install(session.folder, is_global=is_global, is_private=is_private, patterns=patterns)
+    done = pyvcs.install_merge_driver(
+        session.folder, is_global=is_global, is_private=is_private, patterns=patterns
+    )
     merged = some_paths([os.fsencode(pattern) for pattern in done.patterns], limit=3)
     write(f"git merges {merged} with pyvcs; see {done.path}")
     if "higher-version" not in done.accepted:
@@ -101,9 +103,8 @@ def install_driver(
 @click.pass_obj
 def uninstall_driver(session: Session, is_global: bool) -> None:
     """Undo what install-driver did."""
-    from pyvcs.git.install_merge_driver import uninstall
 
-    stays = uninstall(session.folder, is_global=is_global)
+    stays = pyvcs.uninstall_merge_driver(session.folder, is_global=is_global)
     write("git no longer uses pyvcs to merge")
     if stays:
         info(
@@ -152,10 +153,10 @@ def driver(
     from pyvcs.git.merge_driver import IN_CONFLICT, merge_for_git
     from pyvcs.state.atomic_write import replace_file
 
-    versions = [_read(session.beside(each)) for each in (base, ours, theirs)]
+    versions = [_read(session.resolve_path(each)) for each in (base, ours, theirs)]
     done = merge_for_git(versions, path=path, marker_size=marker_size, labels=labels)
     if done.content is not None:
-        replace_file(session.beside(ours), done.content)
+        replace_file(session.resolve_path(ours), done.content)
     for error in done.errors:
         info(f"pyvcs: {error}")
     if done.merged.settled:

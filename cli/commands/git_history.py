@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import os
-import shutil
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
-from dataclasses import replace
-from typing import Literal
+from contextlib import suppress
 
 import click
 
+from pyvcs import Imported, Replayed, Replays, Verdict, git_worktree, import_from_git, replay_merges
 from pyvcs.cli.format.text import counted, some_paths
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import (
@@ -18,15 +16,7 @@ from pyvcs.cli.parser.parameters import (
 )
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json, write_notes
-from pyvcs.errors import NotARepository, PyvcsError, Refused
-from pyvcs.git.colocated import adopt, init_in_git
-from pyvcs.git.import_history import Imported, import_git
-from pyvcs.git.mirror import fetched, opened
-from pyvcs.git.replay import Replayed, Replays, Verdict, replay_git
-from pyvcs.git.run_git import worktree_of
-from pyvcs.operations.follow import check_out_tip, update_worktree
-from pyvcs.repository import Repository
-from pyvcs.state.location import FOLDER
+from pyvcs.errors import NotARepository
 from pyvcs.worktree.path_text import quoted_path
 
 chosen_branches = click.option(
@@ -75,19 +65,25 @@ def import_(
       pyvcs git import ../project project
     """
     place = session.git_source(source)
-    with (
-        opened(place) as git,  # before creating a folder, in case the name is wrong
-        _import_target(session, place, directory) as (repository, state),
-        repository._replica.ref_store.one_command(),
-    ):
-        imported = import_git(
-            repository._replica, git, branches=branches, allow_unrelated=allow_unrelated
+    folder = _import_target(session, place, directory)
+    if folder is None:
+        _report(
+            session.repository.git.import_(
+                place, branches=branches, allow_unrelated=allow_unrelated
+            )
         )
-        if state == "adopted":
-            imported = replace(imported, notes=(*imported.notes, *adopt(repository._replica)))
-        else:
-            _follow(repository, is_new=state == "new")
-    _report(imported)
+        return
+    with suppress(NotARepository):
+        session.open(folder, search=False)  # which first takes over git's changes
+    _report(
+        import_from_git(
+            place,
+            folder,
+            branches=branches,
+            allow_unrelated=allow_unrelated,
+            progress=session.progress,
+        )
+    )
 
 
 @click.command("pull")
@@ -97,63 +93,16 @@ def import_(
 @click.pass_obj
 def pull(session: Session, url: str, branches: tuple[str, ...], allow_unrelated: bool) -> None:
     """Fetch from a git server, and merge."""
-    repository = session.repository
-    git = fetched(repository._replica, session.git_source(url))
-    with repository._replica.ref_store.one_command():
-        imported = import_git(
-            repository._replica, git, branches=branches, allow_unrelated=allow_unrelated
-        )
-        _follow(repository, is_new=False)
-    _report(imported)
+    git, place = session.repository.git, session.git_source(url)
+    _report(git.pull(place, branches=branches, allow_unrelated=allow_unrelated))
 
 
-@contextmanager
-def _import_target(
-    session: Session, source: str, directory: str | None
-) -> Iterator[tuple[Repository, Literal["old", "new", "adopted"]]]:
-    """Yield the repository to import into, and how it was found.
-
-    Without a directory, use the git working tree that the command runs in, or else the current
-    repository. The kind is "new" for a new repository, "adopted" if it is in git's working tree. If
-    the import fails before it stores anything, a new repository is removed again.
-    """
-    top = worktree_of(source)
+def _import_target(session: Session, source: str, directory: str | None) -> str | None:
+    """Return the typed folder, or the git working tree if the command runs in it, or else None."""
     if directory is not None:
-        folder = session.beside(directory)
-    elif top is not None and _is_inside(session.folder, top):
-        folder = top
-    else:
-        yield session.repository, "old"
-        return
-    is_adopted = top is not None and os.path.realpath(folder) == os.path.realpath(top)
-    known = _opened(session, folder)
-    if known is not None and not (is_adopted and _is_unfinished(known)):
-        yield known, "old"
-        return
-    there = os.path.isdir(folder)
-    if there and {*os.listdir(folder)} - {os.fsdecode(FOLDER)} and not is_adopted:
-        raise Refused(f"{folder} is not empty", hint="import into a new folder")
-    made = Repository(init_in_git(folder)) if is_adopted else Repository.init(folder)
-    repository = session.with_progress(made)
-    try:
-        yield repository, "adopted" if is_adopted else "new"
-    except PyvcsError:
-        is_useless = (is_adopted and known is None) or not repository._replica.store.packs
-        if repository._replica.location is not None and is_useless:
-            shutil.rmtree(repository._replica.location.folder if there else folder)
-        raise
-
-
-def _opened(session: Session, folder: str) -> Repository | None:
-    with suppress(NotARepository):
-        return session.use(Repository.open(folder, search=False))
-    return None
-
-
-def _is_unfinished(repository: Repository) -> bool:
-    """Return whether a repository is empty, or an import into it was interrupted."""
-    location = repository._replica.location
-    return not repository._replica.refs.tips or (location is not None and location.is_half_imported)
+        return session.resolve_path(directory)
+    top = git_worktree(source)
+    return top if top is not None and _is_inside(session.folder, top) else None
 
 
 def _is_inside(folder: str, top: str) -> bool:
@@ -161,16 +110,10 @@ def _is_inside(folder: str, top: str) -> bool:
     return os.path.commonpath([os.path.realpath(folder), top]) == top
 
 
-def _follow(repository: Repository, *, is_new: bool) -> None:
-    if is_new:
-        check_out_tip(repository._replica)
-        return
-    in_the_way = update_worktree(repository._replica).in_the_way
-    if in_the_way:
-        info(f"hint: your files were not updated, because of edits in {some_paths(in_the_way)}")
-
-
 def _report(imported: Imported) -> None:
+    if imported.in_the_way:
+        paths = some_paths(imported.in_the_way)
+        info(f"hint: your files were not updated, because of edits in {paths}")
     commits = counted(imported.commits, "commit")
     branches, tags = len(imported.branches), len(imported.tags)
     write(f"imported {commits}, {counted(branches, 'branch')}, {counted(tags, 'tag')}")
@@ -188,11 +131,8 @@ def export(session: Session, directory: str, branches: tuple[str, ...]) -> None:
     branch with several heads is exported as one merge commit, the same from every replica.
     Export again to add new commits.
     """
-    from pyvcs.git.export_history import export_git
-    from pyvcs.git.run_git import GitRepository
 
-    target = GitRepository.init(session.beside(directory))
-    exported = export_git(session.repository._replica, target, branches=branches)
+    exported = session.repository.git.export(session.resolve_path(directory), branches=branches)
     write(f"exported {counted(exported.commits, 'commit')}, {counted(len(exported.refs), 'ref')}")
     write_notes(exported.notes)
 
@@ -206,13 +146,8 @@ def push(session: Session, url: str, branches: tuple[str, ...]) -> None:
 
     If the server has commits that you don't have, pull first.
     """
-    from pyvcs.git.export_history import export_git
-    from pyvcs.git.mirror import mirror_of, pushed
 
-    repository = session.repository
-    git = mirror_of(repository._replica)
-    exported = export_git(repository._replica, git, branches=branches)
-    pushed(git, session.git_source(url), exported.refs)
+    exported = session.repository.git.push(session.git_source(url), branches=branches)
     write(f"pushed {counted(len(exported.refs), 'ref')}")
     write_notes(exported.notes)
 
@@ -250,14 +185,10 @@ def replay(
     Example:
       pyvcs git replay ../project --limit 500
     """
-    with opened(session.git_source(source)) as git:
-        found = replay_git(
-            git,
-            limit=limit,
-            is_text_only=is_text_only,
-            jobs=jobs or os.cpu_count() or 1,
-            progress=session.progress,
-        )
+    place = session.git_source(source)
+    found = replay_merges(
+        place, limit=limit, is_text_only=is_text_only, jobs=jobs, progress=session.progress
+    )
     if as_json:
         write_json(_document(found, is_text_only=is_text_only))
         return

@@ -12,6 +12,7 @@ from pathlib import Path
 
 import click
 
+from pyvcs import KNOWN_KEYS
 from pyvcs.cli.command_list import COMMANDS, TOPICS, overview
 from pyvcs.cli.parser import git_hints
 from pyvcs.cli.parser.completion import SHELLS, complete, script
@@ -20,7 +21,6 @@ from pyvcs.cli.root import invoke, root
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import flush, write
 from pyvcs.errors import Refused
-from pyvcs.state.config import KNOWN_KEYS
 
 
 @click.command("help")

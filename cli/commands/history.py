@@ -11,6 +11,7 @@ from typing import Any
 
 import click
 
+from pyvcs import Blamed, FoundLine, LogEntry, LogFilter, Oid, Repository
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.colour import Paint, color_option, paint_for
 from pyvcs.cli.format.diff import Form, form_options
@@ -31,11 +32,6 @@ from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_exact_json, write_json
 from pyvcs.cli.terminal.pager import pager
 from pyvcs.errors import PyvcsError, Usage
-from pyvcs.objects.oid import Oid
-from pyvcs.queries.blame import Blamed, blame_lines, blame_values
-from pyvcs.queries.grep import FoundLine
-from pyvcs.queries.log import LogFilter, Step, changing_count_of, fold_live_edits, walk
-from pyvcs.repository import Repository
 from pyvcs.worktree.path_text import path_text
 
 
@@ -123,27 +119,21 @@ def log(
     printer = LogPrinter(repository, paint, look, patch=patch, oneline=oneline, template=template)
     tips, hidden, paths = _range(session, arguments, after, all_branches=all_branches)
     shown = _filter(repository, since, until, author, grep, merges, ignore_case=ignore_case)
+    is_text = not (graph or as_json or reverse or patch or look.is_summary or template)
+    steps = repository.log(
+        tips or None,
+        exclude=hidden,
+        paths=paths,
+        only=shown,
+        changing=None if wanted_text is None else os.fsencode(wanted_text),
+        first_parent=first_parent,
+        graph=graph,
+        fold=is_text and not oneline,
+    )
     with pager(session):
-        steps = walk(
-            repository._replica,
-            tips,
-            hidden=hidden,
-            paths=paths,
-            shown=shown,
-            by_lines=graph,
-            first_parent=first_parent,
-        )
-        if wanted_text is not None:
-            steps = changing_count_of(repository._replica, steps, os.fsencode(wanted_text))
         if graph:
             printer.print_graph(_until_shown(steps, max_count))
             return
-        steps = (step for step in steps if step.is_shown)
-        if (
-            not (graph or as_json or reverse or patch or look.is_summary or template)
-            and not oneline
-        ):
-            steps = fold_live_edits(repository._replica.store, steps)
         found = reversed([*islice(steps, max_count)]) if reverse else islice(steps, max_count)
         (printer.print_json if as_json else printer.print)(found)
 
@@ -161,12 +151,12 @@ def _range(
     tips = [tip for each in ranges for tip in each.tips]
     if all_branches:
         tips += _all_tips(repository)
-    if not tips:
-        tips = [repository.tip() or repository.resolve("HEAD")]
+    if not tips and repository.tip() is None:
+        tips = [repository.resolve("HEAD")]  # or an error that says that there is no commit
     return tips, [oid for each in ranges for oid in each.hidden], paths
 
 
-def _until_shown(steps: Iterator[Step], most: int | None) -> Iterator[Step]:
+def _until_shown(steps: Iterator[LogEntry], most: int | None) -> Iterator[LogEntry]:
     """Yield the steps until `most` of them were visible."""
     shown = 0
     while shown != most:
@@ -202,7 +192,7 @@ def _filter(
 def _seconds(repository: Repository, text: str | None, option_name: str) -> int | None:
     if text is None:
         return None
-    return parse_time(text, now=repository._replica.timestamp(), option=option_name).seconds
+    return parse_time(text, now=repository.now(), option=option_name).seconds
 
 
 def _patterns(
@@ -219,11 +209,11 @@ def _patterns(
 
 def _all_tips(repository: Repository) -> list[Oid]:
     """Return the commits of HEAD and all branches and tags. Warn of lost ones and skip them."""
-    refs = repository._replica.refs
-    tagged = [(tag.name, oid) for tag in repository.tags(refs) for oid in tag.targets]
-    named = [("HEAD", refs.position.commit), *refs.tips.items(), *tagged]
+    tips = [(branch.name, branch.tip) for branch in repository.list_branches()]
+    tagged = [(tag.name, oid) for tag in repository.tags() for oid in tag.targets]
+    named = [("HEAD", repository.head().commit), *tips, *tagged]
     found = [(name, oid) for name, oid in named if oid is not None]
-    lost = [name for name, oid in found if not repository._replica.store.has(oid)]
+    lost = [name for name, oid in found if not repository.has_object(oid)]
     if lost:
         info(f"warning: the last commit of {', '.join(lost)} is lost: run `pyvcs fsck`")
     return [oid for name, oid in found if name not in lost]
@@ -267,10 +257,10 @@ def blame(
         raise Usage("use either -L or --pointer")
     paint = paint_for(session, color)
     if pointer is not None:
-        values = blame_values(repository._replica, commit, path, pointer)
+        values = repository.blame_values(path, pointer, commit)
         found: list[tuple[Any, Any, Blamed[Any]]] = list(values)
     else:
-        numbered = enumerate(blame_lines(repository._replica, commit, path), 1)
+        numbered = enumerate(repository.blame(path, commit), 1)
         found = [
             (number, line.decode("utf-8", "surrogateescape").rstrip("\r\n"), blamed)
             for number, (line, blamed) in numbered
@@ -310,7 +300,7 @@ def _texts(
     """Yield a line for each element: commit, earlier position if it moved, author, date, text."""
     who = {}
     for _, _, blamed in found:
-        commit = repository._replica.store.commit(blamed.commit)
+        commit = repository.read_commit(blamed.commit)
         name = "(merge)" if commit.author is None else commit.author.name
         who[blamed.commit] = name, time_shape(commit.authored)[:10]
     widest = max((len(name) for name, _ in who.values()), default=0)
@@ -328,7 +318,7 @@ def _texts(
 
 
 def _blame_shape(repository: Repository, place: Any, element: Any, blamed: Blamed[Any]) -> Shape:
-    commit = repository._replica.store.commit(blamed.commit)
+    commit = repository.read_commit(blamed.commit)
     if isinstance(place, str):
         shape = {"pointer": place, "value": element, "source_pointer": blamed.place}
     else:
@@ -380,17 +370,15 @@ def grep(
     Example:
       pyvcs grep 'leek|potato' recipes/
     """
-    from pyvcs.queries.grep import grep
 
     pattern, *rest = words
     if _begins_with_revision(session, words, after):
         pattern, rest[0] = rest[0], pattern
-    wanted = _pattern(pattern, ignore_case=ignore_case, fixed=fixed_strings)
     commit, paths = commit_and_paths(session, rest, after)
-    store = session.repository._replica.store
-    tree = store.commit(commit).tree
-    found = grep(store, tree, wanted, paths)
-    for line in left_out_lines(store, tree):
+    found = session.repository.grep(
+        pattern, commit, paths=paths, ignore_case=ignore_case, fixed_strings=fixed_strings
+    )
+    for line in left_out_lines(session.repository.left_out(commit)):
         info(line)
     paint = paint_for(session, color)
     if as_json:
@@ -419,15 +407,6 @@ def _begins_with_revision(
     with suppress(PyvcsError):  # a path outside the repository
         return len(words) > 1 and not (after is None and is_path(session, [], words[1]))
     return True
-
-
-def _pattern(text: str, *, ignore_case: bool, fixed: bool) -> re.Pattern[str]:
-    try:
-        return re.compile(re.escape(text) if fixed else text, re.IGNORECASE if ignore_case else 0)
-    except re.error as error:
-        raise Usage(
-            f"{text!r} is not a regular expression: {error}", hint="use -F to search for plain text"
-        ) from None
 
 
 def _print_names(found: Iterable[FoundLine], paint: Paint) -> int:

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import os
 from fnmatch import fnmatchcase
 
 import click
 
+from pyvcs import KNOWN_KEYS, Config, Repository, Setting, user_config
 from pyvcs.cli.exit_codes import CONFLICTS, CORRUPT, DONE
 from pyvcs.cli.format.json import oid_shape
 from pyvcs.cli.format.text import counted
@@ -18,11 +18,6 @@ from pyvcs.cli.parser.parameters import (
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.errors import Usage
-from pyvcs.merge.suggestions.names import SETTING, accepted_names
-from pyvcs.operations.fsck import check
-from pyvcs.operations.gc import collect
-from pyvcs.replica import Replica
-from pyvcs.state.config import KNOWN_KEYS, SECRET, Config, Value
 
 _MAX_DIGITS = 18
 """TOML integers have 64 bits. Longer numbers are stored as strings."""
@@ -71,8 +66,6 @@ def config(
     if unset:
         config.unset(key, "user" if is_global else "repository")
     elif value is not None:
-        if key == SETTING:
-            accepted_names(value)
         config.set(key, _parsed(value), "user" if is_global else "repository")
         if not _is_known(key):
             info(f"note: pyvcs doesn't use {key}; `pyvcs help config` lists its settings")
@@ -92,12 +85,12 @@ def _is_known(key: str) -> bool:
 
 def _config(session: Session, is_global: bool) -> Config:
     if not is_global:
-        return session.repository._replica.config
-    return Config.load(None, os.environ)
+        return session.repository.config
+    return user_config()
 
 
 def _list(config: Config, as_json: bool) -> None:
-    found = [(key, "***" if key.endswith(f".{SECRET}") else value) for key, value in config.items()]
+    found = [(key, "***" if key.endswith(".token") else value) for key, value in config.items()]
     if as_json:
         write_json(dict(found))
         return
@@ -105,14 +98,14 @@ def _list(config: Config, as_json: bool) -> None:
         write(f"{key}={_text(value)}")
 
 
-def _parsed(text: str) -> Value:
+def _parsed(text: str) -> Setting:
     if text in ("true", "false"):
         return text == "true"
     is_number = text.removeprefix("-").isdecimal() and text.isascii() and len(text) <= _MAX_DIGITS
     return int(text) if is_number else text
 
 
-def _text(value: Value) -> str:
+def _text(value: Setting) -> str:
     return str(value).lower() if isinstance(value, bool) else str(value)
 
 
@@ -142,7 +135,7 @@ def fsck(session: Session, repair: bool, source: str | None, as_json: bool) -> i
         raise Usage("--from needs --repair", hint="run `pyvcs fsck --repair --from REMOTE`")
     if repair:
         _repair(session, source)
-    report = check(session.repository._replica)
+    report = session.repository.fsck()
     if as_json:
         problems, notes = (
             [{"kind": p.kind, "message": p.message, "oid": oid_shape(p.oid)} for p in found]
@@ -160,11 +153,10 @@ def fsck(session: Session, repair: bool, source: str | None, as_json: bool) -> i
 
 
 def _repair(session: Session, source: str | None) -> None:
-    from pyvcs.sync.repair import repair
 
-    Replica.open(session.folder, repair_format=True)
+    Repository.open(session.folder, repair_format=True)
     place = None if source is None else session.remote(source)
-    for done in repair(session.repository._replica, source=place, token=session.token):
+    for done in session.repository.repair(source=place, token=session.token):
         info(done)
 
 
@@ -186,7 +178,7 @@ def gc(session: Session, prune: bool) -> None:
     Example:
       pyvcs gc
     """
-    done = collect(session.repository._replica, prune=prune)
+    done = session.repository.gc(prune=prune)
     write(
         f"{counted(done.packs_before, 'pack')} ({done.bytes_before:,} bytes) became "
         f"{counted(done.packs_after, 'pack')} ({done.bytes_after:,} bytes)"

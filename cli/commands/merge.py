@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
-from dataclasses import replace
-from functools import partial
+from collections.abc import Collection
 
 import click
 
+from pyvcs import MergeOutcome, Oid, Picked, Picking, Repository
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import Shape, conflict_shape, merge_shape, oid_shape
 from pyvcs.cli.format.suggestion import accepted_line
-from pyvcs.cli.format.text import conflict_line, conflict_lines, refresh_hints
+from pyvcs.cli.format.text import conflict_lines, refresh_hints
 from pyvcs.cli.hooks import telling_of_moves
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import (
@@ -19,21 +18,11 @@ from pyvcs.cli.parser.parameters import (
     number,
     quiet_option,
 )
-from pyvcs.cli.parser.revisions_and_paths import commits_of
 from pyvcs.cli.session import Session
 from pyvcs.cli.suggestions import warn_of_checks
 from pyvcs.cli.terminal.output import info, write, write_json, write_warning
-from pyvcs.conflicts.unresolved import sorted_conflicts
-from pyvcs.errors import IdentityUnknown
-from pyvcs.merge.file_format import is_lock_file
 from pyvcs.merge.suggestions.names import SETTING, accepted_names
-from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.tree_files import merged_files
-from pyvcs.operations.accept import commit_accepted
-from pyvcs.operations.cherry_pick import Picked, Picking
-from pyvcs.operations.merge import MergeKind, MergeOutcome
-from pyvcs.replica import Replica
-from pyvcs.repository import Repository
+from pyvcs.worktree.path_text import conflict_line
 
 _WORDS = {
     "up-to-date": "Already up to date",
@@ -69,52 +58,40 @@ def merge(session: Session, others: tuple[str, ...], message: str | None, as_jso
       pyvcs merge -m "Bring in both" topic other
     """
     repository = session.repository
-    names = accepted_names(repository._replica.config.get(SETTING))
-    with telling_of_moves(session, "post-merge"), repository._replica.ref_store.one_command():
-        outcome = merged = repository.merge(*others, message=message)
-        if names and merged.conflicts and merged.kind is not MergeKind.UP_TO_DATE:
-            outcome = _accept(session, merged, names)
+    names = accepted_names(repository.config.get(SETTING))
+    with telling_of_moves(session, "post-merge"):
+        outcome = repository.merge(*others, message=message, accept=names)
+    merged = repository.read_commit(outcome.tip).parents[0] if outcome.accepted else outcome.tip
+    for note in outcome.notes:
+        info(f"warning: {note}")
+    for each in outcome.accepted:
+        assert each.accepted is not None
+        info(accepted_line(each.path, each.pointer, each.accepted))
     if as_json:
         write_json(merge_shape(outcome))
     else:
-        write(f"{_WORDS[outcome.kind.value]} {merged.tip.short()}")
-        if outcome.tip != merged.tip:
+        write(f"{_WORDS[outcome.kind.value]} {merged.short()}")
+        if outcome.tip != merged:
             write(f"Accepted suggestions in {outcome.tip.short()}")
         for line in conflict_lines(outcome.conflicts):
             write_warning(f"Conflict: {line}")
     failed = []
-    if merged.before != merged.tip:
-        failed = warn_of_checks(session, merged.tip, result=outcome.tip, schemas=True)
+    if outcome.before != merged:
+        failed = warn_of_checks(session, merged, result=outcome.tip, schemas=True)
     if not as_json:
-        _tell_lock_files(session, replace(outcome, tip=merged.tip), failed)
+        _tell_lock_files(session, outcome, merged, failed)
     if outcome.conflicts and not as_json:
         info("hint: edit the files or use `pyvcs resolve`, then `pyvcs commit`")
     return CONFLICTS if outcome.conflicts else DONE
 
 
-def _accept(session: Session, merged: MergeOutcome, names: frozenset[str]) -> MergeOutcome:
-    """Commit the suggestions of these names on top of a merge, and print each of them."""
-    store = session.repository._replica.store
-    try:
-        accepted, tip = commit_accepted(session.repository._replica, names)
-    except IdentityUnknown as error:
-        info(f"warning: no suggestion is accepted: {error.message}")
-        return merged
-    for item, suggestion in accepted:
-        info(accepted_line(item.conflict.path, item.conflict.pointer, suggestion))
-    if tip is None:
-        return merged
-    return replace(merged, tip=tip, conflicts=sorted_conflicts(store, store.commit(tip).conflicts))
-
-
-def _tell_lock_files(session: Session, outcome: MergeOutcome, told: list[bytes]) -> None:
+def _tell_lock_files(
+    session: Session, outcome: MergeOutcome, merged: Oid, told: list[bytes]
+) -> None:
     """Say how to update the lock files that differ from all sides of the merge."""
-    store = session.repository._replica.store
-    tip = store.commit(outcome.tip)
-    if len(tip.parents) > 1 and outcome.before not in (None, outcome.tip):
-        sides = [store.commit(parent).tree for parent in tip.parents]
-        lock_files = sorted({*merged_files(store, tip.tree, sides, is_lock_file)} - {*told})
-        for line in refresh_hints(lock_files, {each.path for each in outcome.conflicts}):
+    if outcome.before not in (None, merged):
+        paths = [path for path in session.repository.merged_lock_files(merged) if path not in told]
+        for line in refresh_hints(paths, {each.path for each in outcome.conflicts}):
             info(line)
 
 
@@ -150,24 +127,20 @@ def cherry_pick(
       pyvcs cherry-pick topic~2 topic
       pyvcs cherry-pick main..topic
     """
-    from pyvcs.operations.cherry_pick import cherry_pick
 
-    sources = commits_of(session, revisions, newest_first=False)
-    return report(
-        session, "cherry-pick", partial(cherry_pick, sources=sources, parent=parent), as_json
-    )
+    picking = session.repository.cherry_pick(*revisions, parent=parent)
+    return _report(session, "cherry-pick", picking, as_json)
 
 
-def report(session: Session, name: str, pick: Callable[[Replica], Picking], as_json: bool) -> int:
-    """Run the command `name`, print the new commits, and return the exit code."""
-    picking = pick(session.repository._replica)
+def _report(session: Session, name: str, picking: Picking, as_json: bool) -> int:
+    """Print the new commits of the command `name`, and return the exit code."""
     if as_json:
         write_json([_picked_shape(each) for each in picking.made])
     else:
         _print_picked(session, picking.made)
-    store = session.repository._replica.store
     for oid in picking.skipped:
-        info(f"skipped {oid.short()} {store.commit(oid).subject}: its changes are already here")
+        subject = session.repository.read_commit(oid).subject
+        info(f"skipped {oid.short()} {subject}: its changes are already here")
     conflicts = picking.made[-1].conflicts
     steps = ["resolve the conflicts and commit"] if conflicts else []
     if picking.left:
@@ -178,9 +151,9 @@ def report(session: Session, name: str, pick: Callable[[Replica], Picking], as_j
 
 
 def _print_picked(session: Session, made: tuple[Picked, ...]) -> None:
-    branch = session.repository._replica.refs.position.branch or "detached"
+    branch = session.repository.head().branch or "detached"
     for each in made:
-        subject = session.repository._replica.store.commit(each.oid).subject
+        subject = session.repository.read_commit(each.oid).subject
         write(f"[{branch} {each.oid.short()}] {subject}")
         for conflict in each.conflicts:
             write(f"Conflict: {conflict_line(conflict)}")
@@ -214,10 +187,10 @@ def revert(session: Session, revisions: tuple[str, ...], parent: int | None, as_
       pyvcs revert HEAD~1
       pyvcs revert v1..HEAD
     """
-    from pyvcs.operations.cherry_pick import revert
 
-    sources = commits_of(session, revisions, newest_first=True)
-    code = report(session, "revert", partial(revert, sources=sources, parent=parent), as_json)
+    picking = session.repository.revert(*revisions, parent=parent)
+    code = _report(session, "revert", picking, as_json)
+    sources = [*(each.source for each in picking.made), *picking.skipped, *picking.left]
     if _is_on_other_branch(session.repository, sources):
         info(
             "hint: merging the same branch again won't bring these changes back;"
@@ -228,8 +201,7 @@ def revert(session: Session, revisions: tuple[str, ...], parent: int | None, as_
 
 def _is_on_other_branch(repository: Repository, sources: Collection[Oid]) -> bool:
     """Return whether a later merge could be expected to bring back a reverted commit."""
-    if any(len(repository._replica.store.commit(oid).parents) > 1 for oid in sources):
+    if any(len(repository.read_commit(oid).parents) > 1 for oid in sources):
         return True
-    refs, is_ancestor = repository._replica.refs, repository._replica.history.is_ancestor
-    others = [tip for name, tip in refs.tips.items() if name != refs.position.branch]
-    return any(is_ancestor(oid, tip) for oid in sources for tip in others)
+    here = repository.head().branch
+    return any(it.name != here for oid in sources for it in repository.list_branches(contains=oid))

@@ -99,7 +99,7 @@ def merge_file(
     if output is not None:
         from pyvcs.state.atomic_write import replace_file
 
-        replace_file(session.beside(output), merged.content)
+        replace_file(session.resolve_path(output), merged.content)
     if as_json:
         write_json(_shape(merged, suggested))
     elif output is None:
@@ -153,7 +153,7 @@ def _read_rules(session: Session, path: str) -> Rules:
     from pyvcs.state.load_merge_rules import rules_at
 
     try:
-        return rules_at(session.beside(path))
+        return rules_at(session.resolve_path(path))
     except InvalidRules as error:
         raise InvalidConfig(f"{path}: {error}", hint="see docs/formats/rules.md") from None
 
@@ -218,7 +218,7 @@ def _reviewed(
 
 
 def _read(session: Session, path: str) -> bytes:
-    with open(session.beside(path), "rb") as file:
+    with open(session.resolve_path(path), "rb") as file:
         return file.read()
 
 

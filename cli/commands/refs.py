@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from fnmatch import fnmatchcase
 
 import click
 
+from pyvcs import Branch, Oid, Repository, TagEntry
 from pyvcs.cli.format.json import Shape
 from pyvcs.cli.format.text import counted
 from pyvcs.cli.hooks import telling_of_moves
@@ -18,11 +19,6 @@ from pyvcs.cli.parser.parameters import (
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.errors import Corrupt, ObjectMissing, Usage, WouldOverwrite
-from pyvcs.objects.oid import Oid
-from pyvcs.operations.branch import create_branch, delete_branch, rename_branch
-from pyvcs.operations.tag import TagEntry, create_tag, delete_tag, tags
-from pyvcs.queries.revision import previous_branch
-from pyvcs.repository import Repository
 
 
 @click.command("branch")
@@ -80,24 +76,22 @@ def branch(
     if move:
         _rename_branch(repository, name, start, delete, as_json)
     elif merged is not None:
-        is_ancestor, target = (
-            repository._replica.history.is_ancestor,
-            repository.resolve(name or "HEAD"),
-        )
-        _list_branches(repository, verbose, as_json, lambda tip: is_ancestor(tip, target) is merged)
+        target = name or "HEAD"
+        select = repository.list_branches
+        found = select(merged=target) if merged else select(no_merged=target)
+        _list_branches(repository, found, verbose, as_json)
     elif contains is not None:
-        is_ancestor, commit = repository._replica.history.is_ancestor, repository.resolve(contains)
-        _list_branches(repository, verbose, as_json, lambda tip: is_ancestor(commit, tip))
+        _list_branches(repository, repository.list_branches(contains=contains), verbose, as_json)
     elif show_current:
-        write(repository._replica.refs.position.branch or "")
+        write(repository.head().branch or "")
     elif name is not None:
         _create_branch(repository, name, start or "HEAD", as_json)
     else:
-        _list_branches(repository, verbose, as_json)
+        _list_branches(repository, repository.list_branches(), verbose, as_json)
 
 
 def _create_branch(repository: Repository, name: str, start: str, as_json: bool) -> None:
-    tip = create_branch(repository._replica, name, start)
+    tip = repository.create_branch(name, start)
     if as_json:
         write_json({"name": name, "tip": str(tip), "deleted": False})
     else:
@@ -108,7 +102,7 @@ def _delete_branches(repository: Repository, names: Sequence[str], as_json: bool
     if not names:
         raise Usage("name the branch to delete")
     for name in names:
-        tip = delete_branch(repository._replica, name)
+        tip = repository.delete_branch(name)
         if as_json:
             write_json({"name": name, "tip": str(tip), "deleted": True})
         else:
@@ -120,10 +114,10 @@ def _rename_branch(
 ) -> None:
     if name is None or delete:
         raise Usage("--move takes [OLD] NEW, and no --delete")
-    old, new = (name, start) if start else (repository._replica.refs.position.branch, name)
+    old, new = (name, start) if start else (repository.head().branch, name)
     if old is None:
         raise Usage("you are not on a branch; name the one to rename")
-    tip = rename_branch(repository._replica, old, new)
+    tip = repository.rename_branch(old, new)
     if as_json:
         write_json({"name": new, "tip": None if tip is None else str(tip), "before": old})
     else:
@@ -131,39 +125,33 @@ def _rename_branch(
 
 
 def _list_branches(
-    repository: Repository,
-    verbose: bool,
-    as_json: bool,
-    is_shown: Callable[[Oid], bool] = lambda _tip: True,
+    repository: Repository, found: list[Branch], verbose: bool, as_json: bool
 ) -> None:
-    refs = repository._replica.refs
-    current = refs.position.branch
-    names = [name for name in refs.live_branches() if is_shown(refs.tips[name])]
+    current = repository.head().branch
     if as_json:
         write_json(
             [
                 {
-                    "name": name,
-                    "tip": str(refs.tips[name]),
-                    "heads": [str(oid) for oid in refs.branch(name).oids],
-                    "current": name == current,
+                    "name": each.name,
+                    "tip": str(each.tip),
+                    "heads": [str(oid) for oid in each.heads],
+                    "current": each.name == current,
                 }
-                for name in names
+                for each in found
             ]
         )
         return
-    for name in names:
-        heads = len(refs.branch(name).oids)
-        siblings = f" ({heads} heads)" if heads > 1 else ""
-        subject = f" {_subject(repository, refs.tips[name])}" if verbose else ""
-        mark = "*" if name == current else " "
-        write(f"{mark} {name} {refs.tips[name].short()}{siblings}{subject}")
+    for each in found:
+        siblings = f" ({len(each.heads)} heads)" if len(each.heads) > 1 else ""
+        subject = f" {_subject(repository, each.tip)}" if verbose else ""
+        mark = "*" if each.name == current else " "
+        write(f"{mark} {each.name} {each.tip.short()}{siblings}{subject}")
 
 
 def _subject(repository: Repository, tip: Oid) -> str:
     """Return the subject of a commit. If it is damaged, the other branches are still listed."""
     try:
-        return repository._replica.store.commit(tip).subject
+        return repository.read_commit(tip).subject
     except (Corrupt, ObjectMissing) as error:
         return f"(error: {error.message})"
 
@@ -197,22 +185,20 @@ def switch(
     Example:
       pyvcs switch --create topic
     """
-    from pyvcs.operations.branch import commits_left_behind, switch
 
     repository = session.repository
     create = create or force_create
     start = start or "HEAD"
-    name = previous_branch(repository._replica) if name in ("-", "@{-1}") else name
+    name = repository.previous_branch() if name in ("-", "@{-1}") else name
     if (create and detach) or (start != "HEAD" and not create):
         raise Usage("use START only with --create, and --create without --detach")
-    left = repository._replica.refs.position
+    left = repository.head()
     name = left.branch if name is None else name
     if name is None:
         raise Usage("you are not on a branch; name one")
     try:
         with telling_of_moves(session, "post-checkout"):
-            oid = switch(
-                repository._replica,
+            oid = repository.switch(
                 name,
                 create=create,
                 force=force_create,
@@ -231,7 +217,7 @@ def switch(
         write(f"Detached at {oid.short()}")
     else:
         write(f"On branch {name}" + ("" if oid is None else f" at {oid.short()}"))
-    if left.commit is not None and (count := commits_left_behind(repository._replica, left)):
+    if left.branch is None and left.commit and (count := repository.count_unreachable(left.commit)):
         info(
             f"hint: you leave {counted(count, 'commit')} on no branch;"
             f" `pyvcs branch NAME {left.commit.short()}` keeps it"
@@ -289,16 +275,14 @@ def tag(
     repository = session.repository
     if name is None or only_list:
         _list_tags(
-            [tag for tag in tags(repository._replica) if fnmatchcase(tag.name, name or "*")],
+            [tag for tag in repository.tags() if fnmatchcase(tag.name, name or "*")],
             as_json,
         )
     elif delete:
         for each in names:
             _delete_tags(repository, each, as_json)
     else:
-        made = create_tag(
-            repository._replica, name, revision or "HEAD", message=message, force=force
-        )
+        made = repository.tag(name, revision or "HEAD", message=message, force=force)
         if as_json:
             write_json(_tag_shape(made))
         else:
@@ -306,7 +290,7 @@ def tag(
 
 
 def _delete_tags(repository: Repository, name: str, as_json: bool) -> None:
-    heads = delete_tag(repository._replica, name)
+    heads = repository.delete_tag(name)
     if as_json:
         write_json({"name": name, "heads": [str(oid) for oid in heads], "deleted": True})
     else:

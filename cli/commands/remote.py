@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 import click
 
+import pyvcs
 from pyvcs.cli.format.status import attention_lines
 from pyvcs.cli.format.text import counted, when_text
 from pyvcs.cli.parser.completion import complete
@@ -15,16 +14,6 @@ from pyvcs.cli.parser.parameters import (
 )
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write, write_json
-from pyvcs.operations.remotes import add_remote, remotes, remove_remote
-from pyvcs.state.location import is_bucket
-from pyvcs.sync.peers import (
-    PeerRecord,
-    PeerStore,
-    add_peer,
-    commits_behind,
-    record_fields,
-    remove_peer,
-)
 
 
 @click.group("remote", cls=Group, invoke_without_command=True)
@@ -42,7 +31,7 @@ def remote(session: Session, as_json: bool) -> None:
     """
     if click.get_current_context().invoked_subcommand:
         return
-    found = remotes(session.repository._replica)
+    found = session.repository.remotes.all()
     if as_json:
         write_json([{"name": remote.name, "url": remote.url} for remote in found])
         return
@@ -64,11 +53,7 @@ def remote_add(session: Session, name: str, url: str) -> None:
     Example:
       pyvcs remote add laptop ../laptop/notes
     """
-    if is_bucket(url):
-        from pyvcs.sync.bucket_sync import prepare_bucket
-
-        prepare_bucket(session.repository._replica, url)
-    add_remote(session.repository._replica, name, url)
+    session.repository.remotes.add(name, url)
 
 
 @remote.command("remove")
@@ -76,7 +61,7 @@ def remote_add(session: Session, name: str, url: str) -> None:
 @click.pass_obj
 def remote_remove(session: Session, name: str) -> None:
     """Remove a remote."""
-    remove_remote(session.repository._replica, name)
+    session.repository.remotes.remove(name)
 
 
 @click.group("peers", cls=Group, invoke_without_command=True)
@@ -98,26 +83,15 @@ def peers(session: Session, as_json: bool) -> None:
     if click.get_current_context().invoked_subcommand:
         return
     repository = session.repository
-    store = PeerStore(repository._replica.backend)
-    peers, records = store.read().live(), store.records()
-    for address, record in records.items():
-        behind = commits_behind(repository._replica, address)
-        records[address] = record if behind is None else replace(record, behind=behind)
+    peers = repository.peers.all()
     if as_json:
         write_json(
-            [
-                {
-                    "address": peer.address,
-                    "name": peer.name,
-                    **record_fields(records.get(peer.address, PeerRecord())),
-                }
-                for peer in peers
-            ]
+            [{"address": it.address, "name": it.name, **it.record.as_json()} for it in peers]
         )
         return
     for peer in peers:
-        write(_peer_line(peer.name, peer.address, records.get(peer.address)))
-    for line in attention_lines(repository._replica):
+        write(_peer_line(peer.name, peer.address, peer.record))
+    for line in attention_lines(repository):
         write(line)
 
 
@@ -132,7 +106,7 @@ def peers_add(session: Session, url: str, name: str) -> None:
     Example:
       pyvcs peers add https://harbour.example:8080/ --name harbour
     """
-    add_peer(session.repository._replica, url, name)
+    session.repository.peers.add(url, name)
 
 
 @peers.command("remove")
@@ -140,16 +114,16 @@ def peers_add(session: Session, url: str, name: str) -> None:
 @click.pass_obj
 def peers_remove(session: Session, url: str) -> None:
     """Remove a peer, here and on every replica that syncs."""
-    remove_peer(session.repository._replica, url)
+    session.repository.peers.remove(url)
 
 
-def _peer_line(name: str, address: str, record: PeerRecord | None) -> str:
+def _peer_line(name: str, address: str, record: pyvcs.PeerRecord) -> str:
     words = [name or "-", address]
-    if record is None or record.seen_ms is None:
+    if record.seen_ms is None:
         words.append("never seen")
     else:
         words.append(f"seen {when_text(record.seen_ms)}")
         words.append(f"behind {record.behind}, ahead {record.ahead}")
-    if record is not None and record.error:
+    if record.error:
         words.append(f"failed {counted(record.failures, 'time')}: {record.error}")
     return "\t".join(words)

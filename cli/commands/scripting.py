@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import os
 import sys
-from contextlib import suppress
+from typing import Literal
 
 import click
 
+from pyvcs import Oid
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import commit_shape, oid_shape
-from pyvcs.cli.format.text import counted, left_out_lines, some_paths
+from pyvcs.cli.format.text import counted, left_out_lines
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import (
     CommandWithPaths,
@@ -19,14 +20,7 @@ from pyvcs.cli.parser.parameters import (
 from pyvcs.cli.parser.revisions_and_paths import commit_and_paths
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_bytes, write_json
-from pyvcs.errors import PathUnknown, RevisionUnknown, Usage, WouldOverwrite
-from pyvcs.objects.kind import Kind, Mode
-from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.tree_files import entry_at
-from pyvcs.operations.tag import tags_by_commit
-from pyvcs.queries.archive import FORMATS, write_archive
-from pyvcs.repository import Repository
-from pyvcs.state.atomic_write import replacing_file
+from pyvcs.errors import PathUnknown, RevisionUnknown, Usage
 from pyvcs.worktree.path_text import quoted_path
 
 
@@ -52,14 +46,10 @@ def names_a_file(word: str) -> bool:
 
 def print_stored(session: Session, what: str) -> None:
     """Print the file at REV:PATH, or the object that a revision or an oid names."""
-    repository = session.repository
-    if names_a_file(what):
-        _print(repository, oid_at(session, what))
-        return
+    name = oid_at(session, what) if names_a_file(what) else what
     try:
-        _print(
-            repository, repository._replica.store.one_by_prefix(what) or repository.resolve(what)
-        )
+        for piece in session.repository.cat(name):
+            write_bytes(piece)
     except RevisionUnknown as error:
         error.hint = f"to print a file, name a commit, too: `pyvcs cat HEAD:./{what}`"
         raise
@@ -75,27 +65,13 @@ def oid_at(session: Session, what: str) -> Oid:
     revision, _, path = what.partition(":")
     is_typed_here = path.startswith(("./", "../"))
     where = session.path(path) if is_typed_here else os.fsencode(path.strip("/"))
-    tree = repository._replica.store.commit(repository.resolve(revision)).tree
-    entry = entry_at(repository._replica.store, tree, where)
+    entry = repository.entry(revision, where)
     if entry is None:
         raise PathUnknown(
             f"{quoted_path(where)} does not exist in {revision or 'HEAD'}",
             hint=f"`{revision}:./PATH` starts at the current folder, `{revision}:PATH` at the top",
         )
     return entry.oid
-
-
-def _print(repository: Repository, oid: Oid) -> None:
-    store = repository._replica.store
-    kind = store.kind(oid)
-    if kind is Kind.BLOB:
-        for piece in store.blob_stream(oid):
-            write_bytes(piece)
-    elif kind is Kind.TREE:
-        for entry in store.tree(oid):
-            write(quoted_path(entry.name) + ("/" if entry.mode is Mode.TREE else ""))
-    else:
-        write_bytes(store.canonical(oid).partition(b"\0")[2])
 
 
 @click.command("rev-parse")
@@ -132,22 +108,7 @@ def describe(session: Session, revision: str, always: bool) -> None:
     Example:
       pyvcs describe main
     """
-    repository = session.repository
-    oid = repository.resolve(revision)
-    tags = tags_by_commit(repository.tags())
-    tagged = next(
-        (each.oid for each in repository._replica.history.log([oid]) if each.oid in tags), None
-    )
-    if tagged is None and not always:
-        raise RevisionUnknown(
-            f"there is no tag before {oid.short()}", hint="`pyvcs tag NAME` sets one"
-        )
-    if tagged is None:
-        write(oid.short())
-        return
-    name = tags[tagged][-1].name
-    count = len(repository._replica.history.missing(wants=[oid], haves=[tagged]))
-    write(f"{name}-{count}-g{oid.short()}" if count else name)
+    write(session.repository.describe(revision, always=always))
 
 
 @click.command("heads")
@@ -165,19 +126,18 @@ def heads(session: Session, branch: str | None, as_json: bool) -> None:
       pyvcs heads main --json
     """
     repository = session.repository
-    refs = repository._replica.refs
-    name = branch or refs.position.branch
+    name = branch or repository.head().branch
     if name is None:
         raise Usage("you are not on a branch; name one")
-    if branch is not None and branch not in refs.tips:
+    if branch is not None and branch not in repository.branches():
         raise RevisionUnknown(f"there is no branch {branch!r}", hint="`pyvcs branch` lists them")
-    commits = [(oid, repository._replica.store.commit(oid)) for oid in refs.branch(name).oids]
+    commits = [(oid, repository.read_commit(oid)) for oid in repository.heads(name)]
     if as_json:
         heads = [
             commit_shape(oid, commit, repository.branches_at(oid), repository.tags_at(oid))
             for oid, commit in commits
         ]
-        write_json({"branch": name, "tip": oid_shape(refs.tips.get(name)), "heads": heads})
+        write_json({"branch": name, "tip": oid_shape(repository.tip(name)), "heads": heads})
         return
     for oid, commit in commits:
         write(f"{oid} {commit.subject}")
@@ -214,16 +174,14 @@ def merge_base(
     repository = session.repository
     ours, *theirs = (repository.resolve(revision) for revision in revisions)
     if is_ancestor:
-        found = repository._replica.history.is_ancestor(ours, theirs[0])
+        found = repository.is_ancestor(ours, theirs[0])
         if as_json:
             write_json({"is_ancestor": found})
         return DONE if found else CONFLICTS
-    bases = repository._replica.history.merge_bases([ours], theirs)
+    bases = repository.merge_bases(ours, *theirs)
     shown = bases if show_all else bases[:1]
     if as_json:
-        relation = (
-            repository._replica.history.relation(ours, theirs[0]).value if not theirs[1:] else None
-        )
+        relation = repository.relation(ours, theirs[0]).value if not theirs[1:] else None
         write_json({"merge_bases": [str(oid) for oid in shown], "relation": relation})
     for oid in () if as_json else shown:
         write(str(oid))
@@ -254,7 +212,7 @@ def archive(
     session: Session,
     words: tuple[str, ...],
     output: str,
-    form: str | None,
+    form: Literal["tar", "tar.gz", "zip"] | None,
     prefix: str,
     after: list[str] | None,
 ) -> None:
@@ -270,38 +228,13 @@ def archive(
     """
     repository = session.repository
     commit, paths = commit_and_paths(session, words, after)
-    named = (name for name, ends in FORMATS.items() if output.lower().endswith(ends))
-    found = form or next(named, "tar" if output == "-" else None)
     if output == "-" and sys.stdout.isatty():
         raise Usage("a terminal can't show an archive", hint="write it to a file: `-o FILE`")
-    if found is None:
-        raise Usage(f"{output} is not a .tar, .tar.gz, .tgz or .zip: use --format")
-    where = session.output(output)
-    _check_replaceable(where)
-    with replacing_file(where) as stream:
-        count = write_archive(
-            repository._replica.store, commit, stream, form=found, prefix=prefix, paths=paths
-        )
-        if paths and not count:
-            raise PathUnknown(f"{commit.short()} has no files at {some_paths(paths)}")
-    for line in left_out_lines(
-        repository._replica.store, repository._replica.store.commit(commit).tree
-    ):
+    kind = form or ("tar" if output == "-" else None)
+    count = repository.archive(
+        session.output(output), commit, kind=kind, prefix=prefix, paths=paths
+    )
+    for line in left_out_lines(repository.left_out(commit)):
         info(line)
     say = info if output == "-" else write
     say(f"wrote {counted(count, 'file')} of {commit.short()} to {output}")
-
-
-def _check_replaceable(path: str) -> None:
-    """Raise WouldOverwrite if the file exists and is neither empty nor an archive."""
-    import tarfile
-    import zipfile
-
-    if os.path.isfile(path) and os.path.getsize(path):
-        with suppress(EOFError):  # if a compressed file is cut off
-            if tarfile.is_tarfile(path) or zipfile.is_zipfile(path):
-                return
-        raise WouldOverwrite(
-            f"{path} exists, and is not an archive",
-            hint="move the file away, or choose another name",
-        )

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import sys
-from typing import TYPE_CHECKING
 
 import click
 
+import pyvcs
+from pyvcs import is_bucket
 from pyvcs.cli.format.json import Shape
 from pyvcs.cli.format.text import when_text
 from pyvcs.cli.parser.completion import complete
@@ -17,14 +18,7 @@ from pyvcs.cli.parser.parameters import (
 )
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
-from pyvcs.errors import PyvcsError, Refused, Usage
-from pyvcs.objects.backends.directory import write_all
-from pyvcs.repository import Repository
-from pyvcs.state.location import is_bucket
-
-if TYPE_CHECKING:
-    from pyvcs.server.run import Tls
-    from pyvcs.server.tokens import Token
+from pyvcs.errors import Usage
 
 
 @click.command("serve")
@@ -120,59 +114,32 @@ def serve(
     Example:
       pyvcs serve --http 127.0.0.1:8080 --public-read /srv/notes
     """
-    folder = directory if is_bucket(directory) else session.beside(directory)
+    folder = directory if is_bucket(directory) else session.resolve_path(directory)
     if stdio == (http is not None):
         raise Usage("use either --stdio or --http HOST:PORT")
     if http is None:
-        _serve_pipe(folder, read_only=read_only)
+        pyvcs.serve_stdio(folder, sys.stdin.fileno(), sys.stdout.fileno(), read_only=read_only)
         return
-    try:
-        from pyvcs.cli.service.serve_http import gossip_of, serve_http
-        from pyvcs.server.limits import Limits
-    except ModuleNotFoundError as error:
-        hint = "install it with `pip install 'pyvcs-store[server]'`"
-        raise Refused(f"the HTTP server needs {error.name}", hint=hint) from None
-    limits = Limits(body_bytes=max_body * 1024**2, per_minute=max_rate, idle_seconds=idle)
-    gossip = None
-    if peers or advertise:
-        gossip = gossip_of(folder, peers, advertise, every=every, token=session.token)
-    serve_http(
+    if tls_cert is None and tls_key is not None:
+        raise Usage("--tls-key needs --tls-cert")
+    server = pyvcs.HttpServer(
         folder,
         http,
-        limits=limits,
-        tls=_tls(tls_cert, tls_key),
+        limits=pyvcs.Limits(body_bytes=max_body * 1024**2, per_minute=max_rate, idle_seconds=idle),
         public_read=public_read,
-        names=[*map(str.lower, hosts)],
+        hosts=hosts,
+        tls_cert=tls_cert,
+        tls_key=tls_key,
         proxies=proxies,
-        gossip=gossip,
-        browser=None if browser is None else session.beside(browser),
+        browser=None if browser is None else session.resolve_path(browser),
+        peers=peers,
+        advertise=advertise,
+        every=every,
+        token=session.token,
     )
+    from pyvcs.cli.service.log import run_server
 
-
-def _tls(certificate: str | None, key: str | None) -> Tls | None:
-    """Return the files for HTTPS. Raises Usage if there is only a key."""
-    from pyvcs.server.run import Tls
-
-    if certificate is None and key is not None:
-        raise Usage("--tls-key needs --tls-cert")
-    return None if certificate is None else Tls(certificate, key)
-
-
-def _serve_pipe(folder: str, *, read_only: bool) -> None:
-    from pyvcs.sync.protocol.messages import failure_of
-    from pyvcs.sync.protocol.permissions import ALL_RIGHTS, READ_ONLY
-    from pyvcs.sync.protocol.session import Role
-    from pyvcs.sync.protocol.session import Session as Talk
-    from pyvcs.sync.transports.pipe import serve_pipe
-
-    incoming, outgoing = sys.stdin.fileno(), sys.stdout.fileno()
-    try:
-        repository = Repository.open(folder, search=False)
-    except PyvcsError as error:
-        write_all(outgoing, Talk(Role.SERVER).send(failure_of(error)))
-        raise
-    rights = READ_ONLY if read_only else ALL_RIGHTS
-    serve_pipe(repository._replica, incoming, outgoing, rights=rights)
+    run_server(server, folder)
 
 
 @click.group("token", cls=Group, invoke_without_command=True)
@@ -189,9 +156,8 @@ def token(session: Session, as_json: bool) -> None:
     """
     if click.get_current_context().invoked_subcommand:
         return
-    from pyvcs.server.tokens import TokenStore
 
-    tokens = TokenStore(session.repository._replica.backend).all()
+    tokens = session.repository.tokens.all()
     if as_json:
         write_json([_token_shape(token) for token in tokens])
         return
@@ -232,22 +198,11 @@ def add(
     Example:
       pyvcs token add laptop --see '*' --move 'topic/*' --days 90
     """
-    from pyvcs.server.tokens import TokenStore
-    from pyvcs.sync.protocol.permissions import EVERYTHING, Rights
 
     if read_only and move:
         raise Usage("use either --read-only or --move")
-    repository = session.repository
-    # Whoever may change a branch can also see it, so the default must not be all of them.
-    rights = Rights(see or EVERYTHING, () if read_only else move or see or EVERYTHING)
-    now_ms = repository._replica.now_ms()
-    _, secret = TokenStore(repository._replica.backend).add(
-        name,
-        rights,
-        now_ms=now_ms,
-        expires_ms=None if days is None else now_ms + days * 86_400_000,
-    )
-    write(secret)
+    changes = () if read_only else move or None
+    write(session.repository.tokens.add(name, see=see or ["*"], move=changes, days=days))
     info("Copy the secret now: pyvcs doesn't show it again. On the client, set PYVCS_TOKEN to it,")
     info("or run `pyvcs config remote.NAME.token TOKEN`.")
 
@@ -257,12 +212,11 @@ def add(
 @click.pass_obj
 def revoke(session: Session, name: str) -> None:
     """Revoke a token: new requests with it are refused."""
-    from pyvcs.server.tokens import TokenStore
 
-    TokenStore(session.repository._replica.backend).revoke(name)
+    session.repository.tokens.revoke(name)
 
 
-def _token_shape(token: Token) -> Shape:
+def _token_shape(token: pyvcs.Token) -> Shape:
     return {
         "name": token.name,
         "see": list(token.rights.see),

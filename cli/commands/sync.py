@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import click
 
+from pyvcs import DEFAULT_REMOTE, BranchUpdate, FetchResult, SyncReport
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import Shape, conflict_shape, oid_shape, path_shape
-from pyvcs.cli.format.text import conflict_line, counted, some_paths
+from pyvcs.cli.format.text import counted, some_paths
 from pyvcs.cli.hooks import around_sync
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import (
@@ -18,10 +19,7 @@ from pyvcs.cli.session import Session
 from pyvcs.cli.suggestions import warn_of_checks
 from pyvcs.cli.terminal.output import info, write, write_json, write_notes, write_warning
 from pyvcs.errors import NotARepository, Usage
-from pyvcs.operations.follow import heads_since
-from pyvcs.operations.remotes import DEFAULT_REMOTE, remote_called, remotes
-from pyvcs.refs.branch_update import BranchUpdate
-from pyvcs.sync.report import FetchResult, SyncReport
+from pyvcs.worktree.path_text import conflict_line
 
 
 @click.command("sync")
@@ -127,8 +125,8 @@ def _watch(
 def _place(session: Session, remote: str | None) -> str:
     """Return the typed remote, or `origin`."""
     if remote is None:
-        if remote_called(session.repository._replica, DEFAULT_REMOTE) is None:
-            named = [f"`pyvcs sync {each.name}`" for each in remotes(session.repository._replica)]
+        if session.repository.remotes.get(DEFAULT_REMOTE) is None:
+            named = [f"`pyvcs sync {each.name}`" for each in session.repository.remotes.all()]
             raise NotARepository(
                 f"there is no remote {DEFAULT_REMOTE!r} to sync with",
                 hint=f"run {' or '.join(named)}"
@@ -152,8 +150,7 @@ def finish(session: Session, report: SyncReport) -> int:
 
 def _why_it_stayed(session: Session, report: SyncReport) -> str:
     """Return why the working tree was not updated, and what to do."""
-    refs = session.repository._replica.refs
-    commit = refs.position.commit
+    commit = session.repository.head().commit
     place = "where it is" if commit is None else f"at {commit.short()}"
     if report.following.in_the_way:
         paths = some_paths(report.following.in_the_way)
@@ -164,11 +161,11 @@ def _why_it_stayed(session: Session, report: SyncReport) -> str:
 
 def _print_heads(session: Session, report: SyncReport) -> None:
     for move in report.pulled.moved:
-        heads = heads_since(session.repository._replica, move.heads, move.before)
+        heads = session.repository.heads_since(move.heads, move.before)
         if len(heads) > 1:
             write(f"Heads of {move.branch}:")
             for oid in heads:
-                write(f"  {oid.short()} {session.repository._replica.store.commit(oid).subject}")
+                write(f"  {oid.short()} {session.repository.read_commit(oid).subject}")
 
 
 def _shape(report: SyncReport) -> Shape:
@@ -218,12 +215,12 @@ def print_update(session: Session, report: SyncReport) -> None:
     if not report.conflicts:
         return
     repository = session.repository
-    store, here = repository._replica.store, repository._replica.refs.position.branch
+    here, read = repository.head().branch, repository.read_conflicts
     moved = [(move.branch, move.after) for move in report.pulled.moved if move.after is not None]
-    there = {branch: store.commit(tip).conflicts for branch, tip in moved}
+    there = {branch: read(repository.read_commit(tip).conflicts) for branch, tip in moved}
     lines = []
     for conflict in report.conflicts:
-        on = [name for name, oids in there.items() if conflict in map(store.conflict, oids)]
+        on = [name for name, found in there.items() if conflict in found]
         where = "" if here in on or not on else f" (on {', '.join(on)})"
         lines.append(f"Conflict: {conflict_line(conflict)}{where}")
     for line in dict.fromkeys(lines):  # three sides have two conflicts at one place

@@ -6,6 +6,7 @@ from itertools import islice
 
 import click
 
+from pyvcs import Operation, Repository, Undone
 from pyvcs.cli.format.json import operation_shape
 from pyvcs.cli.format.text import when_text
 from pyvcs.cli.parser.groups import Group
@@ -15,9 +16,6 @@ from pyvcs.cli.parser.parameters import (
 )
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
-from pyvcs.operations.undo import Undone
-from pyvcs.refs.operation_log import Operation
-from pyvcs.repository import Repository
 
 
 @click.command("undo")
@@ -47,7 +45,7 @@ def print_undone(repository: Repository, undone: Undone, verb: str) -> None:
     position = undone.refs.position
     tip = undone.refs.tips.get(position.branch or "", position.commit)  # files may be behind it
     where = "no commit" if tip is None else tip.short()
-    if repository._replica.has_worktree:
+    if repository.root is not None:
         write(f"Now on {'no branch' if position.branch is None else position.branch} at {where}")
 
 
@@ -82,7 +80,7 @@ def op() -> None:
 @click.pass_obj
 def log(session: Session, max_count: int | None, as_json: bool) -> None:
     """List operations: number, time, command, and what changed."""
-    for operation in islice(session.repository._replica.ref_store.operations(), max_count):
+    for operation in islice(session.repository.operations(), max_count):
         if as_json:
             write_json(operation_shape(operation), line=True)
             continue

@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterator
 
 import click
 
+from pyvcs import DEFAULT_REMOTE, AheadBehind, Change, Status
 from pyvcs.cli.format.colour import Paint, paint_for
 from pyvcs.cli.format.json import status_shape
 from pyvcs.cli.format.status import porcelain_lines, porcelain_path
@@ -26,11 +27,6 @@ from pyvcs.cli.parser.parameters import (
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write, write_json, write_pieces
 from pyvcs.merge.canonical import MAX_HEADS
-from pyvcs.operations.files import move, remove
-from pyvcs.operations.remote_tracking import Standing, standings
-from pyvcs.operations.remotes import DEFAULT_REMOTE
-from pyvcs.operations.status import Status
-from pyvcs.worktree.changes import Change
 from pyvcs.worktree.path_text import path_text
 
 _MAX_UNAVAILABLE = 10
@@ -68,29 +64,21 @@ def status(
     Example:
       pyvcs status --short
     """
-    from pyvcs.operations.status import at_paths, status
 
-    found = at_paths(status(session.repository._replica), session.paths(paths))
-    standings = _standings(session, found)
+    found = session.repository.status(paths=session.paths(paths))
     if as_json:
-        write_json(status_shape(found, standings))
+        write_json(status_shape(found))
     elif short or porcelain or nul:
         is_stable = porcelain or nul
         paint = paint_for(session, "never" if is_stable else "auto")
         show = os.fsdecode if nul else porcelain_path if is_stable else path_text
-        lines = porcelain_lines(found, standings, branch=branch, show=show, paint=paint)
+        lines = porcelain_lines(found, branch=branch, show=show, paint=paint)
         write_pieces(line + ("\0" if nul else "\n") for line in lines)
     else:
-        write("\n".join(_lines(found, standings, paint_for(session))))
+        write("\n".join(_lines(found, paint_for(session))))
 
 
-def _standings(session: Session, status: Status) -> list[Standing]:
-    if status.branch is None or status.tip is None:
-        return []
-    return standings(session.repository._replica, status.branch, status.heads)
-
-
-def _lines(status: Status, standings: Collection[Standing], paint: Paint) -> Iterator[str]:
+def _lines(status: Status, paint: Paint) -> Iterator[str]:
     if status.branch is not None:
         yield f"On branch {status.branch}"
     elif status.commit is not None:
@@ -98,7 +86,7 @@ def _lines(status: Status, standings: Collection[Standing], paint: Paint) -> Ite
     if status.commit is None and status.tip is None:
         yield "No commits yet"
     yield from _branch_lines(status)
-    yield from map(_standing_line, standings)
+    yield from map(_standing_line, status.remotes)
     if status.is_bisecting:
         yield "You are bisecting; `pyvcs bisect status` shows what to test next"
     yield from _conflict_lines(status)
@@ -140,7 +128,7 @@ def _branch_lines(status: Status) -> Iterator[str]:
         yield waiting_line(status.branch, status.waiting)
 
 
-def _standing_line(standing: Standing) -> str:
+def _standing_line(standing: AheadBehind) -> str:
     name, ahead, behind = standing.remote, standing.ahead, standing.behind
     if standing.is_there and not ahead and behind == 0:
         return f"Up to date with {name}, as of the last sync"
@@ -204,9 +192,8 @@ def restore(session: Session, paths: tuple[str, ...], revision: str | None) -> N
     Example:
       pyvcs restore --source HEAD~1 settings.json
     """
-    from pyvcs.operations.files import restore
 
-    done = restore(session.repository._replica, session.paths(paths), revision=revision or "HEAD")
+    done = session.repository.restore(session.paths(paths), revision=revision or "HEAD")
     for file in done:
         word = "removed" if file.removed else "restored"
         write(f"{word} {path_text(file.path)}{kept_note(file.kept)}")
@@ -228,7 +215,7 @@ def mv(session: Session, sources: tuple[str, ...], target: str) -> None:
     Example:
       pyvcs mv menu.json menus/spring.json
     """
-    for old, new in move(session.repository._replica, session.paths(sources), session.path(target)):
+    for old, new in session.repository.mv(session.paths(sources), session.path(target)):
         write(f"moved {path_text(old)} to {path_text(new)}")
 
 
@@ -250,8 +237,6 @@ def rm(session: Session, paths: tuple[str, ...], recursive: bool, force: bool) -
     Example:
       pyvcs rm old.json
     """
-    done = remove(
-        session.repository._replica, session.paths(paths), recursive=recursive, force=force
-    )
+    done = session.repository.rm(session.paths(paths), recursive=recursive, force=force)
     for file in done:
         write(f"removed {path_text(file.path)}{kept_note(file.kept)}")

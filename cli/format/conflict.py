@@ -4,22 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from pyvcs import ConflictSide, Oid, OpenConflict, Repository
 from pyvcs.cli.format.json import Shape, conflict_shape, oid_shape, time_shape
 from pyvcs.cli.format.json_changes import with_aliases
 from pyvcs.cli.format.text import time_text
-from pyvcs.conflicts.answers import side_text
-from pyvcs.conflicts.open_conflict import OpenConflict, SideName
-from pyvcs.conflicts.origins import origin
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.sides import marker_label
-from pyvcs.objects.conflict import ConflictSide
-from pyvcs.objects.oid import Oid
-from pyvcs.repository import Repository
 from pyvcs.worktree.path_text import path_text
 
 _SHOWN = 60
 _MACHINE_DIGITS = 8
-SIDES: tuple[SideName, ...] = ("base", "ours", "theirs")
+SIDES = ("base", "ours", "theirs")
 
 _EDIT = "take a side, or edit the file, then `resolve` without a side"
 _KEEP = "keep it (`resolve` without a side), or take the side that deleted it"
@@ -67,9 +62,7 @@ def side_line(repository: Repository, item: OpenConflict, side: ConflictSide) ->
     if side.oid is None or side.mode is None:
         held = "(nothing)"
     elif item.conflict.pointer is not None:
-        text = with_aliases(
-            side_text(repository._replica.store, item, side).decode("utf-8", "replace").strip()
-        )
+        text = with_aliases(repository.side_value(item, side).decode("utf-8", "replace").strip())
         held = text if len(text) <= _SHOWN else text[:_SHOWN] + "…"
     else:
         held = f"{side.mode.word} {side.oid.short()}"
@@ -78,12 +71,12 @@ def side_line(repository: Repository, item: OpenConflict, side: ConflictSide) ->
 
 
 def _origin_text(repository: Repository, item: OpenConflict, side: ConflictSide) -> str:
-    oid = origin(repository._replica, item, side)
+    oid = repository.side_origin(item, side)
     if oid is None:
         return marker_label(side.label).decode()
-    commit = repository._replica.store.commit(oid)
+    commit = repository.read_commit(oid)
     who = "canonical merge" if commit.author is None else commit.author.name
-    if commit.replica == repository._replica.id:
+    if commit.replica == repository.replica_id:
         who += " on this machine"
     elif commit.replica is not None:
         who += f" on machine {commit.replica[:_MACHINE_DIGITS]}"
@@ -93,7 +86,7 @@ def _origin_text(repository: Repository, item: OpenConflict, side: ConflictSide)
 def open_conflict_shape(repository: Repository, item: OpenConflict) -> Shape:
     """Return an open conflict as JSON, with the commit, author, replica and time of each side."""
     conflict = item.conflict
-    made_by = [origin(repository._replica, item, side) for side in (conflict.base, *conflict.sides)]
+    made_by = [repository.side_origin(item, side) for side in (conflict.base, *conflict.sides)]
     ours, theirs = conflict.sides.index(item.ours), conflict.sides.index(item.theirs)
     return {
         "oid": str(item.oid),
@@ -110,7 +103,7 @@ def open_conflict_shape(repository: Repository, item: OpenConflict) -> Shape:
 def _origin_shape(repository: Repository, oid: Oid | None) -> Shape | None:
     if oid is None:
         return None
-    commit = repository._replica.store.commit(oid)
+    commit = repository.read_commit(oid)
     return {
         "commit": str(oid),
         "author": commit.author and {"name": commit.author.name, "email": commit.author.email},

@@ -8,12 +8,12 @@ from typing import Any, TypeVar
 
 import click
 
+from pyvcs import FileDiff, LineCounts
 from pyvcs.cli.format.colour import Paint, color_option
 from pyvcs.cli.format.hunks import painted
 from pyvcs.cli.format.json import Shape, file_shape, path_shape
 from pyvcs.cli.format.json_changes import change_lines
 from pyvcs.cli.terminal.output import clean, write_pieces
-from pyvcs.queries.diff import FileDiff, LineCounts, count_lines, headers, json_changes, unified
 from pyvcs.worktree.path_text import quoted_path
 
 Command = TypeVar("Command", bound=Callable[..., Any])
@@ -85,7 +85,7 @@ def _pieces(
     if form.name_only or form.name_status:
         yield from (_name_line(file, form) for file in files)
     if form.stat:
-        counts = [(file.label, count_lines(file)) for file in files]
+        counts = [(file.label, file.count_lines()) for file in files]
         yield from (f"{line}\n" for line in stat_lines(counts, paint))
         if counts and with_patch:
             yield "\n"
@@ -104,13 +104,13 @@ def _name_line(file: FileDiff, form: Form) -> str:
 
 def _patch(file: FileDiff, form: Form, paint: Paint) -> Iterator[str | bytes]:
     """Yield the diff of one file as hunks, or as changed JSON values."""
-    changes = None if form.text or form.word_diff else json_changes(file)
+    changes = None if form.text or form.word_diff else file.json_changes()
     if changes is None:
-        lines = unified(file, text=form.text, ignore_space=form.ignore_all_space)
+        lines = file.unified(text=form.text, ignore_space=form.ignore_all_space)
         pieces = (_cleaned(line, with_content=paint.for_people) for line in lines)
         yield from painted(pieces, paint, by_word=form.word_diff)
         return
-    yield from painted(map(_cleaned, headers(file)), paint)
+    yield from painted(map(_cleaned, file.headers()), paint)
     yield from (clean(line) + "\n" for line in change_lines(changes, paint))
 
 
@@ -127,14 +127,14 @@ def _cleaned(piece: str | bytes, *, with_content: bool = False) -> str | bytes:
 
 def file_diff_shape(file: FileDiff) -> Shape:
     """Return one changed path as JSON. Numbers in `operations` keep their spelling."""
-    changes = json_changes(file)
+    changes = file.json_changes()
     return {
         "path": path_shape(file.path),
         "change": file.word,
         "source": None if file.source is None else path_shape(file.source),
         "before": file_shape(file.before),
         "after": file_shape(file.after),
-        **stat_shape(file.path, count_lines(file)),
+        **stat_shape(file.path, file.count_lines()),
         "operations": None if changes is None else [each.operation.as_json() for each in changes],
     }
 

@@ -6,16 +6,20 @@ from collections.abc import Collection
 from datetime import datetime, timedelta, timezone
 from typing import Any, TypeAlias
 
-from pyvcs.objects.commit import Commit, Identity, Timestamp
-from pyvcs.objects.conflict import Conflict, ConflictSide
-from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.tree_files import File
-from pyvcs.operations.merge import MergeOutcome
-from pyvcs.operations.remote_tracking import Standing
-from pyvcs.operations.status import Status
-from pyvcs.operations.tag import TagEntry
-from pyvcs.refs.operation_log import Operation
-from pyvcs.worktree.changes import Change
+from pyvcs import (
+    Change,
+    Commit,
+    Conflict,
+    ConflictSide,
+    Identity,
+    MergeOutcome,
+    Mode,
+    Oid,
+    Operation,
+    Status,
+    TagEntry,
+    Timestamp,
+)
 
 Shape: TypeAlias = "dict[str, Any]"
 
@@ -62,7 +66,7 @@ def commit_shape(
     }
 
 
-def file_shape(file: File | None) -> Shape | None:
+def file_shape(file: tuple[Mode, Oid] | None) -> Shape | None:
     """Return a file of a tree."""
     return None if file is None else {"mode": file[0].word, "oid": str(file[1])}
 
@@ -110,7 +114,7 @@ def merge_shape(outcome: MergeOutcome) -> Shape:
     }
 
 
-def status_shape(status: Status, standings: Collection[Standing]) -> Shape:
+def status_shape(status: Status) -> Shape:
     """Return the status of a working tree, compared with its remotes."""
     return {
         "branch": status.branch,
@@ -129,7 +133,7 @@ def status_shape(status: Status, standings: Collection[Standing]) -> Shape:
                 "behind": standing.behind,
                 "has_branch": standing.is_there,
             }
-            for standing in standings
+            for standing in status.remotes
         ],
         "bisecting": status.is_bisecting,
         "skipped": [

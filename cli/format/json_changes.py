@@ -9,7 +9,7 @@ from pyvcs.cli.format.hunks import painted
 from pyvcs.merge.json.json_diff import JsonChange
 from pyvcs.merge.json.value import ABSENT, Json, JsonStyle, Missing, SideValue, dump_json
 from pyvcs.merge.text.lines import split_lines
-from pyvcs.queries.diff import unified_lines
+from pyvcs.merge.text.unified_diff import unified_lines
 
 _SHORT = 30
 _LONGEST = 2_000

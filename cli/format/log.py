@@ -10,6 +10,7 @@ from typing import Any, TypeVar
 
 import click
 
+from pyvcs import Commit, FileDiff, Identity, LogEntry, Oid, Repository, TagEntry, Timestamp
 from pyvcs.cli.format.colour import Paint
 from pyvcs.cli.format.diff import Form, file_lines, stat_shape
 from pyvcs.cli.format.json import commit_shape, time_shape
@@ -17,12 +18,6 @@ from pyvcs.cli.format.log_graph import GraphDrawing
 from pyvcs.cli.format.text import commit_lines, counted, names_text, time_text
 from pyvcs.cli.terminal.output import clean, write_json, write_pieces
 from pyvcs.errors import Usage
-from pyvcs.objects.commit import Commit, Identity, Timestamp
-from pyvcs.objects.oid import Oid
-from pyvcs.operations.tag import TagEntry, tags_by_commit
-from pyvcs.queries.diff import count_lines
-from pyvcs.queries.log import Step, changed_files
-from pyvcs.repository import Repository
 
 Command = TypeVar("Command", bound=Callable[..., Any])
 
@@ -62,26 +57,27 @@ class LogPrinter:
         self._fill = None
         if template is not None:
             self._fill = formatter(template)
-        refs = repository._replica.refs
-        self._names = {oid: repository.branches_at(oid, refs) for oid in refs.tips.values()}
-        self._tags: dict[Any, list[TagEntry]] = {}
-        if refs.tags:
-            self._tags = tags_by_commit(repository.tags(refs))
+        self._names: dict[Oid, list[str]] = {}
+        self._tags: dict[Oid, list[TagEntry]] = {}
+        for branch in repository.list_branches():
+            self._names.setdefault(branch.tip, []).append(branch.name)
+        for tag in repository.tags():
+            for target in dict.fromkeys(tag.targets):
+                self._tags.setdefault(target, []).append(tag)
 
-    def print(self, steps: Iterable[Step]) -> None:
+    def print(self, steps: Iterable[LogEntry]) -> None:
         """Print all steps as they arrive."""
         between = ""
         for step in steps:
             write_pieces([between, *(f"{line}\n" for line in self._lines(step))])
             between = "" if self.is_short else "\n"
 
-    def print_graph(self, steps: Iterable[Step]) -> None:
+    def print_graph(self, steps: Iterable[LogEntry]) -> None:
         """Print the steps next to a graph; hidden ones only connect others."""
-        graph = self._repository._replica.history.graph
         drawing = GraphDrawing[Oid]()
         between = ""
         for step in steps:
-            mark = "o" if graph.is_automatic(step.oid) else "*"
+            mark = "o" if step.commit.is_automatic else "*"
             rows = drawing.draw(step.oid, step.parents, mark=mark, is_shown=step.is_shown)
             width = max(map(len, (*rows.first, rows.others)))
             lines = self._lines(step) if step.is_shown else iter(())
@@ -92,35 +88,38 @@ class LogPrinter:
             if step.is_shown and not self.is_short:
                 between = rows.others.rstrip(" ") + "\n"
 
-    def print_json(self, steps: Iterable[Step]) -> None:
+    def print_json(self, steps: Iterable[LogEntry]) -> None:
         """Print one JSON object per line, with the counts of `--stat` if wanted."""
         for step in steps:
             names, tags = self._names.get(step.oid, []), self._tags.get(step.oid, [])
-            commit = self._repository._replica.store.commit(step.oid)
-            shape = commit_shape(step.oid, commit, names, tags)
+            shape = commit_shape(step.oid, step.commit, names, tags)
             if self._form.stat:
-                files = changed_files(self._repository._replica, step)
-                shape["files"] = [stat_shape(file.path, count_lines(file)) for file in files]
+                files = self._files(step)
+                shape["files"] = [stat_shape(file.path, file.count_lines()) for file in files]
             write_json(shape, line=True)
+
+    def _files(self, step: LogEntry) -> list[FileDiff]:
+        """Return what a commit changed; for a merge nothing, as in git."""
+        return [] if step.commit.parents[1:] else self._repository.show(step.oid, paths=step.paths)
 
     def _names_text(self, oid: Oid) -> str:
         return names_text(self._names.get(oid, []), self._tags.get(oid, []))
 
-    def _lines(self, step: Step) -> Iterator[str]:
+    def _lines(self, step: LogEntry) -> Iterator[str]:
         """Yield the lines for a commit. They are safe to print."""
-        yield from map(clean, self.commit_lines(step.oid))
+        yield from map(clean, self.commit_lines(step.oid, step.commit))
         if step.folded and not self.is_short:
             yield from ("", f"    ({counted(step.folded, 'edit')} before it; -p shows each)")
         if not self._patch and not self._form.is_summary:
             return
-        files = changed_files(self._repository._replica, step)
+        files = self._files(step)
         if files and not self._oneline:
             yield ""
         yield from file_lines(files, self._form, self._paint, with_patch=self._patch)
 
-    def commit_lines(self, oid: Oid) -> Iterator[str]:
+    def commit_lines(self, oid: Oid, commit: Commit) -> Iterator[str]:
         """Yield a commit in the chosen format, without its changes."""
-        names, commit = self._names_text(oid), self._repository._replica.store.commit(oid)
+        names = self._names_text(oid)
         if self._fill is not None:
             yield from self._fill(oid, commit, names).split("\n")
         elif self._oneline:

@@ -5,30 +5,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Iterator
 
+from pyvcs import Change, Mode, Repository, Status
 from pyvcs.cli.format.colour import Paint
-from pyvcs.cli.format.text import (
-    conflict_line,
-    counted,
-    orphaned_line,
-    some_paths,
-    waiting_line,
-)
-from pyvcs.conflicts.unresolved import sorted_conflicts
-from pyvcs.objects.kind import Mode
-from pyvcs.operations.follow import edits_in_the_way
-from pyvcs.operations.remote_tracking import Standing
-from pyvcs.operations.status import Status
-from pyvcs.refs.ref import Refs
-from pyvcs.replica import Replica
-from pyvcs.worktree.changes import Change
-from pyvcs.worktree.path_text import quoted_path
+from pyvcs.cli.format.text import counted, orphaned_line, some_paths, waiting_line
+from pyvcs.worktree.path_text import conflict_line, quoted_path
 
 
 def porcelain_lines(
     status: Status,
-    standings: Collection[Standing],
     *,
     branch: bool,
     show: Callable[[bytes], str],
@@ -39,7 +25,7 @@ def porcelain_lines(
     `show` returns a path as text.
     """
     if branch:
-        yield f"## {paint('added', _branch(status, standings))}"
+        yield f"## {paint('added', _branch(status))}"
     rows = {change.path: _letters(change) for change in status.changes}
     rows.update({conflict.path: "UU" for conflict in status.conflicts})
     for path, letters in sorted(rows.items(), key=lambda row: (row[1] == "??", row[0])):
@@ -62,12 +48,12 @@ def _letters(change: Change) -> str:
     return " T" if is_other_sort else " M"
 
 
-def _branch(status: Status, standings: Collection[Standing]) -> str:
+def _branch(status: Status) -> str:
     if status.branch is None:
         return "HEAD (no branch)"
     if status.commit is None and status.tip is None:
         return f"No commits yet on {status.branch}"
-    for standing in standings:
+    for standing in status.remotes:
         if standing.is_there:
             counts = [("ahead", standing.ahead), ("behind", standing.behind or 0)]
             notes = ", ".join(f"{word} {count}" for word, count in counts if count)
@@ -80,27 +66,27 @@ _MAX_CONFLICTS = 20
 """The most conflicts of one branch to list."""
 
 
-def attention_lines(replica: Replica) -> list[str]:
+def attention_lines(repository: Repository) -> list[str]:
     """Return a line for each open conflict, and one if the files are behind their branch."""
-    refs = replica.refs
-    return [*dict.fromkeys(_conflict_lines(replica, refs)), *_file_lines(replica, refs)]
+    return [*dict.fromkeys(_conflict_lines(repository)), *_file_lines(repository)]
 
 
-def _conflict_lines(replica: Replica, refs: Refs) -> Iterator[str]:
-    for branch, tip in sorted(refs.tips.items()):
-        oids = () if tip is None else replica.store.commit(tip).conflicts
-        for conflict in sorted_conflicts(replica.store, oids[:_MAX_CONFLICTS]):
+def _conflict_lines(repository: Repository) -> Iterator[str]:
+    for each in repository.list_branches():
+        branch, oids = each.name, repository.read_commit(each.tip).conflicts
+        for conflict in repository.read_conflicts(oids[:_MAX_CONFLICTS]):
             yield f"conflict on {branch}: {conflict_line(conflict)}"
         if len(oids) > _MAX_CONFLICTS:
             yield f"{counted(len(oids), 'conflict')} on {branch}; `pyvcs conflicts` lists them"
 
 
-def _file_lines(replica: Replica, refs: Refs) -> Iterator[str]:
-    branch = refs.position.branch
-    if branch is not None and refs.is_orphaned:
+def _file_lines(repository: Repository) -> Iterator[str]:
+    head = repository.head()
+    branch = head.branch
+    if branch is not None and head.is_orphaned:
         yield orphaned_line(branch)
-    if branch is None or not replica.has_worktree or not refs.is_behind:
+    if branch is None or repository.root is None or not head.is_behind:
         return
-    in_the_way = edits_in_the_way(replica, refs)
+    in_the_way = repository.edits_in_the_way()
     because = f" Edits in {some_paths(in_the_way)} are in the way." if in_the_way else ""
     yield f"{waiting_line(branch, 0)}.{because}"

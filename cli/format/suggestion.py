@@ -40,13 +40,13 @@ def place_text(path: bytes, pointer: str | None) -> str:
 
 def reason_text(failed: FileConflict) -> str:
     """Return why a check failed. It quotes the file, so control characters are escaped."""
-    return _printable(failed.reason)
+    return printable(failed.reason)
 
 
 def check_lines(path: bytes, conflicts: Sequence[FileConflict]) -> list[str]:
     """Return a line for each of the first few failed checks among the conflicts of a file."""
     failed = [each for each in conflicts if each.reason]
-    lines = [_printable(f"{place_text(path, it.pointer)}: {it.reason}") for it in failed]
+    lines = [printable(f"{place_text(path, it.pointer)}: {it.reason}") for it in failed]
     if len(lines) > MAX_CHECKS:
         lines[MAX_CHECKS:] = [f"{path_text(path)}: and {len(lines) - MAX_CHECKS} more"]
     return lines
@@ -59,7 +59,8 @@ def check_hints(path: bytes, conflicts: Sequence[FileConflict]) -> list[str]:
     return [f"hint: {path_text(path)} has the changes of both sides, without markers: correct it"]
 
 
-def _printable(text: str) -> str:
+def printable(text: str) -> str:
+    """Return a text that quotes a file, with its control characters escaped."""
     return "".join(each if each.isprintable() else repr(each)[1:-1] for each in text)
 
 

@@ -4,16 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable
 from time import gmtime, localtime, strftime, struct_time
+from typing import TYPE_CHECKING
 
 from pyvcs.merge.file_format import REFRESH
-from pyvcs.objects.commit import Commit, Timestamp
-from pyvcs.objects.conflict import Conflict
-from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.object_store import ObjectReader
-from pyvcs.operations.status import REPEATED
-from pyvcs.operations.tag import TagEntry
-from pyvcs.worktree.path_text import path_text, some_of
-from pyvcs.worktree.repeated_folders import left_out_of
+from pyvcs.worktree.path_text import conflict_line, path_text, some_of
+
+if TYPE_CHECKING:  # the git driver loads no repository
+    from pyvcs import Commit, Conflict, Oid, TagEntry, Timestamp
 
 
 def time_text(time: Timestamp) -> str:
@@ -65,14 +62,6 @@ def commit_lines(oid: Oid, commit: Commit, names: str = "") -> list[str]:
     return [*lines, "", *(f"    {line}".rstrip() for line in message)]
 
 
-def conflict_line(conflict: Conflict) -> str:
-    """Return a conflict on one line: kind, path, pointer, and other paths."""
-    place = "" if conflict.pointer is None else f" at {conflict.pointer or 'the top'}"
-    path, *others = map(path_text, conflict.paths)
-    also = f" (renamed: {', '.join(others)})" if others else ""
-    return f"{conflict.kind}: {path}{place}{also}"
-
-
 def conflict_lines(conflicts: Iterable[Conflict]) -> list[str]:
     """Return a line for each conflict. Several orders in one list share theirs."""
     return [*dict.fromkeys(map(conflict_line, conflicts))]
@@ -111,10 +100,9 @@ def orphaned_line(branch: str) -> str:
     )
 
 
-def left_out_lines(objects: ObjectReader, tree: Oid) -> list[str]:
+def left_out_lines(folders: Collection[bytes]) -> list[str]:
     """Return a note about folders that were left out of a list, if any."""
-    folders = left_out_of(objects, tree)
-    return [f"note: left out {some_paths(folders)}: {REPEATED}"] if folders else []
+    return [f"note: left out {some_paths(folders)}: a folder in too many copies"] if folders else []
 
 
 def skipped_lines(skipped: Iterable[tuple[bytes, str]]) -> list[str]:

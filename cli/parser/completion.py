@@ -12,21 +12,17 @@ import re
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING
 
 import click
 from click.shell_completion import BashComplete, CompletionItem, ShellComplete, get_completion_class
 
+import pyvcs
+from pyvcs import Change, Conflict, Repository
 from pyvcs.cli.command_list import COMMANDS, TOPICS
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write
 from pyvcs.errors import PyvcsError
 from pyvcs.worktree.path_text import from_here
-
-if TYPE_CHECKING:
-    from pyvcs.objects.conflict import Conflict
-    from pyvcs.repository import Repository
-    from pyvcs.worktree.changes import Change
 
 _BY_THE_SHELL = {"paths": "file", "folders": "dir"}
 
@@ -112,7 +108,7 @@ def _revisions(session: Session, beginning: str) -> Iterable[str]:
         return _files(session.repository, revision, path)
     dots = beginning.rfind("..")
     prefix = beginning[: dots + 2] if dots >= 0 else ""
-    names = ["HEAD", *session.repository._replica.refs.live_branches(), *_tags(session)]
+    names = ["HEAD", *session.repository.branches(), *_tags(session)]
     return [prefix + name for name in names]
 
 
@@ -122,35 +118,23 @@ def _tags(session: Session, _beginning: str = "") -> list[str]:
 
 def _files(repository: Repository, revision: str, path: str) -> list[str]:
     """Return the entries of the folder that the typed path is in."""
-    from pyvcs.objects.kind import Mode
-    from pyvcs.objects.store.tree_files import entry_at
-
-    store = repository._replica.store
-    tree = store.commit(repository.resolve(revision)).tree
     folder = path[: path.rfind("/") + 1]
-    if folder:
-        entry = entry_at(store, tree, os.fsencode(folder.rstrip("/")))
-        if entry is None or entry.mode is not Mode.TREE:
-            return []
-        tree = entry.oid
     return [
-        f"{revision}:{folder}{os.fsdecode(entry.name)}" + ("/" if entry.mode is Mode.TREE else "")
-        for entry in store.tree(tree)
+        f"{revision}:{folder}{os.fsdecode(entry.name)}" + "/" * (entry.mode is pyvcs.Mode.TREE)
+        for entry in repository.ls_tree(revision, folder)
     ]
 
 
 def _remotes(session: Session, _beginning: str) -> Iterable[str]:
-    from pyvcs.operations.remotes import remotes
 
-    return [remote.name for remote in remotes(session.repository._replica)]
+    return [remote.name for remote in session.repository.remotes.all()]
 
 
 def _settings(session: Session, _beginning: str) -> Iterable[str]:
     """Return all settings that pyvcs knows, and those that are set."""
-    from pyvcs.state.config import KNOWN_KEYS
 
-    plain = [key for key in KNOWN_KEYS if "NAME" not in key]
-    return [*plain, *(key for key, _ in session.repository._replica.config.items())]
+    plain = [key for key in pyvcs.KNOWN_KEYS if "NAME" not in key]
+    return [*plain, *(key for key, _ in session.repository.config.items())]
 
 
 def _paths(items: Iterable[Change | Conflict]) -> list[str]:
@@ -159,7 +143,7 @@ def _paths(items: Iterable[Change | Conflict]) -> list[str]:
 
 _NAMES: dict[str, Callable[[Session, str], Iterable[str]]] = {
     "revisions": _revisions,
-    "branches": lambda session, _: session.repository._replica.refs.live_branches(),
+    "branches": lambda session, _: session.repository.branches(),
     "tags": _tags,
     "remotes": _remotes,
     "changed": lambda session, _: _paths(session.repository.status().changes),

@@ -6,8 +6,8 @@ import re
 from datetime import datetime, timedelta, timezone
 from email.utils import parsedate_to_datetime
 
+from pyvcs import Timestamp
 from pyvcs.errors import Usage
-from pyvcs.objects.commit import Timestamp
 
 _SECONDS = re.compile(r"@?(\d{1,18})(?: ([+-])(\d\d)(\d\d))?")
 _AGO = re.compile(r"(\d+)[ .](second|minute|hour|day|week|month|year)s?(?:[ .]ago)?")

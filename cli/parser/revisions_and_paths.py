@@ -2,28 +2,16 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from pyvcs import Oid, Range
 from pyvcs.errors import RevisionUnknown, Usage
 
 if TYPE_CHECKING:
     from pyvcs.cli.session import Session
-    from pyvcs.objects.oid import Oid
-
-
-@dataclass(frozen=True, slots=True)
-class Range:
-    """A set of commits: the ancestors of `tips` that are not ancestors of `hidden`.
-
-    `ends` are the two commits that `diff` compares, or one for a plain revision.
-    """
-
-    tips: tuple[Oid, ...]
-    hidden: tuple[Oid, ...]
-    ends: tuple[Oid, ...]
 
 
 def ranges_and_paths(
@@ -42,7 +30,7 @@ def ranges_and_paths(
     rest = list(words)
     while rest and (max_ranges is None or len(ranges) < max_ranges):
         try:
-            ranges.append(parse_range(session, rest[0]))
+            ranges.append(session.repository.resolve_range(rest[0]))
         except RevisionUnknown as error:
             if after is not None or not is_path(session, ranges, rest[0]):
                 raise RevisionUnknown(
@@ -75,65 +63,15 @@ def commit_and_paths(
     return ranges[0].tips[0], paths
 
 
-def parse_range(session: Session, word: str) -> Range:
-    """Parse a revision, `A..B`, `A...B`, or `^A`. Raises RevisionUnknown."""
-    repository = session.repository
-    if word.startswith("^"):
-        oid = repository.resolve(word[1:])
-        return Range((), (oid,), (oid,))
-    left, dots, right = word.partition("...") if "..." in word else word.partition("..")
-    if not dots or _is_plain_path(word):
-        oid = repository.resolve(word)
-        return Range((oid,), (), (oid,))
-    ours, theirs = (repository.resolve(name or "HEAD") for name in (left, right))
-    if dots == "..":
-        return Range((theirs,), (ours,), (ours, theirs))
-    bases = repository._replica.history.merge_bases([ours], [theirs])
-    return Range((ours, theirs), bases, (*bases[:1], theirs))
-
-
-def commits_of(session: Session, words: Sequence[str], *, newest_first: bool) -> list[Oid]:
-    """Return the commits that the words name, in order; `A..B` is a range.
-
-    Automatic merges in a range are skipped, because they add nothing to their parents. Raises Usage
-    if a range contains no commits.
-    """
-    from pyvcs.queries.log import walk
-
-    graph = session.repository._replica.history.graph
-    found: list[Oid] = []
-    for word in words:
-        named = parse_range(session, word)
-        steps = (
-            walk(session.repository._replica, named.tips, hidden=named.hidden)
-            if named.hidden
-            else ()
-        )
-        within = [step.oid for step in steps if not graph.is_automatic(step.oid)]
-        if named.hidden and not within:
-            raise Usage(f"{word!r} contains no commits", hint="`pyvcs log A..B` shows a range")
-        within = within or list(named.tips)
-        found += within if newest_first else reversed(within)
-    return found
-
-
-def _is_plain_path(word: str) -> bool:
-    return word.startswith(("./", "../", ":/")) or word == ".."
-
-
 def is_path(session: Session, ranges: Sequence[Range], word: str) -> bool:
     """Return whether a word is a path in the working tree, or in one of the commits."""
-    from pyvcs.objects.store.tree_files import entry_at
 
     repository = session.repository
     path = session.path(word)
     commits = {oid for each in ranges for oid in each.ends}
     with suppress(RevisionUnknown):
         commits.add(repository.resolve("HEAD"))
-    trees = {repository._replica.store.commit(oid).tree for oid in commits}
-    if any(entry_at(repository._replica.store, tree, path) is not None for tree in trees):
+    if any(repository.entry(oid, path) is not None for oid in commits):
         return True
-    if not repository._replica.has_worktree:
-        return False
-    worktree = repository._replica.worktree
-    return worktree.look(path) is not None or worktree.is_folder(path)
+    root = repository.root
+    return root is not None and os.path.lexists(os.path.join(root, os.fsdecode(path)))

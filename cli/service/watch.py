@@ -3,27 +3,19 @@
 from __future__ import annotations
 
 import logging
-import os
-import random
 import signal
 import threading
 from functools import partial
 
+from pyvcs import Change
 from pyvcs.cli.exit_codes import DONE
 from pyvcs.cli.format.text import some_paths
 from pyvcs.cli.hooks import around_sync, ask_hook, checked_message, tell_hook
 from pyvcs.cli.review_changes import warnings_of
-from pyvcs.cli.service.background import PeerLog, in_background, start_log
+from pyvcs.cli.service.log import PeerLog, start_log
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info
 from pyvcs.errors import NothingToCommit, PyvcsError, Refused
-from pyvcs.operations.commit import commit_worktree
-from pyvcs.queries.snapshot import WorktreeSnapshot
-from pyvcs.replica import Replica
-from pyvcs.sync.gossip import Gossip, patterns_of
-from pyvcs.sync.report import SyncReport
-from pyvcs.sync.sync import sync
-from pyvcs.worktree.changes import Change
 
 
 def watch_peers(
@@ -34,36 +26,30 @@ def watch_peers(
     With `commits`, also commit edits once files stop changing. Without `verify`, skip hooks that
     can stop a commit or a sync.
     """
-    location = session.repository._replica.location
-    assert location is not None
-    folder = os.fsdecode(location.root or location.name)
+    repository = session.repository
+    folder = repository.root or repository.directory
+    assert folder is not None
     committer = AutoCommitter(folder, verify=verify) if commits else None
 
-    def open_replica() -> Replica:
+    def before_round() -> None:
         if committer is not None:
             committer.poll()
         session.sync_with_git()
-        return Replica.open(folder, search=False)
-
-    def with_hooks(replica: Replica, address: str, token: str | None) -> SyncReport:
-        with around_sync(session, address, verify=verify):
-            return sync(replica, address, token=token)
 
     is_over = threading.Event()
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, lambda *_: is_over.set())
-    gossip = Gossip(
-        open_replica,
-        random.Random(),
+    watching = repository.peers.watch(
+        remote,
         every=every,
-        only=() if remote is None else (remote,),
         token=session.token,
-        sync=with_hooks,
+        before_round=before_round,
+        around_sync=partial(around_sync, session, verify=verify),
+        after_round=PeerLog(folder).write,
     )
-    patterns_of(session.repository._replica)  # raises an error now if they are invalid
     info("watching; press Ctrl-C to stop")
     start_log()
-    with in_background(partial(gossip.run, tell=PeerLog(folder).write), folder):
+    with watching:
         is_over.wait()
     return DONE
 
@@ -88,9 +74,7 @@ class AutoCommitter:
         session = Session(self._folder)
         problem = ""
         try:
-            repository = session.repository
-            commit = repository._replica.refs.position.commit
-            found = list(WorktreeSnapshot(repository._replica, commit).changes.values())
+            found = list(session.repository.status().changes)
             if found and found == self._seen:
                 self._commit(session, found)
             self._seen = found
@@ -108,8 +92,7 @@ class AutoCommitter:
         if self._verify:
             ask_hook(session, "pre-commit")
         message = f"Edit {some_paths([change.path for change in found], limit=3)}"
-        oid = commit_worktree(
-            session.repository._replica,
+        oid = session.repository.commit(
             checked_message(session, message) if self._verify else message,
         )
         _log.info(f"committed {oid.short()} {message}")

@@ -222,9 +222,13 @@ def _inline_lists(body: str) -> str | None:
 
 
 def dump_json(value: Json, style: JsonStyle = COMPACT) -> bytes:
-    """Write a value as JSON. Keys keep their order, and numbers their format.
+    """Return a value as JSON in UTF-8. Keys keep their order, and numbers their format.
 
-    Raises ValueError if a value is not JSON.
+    `style` is the white space, by default none; `parse_json` returns that of a document. Raises
+    ValueError if a value is not JSON.
+
+    >>> dump_json({"name": "Soup", "sizes": [1, 2]})
+    b'{"name":"Soup","sizes":[1,2]}'
     """
     out: list[str] = []
     write_json(out.append, value, style)
@@ -329,9 +333,14 @@ class JsonDocument:
 
 
 def parse_json(content: bytes, *, like: JsonStyle | None = None) -> JsonDocument:
-    """Parse a document. Raises NotJson if it is invalid.
+    r"""Parse a document, and return its value and its style.
 
-    Settings of the style that the content doesn't show are taken from `like`.
+    Settings of the style that the content doesn't show are taken from `like`. Raises NotJson if the
+    content is invalid, has a key twice, or is nested more than 100 levels deep.
+
+    >>> document = parse_json(b'{\n  "price": 4\n}\n')
+    >>> document.value, document.style.indent
+    ({'price': 4}, '  ')
     """
     check_bytes(content=content)
     value = parse_value(content)

@@ -31,6 +31,8 @@ class Hunk(Generic[T]):
 def diff(base: Sequence[T], other: Sequence[T]) -> tuple[Hunk[T], ...]:
     """Return the hunks that turn base into other, in order.
 
+    Items are compared with `==`, and must be hashable. Positions count items from 0.
+
     >>> diff("abcd", "abXd")
     (Hunk(base_start=2, other_start=2, removed=('c',), added=('X',)),)
     """
@@ -45,9 +47,12 @@ def diff(base: Sequence[T], other: Sequence[T]) -> tuple[Hunk[T], ...]:
 
 
 def patch(base: Sequence[T], hunks: Sequence[Hunk[T]]) -> tuple[T, ...]:
-    """Apply hunks to base: `patch(a, diff(a, b)) == tuple(b)`.
+    """Apply hunks to base, and return the items: `patch(a, diff(a, b)) == tuple(b)`.
 
     Raises ValueError if a hunk does not match base, or if hunks are out of order.
+
+    >>> patch("abcd", diff("abcd", "abXd"))
+    ('a', 'b', 'X', 'd')
     """
     result: list[T] = []
     done = 0

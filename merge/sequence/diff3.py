@@ -34,6 +34,8 @@ Matcher: TypeAlias = Callable[[list[int], list[int]], list[Run]]
 def diff3(*, base: Sequence[T], ours: Sequence[T], theirs: Sequence[T]) -> Merged[T]:
     """Merge two sequences that both come from `base`.
 
+    Items must be hashable. The result has `conflicts`, or else the merged items in `result`.
+
     >>> merged = diff3(base="abcde", ours="aBcde", theirs="abcdE")
     >>> "".join(merged.result)
     'aBcdE'

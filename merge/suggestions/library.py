@@ -62,9 +62,14 @@ def merge_json_text(
 ) -> MergedJsonText:
     """Merge JSON documents as `merge_json` does, and keep their formatting.
 
-    Base is None if both sides added the document. `syntax` is "json", "jsonc" (with comments and
-    trailing commas) or "jsonl" (JSON Lines, which are a list of records). Raises NotJson if a
-    version is invalid, or if both sides changed the same comment.
+    Base is None if both sides added the document. `rules` are those of `merge_json`. `syntax` is
+    "json", "jsonc" (with comments and trailing commas) or "jsonl" (JSON Lines, which are a list of
+    records). The result is always a valid document, and shows one side of each conflict. Raises
+    NotJson if a version is invalid, or if both sides changed the same comment.
+
+    >>> base, ours, theirs = b'{ "a": 1 }', b'{ "a": 2 }', b'{ "a": 1, "b": 3 }'
+    >>> merge_json_text(base=base, ours=ours, theirs=theirs).content
+    b'{ "a": 2, "b": 3 }'
     """
     merged = engine_merge_json_text(base=base, ours=ours, theirs=theirs, rules=rules, syntax=syntax)
     if merged.is_clean:
@@ -93,6 +98,10 @@ def merge_text(
     If git merges cleanly, the result has the same bytes as git's. Conflicts are between markers of
     `marker_length` characters, or more if the content contains markers. Each has a `suggestion`
     with the bytes for its place, or None. Don't merge binary content or UTF-16 by lines.
+
+    `labels` are the words after the markers. `style` "diff3" shows the base between the sides, and
+    "merge" doesn't. Raises TypeError unless all versions are bytes, and MarkersTooLong if the
+    markers would take too much space.
 
     >>> merge_text(base=b"a\nb\nc\n", ours=b"A\nb\nc\n", theirs=b"a\nb\nC\n").content
     b'A\nb\nC\n'
@@ -123,6 +132,8 @@ def merge_file(
     rules apply. A driver in them sets the format; without one, the file name does. Each conflict
     has a `suggestion`, or None. A failed check of a lock file, a changelog or a schema is a
     conflict of the kind `check`, with a `reason`. The other arguments are those of `merge_text`.
+    An invalid document is merged as text, and `note` says why. Raises InvalidRules for a rule that
+    does not exist, and LibraryMissing if the format needs a library that is not installed.
 
     >>> base, ours, theirs = (b'{"version": "1.%d.0"}' % minor for minor in (0, 10, 9))
     >>> [conflict] = merge_file("package.json", base=base, ours=ours, theirs=theirs).conflicts

@@ -4,15 +4,51 @@ from __future__ import annotations
 
 import doctest
 import importlib
+import re
+from pathlib import Path
+from typing import Any
 
 import pytest
-from house import ROOMS, load_product
+from house import load_product
+
+import pyvcs
+
+MODULES = [name for name in load_product() if name != "pyvcs.__main__"]
+NEEDS_THE_FIRST_EXAMPLE = re.compile(r"(?<!from )\b(repository|pyvcs)\.")
 
 
-@pytest.mark.parametrize("room", ROOMS)
-def test_the_examples_in_docstrings_are_true(room: str) -> None:
-    names = [name for name, module in load_product().items() if module.path.startswith(f"{room}/")]
-    names = [name for name in names if name != "pyvcs.__main__"]
-    tried = {name: doctest.testmod(importlib.import_module(name)) for name in names}
-    assert sum(found.attempted for found in tried.values()) > 0
-    assert [name for name, found in tried.items() if found.failed] == []
+def run(example: doctest.DocTest) -> dict[str, Any]:
+    """Run the example of a docstring, and return its variables."""
+    report: list[str] = []
+    runner = doctest.DocTestRunner(optionflags=doctest.ELLIPSIS)
+    failed = runner.run(example, out=report.append, clear_globs=False).failed
+    assert not failed, "".join(report)
+    return example.globs
+
+
+def examples_in(name: str) -> list[doctest.DocTest]:
+    """Return the examples that are written in a module: not those of the operations it binds."""
+    module = importlib.import_module(name)
+    source = Path(module.__file__ or "").read_text(encoding="utf-8")
+    found = (each for each in doctest.DocTestFinder().find(module) if each.examples)
+    return [it for it in found if (it.docstring or "").partition("\n")[0] in source]
+
+
+@pytest.mark.parametrize("room", sorted({".".join(name.split(".")[:2]) for name in MODULES}))
+def test_the_examples_in_docstrings_are_true(
+    room: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """An example of the public API continues the one of `Repository`, in a folder of its own."""
+    monkeypatch.setenv("XDG_CONFIG_HOME", str(tmp_path))
+    for variable in ("PYVCS_AUTHOR_NAME", "PYVCS_AUTHOR_EMAIL"):
+        monkeypatch.delenv(variable, raising=False)
+    first = pyvcs.Repository.__doc__ or ""
+    names = [name for name in MODULES if ".".join(name.split(".")[:2]) == room]
+    for example in (each for name in names for each in examples_in(name)):
+        folder = tmp_path / example.name / "menu"
+        folder.mkdir(parents=True)
+        monkeypatch.chdir(folder)
+        code = "".join(each.source for each in example.examples)
+        if example.docstring != first and NEEDS_THE_FIRST_EXAMPLE.search(code):
+            example.globs = run(doctest.DocTestParser().get_doctest(first, {}, "first", None, 0))
+        run(example)

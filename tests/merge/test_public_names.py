@@ -14,7 +14,7 @@ MERGES = ("diff3", "merge_file", "merge_json", "merge_json_text", "merge_text")
 
 def test_a_name_that_is_not_there_is_an_attribute_error() -> None:
     with pytest.raises(AttributeError, match="has no attribute 'nothing'"):
-        _ = pyvcs.merge.nothing
+        _ = pyvcs.merge.nothing  # type: ignore[attr-defined]
 
 
 @pytest.mark.parametrize("name", MERGES)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from pyvcs.errors import InvalidRules
+from pyvcs.merge.file_format import is_lock_file
 from pyvcs.merge.json.value_rules import NO_RULES, FileRules
 from pyvcs.merge.merged_file import FileConflict
 from pyvcs.merge.rules.rules import BUILTIN, Rules, rules_for_path
@@ -20,11 +21,16 @@ from pyvcs.replica import Replica
 def check_merge(
     replica: Replica, merge: Oid, *, result: Oid | None = None, schemas: bool = False
 ) -> dict[bytes, tuple[FileConflict, ...]]:
-    """Return the failed checks of a commit with several parents, by the paths of their files.
+    r"""Return the failed checks of a commit with several parents, by the paths of their files.
 
     `result` is a later commit whose files count instead, because it accepted suggestions. JSON
     Schemas come from other people, so they are only read with `schemas`. Files in conflict, and
     those that a side renamed, are skipped.
+
+    >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}\n'}, onto=first)
+    >>> _ = repository.merge()  # the price is 5 on one side, and 6 on the other
+    >>> repository.check_merge(repository.tip())
+    {}
     """
     store = replica.store
     parents = store.commit(merge).parents
@@ -59,3 +65,19 @@ def _rules_with_schemas(replica: Replica, commit: Oid) -> Rules:
         return read_rules(content, read)
     except InvalidRules:  # `pyvcs commit` has warned of it
         return BUILTIN
+
+
+def merged_lock_files(replica: Replica, merge: Oid) -> list[bytes]:
+    r"""Return the lock files that differ from all sides of a merge commit, sorted.
+
+    Only their package manager knows which packages are still needed, so let it update them.
+
+    >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}\n'}, onto=first)
+    >>> _ = repository.merge()  # the price is 5 on one side, and 6 on the other
+    >>> repository.merged_lock_files(repository.tip())
+    []
+    """
+    store = replica.store
+    commit = store.commit(merge)
+    sides = [store.commit(parent).tree for parent in commit.parents]
+    return sorted(merged_files(store, commit.tree, sides, is_lock_file)) if sides[1:] else []

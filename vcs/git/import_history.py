@@ -32,6 +32,8 @@ class Imported:
     branches: tuple[str, ...]
     tags: tuple[str, ...]
     notes: tuple[str, ...] = ()
+    in_the_way: tuple[bytes, ...] = ()
+    """Edited files because of which the working tree was not updated."""
 
 
 def import_git(

@@ -16,7 +16,7 @@ from dataclasses import dataclass
 
 from pyvcs.errors import NotARepository
 from pyvcs.git.merge_driver import IN_CONFLICT
-from pyvcs.git.run_git import GitRepository, worktree_of
+from pyvcs.git.run_git import GitRepository, git_worktree
 from pyvcs.merge.file_format import NAMES
 from pyvcs.merge.suggestions.names import CHANGELOGS, SETTING
 from pyvcs.state.atomic_write import replace_file
@@ -58,14 +58,21 @@ class Installed:
     to_commit: bool = False
 
 
-def install(
+def install_merge_driver(
     folder: str, *, is_global: bool = False, is_private: bool = False, patterns: Sequence[str] = ()
 ) -> Installed:
-    """Write the configuration and the attributes. Replaces those of an earlier call.
+    """Let git merge files with pyvcs, in the git repository in `folder`. Replaces an earlier call.
 
     By default, the attributes go into the working tree, where others get them, too. With
     `is_private`, or in a bare repository, they only apply to this repository; with `is_global`, to
-    all repositories of the user. Without `patterns`, existing ones stay, or else PATTERNS are used.
+    all repositories of the user. Without `patterns`, existing ones stay, or else the usual ones are
+    used.
+
+    Raises NotARepository if the folder is no git repository, and GitFailed.
+
+    >>> _ = repository.git.export("../project")
+    >>> pyvcs.install_merge_driver("../project", patterns=["*.json"]).patterns
+    ('*.json',)
     """
     git = _repository(folder, is_global=is_global)
     places = _places(git, folder, is_global=is_global)
@@ -86,8 +93,15 @@ def install(
     return Installed(path, found, accepted, tuple(_overridden(folder, found)), to_commit)
 
 
-def uninstall(folder: str, *, is_global: bool = False) -> bool:
-    """Remove what `install` wrote, except committed patterns. Returns whether there are any."""
+def uninstall_merge_driver(folder: str, *, is_global: bool = False) -> bool:
+    """Remove the driver from git, except committed patterns. Returns whether there are any.
+
+    The arguments and errors are those of `install_merge_driver`.
+
+    >>> _ = repository.git.export("../project")
+    >>> pyvcs.uninstall_merge_driver("../project")
+    False
+    """
     git = _repository(folder, is_global=is_global)
     places = _places(git, folder, is_global=is_global)
     stays = [_take_out(path) for path in places]
@@ -136,14 +150,14 @@ def _places(git: GitRepository, folder: str, *, is_global: bool) -> list[str]:
         _, found, _ = git.attempt("config", "--global", "--path", "core.attributesFile")
         home = os.environ.get("XDG_CONFIG_HOME") or os.path.expanduser("~/.config")
         return [os.fsdecode(found.removesuffix(b"\n")) or os.path.join(home, "git", "attributes")]
-    top = worktree_of(folder)
+    top = git_worktree(folder)
     shared = [] if top is None else [os.path.join(top, ATTRIBUTES)]
     return [*shared, git.file("info/attributes")]
 
 
 def _overridden(folder: str, patterns: Sequence[str]) -> Iterator[str]:
     """Yield files that match the patterns, but have another merge driver."""
-    top = worktree_of(folder)
+    top = git_worktree(folder)
     if top is None:
         return
     git = GitRepository(top)

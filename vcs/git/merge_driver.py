@@ -20,6 +20,7 @@ from pyvcs.merge.result import TEXT_KINDS, ConflictKind
 from pyvcs.merge.rules.rules import BUILTIN, rules_for_path
 from pyvcs.merge.suggestions.checks import with_checks
 from pyvcs.merge.suggestions.names import is_changelog
+from pyvcs.state.config import load_config
 
 if TYPE_CHECKING:
     from pyvcs.merge.merged_file import FileConflict, MergedFile
@@ -128,13 +129,12 @@ def _accepted_names(top: str) -> tuple[frozenset[str], tuple[str, ...]]:
     """
     from pyvcs.git.run_git import GitRepository
     from pyvcs.merge.suggestions.names import SETTING, accepted_names
-    from pyvcs.state.config import Config
     from pyvcs.state.location import RepositoryLocation
 
     _, values, _ = GitRepository(top).attempt("config", "--get-all", SETTING)
     of_git = os.fsdecode(b"\n" + values).rpartition("\n\n")[2]
     try:
-        config = Config.load(os.fsdecode(RepositoryLocation.of_worktree(top).folder), os.environ)
+        config = load_config(os.fsdecode(RepositoryLocation.of_worktree(top).folder), os.environ)
         return accepted_names(of_git) | accepted_names(config.get(SETTING)), ()
     except InvalidConfig as error:
         return frozenset(), (f"no suggestion is accepted: {error.message}; {error.hint}",)

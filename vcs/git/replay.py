@@ -28,11 +28,13 @@ from typing import NamedTuple
 from pyvcs.errors import GitFailed, PyvcsError, Refused
 from pyvcs.git.git_objects import Sha
 from pyvcs.git.git_store import GitGraph, GitObjects, oid_of
+from pyvcs.git.mirror import opened
 from pyvcs.git.run_git import GitRepository
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.rules.rules import PathRule, Rules
 from pyvcs.merge.tree.merge_trees import MergedTree
 from pyvcs.merge.virtual_bases import merge_commits
+from pyvcs.objects.arguments import FilePath
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.tree_files import differences
@@ -220,6 +222,29 @@ class Replays:
         self.git = Timing(self.git.wall + one.git.wall, self.git.cpu + one.git.cpu)
         if one.verdict is not Verdict.EQUAL:
             self.notable.append(one)
+
+
+def replay_merges(
+    source: FilePath,
+    *,
+    limit: int | None = None,
+    is_text_only: bool = False,
+    jobs: int | None = None,
+    progress: Progress = quiet,
+) -> Replays:
+    """Repeat the merges of a git repository with git and with pyvcs, and compare the results.
+
+    `source` is a folder or a URL, and is only read. `limit` takes only the newest merges.
+    `is_text_only` merges documents by lines, too. `jobs` is the number of processes, by default
+    one per processor. Raises Refused if git is older than 2.38, and GitFailed.
+
+    >>> _ = repository.git.export("../project")
+    >>> pyvcs.replay_merges("../project").judged
+    0
+    """
+    jobs = jobs or os.cpu_count() or 1
+    with opened(os.fsdecode(source)) as git:
+        return replay_git(git, limit=limit, is_text_only=is_text_only, jobs=jobs, progress=progress)
 
 
 def replay_git(

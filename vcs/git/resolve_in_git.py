@@ -13,10 +13,12 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
+from pyvcs.errors import NotFound
 from pyvcs.git.merge_driver import MergedForGit, conflict_style, merge_for_git
-from pyvcs.git.run_git import GitRepository
+from pyvcs.git.run_git import GitRepository, git_worktree
 from pyvcs.merge.suggestions.names import NAMES
 from pyvcs.merge.text.merge_text import merge_text
+from pyvcs.operations.accept import NO_SUGGESTION, UNFIT_SUGGESTION, Acceptance
 from pyvcs.state.atomic_write import replace_file
 
 _FILE_MODES = (b"100644", b"100755")
@@ -116,3 +118,51 @@ def _without_labels(content: bytes) -> bytes:
 def _read(path: str) -> bytes:
     with open(path, "rb") as file:
         return file.read()
+
+
+def git_conflicts(folder: str) -> list[bytes]:
+    """Return the files in conflict in the git working tree around a folder, from its top.
+
+    Raises GitFailed if there is no such working tree.
+
+    >>> _ = repository.git.export("../project")
+    >>> pyvcs.git_conflicts("../project")
+    []
+    """
+    return list(unmerged_files(folder))
+
+
+def accept_suggestions_in_git(folder: str, paths: Sequence[str] = ()) -> Iterator[Acceptance]:
+    """Accept the suggestions for the conflicts of git's merge, rebase or cherry-pick.
+
+    `paths` start at `folder`; by default, all files count. Yields what happened at each place.
+    Files without conflicts are staged, and files that you have edited stay as they are. Raises
+    NotFound if git has no conflict at a path.
+
+    >>> _ = repository.git.export("../project")
+    >>> list(pyvcs.accept_suggestions_in_git("../project"))
+    Traceback (most recent call last):
+    pyvcs.errors.NotFound: git has no conflict in ...
+    """
+    top = git_worktree(folder) or folder
+    for asked in [[path] for path in paths] or [[]]:
+        if not unmerged_files(folder, asked):
+            raise NotFound(
+                f"git has no conflict in {asked[0] if asked else top}",
+                hint="`git status` lists them",
+            )
+    for done in resolve_in_git(top, unmerged_files(folder, paths)):
+        yield from _outcomes(done)
+
+
+def _outcomes(done: ResolvedInGit) -> Iterator[Acceptance]:
+    if done.merge is None:
+        yield Acceptance(done.path, None, why_open=done.obstacle)
+        return
+    for each in done.merge.accepted:
+        yield Acceptance(done.path, each.pointer, each.suggestion)
+    for each in done.merge.merged.conflicts:
+        why = each.reason or (UNFIT_SUGGESTION if each.suggestion else NO_SUGGESTION)
+        yield Acceptance(done.path, each.pointer, why_open=why)
+    if done.merge.is_clean and not done.merge.accepted:
+        yield Acceptance(done.path, None)

@@ -216,8 +216,12 @@ class GitBody:
         return content
 
 
-def worktree_of(source: str) -> str | None:
-    """Return the top of the git working tree that contains `source`, or None."""
+def git_worktree(source: str) -> str | None:
+    """Return the top of the git working tree that contains `source`, or None.
+
+    >>> print(pyvcs.git_worktree("."))
+    None
+    """
     if not os.path.isdir(source):
         return None
     try:

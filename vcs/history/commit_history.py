@@ -17,10 +17,19 @@ from pyvcs.objects.store.object_store import ObjectReader
 
 @dataclass(frozen=True, slots=True)
 class LogEntry:
-    """A commit and its oid."""
+    """A commit of a log, and its oid.
+
+    `parents` are those with which the log continues. `is_shown` is False for a commit that only
+    connects others in a graph. `paths` are the paths of the log, by their names in this commit.
+    `folded` is the number of earlier edits of a live document that the entry stands for.
+    """
 
     oid: Oid
     commit: Commit
+    parents: tuple[Oid, ...] = ()
+    is_shown: bool = True
+    paths: frozenset[bytes] = frozenset()
+    folded: int = 0
 
 
 ParentsToShow: TypeAlias = "Callable[[Oid], Collection[Oid]]"

@@ -87,7 +87,12 @@ class Document:
 
     @contextmanager
     def change(self, message: str = "") -> Iterator[Self]:
-        """Commit all edits in the block together, or none of them if it raises an error."""
+        """Commit all edits in the block together, or none of them if it raises an error.
+
+        >>> soup = repository.document("soup.json")
+        >>> with soup.change("a new soup"):
+        ...     soup["name"], soup["price"] = "Leek", 6
+        """
         with self._lock:
             self.flush()
             try:
@@ -98,7 +103,13 @@ class Document:
             self.flush(message)
 
     def flush(self, message: str = "") -> Oid:
-        """Commit the edits made so far; return the commit that the document is based on."""
+        """Commit the edits made so far; return the commit that the document is based on.
+
+        >>> soup = repository.document("soup.json")
+        >>> soup["price"] = 6
+        >>> soup.flush("raise the price") == repository.tip()
+        True
+        """
         with self._lock:
             self._stop_timer()
             if self._is_edited:
@@ -128,7 +139,14 @@ class Document:
     # -- edits of others -----------------------------------------------------------------------
 
     def poll(self) -> Changes:
-        """Commit your edits, load those that others committed, and return the changes of others."""
+        """Commit your edits, load those that others committed, and return the changes of others.
+
+        >>> soup = repository.document("soup.json")
+        >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}'})
+        >>> _ = soup.poll()
+        >>> soup["price"]
+        6
+        """
         self._sync()
         return self._load_changes()
 
@@ -136,6 +154,12 @@ class Document:
         """Call the decorated function with the changes of others at or below a pointer.
 
         It runs inside `poll`, and never for your own edits.
+
+        >>> soup = repository.document("soup.json")
+        >>> _ = soup.subscribe("/price")(lambda changes: print(len(changes)))
+        >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}'})
+        >>> _ = soup.poll()
+        1
         """
 
         def subscribed(listener: Listener) -> Listener:
@@ -145,7 +169,17 @@ class Document:
         return subscribed
 
     async def changes(self, pointer: str = "") -> AsyncIterator[Changes]:
-        """Yield the changes of others at or below a pointer as they arrive, for `async for`."""
+        """Yield the changes of others at or below a pointer as they arrive, for `async for`.
+
+        >>> soup = repository.document("soup.json")
+        >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}'})
+        >>> import asyncio
+        >>> async def wait():
+        ...     async for changes in soup.changes():
+        ...         return soup["price"]
+        >>> asyncio.run(wait())
+        6
+        """
         import asyncio  # too slow for programs that don't use it
 
         waiting: list[Changes] = []
@@ -165,6 +199,13 @@ class Document:
         """Sync with a remote at each `poll`. If it can't be reached, the next one tries again.
 
         `token` is for a server reached by HTTP.
+
+        >>> soup = repository.document("soup.json")
+        >>> store = pyvcs.Repository.init("../store", bare=True)
+        >>> soup.follow("../store")
+        >>> _ = soup.poll()
+        >>> store.tip() == second
+        True
         """
         self._followed.append((remote, token))
 
@@ -217,6 +258,12 @@ class Document:
 
         If that deletes the file, the next `poll` raises PathUnknown. If it renames the file, the
         document follows. Raises NotFound if the conflict is no longer open.
+
+        >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}'}, onto=first)
+        >>> soup = repository.document("soup.json")
+        >>> soup.resolve(soup.conflicts[0], 7)
+        >>> soup["price"], soup.conflicts
+        (7, [])
         """
         with self._lock:
             if conflict.is_about_file:
@@ -257,16 +304,31 @@ class Document:
     # -- history -------------------------------------------------------------------------------
 
     def at(self, revision: str) -> Any:
-        """Return the value of the document in a revision, as plain dicts and lists."""
+        """Return the value of the document in a revision, as plain dicts and lists.
+
+        >>> soup = repository.document("soup.json")
+        >>> soup.at("main~1")
+        {'price': 4}
+        """
         commit = resolve_revision(self._replica, self._replica.refs, revision)
         return _shown_value(read_version(self._replica, commit, self._seen.path))
 
     def history(self, pointer: str = "") -> Iterator[ValueChange]:
-        """Yield the commits that set the value at a pointer, newest first."""
+        """Yield the commits that set the value at a pointer, newest first.
+
+        >>> soup = repository.document("soup.json")
+        >>> len(list(soup.history("/price")))
+        2
+        """
         return value_history(self._replica, self.flush(), self._seen.path, pointer)
 
     def blame(self, pointer: str = "") -> ValueChange:
-        """Return the commit that set the value at a pointer."""
+        """Return the commit that set the value at a pointer.
+
+        >>> soup = repository.document("soup.json")
+        >>> soup.blame("/price") == next(soup.history("/price"))
+        True
+        """
         return next(self.history(pointer))
 
 

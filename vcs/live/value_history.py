@@ -43,7 +43,7 @@ def value_history(
     seen: set[Oid] = set()
 
     def search(start: Oid, name: bytes, place: str) -> None:
-        _, _, found = blame_values(replica, start, name, place)[0]
+        _, _, found = blame_values(replica, name, place, start)[0]
         if found.commit not in seen:
             seen.add(found.commit)
             position = replica.history.graph.ensure(found.commit)
@@ -52,7 +52,7 @@ def value_history(
     search(commit, path, pointer)
     while heap:
         _, oid, name, place = heappop(heap)
-        value = blame_values(replica, oid, name, place)[0][1]
+        value = blame_values(replica, name, place, oid)[0][1]
         yield ValueChange(oid, replica.store.commit(oid), value)
         for parent, earlier, before in _earlier(replica, oid, name, place):
             search(parent, earlier, before)

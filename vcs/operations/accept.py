@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 
 from pyvcs.conflicts.open_conflict import OpenConflict, open_conflicts
 from pyvcs.conflicts.suggested import suggestions_for
@@ -12,9 +13,10 @@ from pyvcs.merge.json.value import ABSENT, dump_json
 from pyvcs.merge.result import ConflictKind, Suggestion
 from pyvcs.merge.suggestions.names import NAMES
 from pyvcs.merge.suggestions.suggest_file import position
+from pyvcs.objects.arguments import FilePath
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.commit import commit_worktree
-from pyvcs.operations.resolve import resolve, resolve_with_content
+from pyvcs.operations.resolve import conflicts_at, resolve, resolve_with_content
 from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.replica import Replica
 
@@ -87,3 +89,51 @@ def _put(replica: Replica, item: OpenConflict, suggestion: Suggestion) -> None:
         resolve(replica, path, pointer=pointer, take="theirs" if item.ours.oid else "ours")
     else:
         resolve(replica, path, pointer=pointer, value=dump_json(suggestion.value))
+
+
+NO_SUGGESTION = "there is no suggestion for it"
+UNFIT_SUGGESTION = "its suggestion doesn't fit the file as it is now"
+
+
+@dataclass(frozen=True, slots=True)
+class Acceptance:
+    """A place in conflict: its `accepted` suggestion, or why it is still open.
+
+    With neither, the file merged without a conflict. `pointer` is None for a whole file.
+    """
+
+    path: bytes
+    pointer: str | None
+    accepted: Suggestion | None = None
+    why_open: str = ""
+
+
+def accept_suggestions(
+    replica: Replica, *paths: FilePath, pointer: str | None = None
+) -> list[Acceptance]:
+    r"""Resolve the conflicts at or below some paths, or all, by their suggestions.
+
+    Returns what happened at each place. With `pointer`, only this place of a document counts. The
+    next commit records the resolutions. Raises NotFound if there is no conflict.
+
+    >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}\n'}, onto=first)
+    >>> _ = repository.merge()  # the price is 5 on one side, and 6 on the other
+    >>> [place.why_open for place in repository.accept_suggestions()]
+    ['there is no suggestion for it']
+    """
+    found = (conflicts_at(replica, path, pointer) for path in replica.paths(paths) or [b""])
+    items = {item.oid: item for each in found for item in each}
+    with replica.ref_store.one_command():
+        accepted = accept(replica, list(items.values()))
+    left = [item for item in open_conflicts(replica) if item.oid in items]
+    unfit = suggestions_for(replica.store, left, replica.worktree.read)
+    why = {
+        (it.conflict.path, it.conflict.pointer): UNFIT_SUGGESTION
+        if it.oid in unfit
+        else NO_SUGGESTION
+        for it in left
+    }
+    return [
+        *(Acceptance(it.conflict.path, it.conflict.pointer, each) for it, each in accepted),
+        *(Acceptance(*place, why_open=reason) for place, reason in why.items()),
+    ]

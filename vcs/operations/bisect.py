@@ -5,15 +5,19 @@ The state is stored under one key of the repository: docs/formats/bisect.md.
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from json import dumps, loads
+from typing import Literal
 
-from pyvcs.errors import DECODE_ERRORS, Corrupt, Refused, UnsupportedFormat
+from pyvcs.errors import DECODE_ERRORS, Corrupt, Refused, UnsupportedFormat, Usage
 from pyvcs.history.bisection import choose
+from pyvcs.method import method, with_methods
+from pyvcs.objects.arguments import check_choice, check_several
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import switch
 from pyvcs.operations.status import BISECT_KEY
+from pyvcs.queries.revision import Revision, resolve_commit
 from pyvcs.refs.ref import Position
 from pyvcs.replica import Replica
 
@@ -32,7 +36,7 @@ class Bisection:
 
 
 @dataclass(frozen=True, slots=True)
-class Progress:
+class BisectStatus:
     """How far a bisection is: `next` is the commit to test, `found` the first bad commit.
 
     `candidates` may be the first bad commit. If both `next` and `found` are None, a good or bad
@@ -84,26 +88,50 @@ def _oid(text: str | None) -> Oid | None:
     return None if text is None else Oid.from_hex(text)
 
 
-def start_bisection(replica: Replica, bad: Oid | None, good: Collection[Oid]) -> Progress:
-    """Start to bisect. Raises Refused if a bisection is running."""
+def start_bisection(
+    replica: Replica, bad: Revision | None = None, good: Iterable[Revision] = ()
+) -> BisectStatus:
+    """Start to bisect, and check out the first commit to test, if `bad` and `good` are known.
+
+    Raises Refused if a bisection is running.
+
+    >>> repository.bisect.start(second, [first]).found == second
+    True
+    """
+    bad = None if bad is None else resolve_commit(replica, bad)
+    goods = [resolve_commit(replica, each) for each in check_several("good", good)]
     position = replica.refs.position
-    state = Bisection(position.branch, position.commit, bad, tuple(dict.fromkeys(good)))
+    state = Bisection(position.branch, position.commit, bad, tuple(dict.fromkeys(goods)))
     progress = _progress(replica, state)
     if not replica.backend.swap(BISECT_KEY, expected=None, new=encode_bisection(state)):
         raise Refused("you are already bisecting", hint="`pyvcs bisect reset` ends it")
     return _go(replica, progress)
 
 
-def progress_of(replica: Replica) -> Progress:
-    """Return the state of the bisection. Raises Refused if there is none."""
+def progress_of(replica: Replica) -> BisectStatus:
+    """Return the state of the bisection. Raises Refused if there is none.
+
+    >>> _ = repository.bisect.start(second)
+    >>> repository.bisect.status().state.bad == second
+    True
+    """
     return _progress(replica, decode_bisection(_stored(replica)))
 
 
-def mark(replica: Replica, word: str, commits: Collection[Oid]) -> Progress:
-    """Mark commits as `good`, `bad` or `skip`, and check out the next one to test.
+def mark(
+    replica: Replica, word: Literal["good", "bad", "skip"], *revisions: Revision
+) -> BisectStatus:
+    """Mark commits (by default HEAD) as good, bad or not testable; check out the next to test.
 
-    If that contradicts earlier marks, nothing changes. Raises Refused.
+    Raises Refused if no bisection is running, or if this contradicts earlier marks.
+
+    >>> _ = repository.bisect.start(second)
+    >>> repository.bisect.mark("good", first).found == second
+    True
     """
+    check_choice("word", word, ("good", "bad", "skip"))
+    _stored(replica)  # raises an error if no bisection is running
+    commits = [resolve_commit(replica, each) for each in revisions or ("HEAD",)]
     while True:
         before = _stored(replica)
         state = decode_bisection(before)
@@ -119,7 +147,12 @@ def mark(replica: Replica, word: str, commits: Collection[Oid]) -> Progress:
 
 
 def reset_bisection(replica: Replica) -> Position:
-    """End the bisection, and check out the earlier branch. Raises Refused if there is none."""
+    """End the bisection, and check out the earlier branch. Raises Refused if there is none.
+
+    >>> _ = repository.bisect.start(second, [first])
+    >>> repository.bisect.reset().branch
+    'main'
+    """
     stored = _stored(replica)
     try:
         state = decode_bisection(stored)
@@ -142,9 +175,9 @@ def _stored(replica: Replica) -> bytes:
     return content
 
 
-def _progress(replica: Replica, state: Bisection) -> Progress:
+def _progress(replica: Replica, state: Bisection) -> BisectStatus:
     if state.bad is None or not state.good:
-        return Progress(state)
+        return BisectStatus(state)
     history, graph = replica.history, replica.history.graph
     for good in state.good:
         if good == state.bad:
@@ -160,7 +193,7 @@ def _progress(replica: Replica, state: Bisection) -> Progress:
             )
     base = _base_to_test(replica, state)
     if base is not None:
-        return Progress(state, (), base)
+        return BisectStatus(state, (), base)
     choice = choose(
         graph.parent_positions,
         bad=graph.ensure(state.bad),
@@ -169,7 +202,7 @@ def _progress(replica: Replica, state: Bisection) -> Progress:
     )
     candidates = tuple(map(graph.oid, choice.candidates))
     best = None if choice.best is None else graph.oid(choice.best)
-    return Progress(state, candidates, best, state.bad if len(candidates) == 1 else None)
+    return BisectStatus(state, candidates, best, state.bad if len(candidates) == 1 else None)
 
 
 def _base_to_test(replica: Replica, state: Bisection) -> Oid | None:
@@ -187,9 +220,42 @@ def _base_to_test(replica: Replica, state: Bisection) -> Oid | None:
     return None
 
 
-def _go(replica: Replica, progress: Progress) -> Progress:
+def _go(replica: Replica, progress: BisectStatus) -> BisectStatus:
     """Check out the commit to test, or the first bad one."""
     target = progress.next or progress.found
     if replica.has_worktree and target is not None:
         switch(replica, str(target), detach=True)
     return progress
+
+
+def run_bisection(
+    replica: Replica, test: Callable[[Oid], Literal["good", "bad", "skip"]]
+) -> BisectStatus:
+    """Check out commits and mark them as `test` says, until the first bad one is found.
+
+    Raises Refused if no bisection is running, and Usage without a bad and a good commit.
+
+    >>> _ = repository.bisect.start(second, [first])
+    >>> repository.bisect.run(lambda commit: "bad").found == second
+    True
+    """
+    progress = progress_of(replica)
+    if progress.next is None and progress.found is None and not progress.candidates:
+        raise Usage("name a bad and a good commit first: `pyvcs bisect start BAD GOOD`")
+    while progress.next is not None:
+        progress = mark(replica, test(progress.next), progress.next)
+    return progress
+
+
+@with_methods
+class Bisect:
+    """`repository.bisect`: find the commit that broke something, by binary search."""
+
+    def __init__(self, replica: Replica) -> None:
+        self._replica = replica
+
+    start = method(start_bisection)
+    mark = method(mark)
+    run = method(run_bisection)
+    status = method(progress_of)
+    reset = method(reset_bisection)

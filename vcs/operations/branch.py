@@ -6,16 +6,24 @@ from contextlib import suppress
 from dataclasses import replace
 
 from pyvcs.errors import PyvcsError, Refused, RevisionUnknown
+from pyvcs.objects.arguments import check_type
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.heads import reachable_heads, with_heads, without_branch
-from pyvcs.queries.revision import resolve_revision
+from pyvcs.queries.revision import Revision, resolve_commit, resolve_revision, revision_text
 from pyvcs.refs.ref import Position, Refs, check_ref_name
 from pyvcs.replica import Replica
 from pyvcs.transaction import Scope
 
 
-def create_branch(replica: Replica, name: str, start: str = "HEAD") -> Oid:
-    """Create a branch at a revision, and return its tip. Raises Refused if the branch exists."""
+def create_branch(replica: Replica, name: str, start: Revision = "HEAD") -> Oid:
+    """Create a branch at a revision, and return its tip. You stay on the current branch.
+
+    Raises Refused if the branch exists, and Usage if the name is not valid.
+
+    >>> repository.create_branch("topic", first) == first
+    True
+    """
+    start = revision_text("start", start)
     with replica.transaction("branch", Scope.REFS) as tx:
         refs = tx.refs
         moved = with_new_branch(replica, refs, name, start)
@@ -42,7 +50,12 @@ def delete_branch(replica: Replica, name: str) -> Oid:
     """Delete a branch, here and with the next syncs everywhere. Returns its last tip.
 
     Raises Refused for the current branch, and RevisionUnknown for an unknown one.
+
+    >>> _ = repository.create_branch("topic")
+    >>> repository.delete_branch("topic") == second
+    True
     """
+    check_type("name", name, str)
     with replica.transaction("branch", Scope.REFS) as tx:
         refs = tx.refs
         if name not in refs.tips:
@@ -61,7 +74,13 @@ def rename_branch(replica: Replica, old: str, new: str) -> Oid | None:
     commits to the old branch at the same time, it comes back with this commit, for you to merge. If
     the working tree is on the branch, it stays on it. Raises Refused if the new name is taken, and
     RevisionUnknown if there is no such branch.
+
+    >>> _ = repository.rename_branch("main", "trunk")
+    >>> repository.branches()
+    ['trunk']
     """
+    check_type("old", old, str)
+    check_type("new", new, str)
     check_ref_name(new)
     with replica.transaction("branch", Scope.REFS) as tx:
         refs = tx.refs
@@ -84,44 +103,52 @@ def rename_branch(replica: Replica, old: str, new: str) -> Oid | None:
 
 def switch(
     replica: Replica,
-    name: str,
+    branch: Revision,
     *,
     create: bool = False,
     force: bool = False,
     detach: bool = False,
-    start: str = "HEAD",
+    start: Revision = "HEAD",
     merge: bool = False,
 ) -> Oid | None:
-    """Check out a branch, and return its commit.
+    r"""Check out a branch, and return its commit; None if it has no commits.
 
-    `create` creates the branch at `start`; with `force`, an existing one is deleted first. `detach`
-    checks out a revision without a branch.
+    `create` creates the branch at `start`; with `force`, an existing one is deleted first. With
+    `detach`, `branch` is any revision, and you are on no branch afterwards.
 
     Edits are kept if the switch doesn't change their files. Otherwise raises WouldOverwrite before
-    anything changes; with `merge`, only if the edits conflict with the new commit.
+    anything changes; with `merge`, only if the edits conflict with the new commit. Raises
+    RevisionUnknown for an unknown branch.
+
+    >>> _ = repository.switch("old", create=True, start=first)
+    >>> Path("soup.json").read_text()
+    '{"price": 4}\n'
     """
+    check_type("branch", branch, *((str, Oid) if detach else (str,)))
+    branch, start = str(branch), revision_text("start", start)
     with replica.transaction("switch") as tx:
         refs = tx.refs
         if detach:
-            target: Oid | None = resolve_revision(replica, refs, name)
+            target: Oid | None = resolve_revision(replica, refs, branch)
             position = Position(None, target)
-            tx.move_head(refs, position, f"switch {name}", merge=merge)
+            tx.move_head(refs, position, f"switch {branch}", merge=merge)
             return tx.refs.position.commit
         moved = refs
         if create and not refs.tips and start == "HEAD" and refs.position.commit is None:
-            moved = replace(refs, position=Position(check_ref_name(name)))  # no commits yet
+            moved = replace(refs, position=Position(check_ref_name(branch)))  # no commits yet
         elif create:
-            moved = with_new_branch(replica, refs, name, start, force=force)
-        if name not in moved.tips and name != moved.position.branch:
-            raise _no_branch(replica, refs, name)
+            moved = with_new_branch(replica, refs, branch, start, force=force)
+        if branch not in moved.tips and branch != moved.position.branch:
+            raise _no_branch(replica, refs, branch)
         elsewhere = {} if replica.git is None else replica.git.branches_elsewhere()
-        if name in elsewhere:  # git would move the branch, and not the files there
+        if branch in elsewhere:  # git would move the branch, and not the files there
             raise Refused(
-                f"{name!r} is checked out in {elsewhere[name]}",
-                hint=f"work there, or start a branch: `switch(NAME, create=True, start='{name}')`",
+                f"{branch!r} is checked out in {elsewhere[branch]}",
+                hint="work there, or start a branch:"
+                f" `switch(NAME, create=True, start='{branch}')`",
             )
-        position = Position(name, moved.tips.get(name))
-        tx.move_head(moved, position, f"switch {name}", merge=merge)
+        position = Position(branch, moved.tips.get(branch))
+        tx.move_head(moved, position, f"switch {branch}", merge=merge)
         return tx.refs.position.commit
 
 
@@ -136,9 +163,13 @@ def _no_branch(replica: Replica, refs: Refs, name: str) -> RevisionUnknown:
     return RevisionUnknown(f"there is no branch {name!r}", hint=hint)
 
 
-def commits_left_behind(replica: Replica, left: Position) -> int:
-    """Return how many commits of a detached HEAD no branch or tag reaches, after a switch."""
-    if left.branch is not None or left.commit is None:
-        return 0
+def count_unreachable(replica: Replica, revision: Revision) -> int:
+    """Return how many commits of a revision's history no branch, tag or working tree reaches.
+
+    You leave them behind if you switch away from a detached HEAD. Raises RevisionUnknown.
+
+    >>> repository.count_unreachable(second)
+    0
+    """
     named = {replica.store.peeled(oid) for oid in reachable_heads(replica.refs)}
-    return len(replica.history.missing(wants=[left.commit], haves=named))
+    return len(replica.history.missing(wants=[resolve_commit(replica, revision)], haves=named))

@@ -23,6 +23,8 @@ from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.tree import Tree
 from pyvcs.operations.heads import publish, with_heads
 from pyvcs.operations.new_commit import CommitInfo, new_commit
+from pyvcs.queries.log import walk
+from pyvcs.queries.revision import Revision, resolve_range
 from pyvcs.refs.ref import Position
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
@@ -62,13 +64,19 @@ class _Change:
     """The commit whose author and date to use."""
 
 
-def cherry_pick(replica: Replica, sources: Sequence[Oid], *, parent: int | None = None) -> Picking:
-    """Apply the changes of commits. Each new commit keeps the message, author and time.
+def cherry_pick(replica: Replica, *revisions: Revision, parent: int | None = None) -> Picking:
+    """Copy commits to the current branch. Each new commit keeps the message, author and time.
 
-    For a merge, `parent` (from 1) says which parent to compare with. Raises Usage for a merge
-    without it, NothingToCommit if all changes are here already, and WouldOverwrite if an
-    uncommitted edit is in the way; then nothing has changed.
+    A range "A..B" is applied oldest first. A conflict is recorded in the new commit, and the
+    commits after it are `left`. For a merge, `parent` (from 1) says which parent to compare with.
+    Raises Usage for a merge without it, NothingToCommit if all changes are here already, and
+    WouldOverwrite if an uncommitted edit is in the way; then nothing has changed.
+
+    >>> _ = repository.switch("old", create=True, start=first)
+    >>> [picked.source == second for picked in repository.cherry_pick("main").made]
+    [True]
     """
+    sources = _commits_of(replica, revisions, newest_first=False)
     changes = []
     for source in sources:
         commit = replica.store.commit(source)
@@ -77,8 +85,16 @@ def cherry_pick(replica: Replica, sources: Sequence[Oid], *, parent: int | None 
     return _pick_all(replica, changes, "cherry-pick")
 
 
-def revert(replica: Replica, sources: Sequence[Oid], *, parent: int | None = None) -> Picking:
-    """Revert the changes of commits, each in a new commit. Raises the errors of `cherry_pick`."""
+def revert(replica: Replica, *revisions: Revision, parent: int | None = None) -> Picking:
+    r"""Revert the changes of commits, each in a new commit. A range is reverted newest first.
+
+    The arguments, conflicts and errors are those of `cherry_pick`.
+
+    >>> [picked] = repository.revert(second).made
+    >>> repository.read(picked.oid, "soup.json")
+    b'{"price": 4}\n'
+    """
+    sources = _commits_of(replica, revisions, newest_first=True)
     changes = []
     for source in sources:
         subject = replica.store.commit(source).subject
@@ -86,6 +102,27 @@ def revert(replica: Replica, sources: Sequence[Oid], *, parent: int | None = Non
         after = _parent_of(replica, source, parent)
         changes.append(_Change(source, source, after, message, by=None))
     return _pick_all(replica, changes, "revert")
+
+
+def _commits_of(
+    replica: Replica, revisions: Sequence[Revision], *, newest_first: bool
+) -> list[Oid]:
+    """Return the commits of revisions and ranges, in order. Raises Usage if there are none.
+
+    Automatic merges in a range are skipped, because they add nothing to their parents.
+    """
+    if not revisions:
+        raise Usage("name at least one commit")
+    found: list[Oid] = []
+    for revision in revisions:
+        named = resolve_range(replica, revision)
+        steps = walk(replica, named.tips, hidden=named.hidden) if named.hidden else ()
+        within = [step.oid for step in steps if not replica.history.graph.is_automatic(step.oid)]
+        if named.hidden and not within:
+            raise Usage(f"{revision!r} contains no commits", hint="`pyvcs log A..B` shows a range")
+        within = within or list(named.tips)
+        found += within if newest_first else reversed(within)
+    return found
 
 
 def _parent_of(replica: Replica, oid: Oid, number: int | None) -> Oid | None:

@@ -4,16 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import replace
-from typing import TypeAlias
+from typing import Any, TypeAlias
 
 from pyvcs.conflicts.unresolved import check_whole_renames, unresolved_in_commit
 from pyvcs.errors import IdentityUnknown, NothingToCommit, Refused
+from pyvcs.objects.arguments import FilePath, check_several, check_type
 from pyvcs.objects.commit import Commit, Identity, Timestamp
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import Changes
+from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.heads import with_heads
 from pyvcs.operations.new_commit import CommitInfo, nothing_to_commit, write_commit
 from pyvcs.operations.remote_tracking import is_shared
+from pyvcs.queries.revision import Revision, resolve_commit
 from pyvcs.queries.snapshot import WorktreeSnapshot, unknown_path
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
@@ -23,8 +26,68 @@ from pyvcs.worktree.files import Found, is_selected
 from pyvcs.worktree.path_text import in_quotes
 from pyvcs.worktree.stat_cache import StatCache
 
-Contents: TypeAlias = "Mapping[bytes, Found | bytes | None]"
+Contents: TypeAlias = Mapping[bytes, Found | bytes | None]
 """What to record, by path: a file of the working tree, other content, or None for a deletion."""
+
+
+def commit(
+    replica: Replica,
+    message: str | Callable[[], str],
+    *,
+    paths: Iterable[FilePath] | None = None,
+    changes: Mapping[Any, bytes | None] | None = None,
+    onto: Revision | None = None,
+    resolved: Iterable[str] = (),
+    author: Identity | None = None,
+    time: Timestamp | None = None,
+    amend: bool = False,
+    choose: Callable[[list[Change], Mapping[bytes, str]], Contents] | None = None,
+) -> Oid:
+    r"""Commit the working tree, or only some `paths`, or `changes`; return the commit.
+
+    `changes` maps paths to new content, or to None to remove a file. The working tree only changes
+    when you call `merge`. The changes are applied to the revision `onto`, by default the tip of
+    the current branch. Pass the revision that you read, so that newer commits are merged, not
+    overwritten. A new value resolves a JSON conflict; to keep the current value, add its pointer
+    to `resolved`, or "" for a conflict of the whole file.
+
+    The other options are for the working tree. `time` is when the changes were made. `amend`
+    replaces the last commit. `choose` gets the changes, and the new folders that commits skip,
+    with the reason. It returns what to record, by path: `change.found`, or other content. If
+    `message` is a function, it is called after that.
+
+    Raises NothingToCommit if nothing changed, IdentityUnknown without an author, PathUnknown for
+    an unknown path, and Refused if the commit to amend was synced.
+
+    >>> _ = Path("tea.txt").write_text("green\n")
+    >>> third = repository.commit("add tea")
+    >>> fourth = repository.commit("no notes", changes={"notes.txt": None}, onto=third)
+    >>> repository.files(fourth)
+    ['soup.json', 'tea.txt']
+    """
+    if changes is not None or not callable(message):
+        check_type("message", message, str)
+    check_type("author", author, Identity, type(None))
+    marks = check_several("resolved", resolved, str)
+    if changes is not None:
+        if paths is not None:
+            raise TypeError("pass either paths or changes, not both")
+        if time or amend or choose:
+            raise TypeError("time, amend and choose are for the working tree, not for changes")
+        base = None if onto is None else resolve_commit(replica, onto)
+        return commit_changes(
+            replica, str(message), changes, onto=base, author=author, resolved=marks
+        )
+    if onto is not None or marks:
+        raise TypeError("onto and resolved need changes: the working tree has its own commit")
+    selected = [] if paths is None else replica.paths(paths)
+    if paths is not None and not selected:
+        raise NothingToCommit(
+            "nothing to commit: paths is empty", hint="leave it out to commit everything"
+        )
+    return commit_worktree(
+        replica, message, selected, author=author, time=time, amend=amend, choose=choose
+    )
 
 
 def commit_worktree(
@@ -70,18 +133,26 @@ def commit_worktree(
 
 
 def changes_to_commit(
-    replica: Replica, paths: Collection[bytes] = (), *, author: Identity | None, amend: bool
+    replica: Replica,
+    *,
+    paths: Iterable[FilePath] = (),
+    author: Identity | None = None,
+    amend: bool = False,
 ) -> list[Change]:
-    """Return what `commit_worktree` would record, for somebody who writes the message.
+    """Return what `commit` would record with these arguments, for example to write its message.
 
-    Raises its errors, as far as they don't depend on the message.
+    Raises the errors of `commit`, as far as they don't depend on the message.
+
+    >>> Path("notes.txt").unlink()
+    >>> [change.path for change in repository.changes_to_commit()]
+    [b'notes.txt']
     """
     refs = replica.refs
     if amend:
         amendable(replica, refs)
     elif author is None:
         replica.identity()
-    found = _selected(WorktreeSnapshot(replica, refs.position.commit), paths)
+    found = _selected(WorktreeSnapshot(replica, refs.position.commit), replica.paths(paths))
     if not (found or amend or refs.position.resolved):
         raise nothing_to_commit()
     return found

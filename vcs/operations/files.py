@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
 
 from pyvcs.errors import InvalidObject, Refused, Usage, WouldOverwrite
+from pyvcs.objects.arguments import FilePath
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File, commit_differences
 from pyvcs.objects.tree import check_path
-from pyvcs.queries.revision import resolve_revision
+from pyvcs.queries.revision import Revision, resolve_revision, revision_text
 from pyvcs.queries.snapshot import WorktreeSnapshot, unknown_path
 from pyvcs.refs.operation_log import logged_command
 from pyvcs.refs.ref import Refs
@@ -29,21 +30,27 @@ class Restored:
 
 
 def restore(
-    replica: Replica, paths: Collection[bytes], *, revision: str = "HEAD"
+    replica: Replica, paths: Iterable[FilePath], *, revision: Revision = "HEAD"
 ) -> list[Restored]:
     """Restore the files at or below `paths` from a revision, and return those that changed.
 
     Uncommitted content is saved to the store first, as `kept`. New files are removed only if
     `paths` names them. Raises PathUnknown if a path exists neither in the revision nor in the
     working tree.
+
+    >>> [file.path for file in repository.restore(["soup.json"], revision=first)]
+    [b'soup.json']
     """
+    selected, revision = replica.paths(paths), revision_text("revision", revision)
     with replica.transaction("restore") as tx:
         refs = tx.refs
         source = resolve_revision(replica, refs, revision)
         snapshot = WorktreeSnapshot(replica, refs.position.commit)
-        files = _files_to_restore(replica, snapshot, source, paths)
+        files = _files_to_restore(replica, snapshot, source, selected)
         update = replica.updater.plan_files(refs.position.commit, files)
-        tx.commit(_without_marks(replica, refs, paths), logged_command("restore", paths), update)
+        tx.commit(
+            _without_marks(replica, refs, selected), logged_command("restore", selected), update
+        )
     changed = {path: file for path, file in update.old_files.items() if file != files[path]}
     return restored(snapshot, changed, files)
 
@@ -92,18 +99,22 @@ def _files_to_restore(
 
 
 def remove(
-    replica: Replica, paths: Collection[bytes], *, recursive: bool = False, force: bool = False
+    replica: Replica, paths: Iterable[FilePath], *, recursive: bool = False, force: bool = False
 ) -> list[Restored]:
     """Remove files at `paths`, or below them if `recursive`, and return what was removed.
 
     New files below them stay. Raises WouldOverwrite if a file has edits, unless `force` is set,
     which saves the edits to the store; and PathUnknown if a path doesn't exist. Then nothing was
     removed. `undo` restores the files.
+
+    >>> [file.path for file in repository.rm(["notes.txt"])]
+    [b'notes.txt']
     """
+    selected = replica.paths(paths)
     with replica.transaction("rm") as tx:
         refs = tx.refs
         snapshot = WorktreeSnapshot(replica, refs.position.commit)
-        wanted = {file for path in paths for file in _files(snapshot, path, recursive=recursive)}
+        wanted = {file for path in selected for file in _files(snapshot, path, recursive=recursive)}
         edited = set(filter(snapshot.is_edited, wanted))
         if edited and not force:
             names = ", ".join(map(in_quotes, sorted(edited)))
@@ -113,7 +124,7 @@ def remove(
             )
         files = dict.fromkeys(sorted(wanted))
         update = replica.updater.plan_files(refs.position.commit, files)
-        tx.commit(refs, logged_command("rm", paths), update)
+        tx.commit(refs, logged_command("rm", selected), update)
     return restored(snapshot, update.old_files, files)
 
 
@@ -130,7 +141,9 @@ def _files(snapshot: WorktreeSnapshot, path: bytes, *, recursive: bool) -> list[
     return files
 
 
-def move(replica: Replica, sources: Collection[bytes], target: bytes) -> list[tuple[bytes, bytes]]:
+def move(
+    replica: Replica, sources: Iterable[FilePath], target: FilePath
+) -> list[tuple[bytes, bytes]]:
     """Move files and folders into the folder `target`, or one of them to the new path `target`.
 
     Returns the old and new path of each.
@@ -138,11 +151,15 @@ def move(replica: Replica, sources: Collection[bytes], target: bytes) -> list[tu
     Edits move along. Raises WouldOverwrite if a new path exists, PathUnknown if an old path has no
     files that pyvcs records, and Refused if a folder would be moved into itself; then nothing was
     moved. `undo` moves the files back. Ignored files stay where they are.
+
+    >>> repository.mv(["notes.txt"], "bread.txt")
+    [(b'notes.txt', b'bread.txt')]
     """
+    selected, target = replica.paths(sources), replica.path(target, "target")
     worktree = replica.worktree
     with replica.transaction("mv") as tx:
         refs = tx.refs
-        moves = _plan(worktree, sources, target)
+        moves = _plan(worktree, selected, target)
         snapshot = WorktreeSnapshot(replica, refs.position.commit)
         paths: list[bytes] = []
         for source, _ in moves:
@@ -150,7 +167,7 @@ def move(replica: Replica, sources: Collection[bytes], target: bytes) -> list[tu
                 raise snapshot.unknown(source)
             paths += below
         update = replica.updater.plan_moves(refs.position.commit, moves, paths)
-        tx.commit(refs, logged_command("mv", (*sources, target)), update)
+        tx.commit(refs, logged_command("mv", (*selected, target)), update)
     return moves
 
 

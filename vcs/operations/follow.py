@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from pyvcs.errors import ChangedWhileRead, PyvcsError
 from pyvcs.merge.canonical import MAX_HEADS, flatten
 from pyvcs.objects.oid import Oid
-from pyvcs.refs.ref import Position, Refs
+from pyvcs.refs.ref import Position
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
 
@@ -84,14 +84,25 @@ def follow_if_allowed(replica: Replica) -> None:
             update_worktree(replica)
 
 
-def edits_in_the_way(replica: Replica, refs: Refs) -> tuple[bytes, ...]:
-    """Return the edited files that keep the working tree from moving to the tip of its branch."""
+def edits_in_the_way(replica: Replica) -> tuple[bytes, ...]:
+    r"""Return the edited files that keep the working tree from moving to the tip of its branch.
+
+    >>> _ = repository.commit("closed", changes={"notes.txt": None})
+    >>> _ = Path("notes.txt").write_text("old bread\n")
+    >>> repository.edits_in_the_way()
+    (b'notes.txt',)
+    """
+    refs = replica.refs
     tip = refs.tips[refs.position.branch or ""]
     return replica.updater.plan_checkout(refs.position.commit, tip, merge=True).in_the_way
 
 
 def heads_since(replica: Replica, heads: Collection[Oid], before: Oid | None) -> tuple[Oid, ...]:
-    """Return the heads that people made since a commit, also if a server has merged them."""
+    """Return the heads that people made since a commit, also if a server has merged them.
+
+    >>> repository.heads_since(repository.heads(), first) == (second,)
+    True
+    """
     known = [] if before is None else [before]
     added = replica.history.missing(wants=heads, haves=known)
     authored = [oid for oid in added if not replica.store.commit(oid).is_automatic]

@@ -61,6 +61,9 @@ def check(replica: Replica) -> CheckReport:
     Verifies the hash of every copy of every object, and decodes it. Every oid in an object or ref
     must exist and have the right kind. Every automatic merge is computed again, and must be equal.
     The tips must be the canonical merges of the heads, and the commit graph must match the commits.
+
+    >>> repository.fsck().is_clean
+    True
     """
     found: list[Problem] = []
     notes: list[Problem] = []

@@ -34,6 +34,9 @@ def collect(replica: Replica, *, prune: bool = False) -> Collected:
 
     With `prune`, also remove objects that are not reached by any ref, by earlier states in the
     operation log, or by the working tree. Nothing else is ever removed.
+
+    >>> repository.gc().packs_after
+    1
     """
     with replica.transaction("gc", Scope.MAINTENANCE):
         store = replica.store

@@ -2,20 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, replace
 from enum import Enum
 
 from pyvcs.conflicts.unresolved import sorted_conflicts
-from pyvcs.errors import Usage
+from pyvcs.errors import IdentityUnknown, Usage
 from pyvcs.merge.canonical import MAX_HEADS
 from pyvcs.merge.virtual_bases import merge_commits
+from pyvcs.objects.arguments import check_type
 from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
+from pyvcs.operations.accept import Acceptance, commit_accepted
 from pyvcs.operations.heads import publish, with_heads
 from pyvcs.operations.new_commit import CommitInfo, new_commit
-from pyvcs.queries.revision import resolve_revision
+from pyvcs.queries.revision import Revision, resolve_revision, revision_text
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
@@ -34,13 +36,16 @@ class MergeKind(Enum):
 class MergeOutcome:
     """The result of a merge: the tip before and after, and the conflicts of the new tip.
 
-    `Repository.conflicts` returns the values of these conflicts.
+    `Repository.conflicts` returns the values of these conflicts. If suggestions were `accepted`,
+    the tip is the commit that has them, and its parent the merge. `notes` are warnings.
     """
 
     kind: MergeKind
     before: Oid | None
     tip: Oid
     conflicts: tuple[Conflict, ...]
+    accepted: tuple[Acceptance, ...] = ()
+    notes: tuple[str, ...] = ()
 
     @property
     def is_clean(self) -> bool:
@@ -48,7 +53,9 @@ class MergeOutcome:
         return not self.conflicts
 
 
-def merge(replica: Replica, *others: str, message: str | None = None) -> MergeOutcome:
+def merge(
+    replica: Replica, *others: Revision, message: str | None = None, accept: Collection[str] = ()
+) -> MergeOutcome:
     """Merge branches (all their heads) or commits into the current branch, all at once.
 
     Without a message, the branch gets all heads. Its tip is then the other commit if that is ahead,
@@ -60,7 +67,37 @@ def merge(replica: Replica, *others: str, message: str | None = None) -> MergeOu
     Without `others`, update the working tree to the tip of its branch, which other replicas may
     have moved, and merge edits as after a sync. If the branch has more heads than a tip can merge,
     combine them in merge commits first.
+
+    `accept` names suggestions (docs/suggestions.md) to accept in a commit on top of the merge.
+
+    >>> _ = repository.switch("topic", create=True, start=first)
+    >>> outcome = repository.merge("main")
+    >>> outcome.kind.value, outcome.tip == second, outcome.is_clean
+    ('fast-forward', True, True)
     """
+    check_type("message", message, str, type(None))
+    names = [revision_text("a revision", other) for other in others]
+    with replica.ref_store.one_command():
+        merged = _merge(replica, names, message)
+        if accept and merged.conflicts and merged.kind is not MergeKind.UP_TO_DATE:
+            return _with_accepted(replica, merged, accept)
+    return merged
+
+
+def _with_accepted(replica: Replica, merged: MergeOutcome, names: Collection[str]) -> MergeOutcome:
+    """Commit the suggestions of these names on top of a merge."""
+    try:
+        accepted, tip = commit_accepted(replica, names)
+    except IdentityUnknown as error:
+        return replace(merged, notes=(f"no suggestion is accepted: {error.message}",))
+    if tip is None:
+        return merged
+    places = (Acceptance(it.conflict.path, it.conflict.pointer, each) for it, each in accepted)
+    return replace(_outcome(replica, merged.kind, merged.before, tip), accepted=tuple(places))
+
+
+def _merge(replica: Replica, others: Sequence[str], message: str | None) -> MergeOutcome:
+    """Merge, without accepting suggestions."""
     with replica.transaction("merge") as tx:
         refs = tx.refs
         command = " ".join(("merge", *others))

@@ -36,7 +36,7 @@ class RemoteBranches:
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
+class AheadBehind:
     """How far a branch is ahead of and behind a remote, as of the last sync.
 
     `ahead` counts commits that only the local branch has, `behind` those that only the remote has;
@@ -98,7 +98,7 @@ def remembered(backend: Backend) -> dict[str, RemoteBranches]:
         return {}
 
 
-def standings(replica: Replica, branch: str, ours: tuple[Oid, ...]) -> list[Standing]:
+def standings(replica: Replica, branch: str, ours: tuple[Oid, ...]) -> list[AheadBehind]:
     """Return how far a branch is ahead of and behind each known remote, sorted by name."""
     return [
         _standing(replica, name, found, branch, ours)
@@ -108,16 +108,16 @@ def standings(replica: Replica, branch: str, ours: tuple[Oid, ...]) -> list[Stan
 
 def _standing(
     replica: Replica, name: str, remote: RemoteBranches, branch: str, ours: tuple[Oid, ...]
-) -> Standing:
+) -> AheadBehind:
     theirs = remote.branches.get(branch)
     if theirs == ours:
-        return Standing(name, remote.seen_ms, True, 0, 0)
+        return AheadBehind(name, remote.seen_ms, True, 0, 0)
     if not theirs:  # its other branches don't matter
         heads = {oid for oids in remote.branches.values() for oid in oids}
-        return Standing(name, remote.seen_ms, False, _count(replica, ours, heads), 0)
+        return AheadBehind(name, remote.seen_ms, False, _count(replica, ours, heads), 0)
     here = {oid for oid in theirs if replica.store.has(oid)}
     behind = _count(replica, theirs, ours) if len(here) == len(theirs) else None
-    return Standing(name, remote.seen_ms, True, _count(replica, ours, here), behind)
+    return AheadBehind(name, remote.seen_ms, True, _count(replica, ours, here), behind)
 
 
 def _count(replica: Replica, wants: tuple[Oid, ...], haves: set[Oid] | tuple[Oid, ...]) -> int:

@@ -5,7 +5,13 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from pyvcs.errors import Corrupt, NotARepository, NotFound, Refused, Usage
-from pyvcs.operations.remote_tracking import forget_remote, note_remote, remembered
+from pyvcs.operations.remote_tracking import (
+    forget_remote,
+    lost_branches,
+    lost_there,
+    note_remote,
+    remembered,
+)
 from pyvcs.refs.ref import Refs, check_ref_name
 from pyvcs.replica import Replica
 from pyvcs.state.location import is_bucket, is_same_place
@@ -22,7 +28,12 @@ class Remote:
 
 
 def remotes(replica: Replica) -> list[Remote]:
-    """Return all remotes, sorted by name."""
+    """Return all remotes, sorted by name.
+
+    >>> _ = repository.remotes.add("laptop", "../laptop")
+    >>> repository.remotes.all()
+    [Remote(name='laptop', url='../laptop')]
+    """
     found = []
     for key, value in replica.config.items():
         section, _, rest = key.partition(".")
@@ -33,12 +44,16 @@ def remotes(replica: Replica) -> list[Remote]:
 
 
 def remote_called(replica: Replica, name: str) -> Remote | None:
-    """Return the remote with this name, or None."""
+    """Return the remote with this name, or None.
+
+    >>> print(repository.remotes.get("origin"))
+    None
+    """
     return next((remote for remote in remotes(replica) if remote.name == name), None)
 
 
 def add_remote(replica: Replica, name: str, url: str) -> Remote:
-    """Add a remote. Raises Refused if the name is taken, Usage if the URL contains a secret."""
+    """Add a remote to the settings. Raises the errors of `Remotes.add`."""
     check_no_secret(url)
     if "." in check_ref_name(name):
         raise Usage(f"the name of a remote can't contain a dot: {name!r}")
@@ -51,7 +66,11 @@ def add_remote(replica: Replica, name: str, url: str) -> Remote:
 
 
 def remove_remote(replica: Replica, name: str) -> None:
-    """Remove a remote. Raises NotFound if there is none."""
+    """Remove a remote. Raises NotFound if there is none.
+
+    >>> _ = repository.remotes.add("laptop", "../laptop")
+    >>> repository.remotes.remove("laptop")
+    """
     if remote_called(replica, name) is None:
         raise NotFound(f"there is no remote {name!r}", hint="`pyvcs remote` lists them")
     replica.config.unset(f"remote.{name}.url")
@@ -76,6 +95,10 @@ def address_of(replica: Replica, name_or_address: str) -> str:
     """Return the URL or path of a remote. Its relative path starts at our repository.
 
     Anything else is already a URL or path.
+
+    >>> _ = repository.remotes.add("origin", "https://example.org/")
+    >>> repository.remotes.address("origin"), repository.remotes.address("../laptop")
+    ('https://example.org/', '../laptop')
     """
     remote = remote_called(replica, name_or_address)
     if remote is None:
@@ -150,3 +173,13 @@ def is_url(remote: str) -> bool:
     """
     scheme, found, _ = remote.partition("://")
     return (bool(found) and scheme.isalnum()) or is_bucket(remote)
+
+
+def remote_warnings(replica: Replica, name: str) -> list[str]:
+    """Return warnings about a remote as of the last sync or clone: commits that it has lost.
+
+    >>> repository.remotes.warnings("origin")
+    []
+    """
+    lost = lost_branches(replica, name)
+    return [lost_there(lost)] if lost else []

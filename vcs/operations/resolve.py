@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import groupby
 
-from pyvcs.conflicts.answers import side_of_mark, text_with_side
+from pyvcs.conflicts.answers import side_of_mark, text_with_side, value_with_side
 from pyvcs.conflicts.edited_files import EditedFiles, document_name
 from pyvcs.conflicts.moved_files import has_markers
 from pyvcs.conflicts.open_conflict import (
@@ -24,27 +24,28 @@ from pyvcs.merge.documents.read_document import document_with, read_document
 from pyvcs.merge.json.edit_marks import answer
 from pyvcs.merge.json.equality import identical_values
 from pyvcs.merge.json.marks import Choice, Side, fits
-from pyvcs.merge.json.value import ABSENT, parse_json
+from pyvcs.merge.json.value import ABSENT, dump_json, parse_json
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind
 from pyvcs.merge.text.blocks import blocks_of, read_blocks
 from pyvcs.merge.tree.side import is_inside, marker_commits
+from pyvcs.objects.arguments import FilePath
 from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.store.tree_files import content_at
 from pyvcs.refs.operation_log import logged_command
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
 from pyvcs.worktree.files import is_below
-from pyvcs.worktree.path_text import in_quotes
+from pyvcs.worktree.path_text import conflict_line, in_quotes, quoted_path
 
 
 def resolve(
     replica: Replica,
-    *paths: bytes,
+    *paths: FilePath,
     pointer: str | None = None,
     take: Answer | None = None,
     value: bytes | None = None,
 ) -> list[OpenConflict]:
-    """Resolve the conflicts at or below some paths, and return those that are resolved now.
+    r"""Resolve the conflicts at or below some paths, and return those that are resolved now.
 
     With `pointer`, only resolve conflicts at this place of a document. `take` replaces the
     part in conflict by one side, or by both sides if they are lines or list items. `value` sets
@@ -56,21 +57,28 @@ def resolve(
 
     Raises NotFound if a path has no such conflict. Conflicts that an edit has resolved already
     count only if neither `take` nor `value` is given.
+
+    >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}\n'}, onto=first)
+    >>> _ = repository.merge()  # the price is 5 on one side, and 6 on the other
+    >>> _ = repository.resolve_conflicts("soup.json", pointer="/price", take="theirs")
+    >>> Path("soup.json").read_text()
+    '{"price": 6}\n'
     """
+    selected = replica.paths(paths)
     if value is not None and (pointer is None or take is not None):
         raise Usage("a value needs a pointer, and no side")
     if value is not None:
         _check_value(value)
     with replica.transaction("resolve") as tx:
         as_it_stands = take is None and value is None
-        asked = (conflicts_at(replica, at, pointer, resolved_too=as_it_stands) for at in paths)
+        asked = (conflicts_at(replica, at, pointer, resolved_too=as_it_stands) for at in selected)
         found = list({item.oid: item for items in asked for item in items}.values())
         files = PlannedFiles(replica)
         if not as_it_stands:
             by_path = groupby(found, key=lambda item: item.conflict.path)
             found = [x for at, items in by_path for x in _answer(files, at, [*items], take, value)]
         if found or files.changes:
-            _finish(tx, logged_command("resolve", paths), found, files)
+            _finish(tx, logged_command("resolve", selected), found, files)
     return found
 
 
@@ -264,3 +272,79 @@ def _versions_of_side(
     for path, oid in commits:
         if content := content_at(replica.store, replica.store.commit(oid).tree, path):
             yield content
+
+
+def resolve_with_tool(
+    replica: Replica,
+    *paths: FilePath,
+    tool: Callable[[OpenConflict, Mapping[str, bytes]], bytes],
+    pointer: str | None = None,
+) -> list[OpenConflict]:
+    r"""Resolve each conflict at or below some paths with a merge tool, and return them.
+
+    `tool` gets the conflict, and the contents "BASE", "OURS", "THEIRS" and "MERGED": files, or in
+    a document the values as JSON text. It returns the resolved file or value. Raises NotFound if a
+    path has no conflict, and Refused if one has more than two sides, or if the tool returns a file
+    with markers unchanged.
+
+    >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}\n'}, onto=first)
+    >>> _ = repository.merge()  # the price is 5 on one side, and 6 on the other
+    >>> _ = repository.resolve_with_tool("soup.json", tool=lambda _, sides: sides["BASE"])
+    >>> Path("soup.json").read_text()
+    '{"price": 4}\n'
+    """
+    items = [item for path in replica.paths(paths) for item in conflicts_at(replica, path, pointer)]
+    if many := [item.conflict for item in items if item.others]:
+        raise Refused(
+            f"a merge tool takes two sides, but there are more in {conflict_line(many[0])}",
+            hint="take one with `resolve_conflicts(take=N)`, or edit the file",
+        )
+    with replica.ref_store.one_command():
+        for item in items:
+            _ask_tool(replica, item, tool)
+    return items
+
+
+def _ask_tool(
+    replica: Replica, item: OpenConflict, tool: Callable[[OpenConflict, Mapping[str, bytes]], bytes]
+) -> None:
+    conflict = item.conflict
+    sides = {"BASE": conflict.base, "OURS": item.ours, "THEIRS": item.theirs}
+    contents = {name: _side_content(replica, item, side) for name, side in sides.items()}
+    contents["MERGED"] = _shown(replica, item)
+    made = tool(item, contents)
+    if made == contents["MERGED"] and has_markers(conflict, made):
+        name = quoted_path(conflict.path.rpartition(b"/")[2])
+        raise Refused(
+            f"the merge tool changed nothing: {name} still has its conflict markers",
+            hint="save the result in MERGED, or take a side with"
+            " `resolve_conflicts(PATH, take='ours')`",
+        )
+    if conflict.pointer is None:
+        resolve_with_content(replica, conflict.path, made)
+    else:
+        resolve(replica, conflict.path, pointer=conflict.pointer, value=made)
+
+
+def _side_content(replica: Replica, item: OpenConflict, side: ConflictSide) -> bytes:
+    """Return the content of a side. A value is JSON on one line; an order is its whole list."""
+    if side.oid is None:
+        return b""
+    if item.conflict.pointer is None:
+        shown = _shown(replica, item)
+        take: Answer = "ours" if side is item.ours else "theirs" if side is item.theirs else "base"
+        edited = text_with_side(replica, shown, item, take)  # with the edits made since
+        return replica.store.blob(side.oid) if edited == shown else edited
+    try:
+        value = value_with_side(replica, item, side)
+    except NotJson as error:
+        place = conflict_line(item.conflict)
+        raise Refused(f"{place}: {error}", hint="run `pyvcs resolve` without a side") from None
+    return b"" if value is ABSENT else dump_json(value) + b"\n"
+
+
+def _shown(replica: Replica, item: OpenConflict) -> bytes:
+    """Return the current content of the working tree: the file, or our side of a value."""
+    if item.conflict.pointer is None:
+        return replica.worktree.read(item.conflict.path) or b""
+    return _side_content(replica, item, item.ours)

@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
 
 from pyvcs.conflicts.unresolved import in_order, still_unresolved
+from pyvcs.errors import InvalidRules, NotJson
+from pyvcs.merge.json.value import parse_json
+from pyvcs.merge.rules.rules_file import read_rules
+from pyvcs.merge.tree.side import MAX_BYTES, RULES_PATH
+from pyvcs.objects.arguments import FilePath
 from pyvcs.objects.conflict import Conflict  # types of results can be read
 from pyvcs.objects.oid import Oid
+from pyvcs.operations.remote_tracking import AheadBehind, standings
 from pyvcs.queries.log import walk
 from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.refs.ref import Position, Refs
@@ -47,7 +53,8 @@ class Status:
     working tree did not; `waiting` is the number of new commits. `conflicts` are those of `commit`
     that are still open; `resolved` is the number of resolved ones that are not committed yet.
     `is_bisecting`: whether a bisection is running. `skipped` are new folders that commits
-    skip, with the reason: they are repositories themselves, or can't be read.
+    skip, with the reason: they are repositories themselves, or can't be read. `remotes` compare the
+    branch with each remote, as of the last sync.
     """
 
     branch: str | None
@@ -61,6 +68,7 @@ class Status:
     waiting: int = 0
     unavailable: tuple[Unavailable, ...] = ()
     skipped: tuple[tuple[bytes, str], ...] = ()
+    remotes: tuple[AheadBehind, ...] = ()
 
     @property
     def is_clean(self) -> bool:
@@ -68,8 +76,16 @@ class Status:
         return not self.changes and not self.resolved
 
 
-def status(replica: Replica) -> Status:
-    """Return the status of a repository. Raises Refused if it has no working tree."""
+def status(replica: Replica, *, paths: Iterable[FilePath] = ()) -> Status:
+    """Return the changes in the working tree, and its branch, commit and open conflicts.
+
+    With `paths`, only the files at or below these. Raises Refused if there is no working tree.
+
+    >>> Path("notes.txt").unlink()
+    >>> [(change.kind.word, change.path) for change in repository.status().changes]
+    [('deleted', b'notes.txt')]
+    """
+    selected = replica.paths(paths)
     replica.recover_checkout()
     refs = replica.refs
     position = refs.position
@@ -77,25 +93,39 @@ def status(replica: Replica) -> Status:
     worktree, cache = snapshot.worktree, snapshot.cache
     conflicts, resolved = _conflicts(replica, position, cache, snapshot.changes)
     cache.save(replica.backend)
-    return Status(
+    heads = refs.branch(position.branch or "").oids
+    found = Status(
         branch=position.branch,
         commit=position.commit,
         tip=refs.tips.get(position.branch or ""),
-        heads=refs.branch(position.branch or "").oids,
+        heads=heads,
         changes=tuple(snapshot.changes.values()),
         conflicts=conflicts,
         resolved=resolved,
         is_bisecting=replica.backend.size(BISECT_KEY) is not None,
-        waiting=count_waiting(replica, refs),
+        waiting=_count_waiting(replica, refs),
         unavailable=_unavailable(
             replica, position, worktree.refused | dict.fromkeys(cache.left_out, REPEATED)
         ),
         skipped=tuple(sorted(worktree.skipped.items())),
+        remotes=tuple(
+            standings(replica, position.branch, heads) if position.branch and heads else ()
+        ),
     )
+    return _at_paths(found, selected)
 
 
-def count_waiting(replica: Replica, refs: Refs) -> int:
-    """Return how many commits of the branch the working tree doesn't have yet, without merges."""
+def count_waiting(replica: Replica) -> int:
+    """Return how many commits of the branch the working tree doesn't have yet, without merges.
+
+    >>> _ = repository.commit("closed", changes={"notes.txt": None})
+    >>> repository.count_waiting()
+    1
+    """
+    return _count_waiting(replica, replica.refs)
+
+
+def _count_waiting(replica: Replica, refs: Refs) -> int:
     if not refs.is_behind:
         return 0
     heads = refs.branch(refs.position.branch or "").oids
@@ -118,7 +148,7 @@ def _unavailable(
     return tuple(found)
 
 
-def at_paths(status: Status, paths: Collection[bytes]) -> Status:
+def _at_paths(status: Status, paths: Collection[bytes]) -> Status:
     """Return the status of the working tree, or only of some paths."""
 
     def is_meant(item: Change | Conflict | Unavailable) -> bool:
@@ -145,3 +175,38 @@ def _conflicts(
         return (), 0
     unresolved = still_unresolved(replica, position, found)
     return in_order(unresolved.values()), len(known) - len(unresolved)
+
+
+def check_rules(replica: Replica) -> list[str]:
+    """Return a warning for each fault of the merge rules in the working tree's .pyvcs.toml.
+
+    Merges ignore invalid rules. Raises Refused if there is no working tree.
+
+    >>> _ = Path(".pyvcs.toml").write_text("not TOML")
+    >>> [warning.partition(":")[0] for warning in repository.check_rules()]
+    ['.pyvcs.toml is ignored']
+    """
+    worktree = replica.worktree
+    found = worktree.look(RULES_PATH)
+    if found is None:
+        return []
+    warnings = []
+
+    def load(schema: bytes) -> bytes | None:
+        content = worktree.read(schema)
+        if content is None:
+            warnings.append(f".pyvcs.toml names a schema that is missing: {schema.decode()!r}")
+        return content
+
+    try:
+        if not found.mode.is_file or found.stat.size > MAX_BYTES:
+            raise InvalidRules(f"it is not a file, or is larger than {MAX_BYTES:,} bytes")
+        rules = read_rules(worktree.read(RULES_PATH) or b"", load)
+    except InvalidRules as error:
+        return [*warnings, f".pyvcs.toml is ignored: {error}"]
+    for schema in {each.rules.schema for each in rules.paths if each.rules.schema is not None}:
+        try:
+            parse_json(schema)
+        except NotJson as error:
+            warnings.append(f".pyvcs.toml has a schema that checks nothing: {error}")
+    return warnings

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from dataclasses import dataclass
 
 from pyvcs.errors import Refused, RevisionUnknown
+from pyvcs.objects.arguments import check_type
 from pyvcs.objects.commit import Tag
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.heads import publish_object
-from pyvcs.queries.revision import resolve_revision
-from pyvcs.refs.ref import Refs, check_ref_name
+from pyvcs.queries.revision import Revision, resolve_commit, resolve_revision, revision_text
+from pyvcs.refs.ref import check_ref_name
 from pyvcs.replica import Replica
 from pyvcs.transaction import Scope, Transaction
 
@@ -35,10 +35,60 @@ class TagEntry:
         return len(set(self.targets)) == 1
 
 
-def tags(replica: Replica, refs: Refs | None = None) -> list[TagEntry]:
-    """Return every tag that is not deleted, sorted by name."""
-    live = sorted((refs or replica.refs).tags.items())
+def tags(replica: Replica) -> list[TagEntry]:
+    """Return all tags, sorted by name. A tag set on several replicas may have several heads.
+
+    >>> _ = repository.tag("v1")
+    >>> [tag.name for tag in repository.tags()]
+    ['v1']
+    """
+    live = sorted(replica.refs.tags.items())
     return [_entry(replica, name, ref.oids) for name, ref in live if not ref.is_deleted]
+
+
+def tags_at(replica: Replica, revision: Revision) -> list[TagEntry]:
+    """Return the tags of this commit, sorted by name.
+
+    >>> _ = repository.tag("v1", first)
+    >>> len(repository.tags_at(first)), len(repository.tags_at(second))
+    (1, 0)
+    """
+    oid = revision if isinstance(revision, Oid) else resolve_commit(replica, revision)
+    return [tag for tag in tags(replica) if oid in tag.targets]
+
+
+def read_tag(replica: Replica, name: str) -> Tag | None:
+    """Return the tagger, time and message of a tag; None unless it is one annotated tag.
+
+    >>> _ = repository.tag("v1", message="first release")
+    >>> repository.read_tag("v1").tagger.name
+    'Ada'
+    """
+    heads = replica.refs.tag(name).oids
+    is_annotated = len(heads) == 1 and replica.store.kind(heads[0]) is Kind.TAG
+    return replica.store.tag(heads[0]) if is_annotated else None
+
+
+def describe(replica: Replica, revision: Revision = "HEAD", *, always: bool = False) -> str:
+    """Return a name for a commit: the latest tag, the number of commits since, and its short id.
+
+    Raises RevisionUnknown if there is no tag before it; with `always`, returns the short id.
+
+    >>> _ = repository.tag("v1", first)
+    >>> repository.describe(first), repository.describe() == f"v1-1-g{second.short()}"
+    ('v1', True)
+    """
+    oid = resolve_commit(replica, revision)
+    names = {target: tag.name for tag in tags(replica) for target in tag.targets}
+    tagged = next(filter(names.__contains__, replica.history.latest_first([oid])), None)
+    if tagged is None and not always:
+        raise RevisionUnknown(
+            f"there is no tag before {oid.short()}", hint="`pyvcs tag NAME` sets one"
+        )
+    if tagged is None:
+        return oid.short()
+    count = len(replica.history.missing(wants=[oid], haves=[tagged]))
+    return f"{names[tagged]}-{count}-g{oid.short()}" if count else names[tagged]
 
 
 def _entry(replica: Replica, name: str, heads: tuple[Oid, ...]) -> TagEntry:
@@ -49,28 +99,25 @@ def _entry(replica: Replica, name: str, heads: tuple[Oid, ...]) -> TagEntry:
     return TagEntry(name, heads, tuple(store.peeled(oid) for oid in heads), message)
 
 
-def tags_by_commit(entries: Iterable[TagEntry]) -> dict[Oid, list[TagEntry]]:
-    """Return the tags of each commit, sorted by name."""
-    found: dict[Oid, list[TagEntry]] = {}
-    for entry in entries:
-        for commit in dict.fromkeys(entry.targets):
-            found.setdefault(commit, []).append(entry)
-    return found
-
-
 def create_tag(
     replica: Replica,
     name: str,
-    revision: str = "HEAD",
+    revision: Revision = "HEAD",
     *,
     message: str | None = None,
     force: bool = False,
 ) -> TagEntry:
-    """Tag a revision. With a message, create a tag object with author and date.
+    """Tag a revision, and return the tag. With a message, it also records who tagged, and when.
 
     Raises Refused if the tag exists, unless `force` is set. This replaces the tag on all replicas,
-    also if it had several heads.
+    also if it had several heads. Raises Usage if the name is not valid.
+
+    >>> repository.tag("v1", "main~1").targets == (first,)
+    True
     """
+    check_type("name", name, str)
+    check_type("message", message, str, type(None))
+    revision = revision_text("revision", revision)
     check_ref_name(name)
     with replica.transaction("tag", Scope.REFS) as tx:
         refs = tx.refs
@@ -87,7 +134,15 @@ def create_tag(
 
 
 def delete_tag(replica: Replica, name: str) -> tuple[Oid, ...]:
-    """Delete a tag, here and with the next syncs everywhere. Returns its last heads."""
+    """Delete a tag, here and with the next syncs everywhere. Returns its last heads.
+
+    Raises RevisionUnknown if there is no such tag.
+
+    >>> _ = repository.tag("v1")
+    >>> repository.delete_tag("v1") == (second,)
+    True
+    """
+    check_type("name", name, str)
     with replica.transaction("tag", Scope.REFS) as tx:
         refs = tx.refs
         heads = refs.tag(name).oids

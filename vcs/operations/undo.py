@@ -7,11 +7,12 @@ To remove changes everywhere, use `revert`.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TypeAlias
 
 from pyvcs.errors import ObjectMissing, Refused, WouldOverwrite
+from pyvcs.objects.arguments import check_type
 from pyvcs.objects.store.tree_files import File, file_at
 from pyvcs.refs.operation_log import Operation
 from pyvcs.refs.ref import Refs
@@ -38,6 +39,11 @@ def undo(replica: Replica) -> Undone:
     Undoing a commit changes no files: its changes are uncommitted again. Undoing other operations
     restores the files, too. Raises Refused at the beginning of the log, and WouldOverwrite if a
     later edit is in the way.
+
+    >>> [operation.command for operation in repository.undo().operations]
+    ['commit new price']
+    >>> repository.tip() == first
+    True
     """
     with replica.transaction(UNDO) as tx:
         log = _log(replica)
@@ -50,7 +56,13 @@ def undo(replica: Replica) -> Undone:
 
 
 def redo(replica: Replica) -> Undone:
-    """Redo what the last `undo` undid. Raises Refused if anything else was done since."""
+    """Redo what the last `undo` undid. Raises Refused if anything else was done since.
+
+    >>> _ = repository.undo()
+    >>> _ = repository.redo()
+    >>> repository.tip() == second
+    True
+    """
     with replica.transaction(REDO) as tx:
         log = _log(replica)
         undone = _to_redo(log)
@@ -66,7 +78,12 @@ def restore_operation(replica: Replica, number: int) -> Undone:
 
     Uncommitted edits are kept. Raises WouldOverwrite if one is in the way, and NotFound for an
     unknown number.
+
+    >>> _ = repository.restore_operation(1)
+    >>> repository.tip() == first
+    True
     """
+    check_type("number", number, int)
     with replica.transaction("op restore") as tx:
         tx.check_out(_state_after(replica, number), f"op restore {number}")
         return Undone((), tx.refs)
@@ -186,3 +203,14 @@ def _is(operation: Operation, word: str) -> bool:
 
 def _number(operation: Operation) -> int:
     return int(operation.command.partition(" ")[2])
+
+
+def operation_log(replica: Replica) -> Iterator[Operation]:
+    """Yield the operations that changed branches, tags or files here, newest first.
+
+    Raises Corrupt if the log is damaged.
+
+    >>> [(operation.number, operation.command) for operation in repository.operations()]
+    [(2, 'commit new price'), (1, 'commit opening day')]
+    """
+    return replica.ref_store.operations()

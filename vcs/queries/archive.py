@@ -6,18 +6,24 @@ path. Compressed bytes may differ between versions of zlib.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+import os
+from collections.abc import Collection, Iterable, Iterator
+from contextlib import suppress
 from datetime import UTC, datetime
 from io import BytesIO
-from typing import IO, TYPE_CHECKING, cast
+from typing import IO, TYPE_CHECKING, Literal, cast
 
-from pyvcs.errors import InvalidObject
+from pyvcs.errors import InvalidObject, PathUnknown, Usage, WouldOverwrite
+from pyvcs.objects.arguments import FilePath, check_choice, path_bytes, path_text
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import File
+from pyvcs.queries.revision import Revision, resolve_commit
+from pyvcs.replica import Replica
+from pyvcs.state.atomic_write import replacing_file
 from pyvcs.worktree.files import is_selected
-from pyvcs.worktree.path_text import in_quotes
+from pyvcs.worktree.path_text import from_here, in_quotes, quoted_path, some_of
 from pyvcs.worktree.repeated_folders import listed_files
 
 if TYPE_CHECKING:
@@ -29,6 +35,58 @@ FORMATS = {"tar": (".tar",), "tar.gz": (".tar.gz", ".tgz"), "zip": (".zip",)}
 _PERMISSIONS = {Mode.FILE: 0o644, Mode.EXECUTABLE: 0o755, Mode.SYMLINK: 0o777}
 _FIRST_ZIP_TIME, _LAST_ZIP_TIME = 315_532_800, 4_354_819_198  # 1980-01-01, 2107-12-31 23:59:58
 _MAX_TAR_TIME = (1 << 33) - 1
+
+
+def archive(
+    replica: Replica,
+    file: FilePath,
+    revision: Revision = "HEAD",
+    *,
+    kind: Literal["tar", "tar.gz", "zip"] | None = None,
+    prefix: str = "",
+    paths: Iterable[FilePath] = (),
+) -> int:
+    """Write the files of a revision to an archive, and return how many there are.
+
+    By default, the name of `file` says its `kind`. `prefix` is added before each path. With
+    `paths`, write only the files at or below these. The same commit always gives the same bytes.
+    Raises Usage if the kind is unknown, WouldOverwrite if `file` exists and is no archive, and
+    PathUnknown if no file is at `paths`.
+
+    >>> repository.archive("../menu.zip", "main", prefix="menu/")
+    2
+    """
+    commit, selected = resolve_commit(replica, revision), replica.paths(paths)
+    name = path_text(path_bytes("file", file))
+    check_choice("kind", kind, (None, *FORMATS))
+    by_name = next((it for it, ends in FORMATS.items() if name.lower().endswith(ends)), None)
+    form = kind or by_name
+    if form is None:
+        raise Usage(f"{name} is not a .tar, .tar.gz, .tgz or .zip", hint="use `kind=KIND`")
+    _check_replaceable(name)
+    with replacing_file(name) as stream:
+        count = write_archive(
+            replica.store, commit, stream, form=form, prefix=prefix, paths=selected
+        )
+        if selected and not count:
+            names = some_of([quoted_path(from_here(path)) for path in selected])
+            raise PathUnknown(f"{commit.short()} has no files at {names}")
+    return count
+
+
+def _check_replaceable(path: str) -> None:
+    """Raise WouldOverwrite if the file exists and is neither empty nor an archive."""
+    import tarfile
+    import zipfile
+
+    if os.path.isfile(path) and os.path.getsize(path):
+        with suppress(EOFError):  # if a compressed file is cut off
+            if tarfile.is_tarfile(path) or zipfile.is_zipfile(path):
+                return
+        raise WouldOverwrite(
+            f"{path} exists, and is not an archive",
+            hint="move the file away, or choose another name",
+        )
 
 
 def write_archive(

@@ -28,10 +28,12 @@ from pyvcs.merge.json.pointer import resolve_pointer
 from pyvcs.merge.json.value import Json, Missing
 from pyvcs.merge.text.indent_heuristic import diff_text
 from pyvcs.merge.text.lines import split_lines
+from pyvcs.objects.arguments import FilePath, check_type
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import entries_of_many
 from pyvcs.queries.commit_files import file_in
+from pyvcs.queries.revision import Revision, commit_or_tip, resolve_commit
 from pyvcs.replica import Replica
 from pyvcs.worktree.path_text import in_quotes
 
@@ -138,11 +140,17 @@ class _Versions:
         return None if name is None else self.at(parent, name)
 
 
-def blame_lines(replica: Replica, commit: Oid, path: bytes) -> list[tuple[bytes, Blamed[int]]]:
-    """Return each line of a file with the commit that set it. Positions are line numbers from 1.
+def blame_lines(
+    replica: Replica, path: FilePath, revision: Revision | None = None
+) -> list[tuple[bytes, Blamed[int]]]:
+    r"""Return each line of a file with the commit that last changed it. Lines count from 1.
 
-    Raises InvalidObject for a binary file.
+    Raises PathUnknown if there is no such file, and InvalidObject if it is binary.
+
+    >>> [(line, blamed.commit == first) for line, blamed in repository.blame("notes.txt")]
+    [(b'fresh bread\n', True)]
     """
+    commit, path = commit_or_tip(replica, revision) or resolve_commit(replica), replica.path(path)
     content = replica.store.blob(file_in(replica, commit, path))
     if is_binary(content):
         raise InvalidObject(
@@ -166,13 +174,19 @@ def blame_lines(replica: Replica, commit: Oid, path: bytes) -> list[tuple[bytes,
 
 
 def blame_values(
-    replica: Replica, commit: Oid, path: bytes, pointer: str
+    replica: Replica, path: FilePath, pointer: str = "", revision: Revision | None = None
 ) -> list[tuple[str, Json, Blamed[str]]]:
-    """Return the value at a pointer and the scalars in it, each with the commit that set it.
+    """Return the value at a pointer (RFC 6901) of a document, and the scalars in it.
 
-    A value is set by the commit that last changed it. Raises InvalidObject if the file is not a
-    JSON document, PathUnknown if the pointer doesn't exist.
+    Each is a pointer, the value, and the commit that last changed it. Raises InvalidObject if the
+    file is not a document, and PathUnknown if the file or the pointer doesn't exist.
+
+    >>> [(pointer, value, blamed)] = repository.blame_values("soup.json", "/price")
+    >>> pointer, value, blamed.commit == second
+    ('/price', 5, True)
     """
+    check_type("pointer", pointer, str)
+    commit, path = commit_or_tip(replica, revision) or resolve_commit(replica), replica.path(path)
     document = File(path, file_in(replica, commit, path))
     documents: dict[Oid, Json | NotJson] = {}
 

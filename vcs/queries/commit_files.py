@@ -1,16 +1,20 @@
-"""Find files and folders in a commit."""
+"""Read commits, files and folders."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from pyvcs.errors import PathUnknown
-from pyvcs.objects.arguments import path_text
-from pyvcs.objects.kind import Mode
+from pyvcs.objects.arguments import FilePath, path_text
+from pyvcs.objects.commit import Commit
+from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import entry_at
 from pyvcs.objects.tree import TreeEntry
+from pyvcs.queries.revision import Revision, commit_or_tip, resolve_commit
 from pyvcs.replica import Replica
-from pyvcs.worktree.path_text import in_quotes
-from pyvcs.worktree.repeated_folders import listed_files
+from pyvcs.worktree.path_text import in_quotes, quoted_path
+from pyvcs.worktree.repeated_folders import left_out_of, listed_files
 
 
 def entry_in(replica: Replica, commit: Oid, path: bytes) -> TreeEntry:
@@ -32,10 +36,110 @@ def file_in(replica: Replica, commit: Oid, path: bytes) -> Oid:
     return entry.oid
 
 
-def list_files(replica: Replica, commit: Oid, folder: bytes = b"") -> list[str]:
-    """Return the paths of all files in a folder and below it, sorted. Raises PathUnknown."""
+def list_files(
+    replica: Replica, revision: Revision | None = None, folder: FilePath = ""
+) -> list[str]:
+    """Return the paths of all files in a revision, or of those below a folder, sorted.
+
+    Raises PathUnknown if there is no such folder.
+
+    >>> repository.files()
+    ['notes.txt', 'soup.json']
+    """
+    commit, where = commit_or_tip(replica, revision), replica.path(folder, "folder")
+    if commit is None:
+        return []
+    tree, prefix = _folder_in(replica, commit, where), where + b"/" if where else b""
+    return sorted(path_text(path) for path, _ in listed_files(replica.store, tree, prefix))
+
+
+def _folder_in(replica: Replica, commit: Oid, folder: bytes) -> Oid:
     entry = entry_in(replica, commit, folder)
     if entry.mode is not Mode.TREE:
         raise PathUnknown(f"{in_quotes(folder)} is a file in {commit.short()}, not a folder")
-    prefix = folder + b"/" if folder else b""
-    return sorted(path_text(path) for path, _ in listed_files(replica.store, entry.oid, prefix))
+    return entry.oid
+
+
+def ls_tree(replica: Replica, revision: Revision, folder: FilePath = "") -> list[TreeEntry]:
+    """Return the files and folders directly in a folder of a revision, sorted by name.
+
+    Raises PathUnknown if there is no such folder.
+
+    >>> [entry.name for entry in repository.ls_tree("main")]
+    [b'notes.txt', b'soup.json']
+    """
+    commit, where = resolve_commit(replica, revision), replica.path(folder, "folder")
+    return list(replica.store.tree(_folder_in(replica, commit, where)))
+
+
+def find_entry(replica: Replica, revision: Revision, path: FilePath) -> TreeEntry | None:
+    """Return the name, mode and oid of a file or folder in a revision; None if there is none.
+
+    >>> repository.entry("main", "soup.json").mode.word, repository.entry("main", "tea.json")
+    ('file', None)
+    """
+    tree = replica.store.commit(resolve_commit(replica, revision)).tree
+    return entry_at(replica.store, tree, replica.path(path))
+
+
+def left_out(replica: Replica, revision: Revision = "HEAD") -> list[bytes]:
+    """Return the folders that a revision has in too many copies to check out, list or search.
+
+    >>> repository.left_out()
+    []
+    """
+    tree = replica.store.commit(resolve_commit(replica, revision)).tree
+    return list(left_out_of(replica.store, tree))
+
+
+def read_file(replica: Replica, revision: Revision, path: FilePath) -> bytes:
+    r"""Return the content of a file in a revision. Raises PathUnknown if there is none.
+
+    >>> repository.read("main", "notes.txt")
+    b'fresh bread\n'
+    """
+    commit = resolve_commit(replica, revision)
+    return replica.store.blob(file_in(replica, commit, replica.path(path)))
+
+
+def read_commit(replica: Replica, revision: Revision = "HEAD") -> Commit:
+    """Return a commit: its message, author, times, parents and tree.
+
+    Raises RevisionUnknown for an unknown name, and ObjectMissing for an unknown Oid.
+
+    >>> repository.read_commit(first).subject
+    'opening day'
+    """
+    oid = revision if isinstance(revision, Oid) else resolve_commit(replica, revision)
+    return replica.store.commit(oid)
+
+
+def has_object(replica: Replica, oid: Oid) -> bool:
+    """Return whether an object is stored here.
+
+    >>> repository.has_object(first)
+    True
+    """
+    return replica.store.has(oid)
+
+
+def cat(replica: Replica, name: Revision) -> Iterator[bytes]:
+    r"""Yield any object as it is stored, in pieces, so that a large file needs little memory.
+
+    `name` is an oid, its first digits, or a revision. A folder has a line for each name in it.
+    Raises RevisionUnknown or Ambiguous.
+
+    >>> b"".join(repository.cat(repository.entry("main", "notes.txt").oid))
+    b'fresh bread\n'
+    """
+    store = replica.store
+    oid = name if isinstance(name, Oid) else store.one_by_prefix(name)
+    oid = oid or resolve_commit(replica, name)
+    kind = store.kind(oid)
+    if kind is Kind.BLOB:
+        yield from store.blob_stream(oid)
+    elif kind is Kind.TREE:
+        for entry in store.tree(oid):
+            yield f"{quoted_path(entry.name)}{'/' * (entry.mode is Mode.TREE)}\n".encode()
+    else:
+        yield store.canonical(oid).partition(b"\0")[2]

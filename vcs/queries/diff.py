@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import dataclass, replace
 from functools import partial
 
@@ -10,22 +10,20 @@ from pyvcs.errors import LibraryMissing, NotJson
 from pyvcs.merge.documents.read_document import parse_document
 from pyvcs.merge.file_format import format_of, is_binary
 from pyvcs.merge.json.json_diff import JsonChange, compare_json
-from pyvcs.merge.sequence.diff import Hunk, diff
 from pyvcs.merge.sequence.matching import matched_runs
-from pyvcs.merge.text.indent_heuristic import apply_indent_heuristic
 from pyvcs.merge.text.lines import split_lines
+from pyvcs.merge.text.unified_diff import unified_lines
 from pyvcs.merge.tree.detect_renames import detect_renames
+from pyvcs.objects.arguments import FilePath
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File
+from pyvcs.queries.revision import Revision, resolve_commit
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import Change, changes, oid_of_file
 from pyvcs.worktree.files import is_selected
 from pyvcs.worktree.path_text import quoted_path
 from pyvcs.worktree.repeated_folders import checkout_differences
-
-CONTEXT = 3
-"""Lines shown before and after a change."""
 
 MAX_DIFF_BYTES = 16 * 1024 * 1024
 """Larger files are reported as different, without their lines."""
@@ -73,6 +71,133 @@ class FileDiff:
         if self.before is None or self.after is None:
             return "added" if self.before is None else "deleted"
         return "mode" if self.before[1] == self.after[1] else "modified"
+
+    def patch(self) -> bytes:
+        """Return the unified diff of the file, which `git apply` and `patch` accept."""
+        pieces = self.unified()
+        return b"".join(it.encode() if isinstance(it, str) else it for it in pieces)
+
+    def count_lines(self) -> LineCounts:
+        """Return the size of a change. For files over MAX_DIFF_BYTES, it has only bytes."""
+        nothing = LineCounts(None, None, self.size_before, self.size_after)
+        if self.too_large:
+            return nothing
+        old, new = self.old(), self.new()
+        if is_binary(old) or is_binary(new):
+            return nothing
+        before, after = split_lines(old), split_lines(new)
+        same = sum([length for _, _, length in matched_runs(before, after)])
+        return LineCounts(len(after) - same, len(before) - same, self.size_before, self.size_after)
+
+    def json_changes(self) -> tuple[JsonChange, ...] | None:
+        """Return the changes of a document, or None if a side is missing or isn't a document.
+
+        Also returns None if comments changed, because values don't show them.
+        Applied to the value before, their operations give the value after.
+        """
+        if self.word not in ("modified", "renamed"):
+            return None
+        if self.too_large or (self.before and self.after and self.before[1] == self.after[1]):
+            return None
+        if Mode.SYMLINK in (side[0] for side in (self.before, self.after) if side):
+            return None
+        old, new = self.old(), self.new()
+        if format_of(self.path, old, new) in (None, "union"):
+            return None
+        try:
+            before = parse_document(self.source or self.path, old)
+            after = parse_document(self.path, new)
+        except (NotJson, LibraryMissing):
+            return None
+        return compare_json(before.value, after.value) if before.marks == after.marks else None
+
+    def unified(self, *, text: bool = False, ignore_space: bool = False) -> Iterator[str | bytes]:
+        """Yield a unified diff of one file: headers as text, content as bytes with line endings.
+
+        For a file with NUL bytes (unless `text` is set) or over MAX_DIFF_BYTES, this yields only
+        the sizes. With `ignore_space`, lines that differ only in white space are equal.
+        """
+        if self.before and self.after and _is_link(self.before) != _is_link(self.after):
+            yield from replace(self, after=None, new=_nothing).unified(text=text)
+            yield from replace(self, before=None, old=_nothing).unified(text=text)
+            return
+        found = _hunks(self, text=text, ignore_space=ignore_space)
+        first = next(found, None)
+        if first is None and ignore_space and self.word == "modified":
+            return
+        yield from self.headers()
+        if first is not None:
+            yield first
+            yield from found
+
+    def headers(self) -> Iterator[str | bytes]:
+        """Yield the header lines of a diff, as git writes them: path, changes of modes, and oids.
+
+        Because of the oids, `git apply` refuses a diff without hunks instead of skipping it.
+        """
+        source = self.source or self.path
+        yield f"diff --git {quoted_path(b'a/' + source)} {quoted_path(b'b/' + self.path)}\n"
+        before, after = (side and _GIT_MODES[side[0]] for side in (self.before, self.after))
+        if before is None:
+            yield f"new file mode {after}\n"
+        elif after is None:
+            yield f"deleted file mode {before}\n"
+        elif before != after:
+            yield f"old mode {before}\nnew mode {after}\n"
+        if self.source is not None:
+            yield f"rename from {quoted_path(source)}\nrename to {quoted_path(self.path)}\n"
+        old, new = (side[1].short() if side else "0" * 12 for side in (self.before, self.after))
+        if old != new:
+            yield f"index {old}..{new}\n"
+
+
+def diff(
+    replica: Replica,
+    old: Revision | None = None,
+    new: Revision | None = None,
+    *,
+    paths: Iterable[FilePath] = (),
+) -> list[FileDiff]:
+    r"""Return the files that differ between two revisions, at or below `paths`, sorted by path.
+
+    `old` is HEAD by default, and `new` the working tree. A renamed file is one entry. Raises
+    RevisionUnknown, and Refused if the working tree is needed but there is none.
+
+    >>> [file] = repository.diff(first, second)
+    >>> file.path, file.word, file.patch().splitlines()[-2:]
+    (b'soup.json', 'modified', [b'-{"price": 4}', b'+{"price": 5}'])
+    """
+    selected = replica.paths(paths)
+    before = replica.refs.position.commit if old is None else resolve_commit(replica, old)
+    if new is None:
+        return with_renames(diff_worktree(replica, before, selected))
+    return with_renames(diff_commits(replica, before, resolve_commit(replica, new), selected))
+
+
+def diff_changes(replica: Replica, changes: Iterable[Change]) -> list[FileDiff]:
+    r"""Return changes of the working tree, as `status` lists them, with their contents.
+
+    >>> _ = Path("notes.txt").write_text("old bread\n")
+    >>> [file] = repository.diff_changes(repository.status().changes)
+    >>> file.old(), file.new()
+    (b'fresh bread\n', b'old bread\n')
+    """
+    return with_renames(diff_of_change(replica, change) for change in changes)
+
+
+def show(
+    replica: Replica, revision: Revision = "HEAD", *, paths: Iterable[FilePath] = ()
+) -> list[FileDiff]:
+    """Return the files that a commit changed in its first parent, as `diff` does.
+
+    `read_commit` returns its message and author. Raises RevisionUnknown.
+
+    >>> [(file.word, file.path) for file in repository.show(first)]
+    [('added', b'notes.txt'), ('added', b'soup.json')]
+    """
+    oid = resolve_commit(replica, revision)
+    parent = next(iter(replica.store.commit(oid).parents), None)
+    return with_renames(diff_commits(replica, parent, oid, replica.paths(paths)))
 
 
 def diff_commits(
@@ -126,64 +251,6 @@ class LineCounts:
     after: int
 
 
-def count_lines(file: FileDiff) -> LineCounts:
-    """Return the size of a change. For files over MAX_DIFF_BYTES, it has only bytes."""
-    nothing = LineCounts(None, None, file.size_before, file.size_after)
-    if file.too_large:
-        return nothing
-    old, new = file.old(), file.new()
-    if is_binary(old) or is_binary(new):
-        return nothing
-    before, after = split_lines(old), split_lines(new)
-    same = sum([length for _, _, length in matched_runs(before, after)])
-    return LineCounts(len(after) - same, len(before) - same, file.size_before, file.size_after)
-
-
-def json_changes(file: FileDiff) -> tuple[JsonChange, ...] | None:
-    """Return the changes of a document, or None if a side is missing or isn't a document.
-
-    Also returns None if comments changed, because values don't show them.
-    Applied to the value before, their operations give the value after.
-    """
-    if file.word not in ("modified", "renamed"):
-        return None
-    if file.too_large or (file.before and file.after and file.before[1] == file.after[1]):
-        return None
-    if Mode.SYMLINK in (side[0] for side in (file.before, file.after) if side):
-        return None
-    old, new = file.old(), file.new()
-    if format_of(file.path, old, new) in (None, "union"):
-        return None
-    try:
-        before = parse_document(file.source or file.path, old)
-        after = parse_document(file.path, new)
-    except (NotJson, LibraryMissing):
-        return None
-    return compare_json(before.value, after.value) if before.marks == after.marks else None
-
-
-def unified(
-    file: FileDiff, *, text: bool = False, ignore_space: bool = False
-) -> Iterator[str | bytes]:
-    """Yield a unified diff of one file: headers as text, content as bytes with line endings.
-
-    For a file with NUL bytes (unless `text` is set) or over MAX_DIFF_BYTES, this yields only the
-    sizes. With `ignore_space`, lines that differ only in white space are equal.
-    """
-    if file.before and file.after and _is_link(file.before) != _is_link(file.after):
-        yield from unified(replace(file, after=None, new=_nothing), text=text)
-        yield from unified(replace(file, before=None, old=_nothing), text=text)
-        return
-    found = _hunks(file, text=text, ignore_space=ignore_space)
-    first = next(found, None)
-    if first is None and ignore_space and file.word == "modified":
-        return
-    yield from headers(file)
-    if first is not None:
-        yield first
-        yield from found
-
-
 def _hunks(file: FileDiff, *, text: bool, ignore_space: bool) -> Iterator[str | bytes]:
     """Yield the changes of the content, after the names of both files."""
     if file.before and file.after and file.before[1] == file.after[1]:
@@ -206,88 +273,8 @@ def _hunks(file: FileDiff, *, text: bool, ignore_space: bool) -> Iterator[str | 
         yield from lines
 
 
-def headers(file: FileDiff) -> Iterator[str | bytes]:
-    """Yield the header lines of a diff, as git writes them: path, changes of modes, and oids.
-
-    Because of the oids, `git apply` refuses a diff without hunks instead of skipping it.
-    """
-    source = file.source or file.path
-    yield f"diff --git {quoted_path(b'a/' + source)} {quoted_path(b'b/' + file.path)}\n"
-    before, after = (side and _GIT_MODES[side[0]] for side in (file.before, file.after))
-    if before is None:
-        yield f"new file mode {after}\n"
-    elif after is None:
-        yield f"deleted file mode {before}\n"
-    elif before != after:
-        yield f"old mode {before}\nnew mode {after}\n"
-    if file.source is not None:
-        yield f"rename from {quoted_path(source)}\nrename to {quoted_path(file.path)}\n"
-    old, new = (side[1].short() if side else "0" * 12 for side in (file.before, file.after))
-    if old != new:
-        yield f"index {old}..{new}\n"
-
-
 def _is_link(file: File) -> bool:
     return file[0] is Mode.SYMLINK
-
-
-def unified_lines(
-    old: Sequence[bytes], new: Sequence[bytes], *, ignore_space: bool = False
-) -> Iterator[str | bytes]:
-    """Yield the hunks of a unified diff, with CONTEXT lines around each change."""
-    found = _diff_of_ink(old, new) if ignore_space else diff(old, new)
-    for group in _groups(apply_indent_heuristic(old, new, found)):
-        start = max(0, group[0].base_start - CONTEXT)
-        other = max(0, group[0].other_start - CONTEXT)
-        last = group[-1]
-        end = min(len(old), last.base_start + len(last.removed) + CONTEXT)
-        other_end = min(len(new), last.other_start + len(last.added) + CONTEXT)
-        yield f"@@ -{_range(start, end)} +{_range(other, other_end)} @@\n"
-        at = start
-        for hunk in group:
-            yield from (_line(b" ", line) for line in old[at : hunk.base_start])
-            yield from (_line(b"-", line) for line in hunk.removed)
-            yield from (_line(b"+", line) for line in hunk.added)
-            at = hunk.base_start + len(hunk.removed)
-        yield from (_line(b" ", line) for line in old[at:end])
-
-
-def _diff_of_ink(old: Sequence[bytes], new: Sequence[bytes]) -> list[Hunk[bytes]]:
-    """Return the hunks of lines that differ in more than white space."""
-    bare = [[line.translate(None, b" \t\r\n\f\v") for line in side] for side in (old, new)]
-    return [
-        replace(
-            hunk,
-            removed=tuple(old[hunk.base_start : hunk.base_start + len(hunk.removed)]),
-            added=tuple(new[hunk.other_start : hunk.other_start + len(hunk.added)]),
-        )
-        for hunk in diff(*bare)
-    ]
-
-
-def _groups(hunks: Sequence[Hunk[bytes]]) -> Iterator[list[Hunk[bytes]]]:
-    """Group hunks whose contexts touch."""
-    group: list[Hunk[bytes]] = []
-    for hunk in hunks:
-        if group:
-            end = group[-1].base_start + len(group[-1].removed)
-            if hunk.base_start - end > 2 * CONTEXT:
-                yield group
-                group = []
-        group.append(hunk)
-    if group:
-        yield group
-
-
-def _range(start: int, end: int) -> str:
-    length = end - start
-    first = start + 1 if length else start
-    return f"{first}" if length == 1 else f"{first},{length}"
-
-
-def _line(sign: bytes, line: bytes) -> bytes:
-    end = b"" if line.endswith(b"\n") else b"\n\\ No newline at end of file\n"
-    return sign + line + end
 
 
 def _content(replica: Replica, file: File | None) -> Callable[[], bytes]:

@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass
 
+from pyvcs.errors import Usage
 from pyvcs.merge.file_format import is_binary
+from pyvcs.objects.arguments import FilePath
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.queries.revision import Revision, resolve_commit
+from pyvcs.replica import Replica
 from pyvcs.worktree.files import is_selected
 from pyvcs.worktree.repeated_folders import listed_files
 
@@ -24,6 +28,35 @@ class FoundLine:
     path: bytes
     number: int
     text: str
+
+
+def search(
+    replica: Replica,
+    pattern: str,
+    revision: Revision = "HEAD",
+    *,
+    paths: Iterable[FilePath] = (),
+    ignore_case: bool = False,
+    fixed_strings: bool = False,
+) -> Iterator[FoundLine]:
+    """Yield the lines that match a regular expression in the files of a revision.
+
+    With `paths`, search only at or below these. With `fixed_strings`, the pattern is plain text.
+    Raises Usage if the pattern is not valid, and RevisionUnknown.
+
+    >>> list(repository.grep("br.ad"))
+    [FoundLine(path=b'notes.txt', number=1, text='fresh bread')]
+    """
+    flags = re.IGNORECASE if ignore_case else 0
+    try:
+        wanted = re.compile(re.escape(pattern) if fixed_strings else pattern, flags)
+    except re.error as error:
+        raise Usage(
+            f"{pattern!r} is not a regular expression: {error}",
+            hint="use `fixed_strings=True` to search for plain text",
+        ) from None
+    tree = replica.store.commit(resolve_commit(replica, revision)).tree
+    return grep(replica.store, tree, wanted, replica.paths(paths))
 
 
 def grep(

@@ -8,14 +8,19 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import lru_cache
 from itertools import groupby
+from typing import Any
 
 from pyvcs.errors import PyvcsError
+from pyvcs.history.commit_history import LogEntry
 from pyvcs.history.path_history import PathHistory
+from pyvcs.objects.arguments import FilePath, check_several
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import Difference, File
+from pyvcs.queries.commit_files import entry_in
 from pyvcs.queries.diff import FileDiff, diff_commits, with_renames
+from pyvcs.queries.revision import Revision, commit_or_tip, resolve_commit
 from pyvcs.replica import Replica
 from pyvcs.worktree.repeated_folders import checkout_differences
 
@@ -67,6 +72,64 @@ class Step:
     is_shown: bool
     names: frozenset[bytes] = frozenset()
     folded: int = 0
+
+
+def log(
+    replica: Replica,
+    revision: Revision | Iterable[Revision] | None = None,
+    *,
+    path: FilePath | None = None,
+    paths: Iterable[FilePath] = (),
+    exclude: Iterable[Revision] = (),
+    only: LogFilter | None = None,
+    changing: bytes | None = None,
+    first_parent: bool = False,
+    graph: bool = False,
+    fold: bool = False,
+) -> Iterator[LogEntry]:
+    """Yield the history of one or more revisions (by default the current branch), newest first.
+
+    `exclude` leaves out these revisions and their ancestors. With `path` or `paths`, you get the
+    commits that changed these files or folders, also under earlier names. `only` selects commits
+    by time, author or message; `changing` those that add or remove these bytes in a file.
+    `first_parent` follows only the first parent of a merge. `graph` keeps branches together, and
+    also yields the commits that are not selected. `fold` yields one entry for a run of edits in a
+    live document.
+
+    Raises RevisionUnknown, and PathUnknown if `path` is not in the revision; `paths` may be gone.
+
+    >>> [entry.commit.subject for entry in repository.log()]
+    ['new price', 'opening day']
+    >>> [entry.commit.subject for entry in repository.log("main", path="notes.txt")]
+    ['opening day']
+    """
+    is_one = isinstance(revision, str | bytes) or not isinstance(revision, Iterable)
+    named: Any = [revision] if is_one else revision
+    tips = [oid for each in named if (oid := commit_or_tip(replica, each))]
+    hidden = [resolve_commit(replica, each) for each in check_several("exclude", exclude)]
+    followed = replica.paths(paths)
+    if path is not None and tips:
+        followed.append(replica.path(path))
+        entry_in(replica, tips[0], followed[-1])  # raises PathUnknown
+    steps = walk(
+        replica,
+        tips,
+        hidden=hidden,
+        paths=followed,
+        shown=only,
+        by_lines=graph,
+        first_parent=first_parent,
+    )
+    if changing is not None:
+        steps = changing_count_of(replica, steps, changing)
+    if not graph:
+        steps = (step for step in steps if step.is_shown)
+    if fold:
+        steps = fold_live_edits(replica.store, steps)
+    read = replica.store.commit
+    return (
+        LogEntry(it.oid, read(it.oid), it.parents, it.is_shown, it.names, it.folded) for it in steps
+    )
 
 
 def fold_live_edits(objects: ObjectReader, steps: Iterable[Step]) -> Iterator[Step]:

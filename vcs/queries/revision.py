@@ -19,9 +19,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from dataclasses import dataclass
 from itertools import repeat
+from typing import TypeAlias
 
 from pyvcs.errors import Ambiguous, InvalidObject, RevisionUnknown
+from pyvcs.history.relation import Relation
+from pyvcs.objects.arguments import check_type
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import MAX_TAGS, ObjectStore
@@ -32,6 +36,37 @@ from pyvcs.replica import Replica
 _STEP = r"([~^])(\d{0,9})"
 _STEPS = r"((?:[~^]\d{0,9})*)$"
 _MOVES = r"([^@]*|@)@\{(\d{1,9})\}"
+
+
+Revision: TypeAlias = str | Oid
+"""A commit: its Oid, or text such as "main~2", as in `pyvcs help revisions`."""
+
+
+def resolve_commit(replica: Replica, revision: Revision = "HEAD") -> Oid:
+    """Return the commit that a revision names. Raises RevisionUnknown or Ambiguous.
+
+    >>> repository.resolve("main~1") == first
+    True
+    """
+    if isinstance(revision, Oid) and replica.store.has(revision):
+        return commit_of(replica.store, revision, str(revision))
+    return resolve_revision(replica, replica.refs, revision_text("revision", revision))
+
+
+def commit_or_tip(replica: Replica, revision: Revision | None) -> Oid | None:
+    """Return the commit of a revision, by default the tip. None if there is no commit yet."""
+    if revision is not None:
+        return resolve_commit(replica, revision)
+    refs = replica.refs
+    return refs.tips.get(refs.position.branch or "") or refs.position.commit
+
+
+def revision_text(name: str, revision: Revision) -> str:
+    """Return a revision as text. Raises TypeError if it is neither text nor an Oid."""
+    check_type(name, revision, str, Oid)
+    if not revision:
+        raise RevisionUnknown(f"{name} is empty", hint="'HEAD' is the checked out commit")
+    return str(revision)
 
 
 def resolve_revision(replica: Replica, refs: Refs, revision: str) -> Oid:
@@ -148,7 +183,12 @@ def _named(replica: Replica, refs: Refs, name: str) -> Oid:
 
 
 def previous_branch(replica: Replica) -> str:
-    """Return the branch that was checked out before. Raises RevisionUnknown if there is none."""
+    """Return the branch that was checked out before. Raises RevisionUnknown if there is none.
+
+    >>> _ = repository.switch("topic", create=True)
+    >>> repository.previous_branch()
+    'main'
+    """
     current = replica.refs.position.branch
     for operation in replica.ref_store.operations():
         before = operation.before.get("head", {}).get("branch")
@@ -166,3 +206,72 @@ def commit_of(store: ObjectStore, oid: Oid, revision: str) -> Oid:
     if kind is not Kind.COMMIT:
         raise RevisionUnknown(f"{revision!r} is a {kind.value}, not a commit")
     return target
+
+
+@dataclass(frozen=True, slots=True)
+class Range:
+    """A set of commits: the ancestors of `tips` that are not ancestors of `hidden`.
+
+    `ends` are the two commits that a diff of the range compares, or one for a plain revision.
+    """
+
+    tips: tuple[Oid, ...]
+    hidden: tuple[Oid, ...]
+    ends: tuple[Oid, ...]
+
+
+def resolve_range(replica: Replica, text: Revision) -> Range:
+    """Return the commits that a revision, `A..B`, `A...B` or `^A` names, as in git.
+
+    Raises RevisionUnknown or Ambiguous.
+
+    >>> commits = repository.resolve_range("main~1..main")
+    >>> commits.tips == (second,), commits.hidden == (first,)
+    (True, True)
+    """
+    word = revision_text("revision", text)
+    if word.startswith("^"):
+        oid = resolve_commit(replica, word[1:])
+        return Range((), (oid,), (oid,))
+    left, dots, right = word.partition("...") if "..." in word else word.partition("..")
+    if not dots or word.startswith(("./", "../", ":/")) or word == "..":
+        oid = resolve_commit(replica, word)
+        return Range((oid,), (), (oid,))
+    ours, theirs = (resolve_commit(replica, name or "HEAD") for name in (left, right))
+    if dots == "..":
+        return Range((theirs,), (ours,), (ours, theirs))
+    bases = replica.history.merge_bases([ours], [theirs])
+    return Range((ours, theirs), bases, (*bases[:1], theirs))
+
+
+def relation(replica: Replica, one: Revision, other: Revision) -> Relation:
+    """Compare two commits in history: `one` is before, after, equal or concurrent to `other`.
+
+    Raises RevisionUnknown.
+
+    >>> repository.relation(first, "main")
+    <Relation.BEFORE: 'before'>
+    """
+    return replica.history.relation(resolve_commit(replica, one), resolve_commit(replica, other))
+
+
+def is_ancestor(replica: Replica, ancestor: Revision, descendant: Revision) -> bool:
+    """Return whether `descendant` is `ancestor`, or descends from it. Raises RevisionUnknown.
+
+    >>> repository.is_ancestor(first, "main")
+    True
+    """
+    older, newer = resolve_commit(replica, ancestor), resolve_commit(replica, descendant)
+    return replica.history.is_ancestor(older, newer)
+
+
+def merge_bases(replica: Replica, ours: Revision, *theirs: Revision) -> tuple[Oid, ...]:
+    """Return the best common ancestors of two sides, sorted. All of `theirs` are one side.
+
+    Raises RevisionUnknown.
+
+    >>> repository.merge_bases(first, second) == (first,)
+    True
+    """
+    one, *others = (resolve_commit(replica, each) for each in (ours, *theirs))
+    return replica.history.merge_bases([one], others)

@@ -28,11 +28,11 @@ from pyvcs.refs.ref_codec import (
 
 _LOGGED: dict[str, type] = {"branches": dict, "tags": dict, "tips": str}
 
-FileChanges: TypeAlias = "Mapping[bytes, tuple[File | None, File | None]]"
+FileChanges: TypeAlias = Mapping[bytes, tuple[File | None, File | None]]
 """Changed files of the working tree by path, before and after."""
 
 NO_FILES: FileChanges = {}
-Document: TypeAlias = "dict[str, Any]"
+Document: TypeAlias = dict[str, Any]
 
 
 @dataclass(frozen=True, slots=True)

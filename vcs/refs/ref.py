@@ -33,8 +33,8 @@ MAX_EPOCH = 2**32 - 1
 MAX_DELETED = 4096
 """Deleted commits that a ref remembers: those of the latest epochs."""
 
-Epochs: TypeAlias = "Mapping[Oid, int]"
-Ancestors: TypeAlias = "Callable[[Collection[Oid], Collection[Oid]], Collection[Oid]]"
+Epochs: TypeAlias = Mapping[Oid, int]
+Ancestors: TypeAlias = Callable[[Collection[Oid], Collection[Oid]], Collection[Oid]]
 
 
 @dataclass(frozen=True, slots=True)

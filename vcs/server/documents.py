@@ -31,7 +31,7 @@ from pyvcs.merge.result import Suggestion
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.blame import blame_values
-from pyvcs.queries.diff import FileDiff, diff_commits, json_changes, unified
+from pyvcs.queries.diff import FileDiff, diff_commits
 from pyvcs.queries.log import walk
 from pyvcs.queries.revision import resolve_revision
 from pyvcs.refs.ref import Ref
@@ -161,7 +161,7 @@ class Documents:
 
     def blame(self, path: bytes, pointer: str) -> Json:
         """Return the values at and below a pointer, each with the commit that set it."""
-        found = blame_values(self.replica, self.tip(), path, pointer)
+        found = blame_values(self.replica, path, pointer, self.tip())
         return [
             {**self._entry(blamed.commit), "pointer": place, "value": value}
             for place, value, blamed in found
@@ -236,10 +236,10 @@ def _suggestion(suggestion: Suggestion) -> Json:
 def _file(file: FileDiff) -> Json:
     """Return the changes of a file: operations for a JSON document, otherwise lines."""
     shape: dict[str, Any] = {"path": _text(file.path), "change": file.word}
-    changes = json_changes(file)
+    changes = file.json_changes()
     if changes is not None:
         return {**shape, "ops": [_change(change) for change in changes[:MAX_ENTRIES]]}
-    lines = islice(unified(file), MAX_DIFF_LINES)
+    lines = islice(file.unified(), MAX_DIFF_LINES)
     texts = (line if isinstance(line, str) else line.decode("utf-8", "replace") for line in lines)
     return {**shape, "lines": [text.rstrip("\n") for text in texts]}
 

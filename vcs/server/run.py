@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import ctypes
 import os
-import signal
 import socket
 from collections.abc import Collection
 from contextlib import suppress
@@ -195,12 +194,3 @@ def prepare(
         name = None if tls is None else tls.certificate
         raise OSError(error.errno, error.strerror, name) from None
     return Server(config, app)
-
-
-def run(server: Server, listening: socket.socket) -> None:
-    """Serve until SIGINT or SIGTERM."""
-    # When the server has stopped, it raises the signal again. These handlers let the process exit
-    # normally.
-    for number in (signal.SIGINT, signal.SIGTERM):
-        signal.signal(number, lambda *_: None)
-    server.run(sockets=[listening])

@@ -7,7 +7,7 @@ not a password that someone could guess.
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from hmac import compare_digest
 from json import dumps, loads
@@ -16,10 +16,11 @@ from typing import Any
 from blake3 import blake3
 
 from pyvcs.errors import DECODE_ERRORS, Corrupt, NotFound, Refused, UnsupportedFormat, Usage
+from pyvcs.objects.arguments import check_several
 from pyvcs.objects.backends.base import Backend
 from pyvcs.replica import Replica
 from pyvcs.state.location import TOKENS_KEY
-from pyvcs.sync.protocol.permissions import ALL_RIGHTS, Rights
+from pyvcs.sync.protocol.permissions import ALL_RIGHTS, EVERYTHING, Rights
 from pyvcs.sync.transports.open_url import GROUP_SECRET_KEY
 
 FORMAT = 1
@@ -168,3 +169,52 @@ def _token(name: str, entry: Mapping[str, Any]) -> Token:
     rights = Rights(tuple(map(str, entry["see"])), tuple(map(str, entry["move"])))
     when = None if expires is None else int(expires)
     return Token(name, str(entry["hash"]), rights, int(entry["created"]), when)
+
+
+class Tokens:
+    """`repository.tokens`: the tokens that clients of an `HttpServer` need."""
+
+    def __init__(self, replica: Replica) -> None:
+        self._replica = replica
+
+    def add(
+        self,
+        name: str,
+        *,
+        see: Iterable[str] = EVERYTHING,
+        move: Iterable[str] | None = None,
+        days: int | None = None,
+    ) -> str:
+        """Create a token that expires after `days`, or never. Returns its secret, only this once.
+
+        `see` are patterns of the branches that it may read, such as `topic/*`, or `tag:NAME` for
+        tags. `move` are those that it may change, by default the same; `()` only allows reads.
+        Raises Refused if the name is taken.
+
+        >>> secret = repository.tokens.add("laptop", move=["topic/*"], days=90)
+        """
+        visible = tuple(check_several("see", see, str))
+        rights = Rights(
+            visible, visible if move is None else tuple(check_several("move", move, str))
+        )
+        now_ms = self._replica.now_ms()
+        expires_ms = None if days is None else now_ms + days * 86_400_000
+        store = TokenStore(self._replica.backend)
+        return store.add(name, rights, now_ms=now_ms, expires_ms=expires_ms)[1]
+
+    def all(self) -> list[Token]:
+        """Return all tokens, sorted by name, without their secrets.
+
+        >>> secret = repository.tokens.add("reader", move=())
+        >>> [(token.name, token.rights.move) for token in repository.tokens.all()]
+        [('reader', ())]
+        """
+        return TokenStore(self._replica.backend).all()
+
+    def revoke(self, name: str) -> None:
+        """Revoke a token: new requests with it are refused. Raises NotFound.
+
+        >>> secret = repository.tokens.add("laptop")
+        >>> repository.tokens.revoke("laptop")
+        """
+        TokenStore(self._replica.backend).revoke(name)

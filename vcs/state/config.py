@@ -9,11 +9,12 @@ from collections.abc import Iterator, Mapping
 from typing import Any, Literal, TypeAlias
 
 from pyvcs.errors import IdentityUnknown, InvalidConfig, NotFound, Usage
+from pyvcs.merge.suggestions.names import SETTING, accepted_names
 from pyvcs.objects.commit import Identity
 from pyvcs.state.atomic_write import replace_file
 
-Scope: TypeAlias = "Literal['repository', 'user']"
-Value = str | int | float | bool
+Scope: TypeAlias = Literal["repository", "user"]
+Setting = str | int | float | bool
 
 SECRET = "token"
 """The last part of keys with secret values. A file that has one is readable only by its owner."""
@@ -47,37 +48,50 @@ class Config:
         self._paths = dict(paths)
         self._settings = {scope: _read(path) for scope, path in paths.items()}
 
-    @classmethod
-    def load(cls, folder: str | None, environ: Mapping[str, str]) -> Config:
-        """Load the settings of a repository from its folder. With None, load only the user's."""
-        paths: dict[Scope, str] = {"user": user_path(environ)}
-        if folder is not None:
-            paths["repository"] = os.path.join(folder, "config")
-        return cls(paths)
+    def get(self, key: str) -> Setting | None:
+        """Return the value of a key, or None.
 
-    def get(self, key: str) -> Value | None:
-        """Return the value of a key, or None."""
+        Raises Usage if the key is not valid.
+
+        >>> repository.config.get("user.name")
+        'Ada'
+        """
         _parts(key)
         return self._all().get(key)
 
-    def items(self) -> Iterator[tuple[str, Value]]:
-        """Yield all keys with their effective values, sorted by key."""
+    def items(self) -> Iterator[tuple[str, Setting]]:
+        """Yield all keys with their effective values, sorted by key.
+
+        >>> dict(repository.config.items())["user.email"]
+        'ada@example.org'
+        """
         yield from sorted(self._all().items())
 
-    def _all(self) -> Mapping[str, Value]:
+    def _all(self) -> Mapping[str, Setting]:
         return {**self._settings.get("user", {}), **self._settings.get("repository", {})}
 
-    def set(self, key: str, value: Value, scope: Scope = "repository") -> None:
-        """Write a setting to the file of a scope, atomically. Comments in the file are kept."""
+    def set(self, key: str, value: Setting, scope: Scope = "repository") -> None:
+        """Write a setting to the file of a scope, atomically. Comments in the file are kept.
+
+        `scope` is "repository" or "user". Raises Usage if the key is not valid, and InvalidConfig
+        if the file can't be read, or if merge.accept names an unknown suggestion.
+
+        >>> repository.config.set("sync.timeout", 30)
+        """
+        if key == SETTING:
+            accepted_names(value)
         if not _is_text(value):
             raise Usage(f"{key} can't be set to {value!r}, because this is not UTF-8")
         self._change(scope, _parts(key), value)
 
     def unset(self, key: str, scope: Scope = "repository") -> None:
-        """Remove a setting from the file of a scope. Raises NotFound if it is not set there."""
+        """Remove a setting from the file of a scope. Raises NotFound if it is not set there.
+
+        >>> repository.config.unset("user.email")
+        """
         self._change(scope, _parts(key), None)
 
-    def _change(self, scope: Scope, parts: list[str], value: Value | None) -> None:
+    def _change(self, scope: Scope, parts: list[str], value: Setting | None) -> None:
         path = self._paths.get(scope)
         if path is None:
             raise Usage(f"there is no {scope} to keep settings in")
@@ -149,7 +163,7 @@ def _parts(key: str) -> list[str]:
     return parts
 
 
-def _is_text(value: Value) -> bool:
+def _is_text(value: Setting) -> bool:
     """Return whether a value is valid UTF-8. Invalid bytes in arguments become lone surrogates."""
     try:
         str(value).encode()
@@ -158,7 +172,7 @@ def _is_text(value: Value) -> bool:
     return True
 
 
-def _flat(tables: Mapping[str, Any]) -> Iterator[tuple[str, Value]]:
+def _flat(tables: Mapping[str, Any]) -> Iterator[tuple[str, Setting]]:
     """Yield the settings in nested tables by dotted key, without recursion."""
     waiting: list[tuple[tuple[str, ...], Mapping[str, Any]]] = [((), tables)]
     while waiting:
@@ -166,7 +180,7 @@ def _flat(tables: Mapping[str, Any]) -> Iterator[tuple[str, Value]]:
         for key, value in table.items():
             if isinstance(value, dict):
                 waiting.append(((*above, key), value))
-            elif isinstance(value, Value) and above:
+            elif isinstance(value, Setting) and above:
                 yield ".".join((*above, key)), value
             elif isinstance(value, list) and above:
                 yield ".".join((*above, key)), ", ".join(map(str, value))
@@ -182,7 +196,7 @@ def _text(path: str) -> str:
         raise _broken(path, str(error)) from None
 
 
-def _read(path: str) -> Mapping[str, Value]:
+def _read(path: str) -> Mapping[str, Setting]:
     text = _text(path)
     try:
         return dict(_flat(tomllib.loads(text)))
@@ -207,3 +221,22 @@ def _no_such(parts: list[str], path: str) -> NotFound:
 
 def _not_a_table(parts: list[str], path: str) -> Usage:
     return Usage(f"{'.'.join(parts)} can't be set in {path}: a part of it already has a value")
+
+
+def load_config(folder: str | None, environ: Mapping[str, str]) -> Config:
+    """Load the settings of a repository from its folder. With None, load only the user's."""
+    paths: dict[Scope, str] = {"user": user_path(environ)}
+    if folder is not None:
+        paths["repository"] = os.path.join(folder, "config")
+    return Config(paths)
+
+
+def user_config() -> Config:
+    """Return your own settings, which apply to all repositories. Change them with scope "user".
+
+    Raises InvalidConfig if their file can't be read.
+
+    >>> print(pyvcs.user_config().get("alias.lg"))
+    None
+    """
+    return load_config(None, os.environ)

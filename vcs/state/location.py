@@ -252,5 +252,8 @@ def is_bucket(remote: str) -> bool:
 
     Typos like `S3:/bucket` mean it too. `open_storage` refuses them, so nobody syncs with a folder
     of this name.
+
+    >>> is_bucket("s3://bucket/notes"), is_bucket("../notes")
+    (True, False)
     """
     return remote[:3].lower() in ("s3:", "gs:", "az:")

@@ -15,6 +15,7 @@ from pyvcs.errors import (
     RemoteProtocolError,
     RevisionUnknown,
 )
+from pyvcs.objects.arguments import FilePath, path_bytes
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.follow import update_worktree
@@ -225,3 +226,20 @@ def _chosen(refs: Refs, names: Collection[str]) -> tuple[Mapping[str, Ref], Mapp
                 hint="to include a commit, give it a name first: `pyvcs branch NAME COMMIT`",
             )
     return branches, tags
+
+
+def open_bundle(path: FilePath) -> Bundle:
+    """Open the bundle at a path that a program has passed."""
+    return Bundle.open(path_bytes("path", path))
+
+
+def read_bundle(path: FilePath) -> BundleHeader:
+    """Return the branches and tags in a bundle, and the commits that it builds on.
+
+    Raises NotFound, Corrupt, or UnsupportedFormat.
+
+    >>> _ = repository.bundle("../all.bundle")
+    >>> list(pyvcs.read_bundle("../all.bundle").refs.branches)
+    ['main']
+    """
+    return open_bundle(path).header

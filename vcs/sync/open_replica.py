@@ -1,9 +1,18 @@
-"""Open the repository that a server serves."""
+"""Open the repository that a server serves, and serve one client on two pipes."""
 
 from __future__ import annotations
 
+import os
+
+from pyvcs.errors import PyvcsError
+from pyvcs.objects.arguments import FilePath, path_bytes
+from pyvcs.objects.backends.directory import write_all
 from pyvcs.replica import Replica
 from pyvcs.state.location import is_bucket
+from pyvcs.sync.protocol.messages import failure_of
+from pyvcs.sync.protocol.permissions import ALL_RIGHTS, READ_ONLY
+from pyvcs.sync.protocol.session import Role, Session
+from pyvcs.sync.transports.pipe import serve_pipe
 
 
 def open_replica(place: str) -> Replica:
@@ -13,3 +22,20 @@ def open_replica(place: str) -> Replica:
     from pyvcs.sync.bucket_repository import open_bucket
 
     return open_bucket(place)
+
+
+def serve_stdio(path: FilePath, incoming: int, outgoing: int, *, read_only: bool = False) -> None:
+    """Serve the repository at `path` to one client on two file descriptors, until it is done.
+
+    This is what a sync over ssh runs on the other side. With `read_only`, changes are refused.
+    Raises NotARepository, after telling the client.
+
+    >>> with open("../requests", "w+b") as requests, open("../responses", "wb") as responses:
+    ...     pyvcs.serve_stdio(".", requests.fileno(), responses.fileno())
+    """
+    try:
+        replica = open_replica(os.fsdecode(path_bytes("path", path)))
+    except PyvcsError as error:
+        write_all(outgoing, Session(Role.SERVER).send(failure_of(error)))
+        raise
+    serve_pipe(replica, incoming, outgoing, rights=READ_ONLY if read_only else ALL_RIGHTS)

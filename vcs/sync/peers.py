@@ -57,6 +57,18 @@ class PeerRecord:
         words = " ".join(error.split())[:MAX_NAME]
         return replace(self, tried_ms=now_ms, error=words, failures=self.failures + 1)
 
+    def as_json(self) -> dict[str, bool | int | str | None]:
+        """Return the record as JSON, for the file and for the output of `pyvcs peers`."""
+        return {
+            "seen": self.seen_ms,
+            "tried": self.tried_ms,
+            "behind": self.behind,
+            "ahead": self.ahead,
+            "error": self.error,
+            "failures": self.failures,
+            "named": self.is_named,
+        }
+
 
 class PeerStore:
     """The list of peers of one repository, and a record for each."""
@@ -134,21 +146,8 @@ def _peer(address: str, document: Mapping[str, Any]) -> Peer:
     return Peer(address, name, Stamp.parse(document["stamp"]), removed)
 
 
-def record_fields(record: PeerRecord) -> dict[str, bool | int | str | None]:
-    """Return a record as JSON, for the file and for the output of `pyvcs peers`."""
-    return {
-        "seen": record.seen_ms,
-        "tried": record.tried_ms,
-        "behind": record.behind,
-        "ahead": record.ahead,
-        "error": record.error,
-        "failures": record.failures,
-        "named": record.is_named,
-    }
-
-
 def _encode_records(records: Mapping[str, PeerRecord]) -> bytes:
-    shapes = {address: record_fields(record) for address, record in records.items()}
+    shapes = {address: record.as_json() for address, record in records.items()}
     return _canonical_json({"format": FORMAT, "records": shapes})
 
 
@@ -183,6 +182,8 @@ def add_peer(replica: Replica, address: str, name: str = "") -> None:
 
     The peer counts as added by a person here. Raises Usage if the address is invalid, or contains
     a secret: every replica receives the list.
+
+    >>> repository.peers.add("https://harbour.example/", "harbour")
     """
     check_no_secret(check_address(address))
     store = PeerStore(replica.backend)
@@ -197,7 +198,11 @@ def add_peer(replica: Replica, address: str, name: str = "") -> None:
 
 
 def remove_peer(replica: Replica, address: str) -> None:
-    """Remove a peer from the list, on all replicas. Raises NotFound if it is not in the list."""
+    """Remove a peer from the list, on all replicas. Raises NotFound if it is not in the list.
+
+    >>> repository.peers.add("https://harbour.example/")
+    >>> repository.peers.remove("https://harbour.example/")
+    """
     store = PeerStore(replica.backend)
     if address not in {peer.address for peer in store.read().live()}:
         raise NotFound(f"there is no peer {address!r}", hint="`pyvcs peers` lists them")

@@ -5,6 +5,8 @@ from __future__ import annotations
 import os
 from collections.abc import Sequence
 
+from pyvcs.objects.conflict import Conflict
+
 _LETTERS = {7: "a", 8: "b", 9: "t", 10: "n", 11: "v", 12: "f", 13: "r", 34: '"', 92: "\\"}
 
 
@@ -62,3 +64,11 @@ def some_of(names: Sequence[str], limit: int = 5) -> str:
     """Return the first few names on one line: `a, b and 3 more`."""
     more = f" and {len(names) - limit} more" if len(names) > limit else ""
     return ", ".join(names[:limit]) + more
+
+
+def conflict_line(conflict: Conflict) -> str:
+    """Return a conflict on one line: kind, path, pointer, and other paths."""
+    place = "" if conflict.pointer is None else f" at {conflict.pointer or 'the top'}"
+    path, *others = map(path_text, conflict.paths)
+    also = f" (renamed: {', '.join(others)})" if others else ""
+    return f"{conflict.kind}: {path}{place}{also}"

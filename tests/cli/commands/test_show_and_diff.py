@@ -22,7 +22,7 @@ from pyvcs.merge.json.json_patch import patch_json
 from pyvcs.merge.json.pointer import resolve_pointer
 from pyvcs.merge.json.value import Missing
 from pyvcs.merge.text.lines import split_lines
-from pyvcs.queries.diff import unified_lines
+from pyvcs.merge.text.unified_diff import unified_lines
 
 BEFORE = {
     "title": "Soup",

@@ -16,7 +16,7 @@ from pyvcs.errors import Corrupt, Refused, UnsupportedFormat
 from pyvcs.history.bisection import ancestor_counts, choose
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.bisect import (
-    Progress,
+    BisectStatus,
     decode_bisection,
     encode_bisection,
     mark,
@@ -97,7 +97,7 @@ def test_finds_what_broke_and_says_when_it_cannot(seed: int) -> None:
     while progress.next is not None:
         number = oids.index(progress.next)
         progress = mark(
-            repository._replica, "bad" if culprit in reached[number] else "good", [progress.next]
+            repository._replica, "bad" if culprit in reached[number] else "good", progress.next
         )
         steps += 1
     assert progress.found == oids[culprit]
@@ -105,7 +105,7 @@ def test_finds_what_broke_and_says_when_it_cannot(seed: int) -> None:
     reset_bisection(repository._replica)
     skipped = [oids[n] for n in reached[tip] - {0, tip}]
     start_bisection(repository._replica, oids[tip], [oids[0]])
-    stuck = mark(repository._replica, "skip", skipped)
+    stuck = mark(repository._replica, "skip", *skipped)
     assert (stuck.next, stuck.found) == (None, None)
     assert len(stuck.candidates) == len(skipped) + 1
 
@@ -120,9 +120,9 @@ def test_a_good_commit_beside_the_bad_one_lets_their_merge_base_be_tested() -> N
         names[name] = store_commit(repository, name, at, {}, seconds=START + number)
     progress = start_bisection(repository._replica, names["bad"], [names["good"]])
     assert progress.next == names["base"]
-    assert mark(repository._replica, "good", [names["base"]]).next in (names["a"], names["b"])
+    assert mark(repository._replica, "good", names["base"]).next in (names["a"], names["b"])
     with pytest.raises(Refused, match="fixed in between"):
-        mark(repository._replica, "bad", [names["base"]])
+        mark(repository._replica, "bad", names["base"])
     assert progress_of(repository._replica).state.bad == names["bad"]
 
 
@@ -130,7 +130,7 @@ def test_the_file_is_as_the_document_says() -> None:
     example = format_example("bisect.md", "bisect-example")
     state = decode_bisection(example.encode())
     assert encode_bisection(state) == example.encode()
-    assert Progress(state).next is None
+    assert BisectStatus(state).next is None
     with pytest.raises(UnsupportedFormat):
         decode_bisection(example.replace('"format": 1', '"format": 2').encode())
     for wrong in (

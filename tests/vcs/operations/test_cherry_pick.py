@@ -11,7 +11,7 @@ from pyvcs.conflicts.open_conflict import Answer
 from pyvcs.errors import NothingToCommit, Usage, WouldOverwrite
 from pyvcs.objects.commit import Identity, Timestamp
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.cherry_pick import Picked, cherry_pick, revert
+from pyvcs.operations.cherry_pick import Picked
 from pyvcs.operations.resolve import resolve
 from pyvcs.repository import Repository
 
@@ -32,11 +32,11 @@ def repository(tmp_path: Path) -> Repository:
 
 
 def pick(repository: Repository, revision: str) -> Picked:
-    return cherry_pick(repository._replica, [repository.resolve(revision)]).made[0]
+    return repository.cherry_pick(revision).made[0]
 
 
 def take_out(repository: Repository, revision: str, *, parent: int | None = None) -> Picked:
-    return revert(repository._replica, [repository.resolve(revision)], parent=parent).made[0]
+    return repository.revert(revision, parent=parent).made[0]
 
 
 def test_a_commit_is_applied_with_its_message_and_author(
@@ -114,7 +114,7 @@ def row(repository: Repository, *names: str) -> list[Oid]:
 
 def test_a_row_of_commits_is_one_operation(repository: Repository, tmp_path: Path) -> None:
     before = repository.resolve("HEAD")
-    picking = cherry_pick(repository._replica, row(repository, "topic~1", "topic"))
+    picking = repository.cherry_pick(*row(repository, "topic~1", "topic"))
     assert [each.source for each in picking.made] == row(repository, "topic~1", "topic")
     assert [each.oid for each in picking.made] == row(repository, "HEAD~1", "HEAD")
     assert (picking.skipped, picking.left) == ((), ())
@@ -130,7 +130,7 @@ def test_a_row_of_commits_is_one_operation(repository: Repository, tmp_path: Pat
 
 def test_what_is_there_already_is_skipped_in_a_row(repository: Repository) -> None:
     pick(repository, "topic~1")
-    picking = cherry_pick(repository._replica, row(repository, "topic~1", "topic"))
+    picking = repository.cherry_pick(*row(repository, "topic~1", "topic"))
     assert picking.skipped == (repository.resolve("topic~1"),)
     assert [each.source for each in picking.made] == row(repository, "topic")
 
@@ -138,13 +138,13 @@ def test_what_is_there_already_is_skipped_in_a_row(repository: Repository) -> No
 def test_a_conflict_ends_a_row_and_the_rest_is_left(repository: Repository, tmp_path: Path) -> None:
     commit(repository, {"a": LINES.replace("1", "uno")})
     sources = row(repository, "topic~1", "topic")
-    picking = cherry_pick(repository._replica, sources)
+    picking = repository.cherry_pick(*sources)
     assert [each.source for each in picking.made] == sources[:1]
     assert picking.made[0].conflicts
     assert picking.left == (sources[1],)
     assert "b" not in files_in(tmp_path)
     commit(repository, {"a": LINES.replace("1", "both")})
-    assert cherry_pick(repository._replica, picking.left).left == ()
+    assert repository.cherry_pick(*picking.left).left == ()
     assert files_in(tmp_path) == {"a": LINES.replace("1", "both").encode(), "b": b"b\n"}
 
 
@@ -153,7 +153,7 @@ def test_a_merge_in_a_row_is_refused_before_anything_is_done(repository: Reposit
     repository.merge("topic", message="merge")
     before = repository._replica.refs
     with pytest.raises(Usage, match="is a merge of 2 commits"):
-        revert(repository._replica, row(repository, "topic", "HEAD"))
+        repository.revert(*row(repository, "topic", "HEAD"))
     assert repository._replica.refs == before
 
 

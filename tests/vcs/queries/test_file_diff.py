@@ -13,14 +13,8 @@ from hypothesis import strategies as st
 from people import commit, files_in, new_repository, write
 
 from pyvcs.merge.text.lines import split_lines
-from pyvcs.queries.diff import (
-    diff_commits,
-    diff_worktree,
-    json_changes,
-    unified,
-    unified_lines,
-    with_renames,
-)
+from pyvcs.merge.text.unified_diff import unified_lines
+from pyvcs.queries.diff import diff_commits, diff_worktree, with_renames
 
 CONTENTS = st.lists(
     st.sampled_from([b"one\n", b"two\n", b"three\n", b"\n", b"four\r\n"]), max_size=25
@@ -70,10 +64,10 @@ def test_names_what_happened_to_each_path(tmp_path: Path) -> None:
         "mode": "mode",
         "new": "added",
     }
-    lines = as_bytes(list(unified(found["edited"]))).split(b"\n")
+    lines = as_bytes(list(found["edited"].unified())).split(b"\n")
     assert lines[0] == b"diff --git a/edited b/edited"
     assert lines[2:] == [b"--- a/edited", b"+++ b/edited", b"@@ -1 +1 @@", b"-1", b"+2", b""]
-    assert b"Binary files a/binary and b/binary differ" in as_bytes(list(unified(found["binary"])))
+    assert b"Binary files a/binary and b/binary differ" in as_bytes(list(found["binary"].unified()))
 
 
 BEFORE: dict[str, str | bytes | None] = {
@@ -104,7 +98,7 @@ def test_git_applies_a_diff_of_every_kind_of_change(tmp_path: Path) -> None:
     (here / "link").symlink_to("run")
     second = commit(repository, {"gone": None, "empty": None, "new/empty": "", "new/file": "1"})
     files = with_renames(diff_commits(repository._replica, first, second))
-    patch = b"".join(as_bytes(list(unified(file, text=True))) for file in files)
+    patch = b"".join(as_bytes(list(file.unified(text=True))) for file in files)
     subprocess.run(["git", "apply", "-"], input=patch, cwd=there, check=True)
     assert files_in(there) == files_in(here)
     assert os.access(there / "run", os.X_OK)
@@ -114,7 +108,7 @@ def test_a_change_of_white_space_can_be_left_out(tmp_path: Path) -> None:
     repository = new_repository(tmp_path)
     first = commit(repository, {"a": "1 2\n"})
     (file,) = diff_commits(repository._replica, first, commit(repository, {"a": "12\n"}))
-    assert list(unified(file, ignore_space=True)) == []
+    assert list(file.unified(ignore_space=True)) == []
 
 
 def test_compares_the_working_tree_new_files_included(tmp_path: Path) -> None:
@@ -132,12 +126,12 @@ def test_shows_the_values_of_yaml_unless_a_comment_changed(tmp_path: Path) -> No
     second = commit(repository, {"a.yaml": "uses: a@1f2  # v1\nwith: [x, y]\n"})
     third = commit(repository, {"a.yaml": "uses: a@3d4  # v2\nwith: [x, y]\n"})
     (file,) = diff_commits(repository._replica, first, second)
-    changes = json_changes(file) or ()
+    changes = file.json_changes() or ()
     assert [each.operation.as_json() for each in changes] == [
         {"op": "add", "path": "/with/1", "value": "y"}
     ]
     (file,) = diff_commits(repository._replica, second, third)
-    assert json_changes(file) is None
+    assert file.json_changes() is None
 
 
 @pytest.mark.skipif(shutil.which("git") is None, reason="there is no `git` on this machine")
@@ -146,7 +140,7 @@ def test_git_refuses_a_diff_without_the_content_of_a_binary_file(tmp_path: Path)
     first = commit(repository, {"a": "1\n", "binary": b"\0"})
     second = commit(repository, {"a": "2\n", "binary": b"\0\1"})
     patch = b"".join(
-        as_bytes(list(unified(file))) for file in diff_commits(repository._replica, first, second)
+        as_bytes(list(file.unified())) for file in diff_commits(repository._replica, first, second)
     )
     done = subprocess.run(
         ["git", "apply", "--reverse", "-"],

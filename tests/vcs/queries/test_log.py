@@ -17,7 +17,6 @@ from pyvcs.objects.commit import Commit, Identity
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import files_of
-from pyvcs.queries.blame import blame_lines
 from pyvcs.queries.diff import diff_commits, with_renames
 from pyvcs.queries.log import LogFilter, changing_count_of, walk
 from pyvcs.replica import Replica
@@ -170,7 +169,7 @@ def test_a_renamed_file_is_followed_through_a_conflict(tmp_path: Path) -> None:
     assert repository._replica.store.commit(tip).conflicts
     steps = walk(repository._replica, [tip], paths=[b"tart"])
     assert topic in [step.oid for step in steps if step.is_shown]
-    assert dict(blame_lines(repository._replica, tip, b"tart"))[b"pears\n"].commit == topic
+    assert dict(repository.blame("tart", tip))[b"pears\n"].commit == topic
 
 
 PATHS = ("a", "d/a", "d/e/a", "d/f a")

@@ -14,13 +14,13 @@ from hypothesis import strategies as st
 
 from pyvcs.errors import IdentityUnknown, InvalidConfig, NotFound, Usage
 from pyvcs.objects.commit import Identity
-from pyvcs.state.config import Config, identity, user_path
+from pyvcs.state.config import Config, identity, load_config, user_path
 
 
 def config_in(folder: Path) -> Config:
     """The settings of a repository in `folder`, with the user's beside it."""
     environ = {"XDG_CONFIG_HOME": str(folder / "xdg")}
-    return Config.load(str(folder), environ)
+    return load_config(str(folder), environ)
 
 
 def test_the_repositorys_value_counts_over_the_users(tmp_path: Path) -> None:
@@ -125,7 +125,7 @@ def test_unsetting_what_is_not_set_says_so(tmp_path: Path) -> None:
 
 
 def test_without_a_repository_only_the_users_settings_can_be_set(tmp_path: Path) -> None:
-    config = Config.load(None, {"XDG_CONFIG_HOME": str(tmp_path)})
+    config = load_config(None, {"XDG_CONFIG_HOME": str(tmp_path)})
     with pytest.raises(Usage):
         config.set("user.name", "Ada")
     config.set("user.name", "Ada", "user")

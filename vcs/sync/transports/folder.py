@@ -15,6 +15,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from pyvcs.errors import NotARepository, UnsupportedFormat
+from pyvcs.objects.arguments import FilePath, path_bytes
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.oid import Oid
@@ -113,3 +114,14 @@ class Folder:
             with suppress(FileNotFoundError):
                 if path.stat().st_mtime * 1000 < before_ms:
                     path.unlink()
+
+
+def init_folder(path: FilePath) -> str:
+    """Create a plain folder that replicas can sync through, and return its path.
+
+    Any tool may copy it, for example to a USB stick. Raises Refused if the folder has other files.
+
+    >>> repository.sync(pyvcs.init_folder("../stick")).pushed.commits
+    2
+    """
+    return str(Folder.make(os.fsdecode(path_bytes("path", path))).root)

@@ -1,45 +1,17 @@
-"""Sync in the background, and log to stderr: each line has its time and level."""
+"""The log of `serve` and `sync --watch`: lines on stderr, each with its time and level."""
 
 from __future__ import annotations
 
 import logging
-import threading
+import signal
 import time
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
 
+import pyvcs
+from pyvcs import Meeting, Repository, SyncReport
 from pyvcs.cli.format.status import attention_lines
 from pyvcs.cli.format.text import counted
-from pyvcs.cli.terminal.output import info
+from pyvcs.cli.terminal.output import flush, info, write
 from pyvcs.errors import PyvcsError
-from pyvcs.refs.ref import Refs
-from pyvcs.sync.gossip import Meeting
-from pyvcs.sync.open_replica import open_replica
-from pyvcs.sync.report import SyncReport
-from pyvcs.transaction import Scope
-
-_PATIENCE_SECONDS = 2.0
-
-
-@contextmanager
-def in_background(work: Callable[[threading.Event], None], folder: str) -> Iterator[None]:
-    """Run `work` during the block. It gets an event that tells it to stop.
-
-    A sync may wait long for a silent peer, so the command ends without it. But it never interrupts
-    a change of files, which happens under the lock of the repository in `folder`.
-    """
-    stop = threading.Event()
-    thread = threading.Thread(target=work, args=(stop,), daemon=True)
-    thread.start()
-    try:
-        yield
-    finally:
-        stop.set()
-        thread.join(_PATIENCE_SECONDS)
-        if thread.is_alive():
-            with suppress(PyvcsError), open_replica(folder).transaction("stop", Scope.REFS):
-                pass
-
 
 _log = logging.getLogger(__name__)
 
@@ -77,16 +49,16 @@ class AttentionLog:
 
     def __init__(self, folder: str) -> None:
         self._folder = folder
-        self._refs: Refs | None = None
+        self._refs: object = None
         self._seen: list[str] = []
         self._logged: list[str] = []
 
     def poll(self) -> None:
         """Log what has changed since the last call."""
         try:
-            replica = open_replica(self._folder)
-            refs = replica.refs
-            lines = self._seen if refs == self._refs else attention_lines(replica)
+            repository = Repository.open(self._folder, search=False)
+            refs: object = repository.head(), repository.list_branches()
+            lines = self._seen if refs == self._refs else attention_lines(repository)
         except (PyvcsError, OSError) as error:
             refs, lines = None, [str(error)]
         over = [line for line in self._logged if line not in lines]
@@ -126,3 +98,20 @@ class PeerLog:
                 f"{address}: pulled {counted(pulled.commits, 'commit')},"
                 f" pushed {counted(pushed.commits, 'commit')}"
             )
+
+
+def run_server(server: pyvcs.HttpServer, folder: str) -> None:
+    """Print the URL, and serve until a signal arrives."""
+    if not server.is_usable:
+        info("note: nobody can sync yet; create a token with `pyvcs token add NAME`")
+    if not server.is_private:
+        info("note: the connection is not encrypted; use --tls-cert, or a proxy")
+    # The server raises its signal again after it has stopped, so there must be a handler.
+    for each in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(each, lambda *_: server.stop())
+    write(server.url)
+    flush()
+    start_log()
+    _log.info(f"serving {folder} at {server.url}")
+    server.run(PeerLog(folder).write)
+    _log.info("stopped")

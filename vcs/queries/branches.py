@@ -1,0 +1,133 @@
+"""Read the branches, and where the working tree is."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from pyvcs.errors import RevisionUnknown
+from pyvcs.objects.arguments import check_type
+from pyvcs.objects.oid import Oid
+from pyvcs.queries.revision import Revision, resolve_commit
+from pyvcs.refs.ref import Refs
+from pyvcs.replica import Replica
+
+
+@dataclass(frozen=True, slots=True)
+class Head:
+    """The branch and the commit of the working tree.
+
+    `branch` is None if HEAD is detached, and `commit` before the first commit. `tip` is that of
+    the branch. `resolved` is the number of conflicts that are resolved, but not committed.
+    `is_behind`: the branch has moved, but the files have not. `is_orphaned`: another replica has
+    deleted or renamed the branch.
+    """
+
+    branch: str | None
+    commit: Oid | None
+    tip: Oid | None
+    resolved: int
+    is_behind: bool
+    is_orphaned: bool
+
+
+def head(replica: Replica) -> Head:
+    """Return the branch and the commit of the working tree, without looking at its files.
+
+    >>> repository.head().branch, repository.head().commit == second
+    ('main', True)
+    """
+    refs = replica.refs
+    at = refs.position
+    tip = refs.tips.get(at.branch or "")
+    return Head(at.branch, at.commit, tip, len(at.resolved), refs.is_behind, refs.is_orphaned)
+
+
+def branches(replica: Replica) -> list[str]:
+    """Return the names of all branches, sorted.
+
+    >>> repository.branches()
+    ['main']
+    """
+    return replica.refs.live_branches()
+
+
+def branches_at(replica: Replica, revision: Revision) -> list[str]:
+    """Return the names of the branches whose tip is this commit, sorted.
+
+    >>> repository.branches_at(second), repository.branches_at(first)
+    (['main'], [])
+    """
+    oid = revision if isinstance(revision, Oid) else resolve_commit(replica, revision)
+    return sorted(name for name, tip in replica.refs.tips.items() if tip == oid)
+
+
+def heads(replica: Replica, branch: str | None = None) -> tuple[Oid, ...]:
+    """Return the heads of a branch (by default the current one), sorted.
+
+    A branch has several if people commit to it at the same time. Raises RevisionUnknown.
+
+    >>> repository.heads("main") == (second,)
+    True
+    """
+    refs = replica.refs
+    return refs.branch(_branch_name(refs, branch)).oids
+
+
+def tip(replica: Replica, branch: str | None = None) -> Oid | None:
+    """Return the tip of a branch: its only head, or the canonical merge of its heads.
+
+    None for a new branch without a commit. Raises RevisionUnknown for an unknown branch.
+
+    >>> repository.tip() == second
+    True
+    """
+    refs = replica.refs
+    return refs.tips.get(_branch_name(refs, branch))
+
+
+@dataclass(frozen=True, slots=True)
+class Branch:
+    """A branch: its heads, sorted, and its tip, which is the only head or their merge."""
+
+    name: str
+    tip: Oid
+    heads: tuple[Oid, ...]
+
+
+def list_branches(
+    replica: Replica,
+    *,
+    merged: Revision | None = None,
+    no_merged: Revision | None = None,
+    contains: Revision | None = None,
+) -> list[Branch]:
+    """Return the branches with their tips and heads, sorted by name.
+
+    The options select those that are `merged` into a revision, those that are not, and those
+    whose history `contains` it. Raises RevisionUnknown.
+
+    >>> [branch.name for branch in repository.list_branches(contains=first)]
+    ['main']
+    """
+    refs = replica.refs
+    found = [Branch(name, refs.tips[name], refs.branch(name).oids) for name in refs.live_branches()]
+    if merged is not None:
+        target = resolve_commit(replica, merged)
+        found = [each for each in found if replica.history.is_ancestor(each.tip, target)]
+    if no_merged is not None:
+        target = resolve_commit(replica, no_merged)
+        found = [each for each in found if not replica.history.is_ancestor(each.tip, target)]
+    if contains is not None:
+        commit = resolve_commit(replica, contains)
+        found = [each for each in found if replica.history.is_ancestor(commit, each.tip)]
+    return found
+
+
+def _branch_name(refs: Refs, branch: str | None) -> str:
+    """Return the name of an existing branch, by default the current one ("" if detached)."""
+    check_type("branch", branch, str, type(None))
+    if branch in (None, refs.position.branch):
+        return refs.position.branch or ""
+    if refs.branch(branch).is_deleted:
+        raise RevisionUnknown(f"there is no branch {branch!r}", hint="`pyvcs branch` lists them")
+    return branch

@@ -1,0 +1,120 @@
+"""`repository.peers`: list the peers, and stay in sync with them in the background."""
+
+from __future__ import annotations
+
+import random
+import threading
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
+from dataclasses import dataclass, replace
+from functools import partial
+
+from pyvcs.errors import PyvcsError, Refused
+from pyvcs.method import method, with_methods
+from pyvcs.replica import Replica
+from pyvcs.sync.gossip import EVERY_SECONDS, Gossip, Meeting, patterns_of
+from pyvcs.sync.open_replica import open_replica
+from pyvcs.sync.peers import PeerRecord, PeerStore, add_peer, commits_behind, remove_peer
+from pyvcs.sync.report import SyncReport
+from pyvcs.sync.sync import sync
+from pyvcs.transaction import Scope
+
+_PATIENCE_SECONDS = 2.0
+
+
+@dataclass(frozen=True, slots=True)
+class PeerStatus:
+    """A peer, and what this replica knows about it."""
+
+    address: str
+    name: str
+    record: PeerRecord
+
+
+@with_methods
+class PeerGroup:
+    """`repository.peers`: the replicas to stay in sync with. Every sync passes the list on."""
+
+    def __init__(self, replica: Replica) -> None:
+        self._replica = replica
+
+    add = method(add_peer)
+    remove = method(remove_peer)
+
+    def all(self) -> list[PeerStatus]:
+        """Return the peers, each with its last sync. Raises Corrupt if the list is damaged.
+
+        >>> repository.peers.add("https://harbour.example/", "harbour")
+        >>> [(peer.name, peer.record.seen_ms) for peer in repository.peers.all()]
+        [('harbour', None)]
+        """
+        store = PeerStore(self._replica.backend)
+        peers, records = store.read().live(), store.records()
+        for address, record in records.items():
+            behind = commits_behind(self._replica, address)
+            records[address] = record if behind is None else replace(record, behind=behind)
+        return [
+            PeerStatus(it.address, it.name, records.get(it.address, PeerRecord())) for it in peers
+        ]
+
+    def watch(
+        self,
+        remote: str | None = None,
+        *,
+        every: float = EVERY_SECONDS,
+        token: str | None = None,
+        before_round: Callable[[], object] = lambda: None,
+        around_sync: Callable[[str], AbstractContextManager[object]] = nullcontext,
+        after_round: Callable[[Meeting | None], None] = lambda _meeting: None,
+    ) -> AbstractContextManager[None]:
+        """Keep syncing with `remote`, or with all peers and remotes in turn, during a `with` block.
+
+        A thread pauses for `every` seconds on average. It calls `before_round`, then syncs with
+        one peer inside `around_sync(address)`. `after_round` gets the report or the error, or None
+        if no peer was due. `token` is only sent to peers that were added here. Raises Refused for
+        a repository in memory, and InvalidConfig if the setting gossip.learn is invalid.
+
+        >>> import queue
+        >>> meetings, stick = queue.Queue(), pyvcs.init_folder("../stick")
+        >>> with repository.peers.watch(stick, every=0.01, after_round=meetings.put):
+        ...     meetings.get().report.pushed.commits
+        2
+        """
+        if self._replica.location is None:
+            raise Refused("a repository in memory can't be watched", hint="call `sync` yourself")
+        folder = self._replica.location.name
+        patterns_of(self._replica)  # raises an error now if they are invalid
+
+        def reopen() -> Replica:
+            before_round()
+            return Replica.open(folder, search=False)
+
+        def sync_once(replica: Replica, address: str, token: str | None) -> SyncReport:
+            with around_sync(address):
+                return sync(replica, address, token=token)
+
+        only = () if remote is None else (remote,)
+        gossip = Gossip(
+            reopen, random.Random(), every=every, only=only, token=token, sync=sync_once
+        )
+        return in_background(partial(gossip.run, tell=after_round), folder)
+
+
+@contextmanager
+def in_background(work: Callable[[threading.Event], None], folder: str) -> Iterator[None]:
+    """Run `work` during the block. It gets an event that tells it to stop.
+
+    A sync may wait long for a silent peer, so the command ends without it. But it never interrupts
+    a change of files, which happens under the lock of the repository in `folder`.
+    """
+    stop = threading.Event()
+    thread = threading.Thread(target=work, args=(stop,), daemon=True)
+    thread.start()
+    try:
+        yield
+    finally:
+        stop.set()
+        thread.join(_PATIENCE_SECONDS)
+        if thread.is_alive():
+            with suppress(PyvcsError), open_replica(folder).transaction("stop", Scope.REFS):
+                pass
