@@ -5,13 +5,15 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Collection
+from typing import TYPE_CHECKING
 
-from pyvcs import Change, Repository
 from pyvcs.cli.format.colour import Paint
-from pyvcs.cli.format.diff import Form, file_lines
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
 from pyvcs.worktree.path_text import path_text
+
+if TYPE_CHECKING:
+    from pyvcs import Change, Repository
 
 _RULE = "Enter a message. Lines starting with '#' are ignored; an empty message aborts the commit."
 
@@ -100,6 +102,8 @@ def _template(repository: Repository) -> str:
 
 
 def _difference(repository: Repository, changes: Collection[Change]) -> list[str]:
+    from pyvcs.cli.format.diff import Form, file_lines
+
     files = repository.diff_changes(changes)
     return file_lines(files, Form(), Paint(is_on=False))
 

@@ -5,22 +5,22 @@ from __future__ import annotations
 import sys
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Sequence
+from typing import TYPE_CHECKING
 
-from pyvcs import Change, ChangeKind, FileDiff, Found, Repository
+from pyvcs import ChangeKind
 from pyvcs.cli.format.colour import Paint
-from pyvcs.cli.format.json_changes import change_lines
 from pyvcs.cli.format.text import counted, some_paths
 from pyvcs.cli.terminal.output import info, prompt
 from pyvcs.errors import Refused
-from pyvcs.merge.documents.read_document import document_with, is_json, read_document
 from pyvcs.merge.file_format import is_binary
-from pyvcs.merge.json.json_diff import JsonChange
-from pyvcs.merge.json.json_patch import patch_json
-from pyvcs.merge.json.merge_json import merge_json
 from pyvcs.merge.sequence.diff import Hunk, diff, patch
 from pyvcs.merge.text.lines import split_lines
 from pyvcs.merge.text.unified_diff import unified_lines
 from pyvcs.worktree.path_text import path_text, quoted_path
+
+if TYPE_CHECKING:
+    from pyvcs import Change, FileDiff, Found, Repository
+    from pyvcs.merge.json.json_diff import JsonChange
 
 _NAMES = frozenset(
     b".env id_rsa id_dsa id_ecdsa id_ed25519 .netrc .pgpass .pypirc .git-credentials".split()
@@ -150,6 +150,8 @@ def _chosen_content(file: FileDiff, ask: Callable[[str], bool], *, whole: bool) 
     whole = whole or file.word != "modified" or file.too_large
     if whole or is_binary(old) or is_binary(new):
         return new if ask(f"{file.word}: {name}") else None
+    from pyvcs.merge.documents.read_document import is_json
+
     values = file.json_changes() if is_json(file.path) else None
     if values:
         return _chosen_values(file, values, ask)
@@ -172,10 +174,16 @@ def _chosen_values(
     Removes the other changes by merging, starting from the last one, because the pointer of a
     change is only valid after the changes before it.
     """
+    from pyvcs.cli.format.json_changes import change_lines
+
     name = path_text(file.path)
     chosen = [ask("\n".join([name, *change_lines([each], Paint(is_on=False))])) for each in changes]
     if all(chosen) or not any(chosen):
         return file.new() if all(chosen) else None
+    from pyvcs.merge.documents.read_document import document_with, read_document
+    from pyvcs.merge.json.json_patch import patch_json
+    from pyvcs.merge.json.merge_json import merge_json
+
     states = [read_document(file.path, file.old())]
     for each in changes:
         states.append(patch_json(states[-1], [each.operation]))

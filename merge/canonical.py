@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from typing import TYPE_CHECKING
 
-from pyvcs.merge.tree.side import Objects
-from pyvcs.merge.virtual_bases import History, VirtualBases, merge_commits
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
+
+if TYPE_CHECKING:
+    from pyvcs.merge.tree.side import Objects
+    from pyvcs.merge.virtual_bases import History, VirtualBases
 
 ENGINE = 5
 """Version of the merge engine. It goes up whenever any merge would have a different result.
@@ -77,6 +80,8 @@ def canonical_merge(
     real = merged_heads(objects, flatten(objects, history, heads))
     if len(real) == 1:
         return real[0]
+    from pyvcs.merge.virtual_bases import merge_commits
+
     merged = merge_commits(objects, history, real, virtual_bases=virtual_bases)
     parents = [objects.commit(oid) for oid in real]
     latest = max(parent.committed for parent in parents)

@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from typing import Literal, TypeAlias
 
+RULES_PATH = b".pyvcs.toml"
+
 FileFormat: TypeAlias = Literal["json", "jsonl", "yaml", "toml", "ini", "lock", "union"]
 
 NAMES: dict[FileFormat, tuple[str, ...]] = {

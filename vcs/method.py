@@ -1,26 +1,64 @@
-"""Make public methods of operations, so that a signature and its docstring exist only once."""
+"""Make public methods of operations, so that a signature and its docstring exist only once.
+
+An operation is imported when its method is first used, so that a command loads only what it needs.
+"""
 
 from __future__ import annotations
 
 import inspect
 from collections.abc import Callable
 from functools import wraps
-from typing import Any, Concatenate, ParamSpec, TypeVar
+from importlib import import_module
+from types import ModuleType
+from typing import Any, Concatenate, ParamSpec, TypeVar, cast
 
 from pyvcs.replica import Replica
 
 Arguments = ParamSpec("Arguments")
 Result = TypeVar("Result")
-Class = TypeVar("Class", bound=type)
+
+
+class LazyPackage:
+    """A package whose modules are imported on first use."""
+
+    def __init__(self, name: str) -> None:
+        self._name = name
+
+    def __getattr__(self, module: str) -> ModuleType:
+        if module.startswith("_"):
+            raise AttributeError(module)
+        return import_module(f"{self._name}.{module}")
 
 
 def method(
-    operation: Callable[Concatenate[Replica, Arguments], Result],
+    load: Callable[[], Callable[Concatenate[Replica, Arguments], Result]],
 ) -> Callable[Concatenate[Any, Arguments], Result]:
-    """Return a method that calls an operation with `self._replica` as its first argument."""
+    """Return a method that calls the operation `load()` with `self._replica` as first argument."""
+    return cast("Callable[Concatenate[Any, Arguments], Result]", _LazyMethod(load))
+
+
+class _LazyMethod:
+    """A descriptor that replaces itself with the method on first use."""
+
+    def __init__(self, load: Callable[[], Callable[..., Any]]) -> None:
+        self._load = load
+
+    def __set_name__(self, owner: type, name: str) -> None:
+        self._owner, self._name = owner, name
+
+    def __get__(self, instance: object, owner: type | None = None) -> Any:
+        function = _as_method(self._load())
+        function.__name__, function.__module__ = self._name, self._owner.__module__
+        function.__qualname__ = f"{self._owner.__name__}.{self._name}"
+        setattr(self._owner, self._name, function)
+        return function.__get__(instance, owner)
+
+
+def _as_method(operation: Callable[..., Any]) -> Any:
+    """Return a function with the docstring and signature of an operation, but for `self`."""
 
     @wraps(operation)
-    def call(self: Any, /, *args: Arguments.args, **kwargs: Arguments.kwargs) -> Result:
+    def call(self: Any, /, *args: Any, **kwargs: Any) -> Any:
         return operation(self._replica, *args, **kwargs)
 
     signature = inspect.signature(operation)
@@ -29,12 +67,3 @@ def method(
     vars(call)["__signature__"] = signature.replace(parameters=[this, *others])
     call.__annotations__ = {k: v for k, v in operation.__annotations__.items() if k != core.name}
     return call
-
-
-def with_methods(cls: Class) -> Class:
-    """Give each `method` of a class the name that it has there, for `help` and the reference."""
-    for name, member in vars(cls).items():
-        if inspect.isfunction(member) and "__signature__" in vars(member):
-            member.__name__, member.__qualname__ = name, f"{cls.__name__}.{name}"
-            member.__module__ = cls.__module__
-    return cls

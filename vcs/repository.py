@@ -1,7 +1,7 @@
 """The class `Repository`: the one door for programs and for the command line.
 
-Most methods are operations, which have their signature and docstring. Those written here create a
-repository, or need a subsystem (sync, git, live, server) that loads on first use. Their types are
+Most methods are operations, which have their signature and docstring, and load on first use. Those
+written here create a repository, or need a subsystem (sync, git, live, server). Their types are
 named `pyvcs.Name`, so that these load on first use, too.
 """
 
@@ -9,86 +9,51 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Iterable, Sequence
-from typing import Self
+from typing import TYPE_CHECKING, Self
 
 import pyvcs
-from pyvcs.conflicts.check_merge import check_merge, merged_lock_files
-from pyvcs.conflicts.conflict_values import (
-    conflict_values,
-    conflicts_in_worktree,
-    read_conflicts,
-    shows_markers,
-    side_origin,
-    side_value,
-    suggestions,
-)
 from pyvcs.errors import Usage
-from pyvcs.method import method, with_methods
+from pyvcs.method import LazyPackage, method
 from pyvcs.objects.arguments import FilePath, check_several, check_type, path_bytes
 from pyvcs.objects.commit import Identity, Timestamp
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.progress import Progress, quiet
-from pyvcs.operations.accept import accept_suggestions
-from pyvcs.operations.bisect import Bisect
-from pyvcs.operations.branch import (
-    count_unreachable,
-    create_branch,
-    delete_branch,
-    rename_branch,
-    switch,
-)
-from pyvcs.operations.cherry_pick import cherry_pick, revert
-from pyvcs.operations.commit import changes_to_commit, commit
-from pyvcs.operations.files import move, remove, restore
-from pyvcs.operations.follow import edits_in_the_way, heads_since
-from pyvcs.operations.fsck import check
-from pyvcs.operations.gc import collect
-from pyvcs.operations.merge import merge
-from pyvcs.operations.remotes import (
-    Remote,
-    add_remote,
-    address_of,
-    remote_called,
-    remote_warnings,
-    remotes,
-    remove_remote,
-)
-from pyvcs.operations.resolve import resolve as resolve_conflicts
-from pyvcs.operations.resolve import resolve_with_tool
-from pyvcs.operations.status import check_rules, count_waiting, status
-from pyvcs.operations.tag import create_tag, delete_tag, describe, read_tag, tags, tags_at
-from pyvcs.operations.undo import operation_log, redo, restore_operation, undo
-from pyvcs.queries.archive import archive
-from pyvcs.queries.blame import blame_lines, blame_values
-from pyvcs.queries.branches import branches, branches_at, head, heads, list_branches, tip
-from pyvcs.queries.commit_files import (
-    cat,
-    find_entry,
-    has_object,
-    left_out,
-    list_files,
-    ls_tree,
-    read_commit,
-    read_file,
-)
-from pyvcs.queries.diff import diff, diff_changes, show
-from pyvcs.queries.grep import search
-from pyvcs.queries.log import log
-from pyvcs.queries.revision import (
-    Revision,
-    is_ancestor,
-    merge_bases,
-    previous_branch,
-    relation,
-    resolve_commit,
-    resolve_range,
-)
+from pyvcs.queries.revision import Revision
 from pyvcs.replica import DEFAULT_BRANCH, Replica, wall_clock_ms
 from pyvcs.state.config import Config
 from pyvcs.state.location import is_bucket
 
+if TYPE_CHECKING:
+    import pyvcs.conflicts.check_merge
+    import pyvcs.conflicts.conflict_values
+    import pyvcs.operations.accept
+    import pyvcs.operations.branch
+    import pyvcs.operations.cherry_pick
+    import pyvcs.operations.commit
+    import pyvcs.operations.files
+    import pyvcs.operations.follow
+    import pyvcs.operations.fsck
+    import pyvcs.operations.gc
+    import pyvcs.operations.merge
+    import pyvcs.operations.remotes
+    import pyvcs.operations.resolve
+    import pyvcs.operations.status
+    import pyvcs.operations.tag
+    import pyvcs.operations.undo
+    import pyvcs.queries.archive
+    import pyvcs.queries.blame
+    import pyvcs.queries.branches
+    import pyvcs.queries.commit_files
+    import pyvcs.queries.diff
+    import pyvcs.queries.grep
+    import pyvcs.queries.log
+    from pyvcs import conflicts, operations, queries
+else:
+    conflicts = LazyPackage("pyvcs.conflicts")
+    operations = LazyPackage("pyvcs.operations")
+    queries = LazyPackage("pyvcs.queries")
 
-@with_methods
+
 class Repository:
     r"""A repository. Open one with `init`, `open`, `clone` or `in_memory`.
 
@@ -250,9 +215,9 @@ class Repository:
         return Remotes(self._replica)
 
     @property
-    def bisect(self) -> Bisect:
+    def bisect(self) -> pyvcs.Bisect:
         """The search for the commit that broke something."""
-        return Bisect(self._replica)
+        return pyvcs.Bisect(self._replica)
 
     @property
     def peers(self) -> pyvcs.PeerGroup:
@@ -288,84 +253,84 @@ class Repository:
         return self._replica.timestamp()
 
     # History and files
-    resolve = method(resolve_commit)
-    resolve_range = method(resolve_range)
-    relation = method(relation)
-    is_ancestor = method(is_ancestor)
-    merge_bases = method(merge_bases)
-    describe = method(describe)
-    log = method(log)
-    read_commit = method(read_commit)
-    files = method(list_files)
-    ls_tree = method(ls_tree)
-    entry = method(find_entry)
-    read = method(read_file)
-    cat = method(cat)
-    has_object = method(has_object)
-    left_out = method(left_out)
-    show = method(show)
-    diff = method(diff)
-    diff_changes = method(diff_changes)
-    blame = method(blame_lines)
-    blame_values = method(blame_values)
-    grep = method(search)
-    archive = method(archive)
+    resolve = method(lambda: queries.revision.resolve_commit)
+    resolve_range = method(lambda: queries.revision.resolve_range)
+    relation = method(lambda: queries.revision.relation)
+    is_ancestor = method(lambda: queries.revision.is_ancestor)
+    merge_bases = method(lambda: queries.revision.merge_bases)
+    describe = method(lambda: operations.tag.describe)
+    log = method(lambda: queries.log.log)
+    read_commit = method(lambda: queries.commit_files.read_commit)
+    files = method(lambda: queries.commit_files.list_files)
+    ls_tree = method(lambda: queries.commit_files.ls_tree)
+    entry = method(lambda: queries.commit_files.find_entry)
+    read = method(lambda: queries.commit_files.read_file)
+    cat = method(lambda: queries.commit_files.cat)
+    has_object = method(lambda: queries.commit_files.has_object)
+    left_out = method(lambda: queries.commit_files.left_out)
+    show = method(lambda: queries.diff.show)
+    diff = method(lambda: queries.diff.diff)
+    diff_changes = method(lambda: queries.diff.diff_changes)
+    blame = method(lambda: queries.blame.blame_lines)
+    blame_values = method(lambda: queries.blame.blame_values)
+    grep = method(lambda: queries.grep.search)
+    archive = method(lambda: queries.archive.archive)
 
     # The working tree
-    head = method(head)
-    status = method(status)
-    count_waiting = method(count_waiting)
-    edits_in_the_way = method(edits_in_the_way)
-    check_rules = method(check_rules)
-    changes_to_commit = method(changes_to_commit)
-    commit = method(commit)
-    restore = method(restore)
-    rm = method(remove)
-    mv = method(move)
+    head = method(lambda: queries.branches.head)
+    status = method(lambda: operations.status.status)
+    count_waiting = method(lambda: operations.status.count_waiting)
+    edits_in_the_way = method(lambda: operations.follow.edits_in_the_way)
+    check_rules = method(lambda: operations.status.check_rules)
+    changes_to_commit = method(lambda: operations.commit.changes_to_commit)
+    commit = method(lambda: operations.commit.commit)
+    restore = method(lambda: operations.files.restore)
+    rm = method(lambda: operations.files.remove)
+    mv = method(lambda: operations.files.move)
 
     # Branches and tags
-    branches = method(branches)
-    list_branches = method(list_branches)
-    branches_at = method(branches_at)
-    heads = method(heads)
-    heads_since = method(heads_since)
-    tip = method(tip)
-    previous_branch = method(previous_branch)
-    count_unreachable = method(count_unreachable)
-    create_branch = method(create_branch)
-    rename_branch = method(rename_branch)
-    delete_branch = method(delete_branch)
-    switch = method(switch)
-    tags = method(tags)
-    tags_at = method(tags_at)
-    read_tag = method(read_tag)
-    tag = method(create_tag)
-    delete_tag = method(delete_tag)
+    branches = method(lambda: queries.branches.branches)
+    list_branches = method(lambda: queries.branches.list_branches)
+    branches_at = method(lambda: queries.branches.branches_at)
+    heads = method(lambda: queries.branches.heads)
+    heads_since = method(lambda: operations.follow.heads_since)
+    tip = method(lambda: queries.branches.tip)
+    previous_branch = method(lambda: queries.revision.previous_branch)
+    count_unreachable = method(lambda: operations.branch.count_unreachable)
+    create_branch = method(lambda: operations.branch.create_branch)
+    rename_branch = method(lambda: operations.branch.rename_branch)
+    delete_branch = method(lambda: operations.branch.delete_branch)
+    switch = method(lambda: operations.branch.switch)
+    tags = method(lambda: operations.tag.tags)
+    tags_at = method(lambda: operations.tag.tags_at)
+    read_tag = method(lambda: operations.tag.read_tag)
+    tag = method(lambda: operations.tag.create_tag)
+    delete_tag = method(lambda: operations.tag.delete_tag)
 
     # Merges and conflicts
-    merge = method(merge)
-    cherry_pick = method(cherry_pick)
-    revert = method(revert)
-    check_merge = method(check_merge)
-    merged_lock_files = method(merged_lock_files)
-    conflicts = method(conflict_values)
-    read_conflicts = method(read_conflicts)
-    open_conflicts = method(conflicts_in_worktree)
-    side_value = method(side_value)
-    side_origin = method(side_origin)
-    has_markers = method(shows_markers)
-    suggestions = method(suggestions)
-    resolve_conflicts = method(resolve_conflicts)
-    resolve_with_tool = method(resolve_with_tool)
-    accept_suggestions = method(accept_suggestions)
+    merge = method(lambda: operations.merge.merge)
+    cherry_pick = method(lambda: operations.cherry_pick.cherry_pick)
+    revert = method(lambda: operations.cherry_pick.revert)
+    check_merge = method(lambda: conflicts.check_merge.check_merge)
+    merged_lock_files = method(lambda: conflicts.check_merge.merged_lock_files)
+    conflicts = method(lambda: conflicts.conflict_values.conflict_values)
+    read_conflicts = method(lambda: conflicts.conflict_values.read_conflicts)
+    open_conflicts = method(lambda: conflicts.conflict_values.conflicts_in_worktree)
+    side_value = method(lambda: conflicts.conflict_values.side_value)
+    side_origin = method(lambda: conflicts.conflict_values.side_origin)
+    has_markers = method(lambda: conflicts.conflict_values.shows_markers)
+    suggestions = method(lambda: conflicts.conflict_values.suggestions)
+    resolve_conflicts = method(lambda: operations.resolve.resolve)
+    resolve_with_tool = method(lambda: operations.resolve.resolve_with_tool)
+    accept_suggestions = method(lambda: operations.accept.accept_suggestions)
 
     # The operation log, and maintenance
-    operations = method(operation_log)
-    undo = method(undo)
-    redo = method(redo)
-    restore_operation = method(restore_operation)
-    gc = method(collect)
-    fsck = method(check)
+    operations = method(lambda: operations.undo.operation_log)
+    undo = method(lambda: operations.undo.undo)
+    redo = method(lambda: operations.undo.redo)
+    restore_operation = method(lambda: operations.undo.restore_operation)
+    gc = method(lambda: operations.gc.collect)
+    fsck = method(lambda: operations.fsck.check)
 
     def repair(self, *, source: str | None = None, token: str | None = None) -> list[str]:
         """Restore what `fsck` finds damaged, as far as possible; return a message for each repair.
@@ -502,14 +467,13 @@ class Repository:
         return open_document(self._replica, self._replica.path(path), author=author)
 
 
-@with_methods
 class Remotes:
     """`repository.remotes`: names for other replicas, stored in the settings."""
 
     def __init__(self, replica: Replica) -> None:
         self._replica = replica
 
-    def add(self, name: str, url: str) -> Remote:
+    def add(self, name: str, url: str) -> pyvcs.Remote:
         """Add a remote, and return it. A relative path starts at this repository.
 
         For object storage, first check that the service is safe for several writers. Raises
@@ -522,10 +486,10 @@ class Remotes:
             from pyvcs.sync.bucket_sync import prepare_bucket
 
             prepare_bucket(self._replica, url)
-        return add_remote(self._replica, name, url)
+        return operations.remotes.add_remote(self._replica, name, url)
 
-    remove = method(remove_remote)
-    all = method(remotes)
-    get = method(remote_called)
-    address = method(address_of)
-    warnings = method(remote_warnings)
+    remove = method(lambda: operations.remotes.remove_remote)
+    all = method(lambda: operations.remotes.remotes)
+    get = method(lambda: operations.remotes.remote_called)
+    address = method(lambda: operations.remotes.address_of)
+    warnings = method(lambda: operations.remotes.remote_warnings)

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import os
 from collections.abc import Mapping
+from typing import TYPE_CHECKING
 
 import click
 
-from pyvcs import Change, Contents, Identity, Oid, Repository, Timestamp
+from pyvcs import Identity
 from pyvcs.cli.commit_message import given_message, keep_message, last_message, written_message
 from pyvcs.cli.format.json import commit_shape
 from pyvcs.cli.format.text import counted, orphaned_line, skipped_lines, waiting_line
@@ -22,6 +23,9 @@ from pyvcs.cli.review_changes import choose_changes, review_changes, summary
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.errors import NothingToCommit, PyvcsError, Usage
+
+if TYPE_CHECKING:
+    from pyvcs import Change, Contents, Oid, Repository, Timestamp
 
 
 @click.command("commit")

@@ -7,16 +7,15 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from itertools import islice
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import click
 
-from pyvcs import Blamed, FoundLine, LogEntry, LogFilter, Oid, Repository
+from pyvcs import LogFilter
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.colour import Paint, color_option, paint_for
 from pyvcs.cli.format.diff import Form, form_options
 from pyvcs.cli.format.json import Shape, identity_shape, path_shape, time_shape
-from pyvcs.cli.format.json_changes import value_text
 from pyvcs.cli.format.log import LogPrinter, commit_options
 from pyvcs.cli.format.text import left_out_lines
 from pyvcs.cli.parser.completion import complete
@@ -33,6 +32,9 @@ from pyvcs.cli.terminal.output import info, write, write_exact_json, write_json
 from pyvcs.cli.terminal.pager import pager
 from pyvcs.errors import PyvcsError, Usage
 from pyvcs.worktree.path_text import path_text
+
+if TYPE_CHECKING:
+    from pyvcs import Blamed, FoundLine, LogEntry, Oid, Repository
 
 
 @click.command("log", cls=CommandWithPaths)
@@ -298,6 +300,8 @@ def _texts(
     repository: Repository, path: bytes, found: list[tuple[Any, Any, Blamed[Any]]], paint: Paint
 ) -> Iterator[str]:
     """Yield a line for each element: commit, earlier position if it moved, author, date, text."""
+    from pyvcs.cli.format.json_changes import value_text
+
     who = {}
     for _, _, blamed in found:
         commit = repository.read_commit(blamed.commit)

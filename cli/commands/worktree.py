@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import os
 from collections.abc import Collection, Iterator
+from typing import TYPE_CHECKING
 
 import click
 
-from pyvcs import DEFAULT_REMOTE, AheadBehind, Change, Status
+from pyvcs import DEFAULT_REMOTE
 from pyvcs.cli.format.colour import Paint, paint_for
 from pyvcs.cli.format.json import status_shape
 from pyvcs.cli.format.status import porcelain_lines, porcelain_path
@@ -28,6 +29,9 @@ from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write, write_json, write_pieces
 from pyvcs.merge.canonical import MAX_HEADS
 from pyvcs.worktree.path_text import path_text
+
+if TYPE_CHECKING:
+    from pyvcs import AheadBehind, Change, Status
 
 _MAX_UNAVAILABLE = 10
 """Files to list that can't be checked out."""

@@ -4,17 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import dataclass
-from typing import Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 import click
 
-from pyvcs import FileDiff, LineCounts
 from pyvcs.cli.format.colour import Paint, color_option
 from pyvcs.cli.format.hunks import painted
 from pyvcs.cli.format.json import Shape, file_shape, path_shape
-from pyvcs.cli.format.json_changes import change_lines
 from pyvcs.cli.terminal.output import clean, write_pieces
 from pyvcs.worktree.path_text import quoted_path
+
+if TYPE_CHECKING:
+    from pyvcs import FileDiff, LineCounts
 
 Command = TypeVar("Command", bound=Callable[..., Any])
 
@@ -110,6 +111,8 @@ def _patch(file: FileDiff, form: Form, paint: Paint) -> Iterator[str | bytes]:
         pieces = (_cleaned(line, with_content=paint.for_people) for line in lines)
         yield from painted(pieces, paint, by_word=form.word_diff)
         return
+    from pyvcs.cli.format.json_changes import change_lines
+
     yield from painted(map(_cleaned, file.headers()), paint)
     yield from (clean(line) + "\n" for line in change_lines(changes, paint))
 

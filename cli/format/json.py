@@ -4,22 +4,24 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from datetime import datetime, timedelta, timezone
-from typing import Any, TypeAlias
+from typing import TYPE_CHECKING, Any, TypeAlias
 
-from pyvcs import (
-    Change,
-    Commit,
-    Conflict,
-    ConflictSide,
-    Identity,
-    MergeOutcome,
-    Mode,
-    Oid,
-    Operation,
-    Status,
-    TagEntry,
-    Timestamp,
-)
+from pyvcs import Timestamp
+
+if TYPE_CHECKING:
+    from pyvcs import (
+        Change,
+        Commit,
+        Conflict,
+        ConflictSide,
+        Identity,
+        MergeOutcome,
+        Mode,
+        Oid,
+        Operation,
+        Status,
+        TagEntry,
+    )
 
 Shape: TypeAlias = "dict[str, Any]"
 

@@ -6,11 +6,11 @@ import re
 import time
 from collections.abc import Callable, Iterable, Iterator
 from itertools import zip_longest
-from typing import Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 import click
 
-from pyvcs import Commit, FileDiff, Identity, LogEntry, Oid, Repository, TagEntry, Timestamp
+from pyvcs import Oid
 from pyvcs.cli.format.colour import Paint
 from pyvcs.cli.format.diff import Form, file_lines, stat_shape
 from pyvcs.cli.format.json import commit_shape, time_shape
@@ -18,6 +18,9 @@ from pyvcs.cli.format.log_graph import GraphDrawing
 from pyvcs.cli.format.text import commit_lines, counted, names_text, time_text
 from pyvcs.cli.terminal.output import clean, write_json, write_pieces
 from pyvcs.errors import Usage
+
+if TYPE_CHECKING:
+    from pyvcs import Commit, FileDiff, Identity, LogEntry, Repository, TagEntry, Timestamp
 
 Command = TypeVar("Command", bound=Callable[..., Any])
 

@@ -6,11 +6,15 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from typing import TYPE_CHECKING
 
-from pyvcs import Change, Mode, Repository, Status
+from pyvcs import Mode
 from pyvcs.cli.format.colour import Paint
 from pyvcs.cli.format.text import counted, orphaned_line, some_paths, waiting_line
 from pyvcs.worktree.path_text import conflict_line, quoted_path
+
+if TYPE_CHECKING:
+    from pyvcs import Change, Repository, Status
 
 
 def porcelain_lines(

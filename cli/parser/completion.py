@@ -12,17 +12,20 @@ import re
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from functools import partial
+from typing import TYPE_CHECKING
 
 import click
 from click.shell_completion import BashComplete, CompletionItem, ShellComplete, get_completion_class
 
 import pyvcs
-from pyvcs import Change, Conflict, Repository
 from pyvcs.cli.command_list import COMMANDS, TOPICS
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write
 from pyvcs.errors import PyvcsError
 from pyvcs.worktree.path_text import from_here
+
+if TYPE_CHECKING:
+    from pyvcs import Change, Conflict, Repository
 
 _BY_THE_SHELL = {"paths": "file", "folders": "dir"}
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from datetime import datetime, timedelta, timezone
-from email.utils import parsedate_to_datetime
 
 from pyvcs import Timestamp
 from pyvcs.errors import Usage
@@ -64,6 +63,8 @@ def _ago(word: str) -> timedelta | None:
 
 def _calendar(word: str) -> datetime | None:
     """Parse a date; return None if it doesn't exist or this machine can't represent it."""
+    from email.utils import parsedate_to_datetime  # loads much of `email` and `socket`
+
     for read in (datetime.fromisoformat, parsedate_to_datetime):
         try:
             found = read(word)

@@ -10,8 +10,6 @@ from contextlib import suppress
 from io import TextIOWrapper
 from typing import Any
 
-from pyvcs.merge.json.value import JsonStyle, dump_json
-
 OWN_ESCAPE = "\ud800"
 """The escape character in our own colour codes, until they are written.
 
@@ -122,6 +120,8 @@ def write_json(value: Any, *, line: bool = False) -> None:
 
 def write_exact_json(value: Any) -> None:
     """Print a value that contains parts of documents. Their numbers keep their spelling."""
+    from pyvcs.merge.json.value import JsonStyle, dump_json
+
     style = JsonStyle(indent="  ", item_separator=",", ascii_only=True)
     write(dump_json(value, style).decode())
 

@@ -5,13 +5,13 @@ from __future__ import annotations
 from functools import partial
 
 from pyvcs.errors import InvalidRules
-from pyvcs.merge.file_format import is_lock_file
+from pyvcs.merge.file_format import RULES_PATH, is_lock_file
 from pyvcs.merge.json.value_rules import NO_RULES, FileRules
 from pyvcs.merge.merged_file import FileConflict
 from pyvcs.merge.rules.rules import BUILTIN, Rules, rules_for_path
 from pyvcs.merge.rules.rules_file import read_rules
 from pyvcs.merge.suggestions.checks import failed_checks, has_checks
-from pyvcs.merge.tree.side import MAX_BYTES, RULES_PATH
+from pyvcs.merge.tree.side import MAX_BYTES
 from pyvcs.merge.virtual_bases import side_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at, merged_files

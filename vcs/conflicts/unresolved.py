@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection, Hashable, Iterable, Mapping
 from functools import cache, partial
 from itertools import combinations
+from typing import TYPE_CHECKING
 
-from pyvcs.conflicts.edited_files import EditedFiles, Taken
 from pyvcs.errors import Refused
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind
 from pyvcs.merge.tree.path_conflicts import shown_paths
@@ -20,6 +20,9 @@ from pyvcs.refs.ref import Position
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import Change
 from pyvcs.worktree.path_text import in_quotes
+
+if TYPE_CHECKING:
+    from pyvcs.conflicts.edited_files import EditedFiles, Taken
 
 
 def sorted_conflicts(objects: ObjectReader, oids: Iterable[Oid]) -> tuple[Conflict, ...]:
@@ -70,6 +73,8 @@ def check_whole_renames(
 
 
 def _in_worktree(replica: Replica, commit: Oid, changed: Mapping[bytes, Change]) -> EditedFiles:
+    from pyvcs.conflicts.edited_files import EditedFiles
+
     files = {path: change.found for path, change in changed.items()}
     return EditedFiles(replica.store, replica.store.commit(commit), files, replica.worktree.read)
 
@@ -86,6 +91,8 @@ def unresolved_after(
     These are the conflicts that the new content does not resolve, unless their pointer is in
     `resolved` ("" for a conflict of the whole file), or their side is `taken`.
     """
+    from pyvcs.conflicts.edited_files import EditedFiles
+
     files = dict(contents)
     if taken is not None:
         blob = replica.store.blob
@@ -129,6 +136,8 @@ def _left_open(replica: Replica, tree: Oid, ancestor: Oid) -> dict[Hashable, Oid
     store, old = replica.store, replica.store.commit(ancestor)
     if not old.conflicts:
         return {}
+    from pyvcs.conflicts.edited_files import EditedFiles
+
     changed = {path: new for path, _, new in differences(store, old.tree, tree)}
     edited = EditedFiles(store, old, changed, partial(content_at, store, tree))
     done = {

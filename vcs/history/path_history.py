@@ -14,7 +14,6 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from pyvcs.merge.tree.detect_renames import detect_renames
 from pyvcs.objects.graph.commit_graph import CommitGraph
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
@@ -76,6 +75,8 @@ def name_before(
     before, after = graph.tree(parent), graph.tree(commit)
     if entry_at(objects, before, name) is not None:
         return name
+    from pyvcs.merge.tree.detect_renames import detect_renames
+
     gone = {
         path: old
         for path, old, new in differences(objects, before, after)

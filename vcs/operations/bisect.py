@@ -12,7 +12,7 @@ from typing import Literal
 
 from pyvcs.errors import DECODE_ERRORS, Corrupt, Refused, UnsupportedFormat, Usage
 from pyvcs.history.bisection import choose
-from pyvcs.method import method, with_methods
+from pyvcs.method import method
 from pyvcs.objects.arguments import check_choice, check_several
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import switch
@@ -247,15 +247,14 @@ def run_bisection(
     return progress
 
 
-@with_methods
 class Bisect:
     """`repository.bisect`: find the commit that broke something, by binary search."""
 
     def __init__(self, replica: Replica) -> None:
         self._replica = replica
 
-    start = method(start_bisection)
-    mark = method(mark)
-    run = method(run_bisection)
-    status = method(progress_of)
-    reset = method(reset_bisection)
+    start = method(lambda: start_bisection)
+    mark = method(lambda: mark)
+    run = method(lambda: run_bisection)
+    status = method(lambda: progress_of)
+    reset = method(lambda: reset_bisection)

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from pyvcs.conflicts.edited_files import Taken
 from pyvcs.conflicts.unresolved import unresolved_after
 from pyvcs.errors import (
     NotFound,
@@ -26,6 +25,9 @@ from pyvcs.objects.tree import display
 from pyvcs.operations.heads import with_heads
 from pyvcs.operations.new_commit import CommitInfo, put_commit
 from pyvcs.replica import Replica
+
+if TYPE_CHECKING:
+    from pyvcs.conflicts.edited_files import Taken
 
 
 @dataclass(frozen=True, slots=True)

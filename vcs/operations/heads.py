@@ -6,9 +6,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import replace
 
 from pyvcs.errors import Refused
-from pyvcs.history.virtual_base_cache import VirtualBaseCache
 from pyvcs.merge.canonical import ENGINE, canonical_merge, flatten, merged_heads
-from pyvcs.merge.server_merge import server_merge
 from pyvcs.objects import codec
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
@@ -61,6 +59,9 @@ def with_ref(replica: Replica, refs: Refs, branch: str, ref: Ref) -> Refs:
 
 
 def _with_server_merge(replica: Replica, ref: Ref) -> Ref:
+    from pyvcs.history.virtual_base_cache import VirtualBaseCache
+    from pyvcs.merge.server_merge import server_merge
+
     draft = Draft(replica.store)
     virtual_bases = VirtualBaseCache(replica.backend, draft)
     merge = server_merge(draft, replica.history, ref.oids, virtual_bases=virtual_bases)
@@ -131,6 +132,8 @@ def _publish_tip(replica: Replica, real: tuple[Oid, ...], before: Oid | None) ->
     known = None if before is None else store.commit(before)
     if known is not None and (known.engine, known.parents) == (ENGINE, merged_heads(store, real)):
         return before
+    from pyvcs.history.virtual_base_cache import VirtualBaseCache
+
     draft = Draft(replica.store)
     virtual_bases = VirtualBaseCache(replica.backend, draft)
     tip = canonical_merge(draft, replica.history, real, virtual_bases=virtual_bases)

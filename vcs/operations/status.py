@@ -7,9 +7,7 @@ from dataclasses import dataclass, replace
 
 from pyvcs.conflicts.unresolved import in_order, still_unresolved
 from pyvcs.errors import InvalidRules, NotJson
-from pyvcs.merge.json.value import parse_json
-from pyvcs.merge.rules.rules_file import read_rules
-from pyvcs.merge.tree.side import MAX_BYTES, RULES_PATH
+from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.objects.arguments import FilePath
 from pyvcs.objects.conflict import Conflict  # types of results can be read
 from pyvcs.objects.oid import Oid
@@ -190,6 +188,10 @@ def check_rules(replica: Replica) -> list[str]:
     found = worktree.look(RULES_PATH)
     if found is None:
         return []
+    from pyvcs.merge.json.value import parse_json
+    from pyvcs.merge.rules.rules_file import read_rules
+    from pyvcs.merge.tree.side import MAX_BYTES
+
     warnings = []
 
     def load(schema: bytes) -> bytes | None:

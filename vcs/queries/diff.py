@@ -7,13 +7,11 @@ from dataclasses import dataclass, replace
 from functools import partial
 
 from pyvcs.errors import LibraryMissing, NotJson
-from pyvcs.merge.documents.read_document import parse_document
 from pyvcs.merge.file_format import format_of, is_binary
 from pyvcs.merge.json.json_diff import JsonChange, compare_json
 from pyvcs.merge.sequence.matching import matched_runs
 from pyvcs.merge.text.lines import split_lines
 from pyvcs.merge.text.unified_diff import unified_lines
-from pyvcs.merge.tree.detect_renames import detect_renames
 from pyvcs.objects.arguments import FilePath
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
@@ -104,6 +102,8 @@ class FileDiff:
         old, new = self.old(), self.new()
         if format_of(self.path, old, new) in (None, "union"):
             return None
+        from pyvcs.merge.documents.read_document import parse_document
+
         try:
             before = parse_document(self.source or self.path, old)
             after = parse_document(self.path, new)
@@ -292,6 +292,8 @@ def with_renames(files: Iterable[FileDiff]) -> list[FileDiff]:
     came = {file.path: file for file in sorted(found, key=_path) if file.before is None}
     if not gone or not came:
         return found
+    from pyvcs.merge.tree.detect_renames import detect_renames
+
     source_of = detect_renames(
         _Contents([*gone.values(), *came.values()]),
         {path: file.before for path, file in gone.items() if file.before is not None},

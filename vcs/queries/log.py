@@ -8,7 +8,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import lru_cache
 from itertools import groupby
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from pyvcs.errors import PyvcsError
 from pyvcs.history.commit_history import LogEntry
@@ -19,10 +19,12 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.queries.commit_files import entry_in
-from pyvcs.queries.diff import FileDiff, diff_commits, with_renames
 from pyvcs.queries.revision import Revision, commit_or_tip, resolve_commit
 from pyvcs.replica import Replica
 from pyvcs.worktree.repeated_folders import checkout_differences
+
+if TYPE_CHECKING:
+    from pyvcs.queries.diff import FileDiff
 
 _MAX_COUNTS = 100_000
 """Versions of files in the cache of `changing_count_of`."""
@@ -206,6 +208,8 @@ def _walk_paths(
 
 def changed_files(replica: Replica, step: Step) -> list[FileDiff]:
     """Return what a commit changed in its parent; of a merge nothing, as git has it."""
+    from pyvcs.queries.diff import diff_commits, with_renames
+
     before, *others = replica.history.graph.parents(step.oid) or [None]
     return [] if others else with_renames(diff_commits(replica, before, step.oid, step.names))
 

@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 
 from pyvcs.errors import PyvcsError, Refused
-from pyvcs.method import method, with_methods
+from pyvcs.method import method
 from pyvcs.replica import Replica
 from pyvcs.sync.gossip import EVERY_SECONDS, Gossip, Meeting, patterns_of
 from pyvcs.sync.open_replica import open_replica
@@ -31,15 +31,14 @@ class PeerStatus:
     record: PeerRecord
 
 
-@with_methods
 class PeerGroup:
     """`repository.peers`: the replicas to stay in sync with. Every sync passes the list on."""
 
     def __init__(self, replica: Replica) -> None:
         self._replica = replica
 
-    add = method(add_peer)
-    remove = method(remove_peer)
+    add = method(lambda: add_peer)
+    remove = method(lambda: remove_peer)
 
     def all(self) -> list[PeerStatus]:
         """Return the peers, each with its last sync. Raises Corrupt if the list is damaged.

@@ -8,8 +8,6 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from pyvcs.errors import WouldOverwrite
-from pyvcs.merge.tree.merge_entries import EntryVersions, merge_entries
-from pyvcs.merge.tree.side import MAX_MERGE_BYTES
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
@@ -213,8 +211,12 @@ def merge_edit(
     draft: Draft, worktree: Worktree, found: Found, *, base: File | None, theirs: File
 ) -> Replacement | None:
     """Merge an edited file with `theirs`; return None if it conflicts, or is too large."""
+    from pyvcs.merge.tree.side import MAX_MERGE_BYTES
+
     if found.stat.size > MAX_MERGE_BYTES:
         return None
+    from pyvcs.merge.tree.merge_entries import EntryVersions, merge_entries
+
     ours = found.mode, draft.put(worktree.content(found))
     name = found.path.rpartition(b"/")[2]
     old = None if base is None else TreeEntry(name, *base)

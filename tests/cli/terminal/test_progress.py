@@ -60,6 +60,7 @@ def has_bar(lines: list[str], step: str, total: str) -> bool:
         ("fsck", "checking objects", "206"),
         ("gc", "packing objects", "206"),
         ("clone . ../clone", "receiving objects", "206"),
+        ("clone . ../clone", "writing files", "200"),
     ],
 )
 def test_long_work_shows_total_rate_and_time_left(
