@@ -58,7 +58,9 @@ docs: .venv/.installed
 pin: .venv/.installed
 	@PYTHONPATH=tests/support/generators .venv/bin/python tests/support/pins/pins.py $(if $(FAMILY),'$(FAMILY)')
 
+# The API reference needs the packages as a wheel lays them out, so this install is not editable.
 site: .venv-site/.installed
+	@.venv-site/bin/python $(PIP_INSTALL) --force-reinstall --no-deps .
 	@.venv-site/bin/properdocs build --strict --config-file mkdocs.yml
 	@echo "open build/site/index.html"
 
@@ -137,7 +139,7 @@ clean:
 
 .venv-site/.installed: pyproject.toml
 	$(call venv,.venv-site)
-	@.venv-site/bin/python $(PIP_INSTALL) --editable '.[site]'
+	@.venv-site/bin/python $(PIP_INSTALL) '.[site]'
 	@touch $@
 
 # Type checkers see an editable install in strict mode only, which is a tree of links made once:

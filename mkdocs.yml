@@ -20,6 +20,18 @@ theme:
 plugins:
   - search
   - same-dir
+  - mkdocstrings:
+      handlers:
+        python:
+          paths: [] # the installed package, not the folders of the source
+          options:
+            force_inspection: true # most methods are made by vcs/method.py
+            extensions: [docs/api_extension.py]
+            filters: ["!^_"]
+            members_order: source
+            show_root_heading: true
+            show_signature_annotations: true
+            show_source: false
 validation:
   links:
     anchors: warn
@@ -47,6 +59,7 @@ nav:
       - Hooks: docs/hooks.md
   - Reference:
       - Commands: docs/cli.md
+      - Python: docs/api.md
       - Documents: docs/formats/documents.md
       - Merge rules: docs/formats/rules.md
       - JSON output: docs/json.md

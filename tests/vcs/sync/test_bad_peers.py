@@ -266,7 +266,7 @@ def turn():
     yield say(EndOfMessage())
 
 before = peak_kib()
-answer = b"".join(Server(Repository.in_memory()).answer(turn()))
+answer = b"".join(Server(Repository.in_memory()._replica).answer(turn()))
 print(peak_kib() - before, b"the other side" in answer or b"a block of the pack" in answer)
 """
 
