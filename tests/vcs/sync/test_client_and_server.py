@@ -195,7 +195,7 @@ def test_a_talk_that_is_cut_again_and_again_sends_no_more_than_a_block_twice(
     while here.tip() != there.tip():
         tries += 1
         assert tries < 20
-        wire = Wire(there, **{direction: step})  # type: ignore[arg-type]
+        wire = Wire(there._replica, **{direction: step})  # type: ignore[arg-type]
         try:
             Client(here._replica, wire, SyncOptions()).run()
         except ConnectionLost:
