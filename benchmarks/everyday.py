@@ -42,17 +42,18 @@ def store_bytes(root: Path) -> None:
 def daily(root: Path) -> None:
     """Measure status and a small commit. These are short commands, so the goal is Mercurial."""
     there = {name: it for name, it in installed().items() if (root / name).exists()}
+    goal = 1.0 if "hg" in there else None
     if "git tuned" in there:
         tune(root / "git tuned")
     status = [
         Contestant(name, root / name, [it.status], most=turns(name)) for name, it in there.items()
     ]
-    row(f"status, {FILES:,} files, nothing changed", in_turn(status), 1.0, beside=["hg"])
+    row(f"status, {FILES:,} files, nothing changed", in_turn(status), goal, beside=["hg"])
     commit = [
         Contestant(name, root / name, it.again, partial(edit_one, root / name), turns(name))
         for name, it in there.items()
     ]
-    row(f"commit of 1 of {FILES:,} files", in_turn(commit), 1.0, beside=["hg"])
+    row(f"commit of 1 of {FILES:,} files", in_turn(commit), goal, beside=["hg"])
 
 
 def main() -> None:

@@ -7,6 +7,8 @@ import sys
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 
+import click
+
 from pyvcs.cli.format.colour import Paint
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
@@ -45,8 +47,6 @@ def written_message(
 
     Raises Usage if it is empty. A template that was not edited counts as empty.
     """
-    import click
-
     start = last_message(repository).rstrip("\n") if amend else _template(repository)
     editor = _editor(repository)
     if editor is None and not sys.stdin.isatty():

@@ -11,12 +11,13 @@ from typing import TYPE_CHECKING
 import pyvcs
 from pyvcs.cli.hints import with_options
 from pyvcs.cli.terminal.output import info, write_notes
+from pyvcs.cli.terminal.progress import ProgressBar
 from pyvcs.errors import NotARepository, PyvcsError, Usage
+from pyvcs.objects.progress import quiet
 from pyvcs.worktree.path_text import show_paths_from
 
 if TYPE_CHECKING:
     from pyvcs import Progress, Repository
-    from pyvcs.cli.terminal.progress import ProgressBar
 
 
 class Session:
@@ -66,12 +67,8 @@ class Session:
     def progress(self) -> Progress:
         """A progress bar on stderr if it is a terminal."""
         if not sys.stderr.isatty():
-            from pyvcs.objects.progress import quiet
-
             return quiet
         if self._progress is None:
-            from pyvcs.cli.terminal.progress import ProgressBar
-
             self._progress = ProgressBar()
         return self._progress
 

@@ -3,12 +3,18 @@
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING
 
 import click
 
 import pyvcs
 from pyvcs.cli.exit_codes import DONE
+from pyvcs.cli.format.suggestion import (
+    accepted_line,
+    check_hints,
+    check_lines,
+    place_text,
+    suggestion_line,
+)
 from pyvcs.cli.format.text import refresh_hints, some_paths
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.groups import LazyGroup
@@ -18,11 +24,9 @@ from pyvcs.cli.parser.parameters import (
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write
 from pyvcs.errors import Usage
+from pyvcs.git.merge_driver import IN_CONFLICT, MergedForGit, merge_for_git
+from pyvcs.state.atomic_write import replace_file
 from pyvcs.worktree.path_text import some_of
-
-if TYPE_CHECKING:
-    from pyvcs.git.merge_driver import MergedForGit
-
 
 MAX_SUGGESTIONS = 10
 """Suggestions that the driver prints for one file."""
@@ -150,9 +154,6 @@ def driver(
     Example:
       pyvcs git driver %O %A %B --path %P --marker-size %L
     """
-    from pyvcs.git.merge_driver import IN_CONFLICT, merge_for_git
-    from pyvcs.state.atomic_write import replace_file
-
     versions = [_read(session.resolve_path(each)) for each in (base, ours, theirs)]
     done = merge_for_git(versions, path=path, marker_size=marker_size, labels=labels)
     if done.content is not None:
@@ -180,8 +181,6 @@ def driver(
 
 def _tell_checks(path: bytes, done: MergedForGit) -> None:
     """Print the checks that failed, even if a suggestion corrected the file."""
-    from pyvcs.cli.format.suggestion import check_hints, check_lines
-
     for line in check_lines(path, [*done.accepted, *done.merged.conflicts]):
         info(f"pyvcs: failed check: {line}")
     for hint in check_hints(path, done.merged.conflicts):
@@ -190,8 +189,6 @@ def _tell_checks(path: bytes, done: MergedForGit) -> None:
 
 def _tell_suggestions(path: str, done: MergedForGit) -> None:
     """Print each suggestion that was accepted, and the first few of the others."""
-    from pyvcs.cli.format.suggestion import accepted_line, place_text, suggestion_line
-
     name = os.fsencode(path)
     for each in done.accepted:
         assert each.suggestion is not None

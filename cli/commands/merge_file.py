@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 import click
 
@@ -18,13 +18,18 @@ from pyvcs.cli.parser.parameters import (
 )
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write_bytes, write_json
-from pyvcs.errors import InvalidConfig, InvalidObject, Usage
-
-if TYPE_CHECKING:
-    from pyvcs.merge.json.value_rules import FileRules
-    from pyvcs.merge.merged_file import MergedFile
-    from pyvcs.merge.rules.rules import Rules
-    from pyvcs.merge.text.conflict_markers import Labels, Style
+from pyvcs.errors import InvalidConfig, InvalidObject, InvalidRules, Usage
+from pyvcs.merge.documents.merge_document import merge_by_value
+from pyvcs.merge.driver import merge_file
+from pyvcs.merge.file_format import format_of
+from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.merged_file import MergedFile
+from pyvcs.merge.rules.rules import BUILTIN, Rules, rules_for_path
+from pyvcs.merge.suggestions.checks import with_checks
+from pyvcs.merge.suggestions.names import is_changelog
+from pyvcs.merge.text.conflict_markers import Labels, Style
+from pyvcs.state.atomic_write import replace_file
+from pyvcs.state.load_merge_rules import rules_at
 
 
 @click.command("merge-file")
@@ -65,7 +70,7 @@ if TYPE_CHECKING:
 @click.option("--json", "as_json", is_flag=True, help="Print result and conflicts as JSON.")
 @git_defaults("--stdout", "-p")
 @click.pass_obj
-def merge_file(
+def merge_three_files(
     session: Session,
     base: str,
     ours: str,
@@ -97,8 +102,6 @@ def merge_file(
     merged = _merged(name, contents, kind, wanted, shown, style)
     merged, suggested = _reviewed(name, merged, contents, wanted)
     if output is not None:
-        from pyvcs.state.atomic_write import replace_file
-
         replace_file(session.resolve_path(output), merged.content)
     if as_json:
         write_json(_shape(merged, suggested))
@@ -126,16 +129,11 @@ def merge_file(
 
 def _name(paths: tuple[str | None, ...]) -> bytes:
     """Return the name that sets the format: the first one with a known ending."""
-    from pyvcs.merge.file_format import format_of
-    from pyvcs.merge.suggestions.names import is_changelog
-
     names = [os.fsencode(path) for path in paths if path is not None]
     return next((name for name in names if format_of(name) or is_changelog(name)), names[0])
 
 
 def _rules(session: Session, path: str | None, keys: tuple[str, ...], name: bytes) -> FileRules:
-    from pyvcs.merge.rules.rules import BUILTIN, rules_for_path
-
     pairs = [(pointer, field) for pointer, _, field in (key.rpartition("=") for key in keys)]
     if not all(field for _, field in pairs) or not all("=" in key for key in keys):
         raise Usage("--key: write it as POINTER=FIELD, as in /items=id")
@@ -149,9 +147,6 @@ def _rules(session: Session, path: str | None, keys: tuple[str, ...], name: byte
 
 def _read_rules(session: Session, path: str) -> Rules:
     """Read a rules file. Its schemas are in the same folder or below."""
-    from pyvcs.errors import InvalidRules
-    from pyvcs.state.load_merge_rules import rules_at
-
     try:
         return rules_at(session.resolve_path(path))
     except InvalidRules as error:
@@ -159,8 +154,6 @@ def _read_rules(session: Session, path: str) -> Rules:
 
 
 def _labels(labels: tuple[str, ...], paths: tuple[str, str, str]) -> Labels:
-    from pyvcs.merge.text.conflict_markers import Labels
-
     if len(labels) > len(paths):
         raise Usage("--labels: there are only three files to label")
     try:
@@ -178,13 +171,9 @@ def _merged(
     labels: Labels,
     style: Style,
 ) -> MergedFile:
-    from pyvcs.merge.driver import merge_file
-
     base, ours, theirs = contents
     known = None if not base and ours and theirs else base
     if kind == "json":
-        from pyvcs.merge.documents.merge_document import merge_by_value
-
         try:
             return merge_by_value("json", base=known, ours=ours, theirs=theirs, rules=rules).file
         except ValueError as error:
@@ -203,8 +192,6 @@ def _reviewed(
 
     The content is None if there are no suggestions, or if it would fail a check.
     """
-    from pyvcs.merge.suggestions.checks import with_checks
-
     base, ours, theirs = contents
     checked = partial(with_checks, name, base=base or None, ours=ours, theirs=theirs, rules=rules)
     merged = checked(merged)

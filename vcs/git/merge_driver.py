@@ -10,21 +10,21 @@ import os
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import TYPE_CHECKING
 
 from pyvcs.errors import InvalidConfig, InvalidRules
+from pyvcs.merge.documents.read_document import versions_in_conflict
 from pyvcs.merge.driver import merge_file
 from pyvcs.merge.file_format import format_of
 from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind
 from pyvcs.merge.rules.rules import BUILTIN, rules_for_path
 from pyvcs.merge.suggestions.checks import with_checks
-from pyvcs.merge.suggestions.names import is_changelog
+from pyvcs.merge.suggestions.names import SETTING, accepted_names, is_changelog
+from pyvcs.merge.text.conflict_markers import Labels, Style
 from pyvcs.state.config import load_config
-
-if TYPE_CHECKING:
-    from pyvcs.merge.merged_file import FileConflict, MergedFile
-    from pyvcs.merge.text.conflict_markers import Labels, Style
+from pyvcs.state.load_merge_rules import rules_at
+from pyvcs.state.location import RepositoryLocation
 
 IN_CONFLICT = 10
 """Exit code for a conflict. Not 1, because Python exits with 1 if it can't import pyvcs."""
@@ -76,7 +76,6 @@ def merge_for_git(
     merged = checked(merge_file(name, base=base, ours=ours, theirs=theirs, rules=rules))
     if merged.is_clean:
         return MergedForGit(merged.content, merged, errors)
-    from pyvcs.merge.documents.read_document import versions_in_conflict
     from pyvcs.merge.suggestions.suggest_file import accept_suggestions, with_suggestions
 
     if accept is None:
@@ -128,8 +127,6 @@ def _accepted_names(top: str) -> tuple[frozenset[str], tuple[str, ...]]:
     As in git's other lists, an empty value discards those before it.
     """
     from pyvcs.git.run_git import GitRepository
-    from pyvcs.merge.suggestions.names import SETTING, accepted_names
-    from pyvcs.state.location import RepositoryLocation
 
     _, values, _ = GitRepository(top).attempt("config", "--get-all", SETTING)
     of_git = os.fsdecode(b"\n" + values).rpartition("\n\n")[2]
@@ -148,8 +145,6 @@ def _rules_for(name: bytes, top: str) -> tuple[FileRules, tuple[str, ...]]:
     found, place = BUILTIN, os.path.join(top, RULES_FILE)
     errors: tuple[str, ...] = ()
     if os.path.isfile(place):
-        from pyvcs.state.load_merge_rules import rules_at
-
         try:
             found = rules_at(place)
         except InvalidRules as invalid:
@@ -162,8 +157,6 @@ def _rules_for(name: bytes, top: str) -> tuple[FileRules, tuple[str, ...]]:
 
 def _labels(given: Sequence[str]) -> Labels:
     """Return git's labels for the sides. Before 2.44, git doesn't replace `%S %X %Y`."""
-    from pyvcs.merge.text.conflict_markers import Labels
-
     names = zip(given, ("base", "ours", "theirs"), strict=True)
     return Labels(*(plain if label in ("", "%S", "%X", "%Y") else label for label, plain in names))
 
