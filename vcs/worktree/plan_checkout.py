@@ -79,10 +79,17 @@ def plan_checkout(
     is_ignored = _ignore_rules(objects, to)
     conflicted = functools.cache(lambda: _conflicted_paths(objects, cache.commit))
     conflicted_there = functools.cache(lambda: _conflicted_paths(objects, to))
+    is_new_folder = functools.cache(
+        lambda folder: worktree.is_free(folder) and not worktree.is_blocked(folder, leaving)
+    )
     steps: list[Step] = []
     edits, absorbed = {}, {}
     in_the_way: list[bytes] = []
     for difference in found:
+        path, base, theirs = difference
+        if base is None and path not in known and is_new_folder(path.rpartition(b"/")[0]):
+            steps.append(Step(Replacement(path, None, None, theirs), theirs))  # nothing is there
+            continue
         step = _plan_step(worktree, cache, difference, leaving, is_ignored)
         edit = _known_edit(worktree, cache, difference.path, leaving, known)
         if step is not None and _is_deleted(worktree, difference, step):
@@ -90,7 +97,6 @@ def plan_checkout(
             is_fine = difference.after is None and difference.path not in conflicted()
             step = step if is_fine else None
         if not edit and step is None and merge:
-            path, base, theirs = difference
             ours = worktree.look(path)
             if ours and theirs and path not in conflicted() and path not in conflicted_there():
                 edit = merge_edit(objects, worktree, ours, base=base, theirs=theirs)

@@ -92,9 +92,8 @@ class FileWriter:
                 _make(aside, mode, self._store.blob_stream(oid))
         flush_files(self._staged.values())
 
-    def put_all(self, replacements: Sequence[Replacement]) -> dict[bytes, Found | None]:
+    def put_all(self, replacements: Sequence[Replacement]) -> None:
         """Remove the old files, then move the new ones: a file may replace a folder."""
-        found: dict[bytes, Found | None] = {}
         emptied = set()
         for each in replacements:
             if each.after is None:
@@ -104,10 +103,9 @@ class FileWriter:
             self._folders.remove_empty(folder)
         for each in replacements:
             if each.after is not None:
-                found[each.path] = self._put(each)
+                self._put(each)
         changed = {each.path.rpartition(b"/")[0] for each in replacements}
         flush_files(set(map(self._nearest, changed)))
-        return found
 
     def _nearest(self, path: bytes) -> bytes:
         """Return a directory, or the nearest parent directory that still exists."""
@@ -116,11 +114,11 @@ class FileWriter:
             folder = os.path.dirname(folder)
         return folder
 
-    def _put(self, each: Replacement) -> Found | None:
-        """Move one file into place, or remove it. Returns the new file."""
+    def _put(self, each: Replacement) -> None:
+        """Move one file into place, or remove it. Skips names that can't exist here."""
         path, found, before, after = each
         if before == after:
-            return found
+            return
         try:
             name, directory = self._folders.place(path, create=found is None)
             if _look(path, name, directory) != found:
@@ -130,14 +128,13 @@ class FileWriter:
             else:
                 _rename(self._staged[path], path, name, directory)
                 del self._staged[path]
-            return None if after is None else _look(path, name, directory)
         except FileNotFoundError:
             raise ChangedWhileRead(
                 f"{in_quotes(path)} was edited at the same time", hint="try again"
             ) from None
         except OSError as error:
             if error.errno in IMPOSSIBLE and found is None:
-                return None
+                return
             error.filename = os.path.join(self._root, path)
             raise
 

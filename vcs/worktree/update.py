@@ -146,7 +146,7 @@ class WorktreeUpdater:
         if update.checkout is not None:
             self._save_edits(update.checkout)
         try:
-            written = self._write(update, last_operation())
+            self._write(update, last_operation())
             yield
         except BaseException:
             with self.recovering(last_operation()):
@@ -154,7 +154,7 @@ class WorktreeUpdater:
             raise
         self._store.backend.delete(REPLACED_KEY)
         if update.checkout is not None:
-            self._save_stat_cache(update.checkout, written)
+            self._save_stat_cache(update.checkout)
 
     def _save_edits(self, plan: CheckoutPlan) -> None:
         """Save the edits that a checkout merges, and the results. Raises WouldOverwrite."""
@@ -169,27 +169,28 @@ class WorktreeUpdater:
                 writer.put(objects.blob(oid))
             writer.publish()
 
-    def _write(self, update: FileUpdate, operation: int) -> Mapping[bytes, Found | None]:
-        """Write the journal and the files. Return the new files; None if one can't exist here."""
+    def _write(self, update: FileUpdate, operation: int) -> None:
+        """Write the journal and the files."""
         if not update.replacements:
-            return {}
+            return
         if update.moves:
             _write_journal(self._store, update.replacements, operation)
             rename_paths(self._worktree, update.moves)
-            return {}
+            return
         with FileWriter(self._store, self._worktree) as writer:
             writer.stage(update.replacements, self._progress)
             _write_journal(self._store, update.replacements, operation)
-            return writer.put_all(update.replacements)
+            writer.put_all(update.replacements)
 
-    def _save_stat_cache(self, plan: CheckoutPlan, written: Mapping[bytes, Found | None]) -> None:
+    def _save_stat_cache(self, plan: CheckoutPlan) -> None:
         cache = plan.cache
-        for (path, _, _, after), committed in plan.steps:
+        for (path, found, before, after), committed in plan.steps:
             if committed is None:
                 cache.remove(path)
             else:
-                found = written[path] if after == committed else None
-                cache.put(path, committed, None if found is None else found.stat)
+                # The stat of a file that was just written is racy, so it is of no use.
+                is_untouched = before == after == committed
+                cache.put(path, committed, found.stat if found and is_untouched else None)
         cache.commit, cache.left_out = plan.commit, plan.left_out
         cache.changed = True
         cache.save(self._store.backend)
