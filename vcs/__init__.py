@@ -46,7 +46,7 @@ if TYPE_CHECKING:
     from pyvcs.operations.commit import Contents
     from pyvcs.operations.files import Restored
     from pyvcs.operations.follow import WorktreeUpdate
-    from pyvcs.operations.fsck import CheckReport, Problem
+    from pyvcs.operations.fsck import CheckReport, FsckFinding
     from pyvcs.operations.gc import Collected
     from pyvcs.operations.merge import MergeKind, MergeOutcome
     from pyvcs.operations.remote_tracking import AheadBehind
@@ -79,7 +79,7 @@ if TYPE_CHECKING:
     from pyvcs.sync.transports.bundle import BundleHeader
     from pyvcs.sync.transports.folder import init_folder
     from pyvcs.worktree.changes import Change, ChangeKind
-    from pyvcs.worktree.files import FileStat, Found
+    from pyvcs.worktree.files import FileStat, WorktreeEntry
 
 __all__ = [
     "DEFAULT_REMOTE",
@@ -113,8 +113,8 @@ __all__ = [
     "FileDiff",
     "FilePath",
     "FileStat",
-    "Found",
     "FoundLine",
+    "FsckFinding",
     "Git",
     "Head",
     "HttpServer",
@@ -139,7 +139,6 @@ __all__ = [
     "Picked",
     "Picking",
     "Position",
-    "Problem",
     "Progress",
     "PyvcsError",
     "Range",
@@ -170,6 +169,7 @@ __all__ = [
     "ValueChange",
     "Verdict",
     "Verified",
+    "WorktreeEntry",
     "WorktreeUpdate",
     "__version__",
     "accept_suggestions_in_git",
@@ -223,7 +223,7 @@ _HOMES = {
     "pyvcs.operations.commit": ["Contents"],
     "pyvcs.operations.files": ["Restored"],
     "pyvcs.operations.follow": ["WorktreeUpdate"],
-    "pyvcs.operations.fsck": ["CheckReport", "Problem"],
+    "pyvcs.operations.fsck": ["CheckReport", "FsckFinding"],
     "pyvcs.operations.gc": ["Collected"],
     "pyvcs.operations.merge": ["MergeKind", "MergeOutcome"],
     "pyvcs.operations.remote_tracking": ["AheadBehind"],
@@ -256,7 +256,7 @@ _HOMES = {
     "pyvcs.sync.transports.bundle": ["BundleHeader"],
     "pyvcs.sync.transports.folder": ["init_folder"],
     "pyvcs.worktree.changes": ["Change", "ChangeKind"],
-    "pyvcs.worktree.files": ["FileStat", "Found"],
+    "pyvcs.worktree.files": ["FileStat", "WorktreeEntry"],
 }
 
 if not TYPE_CHECKING:  # or type checkers would accept any name

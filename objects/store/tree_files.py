@@ -83,14 +83,14 @@ def entries_of_many(objects: ObjectReader) -> Callable[[Oid, bytes], TreeEntry |
     """Return a faster `entry_at` for walks over the history: it caches folders."""
 
     @lru_cache(_MAX_ENTRIES)
-    def found_at(tree: Oid, path: bytes) -> TreeEntry | None:
+    def entry_of_stat(tree: Oid, path: bytes) -> TreeEntry | None:
         name, _, rest = path.partition(b"/")
         entry = entry_at(objects, tree, name)
         if entry is None or not rest:
             return entry
-        return found_at(entry.oid, rest) if entry.mode is Mode.TREE else None
+        return entry_of_stat(entry.oid, rest) if entry.mode is Mode.TREE else None
 
-    return found_at
+    return entry_of_stat
 
 
 def differences(

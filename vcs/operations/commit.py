@@ -22,11 +22,11 @@ from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
 from pyvcs.worktree.changes import Change
-from pyvcs.worktree.files import Found, is_selected
+from pyvcs.worktree.files import WorktreeEntry, is_selected
 from pyvcs.worktree.path_text import in_quotes
 from pyvcs.worktree.stat_cache import StatCache
 
-Contents: TypeAlias = Mapping[bytes, Found | bytes | None]
+Contents: TypeAlias = Mapping[bytes, WorktreeEntry | bytes | None]
 """What to record, by path: a file of the working tree, other content, or None for a deletion."""
 
 

@@ -33,7 +33,7 @@ _Facts = tuple[tuple[Oid, ...], int | None]
 
 
 @dataclass(frozen=True, slots=True)
-class Problem:
+class FsckFinding:
     """A damage: a stable word for its kind, and a sentence."""
 
     kind: str
@@ -46,8 +46,8 @@ class CheckReport:
     """The number of objects that were read, and all problems. Notes are not problems."""
 
     objects: int
-    problems: tuple[Problem, ...]
-    notes: tuple[Problem, ...]
+    problems: tuple[FsckFinding, ...]
+    notes: tuple[FsckFinding, ...]
 
     @property
     def is_clean(self) -> bool:
@@ -65,19 +65,19 @@ def check(replica: Replica) -> CheckReport:
     >>> repository.fsck().is_clean
     True
     """
-    found: list[Problem] = []
-    notes: list[Problem] = []
+    found: list[FsckFinding] = []
+    notes: list[FsckFinding] = []
     refs = Refs(Position(None))
     try:
         refs = replica.refs  # first, so that new commits during the check are no problem
         all(replica.ref_store.operations())
         if replica.ref_store.is_old():
-            found.append(Problem("refs", "the file `refs` is older than the file `operations`"))
+            found.append(FsckFinding("refs", "the file `refs` is older than the file `operations`"))
     except PyvcsError as error:
-        found.append(Problem("refs", error.message))
+        found.append(FsckFinding("refs", error.message))
     store = replica.store
     store.refresh()
-    found += [Problem("pack", error.message) for error in store.damaged.values()]
+    found += [FsckFinding("pack", error.message) for error in store.damaged.values()]
     for pack in store.packs.values():
         found += _try("pack", None, partial(pack.index.verify, pack.key))
     oids = dict(store.oids())
@@ -115,9 +115,9 @@ def check(replica: Replica) -> CheckReport:
 
 def _lost(
     store: ObjectStore, heads: Iterable[Oid], unreadable: Collection[Oid | None]
-) -> list[Problem]:
+) -> list[FsckFinding]:
     """Report each unreadable object with its path and the newest commit that has it."""
-    found: list[Problem] = []
+    found: list[FsckFinding] = []
     waiting = deque((oid, "", b"") for oid in heads)
     seen: set[Oid] = set()
     while waiting:
@@ -129,7 +129,7 @@ def _lost(
             what = f"{display(path) or 'all files'} in {commit}"
             if not commit:
                 what = f"the commit {oid.short()} and all before it"
-            found.append(Problem("lost", what, oid))
+            found.append(FsckFinding("lost", what, oid))
         elif store.kind(oid) is not Kind.BLOB:
             value = store.value(oid)
             if isinstance(value, Commit):
@@ -141,11 +141,11 @@ def _lost(
     return found
 
 
-def _try(kind: str, oid: Oid | None, act: Callable[[], object]) -> list[Problem]:
+def _try(kind: str, oid: Oid | None, act: Callable[[], object]) -> list[FsckFinding]:
     try:
         act()
     except PyvcsError as error:
-        return [Problem(kind, error.message, oid)]
+        return [FsckFinding(kind, error.message, oid)]
     return []
 
 
@@ -181,13 +181,15 @@ class _DamagedBlocks:
             return offset
         return self._cause.get(offset - base.distance, offset) if base else offset
 
-    def problems(self) -> Iterator[Problem]:
+    def problems(self) -> Iterator[FsckFinding]:
         """Yield a problem for each damaged block, with what it takes with it."""
         for cause, count in self._lost.items():
             others = list(self._cause.values()).count(cause) - 1
             inside = f"in it, and in {others:,} compressed after it," if others else "in it"
             where = f"the block at byte {cause} of {self._pack.key}"
-            yield Problem("pack", f"{where} is damaged: {count:,} objects {inside} cannot be read")
+            yield FsckFinding(
+                "pack", f"{where} is damaged: {count:,} objects {inside} cannot be read"
+            )
 
 
 def _check_copy(
@@ -195,12 +197,12 @@ def _check_copy(
     verify: Callable[[], Object | None],
     oids: Mapping[Oid, Kind],
     commits: dict[Oid, _Facts],
-) -> Iterator[Problem]:
+) -> Iterator[FsckFinding]:
     """Check an object and the oids in it, and record the parents and engine of a commit."""
     try:
         value = verify()
     except PyvcsError as error:
-        yield Problem("object", error.message, oid)
+        yield FsckFinding("object", error.message, oid)
         return
     if isinstance(value, Commit):
         commits[oid] = value.parents, engine_of(value)
@@ -210,25 +212,25 @@ def _check_copy(
 
 def _check_links(
     oids: Mapping[Oid, Kind], oid: Oid, value: Tree | Commit | Tag | Conflict
-) -> Iterator[Problem]:
+) -> Iterator[FsckFinding]:
     """Check that everything that an object refers to exists, and has the right kind."""
     for target, kind in links(value):
         if target not in oids:
-            yield Problem("missing", f"{oid} names {target}, which does not exist", target)
+            yield FsckFinding("missing", f"{oid} names {target}, which does not exist", target)
         elif oids[target] is not kind:
             message = f"{oid} names {target} as a {kind.value}, but it is a {oids[target].value}"
-            yield Problem("kind", message, target)
+            yield FsckFinding("kind", message, target)
 
 
-def _check_refs(oids: dict[Oid, Kind], refs: Refs) -> Iterator[Problem]:
+def _check_refs(oids: dict[Oid, Kind], refs: Refs) -> Iterator[FsckFinding]:
     for oid in sorted(set(reachable_heads(refs))):
         if oid not in oids:
-            yield Problem("ref", f"a ref points to {oid}, which does not exist", oid)
+            yield FsckFinding("ref", f"a ref points to {oid}, which does not exist", oid)
     for name, ref in refs.branches.items():
         for oid in ref.heads:
             if oids.get(oid, Kind.COMMIT) is not Kind.COMMIT:
                 message = f"the branch {name!r} points to {oid}, which is a {oids[oid].value}"
-                yield Problem("ref", message, oid)
+                yield FsckFinding("ref", message, oid)
 
 
 class _Remaking:
@@ -257,27 +259,27 @@ class _Remaking:
 
 def _check_commit(
     replica: Replica, oid: Oid, facts: _Facts, remaking: _Remaking
-) -> tuple[list[Problem], list[Problem]]:
+) -> tuple[list[FsckFinding], list[FsckFinding]]:
     """Check that an automatic merge matches its parents, and that the commit graph is right."""
     parents, engine = facts
-    found: list[Problem] = []
-    notes: list[Problem] = []
+    found: list[FsckFinding] = []
+    notes: list[FsckFinding] = []
     graph = replica.history.graph
     graph.ensure(oid)
     if tuple(graph.parents(oid)) != parents:
-        found.append(Problem("graph", f"the commit graph has wrong parents for {oid}", oid))
+        found.append(FsckFinding("graph", f"the commit graph has wrong parents for {oid}", oid))
     if engine is not None and engine != ENGINE:
         message = f"{oid} was merged by engine {engine}, which this pyvcs can't check"
-        notes.append(Problem("engine", message, oid))
+        notes.append(FsckFinding("engine", message, oid))
     elif engine is not None:
         made = remaking.made_of(oid)
         if made != oid:
             message = f"{oid} is not the merge of its parents, which is {made or 'in conflict'}"
-            found.append(Problem("merge", message, oid))
+            found.append(FsckFinding("merge", message, oid))
     return found, notes
 
 
-def _check_tips(replica: Replica, refs: Refs) -> Iterator[Problem]:
+def _check_tips(replica: Replica, refs: Refs) -> Iterator[FsckFinding]:
     for name in refs.live_branches():
         ref = refs.branches[name]
         known = refs.tips.get(name)
@@ -285,4 +287,4 @@ def _check_tips(replica: Replica, refs: Refs) -> Iterator[Problem]:
             continue  # from another engine version: the next change of the branch computes it again
         tip = canonical_merge(Draft(replica.store), replica.history, ref.oids)
         if known != tip:
-            yield Problem("tip", f"the tip of {name!r} is not the merge of its heads", tip)
+            yield FsckFinding("tip", f"the tip of {name!r} is not the merge of its heads", tip)

@@ -13,7 +13,7 @@ from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import Changes, File, apply_changes, entry_at
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import store_file
-from pyvcs.worktree.files import Found, Worktree
+from pyvcs.worktree.files import Worktree, WorktreeEntry
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,7 +56,7 @@ def new_commit(replica: Replica, info: CommitInfo, tree: Oid) -> Commit:
 def write_commit(
     replica: Replica,
     info: CommitInfo,
-    contents: Mapping[bytes, Found | File | bytes | None],
+    contents: Mapping[bytes, WorktreeEntry | File | bytes | None],
     worktree: Worktree | None,
 ) -> tuple[Oid, Changes]:
     """Write one pack with the files, the folders above them and the commit.
@@ -76,7 +76,7 @@ def put_commit(
     replica: Replica,
     writer: StoreWriter,
     info: CommitInfo,
-    contents: Mapping[bytes, Found | File | bytes | None],
+    contents: Mapping[bytes, WorktreeEntry | File | bytes | None],
     worktree: Worktree | None,
 ) -> tuple[Commit, Changes]:
     """Add the files and folders of a new commit to a pack; see `write_commit`."""
@@ -88,7 +88,7 @@ def put_commit(
         replica.progress("recording files", number, len(contents))
         if isinstance(content, bytes):
             files[path] = (_mode_at(replica, tree, path), writer.put(content))
-        elif isinstance(content, Found):
+        elif isinstance(content, WorktreeEntry):
             assert worktree is not None
             files[path] = (content.mode, store_file(worktree, writer, content))
         else:

@@ -11,7 +11,7 @@ from pyvcs.objects.codec import BlobHash, encode, oid_of
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
-from pyvcs.worktree.files import Found, Worktree, changed_while_read
+from pyvcs.worktree.files import Worktree, WorktreeEntry, changed_while_read
 from pyvcs.worktree.ignore import Ignore, global_excludes
 from pyvcs.worktree.stat_cache import UNKNOWN, Cached, StatCache
 from pyvcs.worktree.stat_scan import compare
@@ -40,7 +40,7 @@ class Change:
     path: bytes
     kind: ChangeKind
     before: tuple[Mode, Oid] | None
-    found: Found | None
+    found: WorktreeEntry | None
 
 
 def changes(worktree: Worktree, cache: StatCache) -> list[Change]:
@@ -74,7 +74,7 @@ def changes(worktree: Worktree, cache: StatCache) -> list[Change]:
 
 
 def _compare(
-    worktree: Worktree, cache: StatCache, cached: Cached, found: Found
+    worktree: Worktree, cache: StatCache, cached: Cached, found: WorktreeEntry
 ) -> ChangeKind | None:
     if cached.stat == found.stat and cached.mode is found.mode:
         return None
@@ -88,7 +88,7 @@ def _compare(
     return None
 
 
-def oid_of_file(worktree: Worktree, found: Found) -> Oid:
+def oid_of_file(worktree: Worktree, found: WorktreeEntry) -> Oid:
     """Return the oid of a file's content."""
     size = found.stat.size
     if size < _PIECE:
@@ -103,7 +103,7 @@ def oid_of_file(worktree: Worktree, found: Found) -> Oid:
     return digest.oid()
 
 
-def store_file(worktree: Worktree, writer: StoreWriter, found: Found) -> Oid:
+def store_file(worktree: Worktree, writer: StoreWriter, found: WorktreeEntry) -> Oid:
     """Write a file or symlink of the working tree to the store, and return its oid."""
     if found.stat.size < _PIECE:
         return writer.put(worktree.content(found))

@@ -47,7 +47,7 @@ stat_numbers = attrgetter("st_mtime_ns", "st_ctime_ns", "st_size", "st_ino")
 """Returns the numbers of a `FileStat` from the result of `lstat`."""
 
 
-class Found(NamedTuple):
+class WorktreeEntry(NamedTuple):
     """A file or symlink of the working tree."""
 
     path: bytes
@@ -97,10 +97,10 @@ class Worktree:
         """Return whether the directory at `path` is a git working tree."""
         return os.path.lexists(os.path.join(self._prefix, path, b".git"))
 
-    def look(self, path: bytes) -> Found | None:
+    def look(self, path: bytes) -> WorktreeEntry | None:
         """Return the file or symlink at `path`; None if there is nothing, or a directory."""
         status = self.status(path)
-        return None if status is None or not self._is_inside(path) else found_at(path, status)
+        return None if status is None or not self._is_inside(path) else entry_of_stat(path, status)
 
     def refusal(self, path: bytes) -> str | None:
         """Return why the file system doesn't support a file at `path`, or None if it does."""
@@ -158,11 +158,11 @@ class Worktree:
         """Return the full path."""
         return self._prefix + path
 
-    def open(self, found: Found) -> FileIO:
+    def open(self, found: WorktreeEntry) -> FileIO:
         """Open a large file, to read it in pieces."""
         return FileIO(self._open(found))
 
-    def _open(self, found: Found) -> int:
+    def _open(self, found: WorktreeEntry) -> int:
         try:
             return os.open(self.absolute(found.path), os.O_RDONLY | _NOFOLLOW)
         except FileNotFoundError:
@@ -170,7 +170,7 @@ class Worktree:
                 f"{in_quotes(found.path)} was removed in the meantime", hint="try again"
             ) from None
 
-    def content(self, found: Found) -> bytes:
+    def content(self, found: WorktreeEntry) -> bytes:
         """Return the content of a file, or the path that a symlink points to.
 
         Raises ChangedWhileRead if the file has another size now.
@@ -222,7 +222,7 @@ def is_selected(path: bytes, paths: Collection[bytes]) -> bool:
     return not paths or any(is_below(path, each) for each in paths)
 
 
-def changed_while_read(found: Found) -> ChangedWhileRead:
+def changed_while_read(found: WorktreeEntry) -> ChangedWhileRead:
     """Return the error for a file that another program is writing."""
     return ChangedWhileRead(
         f"the size of {in_quotes(found.path)} changed while reading it",
@@ -233,7 +233,7 @@ def changed_while_read(found: Found) -> ChangedWhileRead:
 _NOFOLLOW = getattr(os, "O_NOFOLLOW", 0) | getattr(os, "O_BINARY", 0)
 
 
-def found_at(path: bytes, status: os.stat_result) -> Found | None:
+def entry_of_stat(path: bytes, status: os.stat_result) -> WorktreeEntry | None:
     """Return the file or symlink for a stat; None for a directory or special file."""
     kind = stat.S_IFMT(status.st_mode)
     if kind == stat.S_IFLNK:
@@ -242,4 +242,4 @@ def found_at(path: bytes, status: os.stat_result) -> Found | None:
         mode = Mode.EXECUTABLE if status.st_mode & 0o100 else Mode.FILE
     else:
         return None
-    return Found(path, mode, FileStat._make(stat_numbers(status)))
+    return WorktreeEntry(path, mode, FileStat._make(stat_numbers(status)))

@@ -15,7 +15,7 @@ from pyvcs.objects.store.tree_files import Difference, File, entry_at
 from pyvcs.objects.tree import TreeEntry
 from pyvcs.refs.operation_log import NO_FILES, FileChanges
 from pyvcs.worktree.changes import changes, oid_of_file
-from pyvcs.worktree.files import Found, Worktree, is_below
+from pyvcs.worktree.files import Worktree, WorktreeEntry, is_below
 from pyvcs.worktree.ignore import Ignore
 from pyvcs.worktree.path_text import in_quotes, some_of
 from pyvcs.worktree.repeated_folders import checkout_differences
@@ -179,7 +179,7 @@ def _is_deleted(worktree: Worktree, difference: Difference, planned: Step) -> bo
     return worktree.refusal(path) is None
 
 
-def _file_of(worktree: Worktree, cache: StatCache, found: Found) -> File:
+def _file_of(worktree: Worktree, cache: StatCache, found: WorktreeEntry) -> File:
     """Return mode and oid of a file of the working tree.
 
     Reads it only if its stat changed, and updates the stat of an unchanged file in `cache`.
@@ -214,7 +214,7 @@ def would_overwrite(worktree: Worktree, cache: StatCache, paths: Sequence[bytes]
 
 
 def merge_edit(
-    draft: Draft, worktree: Worktree, found: Found, *, base: File | None, theirs: File
+    draft: Draft, worktree: Worktree, found: WorktreeEntry, *, base: File | None, theirs: File
 ) -> Replacement | None:
     """Merge an edited file with `theirs`; return None if it conflicts, or is too large."""
     from pyvcs.merge.tree.side import MAX_MERGE_BYTES

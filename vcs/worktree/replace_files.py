@@ -20,7 +20,7 @@ from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import File
 from pyvcs.state.atomic_write import flush_files
-from pyvcs.worktree.files import IMPOSSIBLE, Found, Worktree, found_at
+from pyvcs.worktree.files import IMPOSSIBLE, Worktree, WorktreeEntry, entry_of_stat
 from pyvcs.worktree.path_text import in_quotes
 
 HAS_DIR_FD = {os.open, os.mkdir, os.symlink, os.stat, os.unlink, os.rename} <= os.supports_dir_fd
@@ -36,7 +36,7 @@ class Replacement(NamedTuple):
     """A file to replace: what was `found` at its path, its copy in the store, and the new file."""
 
     path: bytes
-    found: Found | None
+    found: WorktreeEntry | None
     before: File | None
     after: File | None
 
@@ -139,9 +139,9 @@ class FileWriter:
             raise
 
 
-def _look(path: bytes, name: bytes, directory: int | None) -> Found | None:
+def _look(path: bytes, name: bytes, directory: int | None) -> WorktreeEntry | None:
     try:
-        return found_at(path, os.stat(name, dir_fd=directory, follow_symlinks=False))
+        return entry_of_stat(path, os.stat(name, dir_fd=directory, follow_symlinks=False))
     except FileNotFoundError:
         return None
 

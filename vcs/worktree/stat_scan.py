@@ -20,10 +20,10 @@ from pyvcs.state.location import FOLDER
 from pyvcs.worktree.files import (
     ABSENT,
     REPOSITORY_FOLDERS,
-    Found,
     Worktree,
+    WorktreeEntry,
     belongs_to_repository,
-    found_at,
+    entry_of_stat,
     join,
     stat_numbers,
 )
@@ -33,7 +33,7 @@ Row: TypeAlias = "tuple[bytes, bytes, int, int, int, int]"
 (`FileStat`)."""
 
 
-StatChange: TypeAlias = "tuple[bytes, Row | None, Found | None]"
+StatChange: TypeAlias = "tuple[bytes, Row | None, WorktreeEntry | None]"
 """A file whose stat differs from the stat cache: its path, its row there, or None for a new file,
 and the current file, or None if it was deleted."""
 
@@ -103,7 +103,9 @@ def _stat_numbers(paths: Sequence[bytes], directory: int | None) -> list[int]:
     return found
 
 
-def scan(worktree: Worktree, enter: Callable[[bytes], bool], start: bytes = b"") -> Iterator[Found]:
+def scan(
+    worktree: Worktree, enter: Callable[[bytes], bool], start: bytes = b""
+) -> Iterator[WorktreeEntry]:
     """Yield every regular file and symlink at or below the directory `start`.
 
     `enter(path)` returns whether to visit a directory. Skips `.pyvcs`, the folders of git and other
@@ -145,7 +147,7 @@ def compare(
                 continue  # belongs to a submodule, or to another git working tree
             path = prefix + name
             status = worktree.status(path)
-            found = None if status is None else found_at(path, status)
+            found = None if status is None else entry_of_stat(path, status)
             is_directory = status is not None and S_ISDIR(status.st_mode)
             if is_directory and name in rows and worktree.is_submodule(path):
                 continue

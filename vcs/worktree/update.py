@@ -27,7 +27,7 @@ from pyvcs.refs.operation_log import NO_FILES, FileChanges
 from pyvcs.state.cache_file import checked, with_checksum
 from pyvcs.state.location import REPLACED_KEY
 from pyvcs.worktree.changes import oid_of_file, store_file
-from pyvcs.worktree.files import Found, Worktree, is_below
+from pyvcs.worktree.files import Worktree, WorktreeEntry, is_below
 from pyvcs.worktree.path_text import in_quotes
 from pyvcs.worktree.plan_checkout import CheckoutPlan, merge_edit, plan_checkout, would_overwrite
 from pyvcs.worktree.replace_files import FileWriter, Replacement, rename_paths
@@ -236,11 +236,11 @@ class WorktreeUpdater:
             writer.put_all([*back.values()])
         return edited
 
-    def _current(self, path: bytes) -> tuple[Found | None, File | None]:
+    def _current(self, path: bytes) -> tuple[WorktreeEntry | None, File | None]:
         found = self._worktree.look(path)
         return found, None if found is None else (found.mode, oid_of_file(self._worktree, found))
 
-    def _merge(self, found: Found, *, base: File, theirs: File) -> Replacement | None:
+    def _merge(self, found: WorktreeEntry, *, base: File, theirs: File) -> Replacement | None:
         """Merge an edited file, and save it and the result; return None if there is a conflict."""
         if not (self._store.has(base[1]) and self._store.has(theirs[1])):
             return None

@@ -14,7 +14,7 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.repository import Repository
 from pyvcs.worktree.changes import ChangeKind, changes
-from pyvcs.worktree.files import FileStat, Found, Worktree
+from pyvcs.worktree.files import FileStat, Worktree, WorktreeEntry
 from pyvcs.worktree.stat_cache import KEY, MAGIC, StatCache
 
 OLD_NS = 1_600_000_000_000_000_000
@@ -27,11 +27,11 @@ class CountingWorktree(Worktree):
         super().__init__(root, root)
         self.opened: list[bytes] = []
 
-    def open(self, found: Found) -> FileIO:
+    def open(self, found: WorktreeEntry) -> FileIO:
         self.opened.append(found.path)
         return super().open(found)
 
-    def content(self, found: Found) -> bytes:
+    def content(self, found: WorktreeEntry) -> bytes:
         self.opened.append(found.path)
         return super().content(found)
 
