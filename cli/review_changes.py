@@ -19,7 +19,7 @@ from pyvcs.merge.text.unified_diff import unified_lines
 from pyvcs.worktree.path_text import path_text, quoted_path
 
 if TYPE_CHECKING:
-    from pyvcs import Change, FileDiff, Found, Repository
+    from pyvcs import Change, FileDiff, Repository, WorktreeEntry
     from pyvcs.merge.json.json_diff import JsonChange
 
 _NAMES = frozenset(
@@ -94,7 +94,7 @@ q  leave it out, and all others"""
 
 def choose_changes(
     repository: Repository, changes: Iterable[Change]
-) -> dict[bytes, Found | bytes | None]:
+) -> dict[bytes, WorktreeEntry | bytes | None]:
     """Ask about each change; return what to record, by path. Skips files without a choice.
 
     A file in conflict is recorded as a whole, or not at all.
@@ -102,7 +102,7 @@ def choose_changes(
     """
     questions = _Questions()
     in_conflict = _paths_in_conflict(repository)
-    chosen: dict[bytes, Found | bytes | None] = {}
+    chosen: dict[bytes, WorktreeEntry | bytes | None] = {}
     for change in changes:
         questions.rest_of_file = ""
         [file] = repository.diff_changes([change])

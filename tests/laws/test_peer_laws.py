@@ -6,7 +6,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pyvcs.objects.clock import Clock, ReplicaId, Stamp
-from pyvcs.sync.peers import decode_peers, encode_peers
+from pyvcs.sync.peers import PEERS
 from pyvcs.sync.protocol.peer_list import Peer, Peers
 
 REPLICAS = [ReplicaId(f"{number:032x}") for number in range(3)]
@@ -34,8 +34,8 @@ def test_joining_is_idempotent_commutative_and_associative(a: Peers, b: Peers, c
 
 @given(lists())
 def test_a_list_is_what_was_written(peers: Peers) -> None:
-    assert decode_peers(encode_peers(peers)) == peers
-    assert encode_peers(decode_peers(encode_peers(peers))) == encode_peers(peers)
+    assert PEERS.decode(PEERS.encode(peers)) == peers
+    assert PEERS.encode(PEERS.decode(PEERS.encode(peers))) == PEERS.encode(peers)
 
 
 STEPS = st.lists(

@@ -7,10 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
-from json import dumps, loads
-from typing import Literal
+from typing import Any, Literal
 
-from pyvcs.errors import DECODE_ERRORS, Corrupt, Refused, UnsupportedFormat, Usage
+from pyvcs.errors import Corrupt, Refused, Usage
 from pyvcs.history.bisection import choose
 from pyvcs.method import method
 from pyvcs.objects.arguments import check_choice, check_several
@@ -20,8 +19,7 @@ from pyvcs.operations.status import BISECT_KEY
 from pyvcs.queries.revision import Revision, resolve_commit
 from pyvcs.refs.ref import Position
 from pyvcs.replica import Replica
-
-FORMAT = 1
+from pyvcs.state.state_file import StateFile
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,10 +47,8 @@ class BisectStatus:
     found: Oid | None = None
 
 
-def encode_bisection(state: Bisection) -> bytes:
-    """Return the bytes to store under BISECT_KEY."""
-    value = {
-        "format": FORMAT,
+def _to_json(state: Bisection) -> dict[str, Any]:
+    return {
         "start": {
             "branch": state.branch,
             "commit": None if state.commit is None else str(state.commit),
@@ -61,27 +57,23 @@ def encode_bisection(state: Bisection) -> bytes:
         "good": [str(oid) for oid in state.good],
         "skipped": [str(oid) for oid in state.skipped],
     }
-    return dumps(value, sort_keys=True, indent=1).encode() + b"\n"
 
 
-def decode_bisection(content: bytes) -> Bisection:
-    """Decode a bisection. Raises Corrupt or UnsupportedFormat."""
-    try:
-        value = loads(content)
-        if value["format"] != FORMAT:
-            raise UnsupportedFormat(
-                f"the file `bisect` has format {value['format']!r}, but this pyvcs reads {FORMAT}",
-                hint="use a newer pyvcs",
-            )
-        branch, commit = value["start"]["branch"], _oid(value["start"]["commit"])
-        if branch is not None and not isinstance(branch, str):
-            raise ValueError(f"{branch!r} is not a valid branch name")
-        good, skipped = (tuple(map(Oid.from_hex, value[name])) for name in ("good", "skipped"))
-        return Bisection(branch, commit, _oid(value["bad"]), good, skipped)
-    except DECODE_ERRORS as error:
-        raise Corrupt(
-            f"the file `bisect` is damaged: {error}", hint="`pyvcs bisect reset` removes it"
-        ) from None
+def _from_json(value: dict[str, Any]) -> Bisection:
+    branch, commit = value["start"]["branch"], _oid(value["start"]["commit"])
+    if branch is not None and not isinstance(branch, str):
+        raise ValueError(f"{branch!r} is not a valid branch name")
+    good, skipped = (tuple(map(Oid.from_hex, value[name])) for name in ("good", "skipped"))
+    return Bisection(branch, commit, _oid(value["bad"]), good, skipped)
+
+
+BISECTION = StateFile(
+    BISECT_KEY,
+    _to_json,
+    _from_json,
+    lambda: Bisection(None, None),
+    "`pyvcs bisect reset` removes it",
+)
 
 
 def _oid(text: str | None) -> Oid | None:
@@ -103,7 +95,7 @@ def start_bisection(
     position = replica.refs.position
     state = Bisection(position.branch, position.commit, bad, tuple(dict.fromkeys(goods)))
     progress = _progress(replica, state)
-    if not replica.backend.swap(BISECT_KEY, expected=None, new=encode_bisection(state)):
+    if not replica.backend.swap(BISECT_KEY, expected=None, new=BISECTION.encode(state)):
         raise Refused("you are already bisecting", hint="`pyvcs bisect reset` ends it")
     return _go(replica, progress)
 
@@ -115,7 +107,7 @@ def progress_of(replica: Replica) -> BisectStatus:
     >>> repository.bisect.status().state.bad == second
     True
     """
-    return _progress(replica, decode_bisection(_stored(replica)))
+    return _progress(replica, BISECTION.decode(_stored(replica)))
 
 
 def mark(
@@ -134,7 +126,7 @@ def mark(
     commits = [resolve_commit(replica, each) for each in revisions or ("HEAD",)]
     while True:
         before = _stored(replica)
-        state = decode_bisection(before)
+        state = BISECTION.decode(before)
         if word == "bad":
             state = replace(state, bad=list(commits)[-1])
         elif word == "good":
@@ -142,7 +134,7 @@ def mark(
         else:
             state = replace(state, skipped=tuple(dict.fromkeys([*state.skipped, *commits])))
         progress = _progress(replica, state)
-        if replica.backend.swap(BISECT_KEY, expected=before, new=encode_bisection(state)):
+        if replica.backend.swap(BISECT_KEY, expected=before, new=BISECTION.encode(state)):
             return _go(replica, progress)
 
 
@@ -155,7 +147,7 @@ def reset_bisection(replica: Replica) -> Position:
     """
     stored = _stored(replica)
     try:
-        state = decode_bisection(stored)
+        state = BISECTION.decode(stored)
     except Corrupt:
         state = Bisection(replica.refs.position.branch, replica.refs.position.commit)
     with replica.transaction("bisect") as tx:

@@ -10,18 +10,16 @@ from __future__ import annotations
 import errno
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
-from json import dumps, loads
 from typing import Any
 
-from pyvcs.errors import DECODE_ERRORS
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
+from pyvcs.state.state_file import StateFile
 
 BRANCHES_KEY = "remote-branches"
 SHARED_KEY = "shared"
-FORMAT = 1
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,7 +54,7 @@ def note_remote(replica: Replica, name: str, theirs: Refs) -> None:
     branches = {name: ref.oids for name, ref in named if ref.heads or not ref.deleted}
     known = remembered(replica.backend)
     known[name] = RemoteBranches(replica.now_ms(), branches)
-    _write(replica.backend, known)
+    _BRANCHES.write_cache(replica.backend, known)
 
 
 def lost_branches(replica: Replica, name: str) -> list[str]:
@@ -77,25 +75,22 @@ def forget_remote(backend: Backend, name: str) -> None:
     """Delete the recorded branches of a remote."""
     known = remembered(backend)
     if known.pop(name, None) is not None:
-        _write(backend, known)
+        _BRANCHES.write_cache(backend, known)
 
 
 def remembered(backend: Backend) -> dict[str, RemoteBranches]:
     """Return the recorded branches by remote; {} if they can't be read."""
-    content = backend.read(BRANCHES_KEY)
-    if content is None:
-        return {}
-    try:
-        document = loads(content)
-        return {
-            str(name): RemoteBranches(
-                int(found["seen"]),
-                {branch: tuple(map(Oid.from_hex, oids)) for branch, oids in found["heads"].items()},
-            )
-            for name, found in document.get("remotes", {}).items()
-        }
-    except DECODE_ERRORS:
-        return {}
+    return _BRANCHES.read(backend)
+
+
+def _branches_from_json(document: dict[str, Any]) -> dict[str, RemoteBranches]:
+    return {
+        str(name): RemoteBranches(
+            int(found["seen"]),
+            {branch: tuple(map(Oid.from_hex, oids)) for branch, oids in found["heads"].items()},
+        )
+        for name, found in document["remotes"].items()
+    }
 
 
 def standings(replica: Replica, branch: str, ours: tuple[Oid, ...]) -> list[AheadBehind]:
@@ -127,7 +122,7 @@ def _count(replica: Replica, wants: tuple[Oid, ...], haves: set[Oid] | tuple[Oid
     return sum(not replica.history.graph.is_automatic(oid) for oid in missing)
 
 
-def _write(backend: Backend, known: Mapping[str, RemoteBranches]) -> None:
+def _branches_to_json(known: Mapping[str, RemoteBranches]) -> dict[str, Any]:
     remotes = {
         name: {
             "heads": {branch: [*map(str, oids)] for branch, oids in sorted(found.branches.items())},
@@ -135,8 +130,7 @@ def _write(backend: Backend, known: Mapping[str, RemoteBranches]) -> None:
         }
         for name, found in sorted(known.items())
     }
-    document: dict[str, Any] = {"format": FORMAT, "remotes": remotes}
-    backend.append(BRANCHES_KEY, dumps(document).encode() + b"\n", at=0, durable=False)
+    return {"remotes": remotes}
 
 
 # -- commits that another replica has -----------------------------------------------------------
@@ -155,16 +149,11 @@ def note_shared(replica: Replica, commits: Collection[Oid]) -> None:
 
 
 def _add_shared(replica: Replica, commits: Collection[Oid]) -> None:
-    known = [oid for oid in commits if replica.store.has(oid)]
-    while True:
-        content = replica.backend.read(SHARED_KEY)
-        before = _decode_shared(content)
-        heads = replica.history.heads({*filter(replica.store.has, before), *known})
-        if set(heads) <= set(before):
-            return
-        document: dict[str, Any] = {"format": FORMAT, "heads": sorted(map(str, heads))}
-        if replica.backend.swap(SHARED_KEY, expected=content, new=dumps(document).encode() + b"\n"):
-            return
+    def add(before: frozenset[Oid]) -> frozenset[Oid]:
+        heads = frozenset(replica.history.heads({*filter(replica.store.has, {*before, *commits})}))
+        return before if heads.issubset(before) else heads
+
+    _SHARED.update(replica.backend, add)
 
 
 def is_shared(replica: Replica, commit: Oid) -> bool:
@@ -181,13 +170,15 @@ def unshared(replica: Replica) -> list[Oid]:
 
 def shared(replica: Replica) -> list[Oid]:
     """Return the heads of what other replicas have, as far as this one knows."""
-    return [*filter(replica.store.has, _decode_shared(replica.backend.read(SHARED_KEY)))]
+    return [*filter(replica.store.has, sorted(_SHARED.read(replica.backend)))]
 
 
-def _decode_shared(content: bytes | None) -> tuple[Oid, ...]:
-    """Return the stored heads; () if they can't be read."""
-    try:
-        document = loads(content or b"{}")
-        return tuple(map(Oid.from_hex, document.get("heads", ())))
-    except DECODE_ERRORS:
-        return ()
+_BRANCHES = StateFile[dict[str, RemoteBranches]](
+    BRANCHES_KEY, _branches_to_json, _branches_from_json, dict
+)
+_SHARED = StateFile[frozenset[Oid]](
+    SHARED_KEY,
+    lambda heads: {"heads": sorted(map(str, heads))},
+    lambda document: frozenset(map(Oid.from_hex, document["heads"])),
+    frozenset,
+)

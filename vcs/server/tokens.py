@@ -7,23 +7,22 @@ not a password that someone could guess.
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from hmac import compare_digest
-from json import dumps, loads
 from typing import Any
 
 from blake3 import blake3
 
-from pyvcs.errors import DECODE_ERRORS, Corrupt, NotFound, Refused, UnsupportedFormat, Usage
+from pyvcs.errors import NotFound, Refused, Usage
 from pyvcs.objects.arguments import check_several
 from pyvcs.objects.backends.base import Backend
 from pyvcs.replica import Replica
 from pyvcs.state.location import TOKENS_KEY
+from pyvcs.state.state_file import StateFile
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS, EVERYTHING, Rights
 from pyvcs.sync.transports.open_url import GROUP_SECRET_KEY
 
-FORMAT = 1
 PREFIX = "pyvcs_"
 _SECRET_BYTES = 32
 _MAX_NAME = 64
@@ -58,7 +57,7 @@ class TokenStore:
 
     def all(self) -> list[Token]:
         """Return all tokens, sorted by name."""
-        return sorted(_decode(self._backend.read(TOKENS_KEY)), key=lambda token: token.name)
+        return sorted(_TOKENS.read(self._backend), key=lambda token: token.name)
 
     def find(self, secret: str, now_ms: int) -> Token | None:
         """Return the token with this secret, or None if there is none or it has expired."""
@@ -84,7 +83,7 @@ class TokenStore:
                 )
             return [*tokens, token]
 
-        self._update(added)
+        _TOKENS.update(self._backend, added)
         return token, secret
 
     def revoke(self, name: str) -> Token:
@@ -92,16 +91,10 @@ class TokenStore:
         gone = next((token for token in self.all() if token.name == name), None)
         if gone is None:
             raise NotFound(f"there is no token {name!r}", hint="`pyvcs token` lists them")
-        self._update(lambda tokens: [token for token in tokens if token.name != name])
+        _TOKENS.update(
+            self._backend, lambda tokens: [token for token in tokens if token.name != name]
+        )
         return gone
-
-    def _update(self, change: Callable[[list[Token]], list[Token]]) -> None:
-        """Replace the tokens. If another process changes them first, `change` is called again."""
-        while True:
-            content = self._backend.read(TOKENS_KEY)
-            new = _encode(change(_decode(content)))
-            if self._backend.swap(TOKENS_KEY, expected=content, new=new):
-                return
 
 
 def has_tokens(replica: Replica) -> bool:
@@ -132,7 +125,7 @@ def hash_of(secret: str) -> str:
     return blake3(secret.encode(), derive_key_context=_CONTEXT).hexdigest()
 
 
-def _encode(tokens: list[Token]) -> bytes:
+def _to_json(tokens: list[Token]) -> dict[str, Any]:
     entries = {
         token.name: {
             "hash": token.hash,
@@ -143,25 +136,11 @@ def _encode(tokens: list[Token]) -> bytes:
         }
         for token in tokens
     }
-    return dumps({"format": FORMAT, "tokens": entries}, sort_keys=True, indent=1).encode() + b"\n"
+    return {"tokens": entries}
 
 
-def _decode(content: bytes | None) -> list[Token]:
-    if content is None:
-        return []
-    try:
-        document = loads(content)
-        if document["format"] != FORMAT:
-            raise UnsupportedFormat(
-                f"the tokens have format {document['format']!r}, but this pyvcs supports {FORMAT}",
-                hint="use a newer pyvcs",
-            )
-        return [_token(name, entry) for name, entry in document["tokens"].items()]
-    except DECODE_ERRORS as error:
-        raise Corrupt(
-            f"the tokens of this repository cannot be read: {error!r}",
-            hint="remove the file `tokens` in the repository's folder, and create new tokens",
-        ) from None
+def _from_json(document: dict[str, Any]) -> list[Token]:
+    return [_token(name, entry) for name, entry in document["tokens"].items()]
 
 
 def _token(name: str, entry: Mapping[str, Any]) -> Token:
@@ -218,3 +197,13 @@ class Tokens:
         >>> repository.tokens.revoke("laptop")
         """
         TokenStore(self._replica.backend).revoke(name)
+
+
+_TOKENS = StateFile[list[Token]](
+    TOKENS_KEY,
+    _to_json,
+    _from_json,
+    list,
+    "remove the file `tokens` in the repository's folder, and create new tokens",
+    "the tokens of this repository cannot be read",
+)

@@ -8,16 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from dataclasses import dataclass, field
-from json import dumps, loads
 from typing import Any
 
 from blake3 import blake3
 
-from pyvcs.errors import DECODE_ERRORS
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.clock import Clock, ReplicaId
 from pyvcs.objects.graph.commit_graph import CommitGraph
 from pyvcs.objects.oid import Oid
+from pyvcs.state.state_file import StateFile
 from pyvcs.sync.protocol.peer_list import Digest
 from pyvcs.sync.protocol.ref_digest import BUCKET_DIGEST_BYTES
 
@@ -43,29 +42,11 @@ class PeerCache:
     @classmethod
     def load(cls, backend: Backend, address: str) -> PeerCache | None:
         """Return the cache for the peer at an address, or None if there is no valid one."""
-        content = backend.read(_key(address))
-        if content is None:
-            return None
-        try:
-            found = loads(content)
-            buckets = tuple(bytes.fromhex(digest) for digest in found["buckets"])
-            if any(len(digest) != BUCKET_DIGEST_BYTES for digest in buckets):
-                return None
-            heads = tuple(Oid.from_hex(oid) for oid in found["heads"])
-            peers = {ReplicaId(r): Clock.parse(clock) for r, clock in found["peers"].items()}
-            return cls(ReplicaId(found["replica"]), heads, buckets, peers)
-        except DECODE_ERRORS:
-            return None
+        return _file(address).read(backend)
 
     def save(self, backend: Backend, address: str) -> None:
         """Write the cache for the peer at an address."""
-        document: dict[str, Any] = {
-            "replica": self.replica,
-            "heads": [str(oid) for oid in self.heads],
-            "buckets": [digest.hex() for digest in self.buckets],
-            "peers": {replica: str(clock) for replica, clock in sorted(self.peers.items())},
-        }
-        backend.append(_key(address), dumps(document).encode(), at=0, durable=False)
+        _file(address).write_cache(backend, self)
 
 
 def newest_heads(commits: Collection[Oid], graph: CommitGraph) -> tuple[Oid, ...]:
@@ -75,3 +56,26 @@ def newest_heads(commits: Collection[Oid], graph: CommitGraph) -> tuple[Oid, ...
 
 def _key(address: str) -> str:
     return PREFIX + blake3(address.encode("utf-8", "surrogateescape")).hexdigest()[:32]
+
+
+def _file(address: str) -> StateFile[PeerCache | None]:
+    return StateFile(_key(address), _to_json, _from_json, lambda: None)
+
+
+def _to_json(cache: PeerCache | None) -> dict[str, Any]:
+    assert cache is not None
+    return {
+        "replica": cache.replica,
+        "heads": [str(oid) for oid in cache.heads],
+        "buckets": [digest.hex() for digest in cache.buckets],
+        "peers": {replica: str(clock) for replica, clock in cache.peers.items()},
+    }
+
+
+def _from_json(found: dict[str, Any]) -> PeerCache | None:
+    buckets = tuple(bytes.fromhex(digest) for digest in found["buckets"])
+    if any(len(digest) != BUCKET_DIGEST_BYTES for digest in buckets):
+        return None
+    heads = tuple(Oid.from_hex(oid) for oid in found["heads"])
+    peers = {ReplicaId(r): Clock.parse(clock) for r, clock in found["peers"].items()}
+    return PeerCache(ReplicaId(found["replica"]), heads, buckets, peers)

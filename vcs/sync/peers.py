@@ -2,17 +2,16 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
-from json import loads
 from typing import Any
 
-from pyvcs.errors import DECODE_ERRORS, Corrupt, InvalidObject, NotFound, UnsupportedFormat
+from pyvcs.errors import InvalidObject, NotFound
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.clock import Stamp
 from pyvcs.operations.remotes import check_no_secret
 from pyvcs.replica import Replica
+from pyvcs.state.state_file import StateFile
 from pyvcs.sync.peer_cache import PEERS_KEY, PeerCache
 from pyvcs.sync.protocol.peer_list import (
     MAX_NAME,
@@ -27,7 +26,6 @@ from pyvcs.sync.protocol.ref_digest import heads_in, named_refs
 from pyvcs.sync.transfer.merge_refs import local_commits
 
 RECORDS_KEY = "peer-records"
-FORMAT = 1
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,7 +76,7 @@ class PeerStore:
 
     def read(self) -> Peers:
         """Return the list. Raises Corrupt if it is damaged, UnsupportedFormat if it is newer."""
-        return decode_peers(self._backend.read(PEERS_KEY))
+        return PEERS.read(self._backend)
 
     def update(self, change: Callable[[Peers], Peers]) -> Peers:
         """Change the list of peers with `change`, and return the new list.
@@ -86,57 +84,33 @@ class PeerStore:
         If another process changes it at the same time, `change` is called again. Raises Refused if
         the list would become too long.
         """
-        while True:
-            content = self._backend.read(PEERS_KEY)
-            old = decode_peers(content)
-            new = check_room(change(old))
-            if new == old or self._backend.swap(PEERS_KEY, expected=content, new=encode_peers(new)):
-                return new
+        return PEERS.update(self._backend, lambda old: check_room(change(old)))
 
     def records(self) -> dict[str, PeerRecord]:
         """Return the records by address; {} if they can't be read."""
-        return _decode_records(self._backend.read(RECORDS_KEY))
+        return _RECORDS.read(self._backend)
 
     def note(self, address: str, change: Callable[[PeerRecord], PeerRecord]) -> PeerRecord:
         """Update the record of a peer with `change`, and drop the records of removed peers."""
-        while True:
-            content = self._backend.read(RECORDS_KEY)
+
+        def changed(records: dict[str, PeerRecord]) -> dict[str, PeerRecord]:
             live = {peer.address for peer in self.read().live()}
-            records = _decode_records(content)
-            new = change(records.get(address, PeerRecord()))
             kept = {known: found for known, found in records.items() if known in live}
-            document = _encode_records({**kept, address: new})
-            if self._backend.swap(RECORDS_KEY, expected=content, new=document):
-                return new
+            return {**kept, address: change(records.get(address, PeerRecord()))}
+
+        return _RECORDS.update(self._backend, changed)[address]
 
 
-def encode_peers(peers: Peers) -> bytes:
-    """Return a list as canonical JSON."""
+def _peers_to_json(peers: Peers) -> dict[str, Any]:
     entries = {
         address: {"name": peer.name, "removed": peer.is_removed, "stamp": str(peer.stamp)}
         for address, peer in peers.entries.items()
     }
-    return _canonical_json({"format": FORMAT, "peers": entries})
+    return {"peers": entries}
 
 
-def decode_peers(content: bytes | None) -> Peers:
-    """Decode a list; None is the empty list."""
-    if content is None:
-        return Peers()
-    try:
-        document = loads(content)
-        if document["format"] != FORMAT:
-            raise UnsupportedFormat(
-                f"the list of peers has format {document['format']!r}, but this pyvcs supports only"
-                f" {FORMAT}",
-                hint="use a newer pyvcs",
-            )
-        return Peers({address: _peer(address, p) for address, p in document["peers"].items()})
-    except DECODE_ERRORS as error:
-        raise Corrupt(
-            f"the list of peers cannot be read: {error!r}",
-            hint="remove the file `peers`: the next sync with a peer restores the list",
-        ) from None
+def _peers_from_json(document: dict[str, Any]) -> Peers:
+    return Peers({address: _peer(address, p) for address, p in document["peers"].items()})
 
 
 def _peer(address: str, document: Mapping[str, Any]) -> Peer:
@@ -146,35 +120,35 @@ def _peer(address: str, document: Mapping[str, Any]) -> Peer:
     return Peer(address, name, Stamp.parse(document["stamp"]), removed)
 
 
-def _encode_records(records: Mapping[str, PeerRecord]) -> bytes:
+def _records_to_json(records: Mapping[str, PeerRecord]) -> dict[str, Any]:
     shapes = {address: record.as_json() for address, record in records.items()}
-    return _canonical_json({"format": FORMAT, "records": shapes})
+    return {"records": shapes}
 
 
-def _decode_records(content: bytes | None) -> dict[str, PeerRecord]:
-    """Return the records; {} if they are damaged or of another format, since they can be lost."""
-    try:
-        document = loads(content or b"{}")
-        if document.get("format") != FORMAT:
-            return {}
-        return {
-            str(address): PeerRecord(
-                seen_ms=None if found["seen"] is None else int(found["seen"]),
-                tried_ms=None if found["tried"] is None else int(found["tried"]),
-                behind=int(found["behind"]),
-                ahead=int(found["ahead"]),
-                error=str(found["error"]),
-                failures=int(found["failures"]),
-                is_named=found.get("named") is True,
-            )
-            for address, found in document["records"].items()
-        }
-    except DECODE_ERRORS:
-        return {}
+def _records_from_json(document: dict[str, Any]) -> dict[str, PeerRecord]:
+    return {
+        str(address): PeerRecord(
+            seen_ms=None if found["seen"] is None else int(found["seen"]),
+            tried_ms=None if found["tried"] is None else int(found["tried"]),
+            behind=int(found["behind"]),
+            ahead=int(found["ahead"]),
+            error=str(found["error"]),
+            failures=int(found["failures"]),
+            is_named=found.get("named") is True,
+        )
+        for address, found in document["records"].items()
+    }
 
 
-def _canonical_json(document: Mapping[str, Any]) -> bytes:
-    return json.dumps(document, sort_keys=True, indent=1).encode() + b"\n"
+PEERS = StateFile[Peers](
+    PEERS_KEY,
+    _peers_to_json,
+    _peers_from_json,
+    Peers,
+    "remove the file `peers`: the next sync with a peer restores the list",
+    "the list of peers cannot be read",
+)
+_RECORDS = StateFile[dict[str, PeerRecord]](RECORDS_KEY, _records_to_json, _records_from_json, dict)
 
 
 def add_peer(replica: Replica, address: str, name: str = "") -> None:

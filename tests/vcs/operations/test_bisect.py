@@ -16,9 +16,8 @@ from pyvcs.errors import Corrupt, Refused, UnsupportedFormat
 from pyvcs.history.bisection import ancestor_counts, choose
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.bisect import (
+    BISECTION,
     BisectStatus,
-    decode_bisection,
-    encode_bisection,
     mark,
     progress_of,
     reset_bisection,
@@ -128,17 +127,17 @@ def test_a_good_commit_beside_the_bad_one_lets_their_merge_base_be_tested() -> N
 
 def test_the_file_is_as_the_document_says() -> None:
     example = format_example("bisect.md", "bisect-example")
-    state = decode_bisection(example.encode())
-    assert encode_bisection(state) == example.encode()
+    state = BISECTION.decode(example.encode())
+    assert BISECTION.encode(state) == example.encode()
     assert BisectStatus(state).next is None
     with pytest.raises(UnsupportedFormat):
-        decode_bisection(example.replace('"format": 1', '"format": 2').encode())
+        BISECTION.decode(example.replace('"format": 1', '"format": 2').encode())
     for wrong in (
         *(b"", b"[]", b"{}", b"[" * 100_000, example.encode()[:-9]),
         *(example.replace(old, new).encode() for old, new in (('"1111', '"111'), ('"main"', "3"))),
     ):
         with pytest.raises(Corrupt, match="`bisect` is damaged"):
-            decode_bisection(wrong)
+            BISECTION.decode(wrong)
     repository = Repository.in_memory()
     repository._replica.backend.swap(BISECT_KEY, expected=None, new=b"nonsense")
     reset_bisection(repository._replica)

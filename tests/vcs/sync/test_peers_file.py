@@ -15,11 +15,10 @@ from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.clock import Clock, ReplicaId, Stamp
 from pyvcs.sync.peer_cache import PEERS_KEY
 from pyvcs.sync.peers import (
+    PEERS,
     RECORDS_KEY,
     PeerRecord,
     PeerStore,
-    decode_peers,
-    encode_peers,
 )
 from pyvcs.sync.protocol.peer_list import MAX_PEERS, Peer, Peers, check_address, check_peers
 
@@ -121,7 +120,7 @@ def test_damaged_records_are_no_records(backend: Backend, content: bytes) -> Non
 )
 def test_a_damaged_list_is_named(content: bytes, error: type[Exception]) -> None:
     with pytest.raises(error):
-        decode_peers(content)
+        PEERS.decode(content)
 
 
 def test_a_list_from_outside_is_checked() -> None:
@@ -146,8 +145,8 @@ def test_a_list_from_outside_is_checked() -> None:
 
 def test_the_examples_on_the_page_are_read_and_written() -> None:
     example = format_example("peers.md", "peers-example").encode()
-    peers = decode_peers(example)
-    assert encode_peers(peers) == example
+    peers = PEERS.decode(example)
+    assert PEERS.encode(peers) == example
     assert [peer.name for peer in peers.live()] == ["harbour"]
     assert len(peers.entries) == 2
     backend = MemoryBackend()
