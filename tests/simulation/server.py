@@ -29,7 +29,7 @@ class Server:
         shell.pyvcs(".", "clone", "--bare", source, HUB)
         os.environ["PYVCS_TOKEN"] = shell.look(HUB, "token", "add", "ada").out.strip()
         shell.script.append(f"export PYVCS_TOKEN=$(pyvcs -C {HUB} token add ada)")
-        import_module("pyvcs.cli.service.serve_http")  # once, not in each fork
+        import_module("pyvcs.server.run")  # once, not in each fork
         self.start()
 
     def start(self) -> None:
