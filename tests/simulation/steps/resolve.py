@@ -51,7 +51,7 @@ def resolve(world: World, name: str) -> None:
     may_refuse = answer == ["--both"] or not before.is_clean
     if outcome.has_run:
         _check_tokens(world, what, asked, outcome, removed)
-        _check_exit_code(world, name, what, asked, outcome.done.code)
+        _check_exit_code(world, name, what, asked, {each.oid for each in listed}, outcome.done.code)
         if side is not None and asked[0].pointer is not None and asked[0].kind != "order":
             _check_side(world, what, asked[0].sides[side], outcome)
     elif not may_refuse and outcome.done.code != KILLED:
@@ -115,14 +115,21 @@ def _check_tokens(
         world.fault("lost-on-resolve", f"{what}: {sorted(lost)}")
 
 
-def _check_exit_code(world: World, name: str, what: str, asked: list[Listed], code: int) -> None:
-    """`resolve` exits with 1 exactly if a place stays open, which needs three or more sides."""
+def _check_exit_code(
+    world: World, name: str, what: str, asked: list[Listed], known: set[str], code: int
+) -> None:
+    """`resolve` exits with 1 exactly if a place is open afterwards.
+
+    That needs three or more sides, or an answer that undoes an edit which had resolved another
+    conflict. `known` are the conflicts that were open before.
+    """
     listed = _listed(world, name)
     left = [each for each in listed if each.oid in {one.oid for one in asked}]
     many = [each for each in asked if len(each.sides) > 2]
     if code == DONE and left:
         world.fault("resolve-exit", f"{what} exits with 0, but {left[0].kind} stays open")
-    if code == CONFLICTS and not (many and listed):
+    reopened = [x for x in listed if x.path == asked[0].path and x.oid not in known]
+    if code == CONFLICTS and not (many and listed) and not reopened:
         world.fault("resolve-exit", f"{what} exits with 1")
     is_value = len(asked) == 1 and many and many[0].pointer is not None
     if is_value and what.endswith("--theirs") and not left:
