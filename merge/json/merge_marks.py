@@ -100,9 +100,13 @@ def _merge_shown(merge: ValueMerge, path: Path, versions: Sequence[_Version]) ->
     known = len(merge.conflicts)
     value = merge.merge_inside(path, base.value, ours.value, theirs.value, inner)
     steps = tuple(map(str, path))
-    is_reviewed = any(m.is_review and m.path == steps for m in merge.conflicts[known:])
-    if value is not ABSENT and any(reviews) and not is_reviewed:
-        merge.carried += below(path, _merged_review(merge, path, versions, reviews, value))
+    if value is not ABSENT and any(reviews):
+        review = _merged_review(merge, path, versions, reviews, value)
+        new = [m for m in merge.conflicts[known:] if m.is_review and m.path == steps]
+        if review and new:  # one place has one review, with the sides of both
+            merge.conflicts.remove(new[0])
+            review = _with_sides(review, None, [new[0], review])
+        merge.carried += below(path, [review] if review else [])
     return value
 
 
@@ -112,22 +116,39 @@ def _merged_review(
     versions: Sequence[_Version],
     reviews: Sequence[Mark | None],
     value: SideValue,
-) -> list[Mark]:
+) -> Mark | None:
     """Return the review that stays open, if any. Its sides get the changes of this merge, too."""
-    old, *found = reviews
+    old, *both = reviews
     _, ours, theirs = versions
-    if old and not any(found):
+    if old and not any(both):
         if identical_values(ours.value, theirs.value):
-            return []
-        return [old._replace(sides=tuple(map(Side, (ours.value, theirs.value), merge.labels[1:])))]
-    if old and not all(found):
-        return []
-    mark, version = max(
-        ((mark, version) for mark, version in zip(found, (ours, theirs), strict=True) if mark),
-        key=lambda pair: _tie([pair[0]]),
+            return None
+        return old._replace(sides=tuple(map(Side, (ours.value, theirs.value), merge.labels[1:])))
+    if old and not all(both) and all(len(x.sides) <= len(old.sides) for x in both if x):
+        return None
+    old, *both = (
+        mark and merge.rebase(path, mark, before=version.value, after=value)
+        for mark, version in zip(reviews, versions, strict=True)
     )
-    moved = merge.rebase(path, mark, before=version.value, after=value)
-    return [] if all(identical_values(side.value, value) for side in moved.sides) else [moved]
+    found = [mark for mark in both if mark]
+    review = max(found, key=lambda mark: _tie([mark]))
+    if len(found) == 2:
+        review = _with_sides(review, old, found)
+    elif old:  # an answer meets a further side
+        answer = Side(value, merge.labels[1 + both.index(None)])
+        review = _with_sides(review, old, [review, review._replace(sides=(answer,))])
+    return None if all(identical_values(side.value, value) for side in review.sides) else review
+
+
+def _with_sides(review: Mark, old: Mark | None, both: Sequence[Mark]) -> Mark:
+    """Return a review with the merged sides of two, which both come from the review `old`."""
+    base, ours, theirs = (
+        {content_of(x.value): _Alternative(*x) for x in (mark.sides if mark else ())}
+        for mark in (old, *both)
+    )
+    merged = map(_one_of, merge_sides(base=base, ours=ours, theirs=theirs).values())
+    sides = sorted((Side(each.value, each.label) for each in merged), key=_by_label)
+    return review._replace(sides=tuple(sides)) if len(sides) > 1 else review
 
 
 def _carry_deletion(
