@@ -47,7 +47,12 @@ if TYPE_CHECKING:
     import pyvcs.queries.diff
     import pyvcs.queries.grep
     import pyvcs.queries.log
-    from pyvcs import conflicts, operations, queries
+    import pyvcs.queries.revision
+
+    # Not `from pyvcs import queries`: pyright finds submodules only through the imported name.
+    conflicts = pyvcs.conflicts
+    operations = pyvcs.operations
+    queries = pyvcs.queries
 else:
     conflicts = LazyPackage("pyvcs.conflicts")
     operations = LazyPackage("pyvcs.operations")
@@ -366,6 +371,8 @@ class Repository:
 
         Raises NotARepository for a wrong path, ConnectionLost, and Refused if the two histories
         have no common commit, unless you `allow_unrelated` ones.
+
+        Returns what was `pulled` and `pushed`, and the `conflicts`.
 
         >>> report = repository.sync(pyvcs.Repository.init("../store", bare=True))
         >>> report.pulled.commits, report.pushed.commits, report.conflicts
