@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from pyvcs.errors import InvalidRules, NotJson, PatchError
     from pyvcs.merge.documents.merge_document import MergedJsonText
-    from pyvcs.merge.json.json_diff import diff_json
+    from pyvcs.merge.json.json_diff import JsonChange, diff_json
     from pyvcs.merge.json.json_patch import Operation, patch_json
     from pyvcs.merge.json.merge_json import MergedJson
     from pyvcs.merge.json.value import (
@@ -44,6 +44,7 @@ __all__ = [
     "Hunk",
     "InvalidRules",
     "Json",
+    "JsonChange",
     "JsonConflict",
     "JsonDocument",
     "JsonStyle",
@@ -84,7 +85,7 @@ __all__ = [
 _HOMES = {
     "pyvcs.errors": ["InvalidRules", "NotJson", "PatchError"],
     "pyvcs.merge.documents.merge_document": ["MergedJsonText"],
-    "pyvcs.merge.json.json_diff": ["diff_json"],
+    "pyvcs.merge.json.json_diff": ["JsonChange", "diff_json"],
     "pyvcs.merge.json.json_patch": ["Operation", "patch_json"],
     "pyvcs.merge.json.merge_json": ["MergedJson"],
     "pyvcs.merge.json.value": [

@@ -30,7 +30,8 @@
         └── InvalidRules           the merge rules are invalid
 
 Bugs in a program raise `ValueError`, `TypeError` or `AssertionError` instead, and the system raises
-`OSError`. A hint names arguments of Python, never options: `cli/hints.py` translates it.
+`OSError`. `MergeFailed` is a warning, not an error. A hint names arguments of Python, never
+options: `cli/hints.py` translates it.
 """
 
 from __future__ import annotations

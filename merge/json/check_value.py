@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from math import isfinite
 from typing import cast
 
+from pyvcs.errors import InvalidValue
 from pyvcs.merge.json.pointer import join_pointer
 from pyvcs.merge.json.value import MAX_BITS, MAX_DEPTH, Json, Number
 
@@ -55,17 +56,17 @@ def _check_scalar(item: object) -> None:
 
 
 def check_argument(name: str, value: object) -> None:
-    """Raise ValueError if an argument is not JSON. The error names the argument and the place.
+    """Raise InvalidValue if an argument is not JSON. The error names the argument and the place.
 
     >>> check_argument("ours", {"sizes": [1.5, float("inf")]})
     Traceback (most recent call last):
-    ValueError: ours at /sizes/1: inf is not a JSON value
+    pyvcs.errors.InvalidValue: ours at /sizes/1: inf is not a JSON value
     """
     try:
         check_json(value)
     except ValueError as error:
         pointer = join_pointer(_path_to_error(value))
-        raise ValueError(
+        raise InvalidValue(
             f"{name} at {pointer:.100}: {error}" if pointer else f"{name}: {error}"
         ) from None
 

@@ -39,7 +39,9 @@ class JsonChange:
 
 
 def diff_json(before: object, after: object) -> tuple[Operation, ...]:
-    """Return the operations that turn `before` into `after`. Raises ValueError if one is not JSON.
+    """Return the operations that turn `before` into `after`.
+
+    Raises InvalidValue, a ValueError, if one is not JSON.
 
     >>> for operation in diff_json({"a": 1, "l": ["x", "y"]}, {"b": 1, "l": ["y", "x", "z"]}):
     ...     print(operation.as_json())

@@ -6,6 +6,7 @@ from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
 from typing import Generic, TypeVar
 
+from pyvcs.errors import InvalidValue
 from pyvcs.merge.sequence.matching import matched_runs
 from pyvcs.merge.sequence.myers import Run
 
@@ -49,7 +50,7 @@ def diff(base: Sequence[T], other: Sequence[T]) -> tuple[Hunk[T], ...]:
 def patch(base: Sequence[T], hunks: Sequence[Hunk[T]]) -> tuple[T, ...]:
     """Apply hunks to base, and return the items: `patch(a, diff(a, b)) == tuple(b)`.
 
-    Raises ValueError if a hunk does not match base, or if hunks are out of order.
+    Raises InvalidValue, a ValueError, if a hunk does not match base, or if hunks are out of order.
 
     >>> patch("abcd", diff("abcd", "abXd"))
     ('a', 'b', 'X', 'd')
@@ -59,7 +60,7 @@ def patch(base: Sequence[T], hunks: Sequence[Hunk[T]]) -> tuple[T, ...]:
     for hunk in hunks:
         stop = hunk.base_start + len(hunk.removed)
         if hunk.base_start < done or tuple(base[hunk.base_start : stop]) != hunk.removed:
-            raise ValueError(
+            raise InvalidValue(
                 f"the hunk at {hunk.base_start} does not apply: base has other elements there"
             )
         result.extend(base[done : hunk.base_start])

@@ -33,9 +33,10 @@ def merge_json(
 ) -> MergedJson:
     """Merge JSON values, made of dict, list, str, int, float, bool, None (and Number).
 
-    Base is ABSENT if both sides added the document. The result shares parts with the inputs: copy
-    it before you change it. Each conflict has a `suggestion`, or None. Raises ValueError if a value
-    is not JSON, or is nested more than MAX_DEPTH (100) levels deep.
+    Base is ABSENT if both sides added the document. Returns the merged `value` and its `conflicts`.
+    The value shows one side of each conflict, and shares parts with the inputs: copy it before you
+    change it. Each conflict has a `suggestion`, or None. Raises InvalidValue, a ValueError, if a
+    value is not JSON, or is nested more than MAX_DEPTH (100) levels deep.
 
     `rules` maps pointers to the name of a rule, or to the keys of a `[[file.place]]` as in
     docs/formats/rules.md. Raises InvalidRules, a ValueError, for a rule that does not exist.

@@ -8,7 +8,10 @@ import pkgutil
 import pydoc
 import typing
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
+
+import pytest
 
 import pyvcs
 import pyvcs.errors
@@ -101,3 +104,33 @@ def test_every_error_is_a_pyvcs_error_in_pyvcs_errors() -> None:
     }
     assert {each.__module__ for each in errors} == {"pyvcs.errors"}
     assert all(issubclass(each, pyvcs.PyvcsError) for each in errors)
+
+
+def test_a_misspelled_side_resolves_no_conflict(tmp_path: Path) -> None:
+    ada = pyvcs.Identity("Ada", "ada@example.org")
+    with pyvcs.Repository.init(tmp_path) as repository:
+        base = repository.commit("base", changes={"a.json": b'{"a": 0}'}, author=ada)
+        for content in (b'{"a": 1}', b'{"a": 2}'):
+            repository.commit("edit", changes={"a.json": content}, onto=base, author=ada)
+        repository.merge()
+        side: Any = "mine"
+        with pytest.raises(pyvcs.errors.Usage, match="not 'mine'"):
+            repository.resolve_conflicts("a.json", take=side)
+        assert len(repository.open_conflicts()) == 1
+
+
+def test_one_name_to_accept_must_be_in_a_list() -> None:
+    with pytest.raises(TypeError, match="accept must be a list"):
+        pyvcs.Repository.in_memory().merge(accept="words")
+
+
+def test_the_top_folder_is_not_a_file_to_commit() -> None:
+    with pytest.raises(pyvcs.errors.Usage, match="top folder"):
+        pyvcs.Repository.in_memory().commit("edit", changes={".": b""})
+
+
+def test_invalid_inputs_of_merges_are_pyvcs_errors() -> None:
+    with pytest.raises(pyvcs.PyvcsError, match="not a JSON value"):
+        pyvcs.merge.merge_json(base={1}, ours=2, theirs=3)
+    with pytest.raises(pyvcs.PyvcsError, match="does not apply"):
+        pyvcs.merge.patch("a", pyvcs.merge.diff("abc", "abd"))

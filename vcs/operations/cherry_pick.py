@@ -69,8 +69,10 @@ def cherry_pick(replica: Replica, *revisions: Revision, parent: int | None = Non
 
     A range "A..B" is applied oldest first. A conflict is recorded in the new commit, and the
     commits after it are `left`. For a merge, `parent` (from 1) says which parent to compare with.
-    Raises Usage for a merge without it, NothingToCommit if all changes are here already, and
-    WouldOverwrite if an uncommitted edit is in the way; then nothing has changed.
+
+    Returns the commits that were `made`, `skipped` and `left`. Raises Usage for a merge without
+    `parent`, NothingToCommit if all changes are here already, and WouldOverwrite if an uncommitted
+    edit is in the way; then nothing has changed.
 
     >>> _ = repository.switch("old", create=True, start=first)
     >>> [picked.source == second for picked in repository.cherry_pick("main").made]
@@ -88,7 +90,7 @@ def cherry_pick(replica: Replica, *revisions: Revision, parent: int | None = Non
 def revert(replica: Replica, *revisions: Revision, parent: int | None = None) -> Picking:
     r"""Revert the changes of commits, each in a new commit. A range is reverted newest first.
 
-    The arguments, conflicts and errors are those of `cherry_pick`.
+    The arguments, result, conflicts and errors are those of `cherry_pick`.
 
     >>> [picked] = repository.revert(second).made
     >>> repository.read(picked.oid, "soup.json")

@@ -158,6 +158,8 @@ def _checked_contents(
                 f"not {type(content).__name__}"
             )
         where = replica.path(path, "a path in changes")
+        if not where:
+            raise Usage(f"{path!r} in changes is the top folder of the repository, not a file")
         if where in contents:
             raise Usage(f"{display(where)} is twice in changes, as different paths")
         contents[where] = content

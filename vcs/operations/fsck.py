@@ -34,7 +34,7 @@ _Facts = tuple[tuple[Oid, ...], int | None]
 
 @dataclass(frozen=True, slots=True)
 class FsckFinding:
-    """A damage: a stable word for its kind, and a sentence."""
+    """A problem or note of `fsck`: a stable word for its kind, a message, and the object."""
 
     kind: str
     message: str
@@ -56,7 +56,7 @@ class CheckReport:
 
 
 def check(replica: Replica) -> CheckReport:
-    """Check the whole repository.
+    """Check the whole repository, and return its `problems`. Damage is reported, not raised.
 
     Verifies the hash of every copy of every object, and decodes it. Every oid in an object or ref
     must exist and have the right kind. Every automatic merge is computed again, and must be equal.

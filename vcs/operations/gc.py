@@ -27,13 +27,15 @@ class Collected:
 
 
 def collect(replica: Replica, *, prune: bool = False) -> Collected:
-    """Merge packs so that the versions of each file are next to each other; rebuild the commit
-    graph.
+    """Compact the repository, and return the number and bytes of its packs, before and after.
 
-    A large pack in the right order stays unchanged until the others have half its size.
+    Merges packs so that the versions of each file are next to each other, and rebuilds the commit
+    graph. A large pack in the right order stays unchanged until the others have half its size.
 
     With `prune`, also remove objects that are not reached by any ref, by earlier states in the
     operation log, or by the working tree. Nothing else is ever removed.
+
+    Raises Locked if another process uses the repository for too long.
 
     >>> repository.gc().packs_after
     1

@@ -10,7 +10,7 @@ from pyvcs.conflicts.unresolved import sorted_conflicts
 from pyvcs.errors import IdentityUnknown, Usage
 from pyvcs.merge.canonical import MAX_HEADS
 from pyvcs.merge.virtual_bases import merge_commits
-from pyvcs.objects.arguments import check_type
+from pyvcs.objects.arguments import check_several, check_type
 from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
@@ -70,12 +70,16 @@ def merge(
 
     `accept` names suggestions (docs/suggestions.md) to accept in a commit on top of the merge.
 
+    Returns the kind of the merge, the new tip, and its conflicts. Raises RevisionUnknown for an
+    unknown name, and Usage if you are on no branch.
+
     >>> _ = repository.switch("topic", create=True, start=first)
     >>> outcome = repository.merge("main")
     >>> outcome.kind.value, outcome.tip == second, outcome.is_clean
     ('fast-forward', True, True)
     """
     check_type("message", message, str, type(None))
+    accept = check_several("accept", accept, str)
     names = [revision_text("a revision", other) for other in others]
     with replica.ref_store.one_command():
         merged = _merge(replica, names, message)

@@ -28,7 +28,7 @@ from pyvcs.merge.json.value import ABSENT, dump_json, parse_json
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind
 from pyvcs.merge.text.blocks import blocks_of, read_blocks
 from pyvcs.merge.tree.side import is_inside, marker_commits
-from pyvcs.objects.arguments import FilePath
+from pyvcs.objects.arguments import FilePath, check_type
 from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.store.tree_files import content_at
 from pyvcs.refs.operation_log import logged_command
@@ -48,15 +48,16 @@ def resolve(
     r"""Resolve the conflicts at or below some paths, and return those that are resolved now.
 
     With `pointer`, only resolve conflicts at this place of a document. `take` replaces the
-    part in conflict by one side, or by both sides if they are lines or list items. `value` sets
-    JSON text at the pointer. With neither, the current content is the resolution. The next commit
-    records it. Edits are saved to the store first.
+    part in conflict by one side: "base", "ours", "theirs", or its number from 1. "both" keeps both
+    sides if they are lines or list items. `value` sets JSON text at the pointer. With neither, the
+    current content is the resolution. The next commit records it. Edits are saved to the store
+    first.
 
     A conflict stays open where `take` names no single side: "theirs" among three or more, or a
     number that is too high.
 
-    Raises NotFound if a path has no such conflict. Conflicts that an edit has resolved already
-    count only if neither `take` nor `value` is given.
+    Raises Usage if `take` or `value` is invalid, and NotFound if a path has no such conflict.
+    Conflicts that an edit has resolved already count only if neither `take` nor `value` is given.
 
     >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}\n'}, onto=first)
     >>> _ = repository.merge()  # the price is 5 on one side, and 6 on the other
@@ -65,6 +66,10 @@ def resolve(
     '{"price": 6}\n'
     """
     selected = replica.paths(paths)
+    check_type("take", take, str, int, type(None))
+    check_type("value", value, bytes, type(None))
+    if isinstance(take, str) and take not in ("base", "ours", "theirs", "both"):
+        raise Usage(f"take must be 'base', 'ours', 'theirs', 'both' or a number, not {take!r}")
     if value is not None and (pointer is None or take is not None):
         raise Usage("a value needs a pointer, and no side")
     if value is not None:

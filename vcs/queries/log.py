@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 from pyvcs.errors import PyvcsError
 from pyvcs.history.commit_history import LogEntry
 from pyvcs.history.path_history import PathHistory
-from pyvcs.objects.arguments import FilePath, check_several
+from pyvcs.objects.arguments import FilePath, check_several, check_type
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
@@ -105,6 +105,8 @@ def log(
     >>> [entry.commit.subject for entry in repository.log("main", path="notes.txt")]
     ['opening day']
     """
+    check_type("only", only, LogFilter, type(None))
+    check_type("changing", changing, bytes, type(None))
     is_one = isinstance(revision, str | bytes) or not isinstance(revision, Iterable)
     named: Any = [revision] if is_one else revision
     tips = [oid for each in named if (oid := commit_or_tip(replica, each))]

@@ -45,6 +45,8 @@ Revision: TypeAlias = str | Oid
 def resolve_commit(replica: Replica, revision: Revision = "HEAD") -> Oid:
     """Return the commit that a revision names. Raises RevisionUnknown or Ambiguous.
 
+    To resolve a conflict, as `pyvcs resolve` does, call `resolve_conflicts`.
+
     >>> repository.resolve("main~1") == first
     True
     """
