@@ -73,5 +73,8 @@ def is_path(session: Session, ranges: Sequence[Range], word: str) -> bool:
         commits.add(repository.resolve("HEAD"))
     if any(repository.entry(oid, path) is not None for oid in commits):
         return True
-    root = repository.root
-    return root is not None and os.path.lexists(os.path.join(root, os.fsdecode(path)))
+    if repository.root is None:
+        return False
+    place = os.path.join(os.path.realpath(repository.root), os.fsdecode(path))
+    folder = os.path.dirname(place)
+    return os.path.lexists(place) and os.path.realpath(folder) == folder  # not behind a symlink
