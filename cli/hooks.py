@@ -138,7 +138,7 @@ def _run(session: Session, name: str, arguments: Sequence[str]) -> int:
         return 0
     own = session.repository.directory
     assert own is not None
-    session.close()
+    session.clear_progress()
     sys.stdout.flush()
     environ = {**os.environ, _INSIDE: name, "PYVCS_DIR": own}
     try:

@@ -59,9 +59,9 @@ class Session:
         """Import git's changes into another repository on this disk, before it is read."""
         if os.path.isdir(place):
             with suppress(NotARepository):
-                other = Session(place)
-                other.open(place)
-                other.close()
+                other = Session(self.folder)
+                other.open(place).close()
+                other.clear_progress()
 
     @property
     def progress(self) -> Progress:
@@ -80,6 +80,10 @@ class Session:
     def close(self) -> None:
         """Clear the progress bar, and forget the folder: a program may run many commands."""
         show_paths_from(self.folder, None)
+        self.clear_progress()
+
+    def clear_progress(self) -> None:
+        """Remove the progress bar from the terminal."""
         if self._progress is not None:
             self._progress.clear()
 

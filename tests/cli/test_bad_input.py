@@ -281,6 +281,24 @@ def test_in_a_subfolder_errors_name_paths_as_they_are_typed(terminal: Terminal) 
     assert "'soup'" in kitchen.run("switch", "--detach", "HEAD~1", check=False).err
 
 
+def test_in_a_subfolder_a_sync_names_paths_as_they_are_typed(terminal: Terminal) -> None:
+    terminal.commit("kitchen", {"kitchen/soup": "leek\n"})
+    other = terminal.at(terminal.folder.parent / "neighbour")
+    terminal.run("clone", ".", str(other.folder))
+    other.commit("potato", {"kitchen/soup": "potato\n"})
+    kitchen = terminal.at(terminal.folder / "kitchen")
+    kitchen.write("soup", "onion\n")
+    assert "edits in soup;" in kitchen.run("sync", str(other.folder), check=False).err
+
+
+@pytest.mark.skipif(os.name == "nt", reason="symlinks need privileges")
+def test_a_file_behind_a_symlink_is_no_path_of_the_working_tree(terminal: Terminal) -> None:
+    terminal.commit("kitchen", {"kitchen/soup": "leek\n"})
+    (terminal.folder / "link").symlink_to("kitchen")
+    assert terminal.run("log", "link").out == ""
+    assert terminal.run("log", "link/soup", check=False).code == exit_codes.NOT_FOUND
+
+
 @pytest.mark.skipif(sys.platform != "linux", reason="other systems have no `ulimit -v`")
 def test_a_file_that_memory_has_no_room_for_is_a_sentence(tmp_path: Path) -> None:
     for name in ("base", "ours", "theirs"):

@@ -53,6 +53,13 @@ def test_pre_commit_may_change_files_and_stop_the_commit(terminal: Terminal) -> 
     assert subjects(terminal) == ["bad", "sorted", "first"]
 
 
+def test_after_a_hook_paths_are_still_named_as_they_are_typed(terminal: Terminal) -> None:
+    set_hook(terminal, "pre-commit", "true")
+    terminal.write("kitchen/soup", "leek\n")
+    kitchen = terminal.at(terminal.folder / "kitchen")
+    assert "'nowhere'" in kitchen.run("commit", "-m", "x", "nowhere", check=False).err
+
+
 def test_commit_msg_may_change_the_message_and_stop_it(terminal: Terminal) -> None:
     set_hook(terminal, "commit-msg", 'grep -q "^[A-Z]" "$1" && echo "Seen: yes" >> "$1"')
     terminal.write("a", "2\n")
