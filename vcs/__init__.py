@@ -27,8 +27,7 @@ if TYPE_CHECKING:
     from pyvcs.git.replay import Replayed, Replays, Timing, Verdict, replay_merges
     from pyvcs.git.resolve_in_git import accept_suggestions_in_git, git_conflicts
     from pyvcs.git.run_git import git_worktree
-    from pyvcs.history.commit_history import LogEntry
-    from pyvcs.history.relation import Relation
+    from pyvcs.history.commit_history import LogEntry, Relation
     from pyvcs.live.document import Document
     from pyvcs.live.document_version import DocumentConflict
     from pyvcs.live.value_history import ValueChange
@@ -60,9 +59,8 @@ if TYPE_CHECKING:
     from pyvcs.queries.grep import FoundLine
     from pyvcs.queries.log import LogFilter
     from pyvcs.queries.revision import Range, Revision
-    from pyvcs.refs.branch_update import BranchUpdate
     from pyvcs.refs.operation_log import Operation
-    from pyvcs.refs.ref import Position, Ref, Refs
+    from pyvcs.refs.ref import BranchUpdate, Position, Ref, Refs
     from pyvcs.repository import Remotes, Repository
     from pyvcs.server.limits import Limits
     from pyvcs.server.serve import HttpServer
@@ -204,8 +202,7 @@ _HOMES = {
     "pyvcs.git.replay": ["Replayed", "Replays", "Timing", "Verdict", "replay_merges"],
     "pyvcs.git.resolve_in_git": ["accept_suggestions_in_git", "git_conflicts"],
     "pyvcs.git.run_git": ["git_worktree"],
-    "pyvcs.history.commit_history": ["LogEntry"],
-    "pyvcs.history.relation": ["Relation"],
+    "pyvcs.history.commit_history": ["LogEntry", "Relation"],
     "pyvcs.live.document": ["Document"],
     "pyvcs.live.document_version": ["DocumentConflict"],
     "pyvcs.live.value_history": ["ValueChange"],
@@ -237,9 +234,8 @@ _HOMES = {
     "pyvcs.queries.grep": ["FoundLine"],
     "pyvcs.queries.log": ["LogFilter"],
     "pyvcs.queries.revision": ["Range", "Revision"],
-    "pyvcs.refs.branch_update": ["BranchUpdate"],
     "pyvcs.refs.operation_log": ["Operation"],
-    "pyvcs.refs.ref": ["Position", "Ref", "Refs"],
+    "pyvcs.refs.ref": ["BranchUpdate", "Position", "Ref", "Refs"],
     "pyvcs.repository": ["Remotes", "Repository"],
     "pyvcs.server.limits": ["Limits"],
     "pyvcs.server.serve": ["HttpServer"],

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
+from enum import Enum
 from typing import TypeAlias
 
-from pyvcs.history.relation import Relation
 from pyvcs.merge.merge_bases import merge_bases_of_commits
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.graph import walk
@@ -115,3 +115,15 @@ class CommitHistory:
 
     def _positions(self, commits: Collection[Oid]) -> Sequence[int]:
         return [self.graph.ensure(oid) for oid in commits]
+
+
+class Relation(Enum):
+    """Relation of two commits. The values are those in `--json`.
+
+    Clocks don't matter: two commits are concurrent if neither is an ancestor of the other.
+    """
+
+    BEFORE = "before"
+    AFTER = "after"
+    EQUAL = "equal"
+    CONCURRENT = "concurrent"

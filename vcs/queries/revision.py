@@ -24,7 +24,7 @@ from itertools import repeat
 from typing import TypeAlias
 
 from pyvcs.errors import Ambiguous, InvalidObject, RevisionUnknown
-from pyvcs.history.relation import Relation
+from pyvcs.history.commit_history import Relation
 from pyvcs.objects.arguments import check_type
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid

@@ -199,3 +199,23 @@ def _is_utf8(name: str) -> bool:
     except UnicodeEncodeError:
         return False
     return True
+
+
+@dataclass(frozen=True, slots=True)
+class BranchUpdate:
+    """A branch that changed, with its tip before and after; None if it didn't or doesn't exist."""
+
+    branch: str
+    before: Oid | None
+    after: Oid | None
+    heads: tuple[Oid, ...]
+
+
+def branch_updates(before: Refs, after: Refs) -> tuple[BranchUpdate, ...]:
+    """Return the branches whose tips differ, sorted by name."""
+    names = sorted({*before.tips, *after.tips})
+    return tuple(
+        BranchUpdate(name, before.tips.get(name), after.tips.get(name), after.branch(name).oids)
+        for name in names
+        if before.tips.get(name) != after.tips.get(name)
+    )

@@ -10,8 +10,7 @@ from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.progress import BYTES
 from pyvcs.operations.remote_tracking import note_shared
-from pyvcs.refs.branch_update import branch_updates
-from pyvcs.refs.ref import Position, Refs
+from pyvcs.refs.ref import Position, Refs, branch_updates
 from pyvcs.replica import Replica
 from pyvcs.sync.peer_cache import PeerCache, newest_heads
 from pyvcs.sync.peers import merge_peers, request_peers

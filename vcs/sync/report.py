@@ -13,8 +13,7 @@ from pyvcs.objects.partial_decode import tree_and_conflicts
 from pyvcs.objects.store.draft import Draft
 from pyvcs.operations.follow import UP_TO_DATE, WorktreeUpdate
 from pyvcs.operations.remote_tracking import lost_there
-from pyvcs.refs.branch_update import BranchUpdate
-from pyvcs.refs.ref import Ref, Refs
+from pyvcs.refs.ref import BranchUpdate, Ref, Refs
 from pyvcs.replica import Replica
 
 

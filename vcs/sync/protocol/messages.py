@@ -17,8 +17,7 @@ from pyvcs import errors
 from pyvcs.errors import InvalidObject, PyvcsError, RemoteProtocolError, Usage
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.oid import OID_BYTES, Oid
-from pyvcs.refs.branch_update import BranchUpdate
-from pyvcs.refs.ref import MAX_DELETED, Ref, check_ref_name
+from pyvcs.refs.ref import MAX_DELETED, BranchUpdate, Ref, check_ref_name
 from pyvcs.sync.protocol.blocks import SHORT_OID_BYTES, ShortOid
 from pyvcs.sync.protocol.frames import FieldReader, FieldWriter
 from pyvcs.sync.protocol.peer_list import KnownPeers, read_known_peers, write_known_peers

@@ -10,8 +10,7 @@ from pyvcs.objects.commit import CommitFacts
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.follow import follow_if_allowed
 from pyvcs.operations.remote_tracking import note_shared
-from pyvcs.refs.branch_update import BranchUpdate, branch_updates
-from pyvcs.refs.ref import Refs
+from pyvcs.refs.ref import BranchUpdate, Refs, branch_updates
 from pyvcs.replica import Replica
 from pyvcs.sync.report import FetchResult
 from pyvcs.sync.transfer.merge_refs import (
