@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import subprocess
 import tomllib
 from collections.abc import Iterator, Mapping
 from typing import Any, Literal, TypeAlias
@@ -145,6 +144,8 @@ def identity(config: Config, environ: Mapping[str, str]) -> Identity:
 
 def _from_git(environ: Mapping[str, str]) -> dict[str, str]:
     """Return git's user.name and user.email, if git is installed."""
+    import subprocess  # most commands start no program
+
     command = ["git", "config", "--null", "--get-regexp", r"^user\.(name|email)$"]
     try:
         done = subprocess.run(command, env=dict(environ), capture_output=True, check=False)
