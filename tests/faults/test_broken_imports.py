@@ -54,8 +54,7 @@ def at_commit(number: int, act: Callable[[], None]) -> Progress:
     """Progress that does something when so many commits have come."""
 
     def progress(what: str, done: int, total: int | None) -> None:
-        assert what == "importing commits"
-        if done == number:
+        if (what, done) == ("importing commits", number):
             act()
 
     return progress

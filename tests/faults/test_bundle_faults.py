@@ -114,12 +114,10 @@ MEASURE = (
     + """
 import sys
 import pyvcs
-from pyvcs.sync.bundle import verify_bundle
-from pyvcs.sync.transports.bundle import Bundle
 action, folder, path = sys.argv[1:]
 repository = pyvcs.Repository.open(folder)
 if action == "verify":
-    verify_bundle(Bundle.open(path), repository)
+    repository.verify_bundle(path)
 else:
     repository.bundle(path) if action == "create" else repository.apply_bundle(path)
 print(peak_kib())

@@ -9,6 +9,7 @@ from __future__ import annotations
 import random
 import sys
 from collections.abc import Callable
+from functools import partial
 from types import FrameType
 
 import pytest
@@ -73,7 +74,7 @@ def test_what_an_interrupted_sync_keeps_aside_is_whole() -> None:
     for moment in random.Random(2).sample(range(1, moments.count + 1), 15):
         here, there = a_team().replicas
         with pytest.raises(KeyboardInterrupt):
-            traced(Moments(moment), lambda pair=(here, there): run_session(*pair))  # type: ignore[misc]
+            traced(Moments(moment), partial(run_session, here._replica, there._replica))
         kept += bool(list(here._replica.backend.keys("partial/")))
         run_session(here._replica, there._replica)
         assert here.tip() == there.tip(), moment

@@ -13,7 +13,7 @@ import click
 from terminal import Done, Terminal, plain_call
 
 from pyvcs.cli.command_list import COMMANDS
-from pyvcs.cli.main import main
+from pyvcs.cli.main import run
 from pyvcs.cli.root import root
 
 EXIT_BROKEN = 99
@@ -58,7 +58,7 @@ class Screen(Terminal):
             os.environ.clear()
             os.environ.update(self.environ)
             sys.stdin, sys.stdout, sys.stderr = os.fdopen(0), os.fdopen(1, "w"), os.fdopen(2, "w")
-            main(words)
+            os._exit(run(words))
         finally:
             os._exit(EXIT_BROKEN)
 

@@ -22,7 +22,12 @@ def by_path(sender: Repository, receiver: Repository) -> None:
     sender.sync(receiver)
 
 
-@pytest.mark.parametrize("push", [by_path, run_session], ids=["path", "session"])
+def by_wire(sender: Repository, receiver: Repository) -> None:
+    """Sync with the messages that a network would carry."""
+    run_session(sender._replica, receiver._replica)
+
+
+@pytest.mark.parametrize("push", [by_path, by_wire], ids=["path", "session"])
 def test_whoever_pushes_leaves_our_files_alone(tmp_path: Path, push: Push) -> None:
     ada = new_repository(tmp_path / "ada")
     commit(ada, {"timetable.csv": "7:10\n", "key": "secret\n"})
@@ -115,7 +120,7 @@ def test_undoing_an_update_of_our_files_leaves_our_commit(tmp_path: Path) -> Non
     assert set(files_in(tmp_path / "ada")) == {"a", "c"}
 
 
-@pytest.mark.parametrize("push", [by_path, run_session], ids=["path", "session"])
+@pytest.mark.parametrize("push", [by_path, by_wire], ids=["path", "session"])
 def test_an_owner_may_let_the_files_follow(tmp_path: Path, push: Push) -> None:
     ada = new_repository(tmp_path / "ada")
     commit(ada, {"a": "1\n2\n3\n", "b": "1\n"})
