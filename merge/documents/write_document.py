@@ -221,12 +221,22 @@ class _Container:
                 label = self._label(n, key)
                 places = self._each(ContainerText.place, n)
                 indent = indentation(before, indent)
-                text = before + label + self._writer.write(item, places, inner, len(label), indent)
+                if isinstance(item, dict) and label.endswith("]] ") and not any(places):
+                    text = before + self._new_table(label.rstrip(" "), item)
+                else:
+                    value = self._writer.write(item, places, inner, len(label), indent)
+                    text = before + label + value
             parts.append(_with_comment(comment, text))
             self._writer.size = check_size(size + len(parts[-1]))
             comment = self._comment_on_line(n) if has_comments else ""
         closing = self._merged(ContainerText.closing).moved_to(self._column)
         return "".join([*parts, _with_comment(comment, closing)])
+
+    def _new_table(self, header: str, table: dict[str, Json]) -> str:
+        """Return an item of a TOML array of tables that no version has: a line for each key."""
+        write = self._writer.format_value
+        lines = (f"{key} = {write(x, '', '')}" for key, x in table.items())
+        return "\n".join([header, *lines])
 
     def _unchanged(self, n: int, item: Json) -> str | None:
         """Return a member with the separator before it, unless both sides changed its text."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pyvcs.merge.documents.document import replace_value
-from pyvcs.merge.documents.read_document import parse_document
+from pyvcs.merge.documents.read_document import document_with, parse_document
 from pyvcs.merge.json.value import Json
 
 
@@ -39,3 +39,10 @@ def test_another_value_is_written_like_its_neighbours(
         replace_value(parse_document(f"a.{name}".encode(), text.encode()), value).content.decode()
         == expected
     )
+
+
+def test_a_new_item_of_a_toml_array_of_tables_has_a_line_for_each_key() -> None:
+    old = b'[[items]]\nid = "a"\n\n[[items]]\nid = "b"\n'
+    value: Json = {"items": [{"id": "a"}, {"id": "b"}, {"id": "c", "size": {"n": 1}}]}
+    new = b'\n[[items]]\nid = "c"\nsize = {n = 1}\n'
+    assert document_with(b"a.toml", old, value) == old + new
