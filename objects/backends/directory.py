@@ -13,7 +13,6 @@ import stat
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
 from mmap import ACCESS_READ, mmap
-from shutil import rmtree
 
 from pyvcs.errors import ObjectMissing
 from pyvcs.objects.backends.base import BackendWriter, View, check_key, is_key
@@ -299,6 +298,8 @@ def _removed_if_left_behind(path: str) -> bool:
         os.unlink(path)
         return True
     if os.path.isdir(path):
+        from shutil import rmtree  # it loads three compression libraries
+
         rmtree(path)
         return True
     with suppress(FileNotFoundError), open(path, "rb") as file:

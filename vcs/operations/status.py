@@ -5,14 +5,12 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
 
-from pyvcs.conflicts.unresolved import in_order, still_unresolved
 from pyvcs.errors import InvalidRules, NotJson
 from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.objects.arguments import FilePath
 from pyvcs.objects.conflict import Conflict  # types of results can be read
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.remote_tracking import AheadBehind, standings
-from pyvcs.queries.log import walk
 from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
@@ -138,6 +136,8 @@ def _unavailable(
     """Return the files that can't be checked out, with the last commit that changed each."""
     if not refused or position.commit is None:
         return ()
+    from pyvcs.queries.log import walk
+
     found: list[Unavailable] = []
     for path, reason in sorted(refused.items()):
         steps = walk(replica, [position.commit], paths=[path]) if len(found) < _MAX_TRACED else ()
@@ -171,6 +171,8 @@ def _conflicts(
     if not known:
         cache.note_conflict_free(position.commit)
         return (), 0
+    from pyvcs.conflicts.unresolved import in_order, still_unresolved
+
     unresolved = still_unresolved(replica, position, found)
     return in_order(unresolved.values()), len(known) - len(unresolved)
 

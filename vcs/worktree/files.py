@@ -11,7 +11,6 @@ import stat
 from collections.abc import Collection
 from io import FileIO
 from operator import attrgetter
-from shutil import rmtree
 from typing import NamedTuple
 
 from pyvcs.errors import ChangedWhileRead, PathUnknown
@@ -122,6 +121,8 @@ class Worktree:
             if error.errno in IMPOSSIBLE:
                 self.refused[path] = str(error.strerror)
         finally:
+            from shutil import rmtree  # it loads three compression libraries
+
             rmtree(aside, ignore_errors=True)
 
     def is_folder(self, path: bytes) -> bool:
