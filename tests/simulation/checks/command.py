@@ -46,6 +46,7 @@ def checked(
     before, after = outcome.before, outcome.after
     if removes:
         world.model.removed |= (before.held - after.held) | (before.shown - after.shown)
+        world.model.removed.update(before.holders - after.holders)  # from one copy of a file
         world.model.copied |= after.shown - before.shown
     check_survivors(world, words[0], before, after, leaves=leaves)
     check_new_commits(world)
