@@ -41,7 +41,6 @@ if TYPE_CHECKING:
     from pyvcs.objects.tree import TreeEntry
     from pyvcs.operations.accept import Acceptance
     from pyvcs.operations.bisect import Bisect, Bisection, BisectStatus
-    from pyvcs.operations.cherry_pick import Picked, Picking
     from pyvcs.operations.commit import Contents
     from pyvcs.operations.files import Restored
     from pyvcs.operations.follow import WorktreeUpdate
@@ -50,6 +49,7 @@ if TYPE_CHECKING:
     from pyvcs.operations.merge import MergeKind, MergeOutcome
     from pyvcs.operations.remote_tracking import AheadBehind
     from pyvcs.operations.remotes import DEFAULT_REMOTE, Remote, is_url
+    from pyvcs.operations.rewrite.cherry_pick import Picked, Picking
     from pyvcs.operations.status import Status, Unavailable
     from pyvcs.operations.tag import TagEntry
     from pyvcs.operations.undo import Undone
@@ -216,7 +216,7 @@ _HOMES = {
     "pyvcs.objects.tree": ["TreeEntry"],
     "pyvcs.operations.accept": ["Acceptance"],
     "pyvcs.operations.bisect": ["Bisect", "BisectStatus", "Bisection"],
-    "pyvcs.operations.cherry_pick": ["Picked", "Picking"],
+    "pyvcs.operations.rewrite.cherry_pick": ["Picked", "Picking"],
     "pyvcs.operations.commit": ["Contents"],
     "pyvcs.operations.files": ["Restored"],
     "pyvcs.operations.follow": ["WorktreeUpdate"],

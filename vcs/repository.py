@@ -28,7 +28,6 @@ if TYPE_CHECKING:
     import pyvcs.conflicts.conflict_values
     import pyvcs.operations.accept
     import pyvcs.operations.branch
-    import pyvcs.operations.cherry_pick
     import pyvcs.operations.commit
     import pyvcs.operations.files
     import pyvcs.operations.follow
@@ -37,6 +36,7 @@ if TYPE_CHECKING:
     import pyvcs.operations.merge
     import pyvcs.operations.remotes
     import pyvcs.operations.resolve
+    import pyvcs.operations.rewrite.cherry_pick
     import pyvcs.operations.status
     import pyvcs.operations.tag
     import pyvcs.operations.undo
@@ -53,10 +53,12 @@ if TYPE_CHECKING:
     conflicts = pyvcs.conflicts
     operations = pyvcs.operations
     queries = pyvcs.queries
+    rewrite = pyvcs.operations.rewrite
 else:
     conflicts = LazyPackage("pyvcs.conflicts")
     operations = LazyPackage("pyvcs.operations")
     queries = LazyPackage("pyvcs.queries")
+    rewrite = LazyPackage("pyvcs.operations.rewrite")
 
 
 class Repository:
@@ -314,8 +316,8 @@ class Repository:
 
     # Merges and conflicts
     merge = method(lambda: operations.merge.merge)
-    cherry_pick = method(lambda: operations.cherry_pick.cherry_pick)
-    revert = method(lambda: operations.cherry_pick.revert)
+    cherry_pick = method(lambda: rewrite.cherry_pick.cherry_pick)
+    revert = method(lambda: rewrite.cherry_pick.revert)
     check_merge = method(lambda: conflicts.check_merge.check_merge)
     merged_lock_files = method(lambda: conflicts.check_merge.merged_lock_files)
     conflicts = method(lambda: conflicts.conflict_values.conflict_values)

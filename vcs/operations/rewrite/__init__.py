@@ -1,0 +1,1 @@
+"""Make commits from other commits: cherry-pick, revert, rebase, squash and stash."""
