@@ -193,7 +193,7 @@ class DirectoryBackend:
     def flush_folder(self, folder: str | os.PathLike[str]) -> None:
         """Flush the names in a folder to disk."""
         if self.durable:
-            _flush_folder(folder)
+            flush_folder(folder)
 
     def flush_all(self) -> None:
         """Flush all files to disk, also those that other programs wrote."""
@@ -203,7 +203,7 @@ class DirectoryBackend:
                 if os.path.getsize(path):  # lock files are empty
                     with open(path, "rb+", buffering=0) as file:
                         os.fsync(file.fileno())
-            _flush_folder(folder)
+            flush_folder(folder)
 
     def _path(self, key: str) -> str:
         return os.path.join(self.root, check_key(key))
@@ -319,7 +319,7 @@ def _locked(path: str) -> Iterator[None]:
         os.close(descriptor)
 
 
-def _flush_folder(folder: str | os.PathLike[str]) -> None:
+def flush_folder(folder: str | os.PathLike[str]) -> None:
     """Flush the names in a folder to disk. Windows has no call for this."""
     if os.name != "nt":
         descriptor = os.open(folder, os.O_RDONLY)

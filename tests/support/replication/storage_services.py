@@ -12,6 +12,8 @@ from typing import IO
 
 import pytest
 
+KEYS = {"AWS_ACCESS_KEY_ID": "pyvcs-test", "AWS_SECRET_ACCESS_KEY": "not-a-secret"}
+
 PATIENCE_SECONDS = 300.0
 """A busy machine may need so long for a single step."""
 

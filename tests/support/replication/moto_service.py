@@ -1,0 +1,68 @@
+"""The S3 service of `make test`: moto, in a thread of this process.
+
+A layer in front of it counts the requests, and can answer them with an error.
+"""
+
+from __future__ import annotations
+
+import logging
+import os
+from collections.abc import Callable, Iterable
+from functools import cache
+from threading import Lock, Thread
+from typing import TYPE_CHECKING
+
+import httpx
+from storage_services import KEYS
+
+if TYPE_CHECKING:
+    from wsgiref.types import StartResponse, WSGIEnvironment
+
+Fault = Callable[[str], tuple[int, str] | None]
+"""Takes the method of a request. Returns the status and the code of an error, or None."""
+
+
+class MotoBucket:
+    """The bucket `notes`. `requests` has the method and the path of each request."""
+
+    def __init__(self) -> None:
+        # Loading these takes a second, which only the tests that use them should pay.
+        from moto.moto_server.werkzeug_app import create_backend_app
+        from werkzeug.serving import make_server
+
+        logging.getLogger("werkzeug").setLevel(logging.ERROR)
+        self.requests: list[tuple[str, str]] = []
+        self.fault: Fault | None = None
+        self._moto = create_backend_app("s3")
+        self._lock = Lock()  # moto fails if a key is deleted while it is read
+        server = make_server("127.0.0.1", 0, self._answer, threaded=True)
+        Thread(target=server.serve_forever, daemon=True).start()
+        self.endpoint = f"http://127.0.0.1:{server.port}"
+        httpx.put(f"{self.endpoint}/notes", timeout=None, trust_env=False).raise_for_status()
+
+    def address(self, prefix: str | None = None) -> str:
+        """Return the address of a prefix; by default, of a new one."""
+        prefix = os.urandom(8).hex() if prefix is None else prefix
+        return f"s3://notes/{prefix}?endpoint={self.endpoint}"
+
+    def _answer(self, environ: WSGIEnvironment, respond: StartResponse) -> Iterable[bytes]:
+        self.requests.append((environ["REQUEST_METHOD"], environ["PATH_INFO"]))
+        error = self.fault and self.fault(environ["REQUEST_METHOD"])
+        if error:
+            respond(f"{error[0]} Error", [])
+            return [f"<Error><Code>{error[1]}</Code></Error>".encode()]
+        with self._lock:
+            return self._moto(environ, respond)
+
+
+_started = cache(MotoBucket)
+
+
+def moto_bucket() -> MotoBucket:
+    """Return the bucket of this process, without faults or requests, and set its credentials."""
+    for name, value in KEYS.items():
+        os.environ.setdefault(name, value)
+    bucket = _started()
+    bucket.fault = None
+    bucket.requests.clear()
+    return bucket
