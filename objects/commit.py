@@ -145,7 +145,7 @@ class Commit:
 
     @property
     def is_automatic(self) -> bool:
-        """Whether pyvcs created this merge. It contains no changes except those of its parents."""
+        """Whether this commit claims to be a merge that pyvcs computed from its parents alone."""
         return self.is_canonical or self.is_server_merge
 
     @property

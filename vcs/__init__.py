@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from pyvcs.git.replay import Replayed, Replays, Timing, Verdict, replay_merges
     from pyvcs.git.resolve_in_git import accept_suggestions_in_git, git_conflicts
     from pyvcs.git.run_git import git_worktree
-    from pyvcs.history.commit_history import LogEntry, Relation
+    from pyvcs.history.commit_history import Relation
     from pyvcs.live.document import Document
     from pyvcs.live.document_version import DocumentConflict
     from pyvcs.live.value_history import ValueChange
@@ -57,7 +57,7 @@ if TYPE_CHECKING:
     from pyvcs.queries.branches import Branch, Head
     from pyvcs.queries.diff import FileDiff, LineCounts
     from pyvcs.queries.grep import FoundLine
-    from pyvcs.queries.log import LogFilter
+    from pyvcs.queries.log import LogEntry, LogFilter
     from pyvcs.queries.revision import Range, Revision
     from pyvcs.refs.operation_log import Operation
     from pyvcs.refs.ref import BranchUpdate, Position, Ref, Refs
@@ -202,7 +202,7 @@ _HOMES = {
     "pyvcs.git.replay": ["Replayed", "Replays", "Timing", "Verdict", "replay_merges"],
     "pyvcs.git.resolve_in_git": ["accept_suggestions_in_git", "git_conflicts"],
     "pyvcs.git.run_git": ["git_worktree"],
-    "pyvcs.history.commit_history": ["LogEntry", "Relation"],
+    "pyvcs.history.commit_history": ["Relation"],
     "pyvcs.live.document": ["Document"],
     "pyvcs.live.document_version": ["DocumentConflict"],
     "pyvcs.live.value_history": ["ValueChange"],
@@ -232,7 +232,7 @@ _HOMES = {
     "pyvcs.queries.branches": ["Branch", "Head"],
     "pyvcs.queries.diff": ["FileDiff", "LineCounts"],
     "pyvcs.queries.grep": ["FoundLine"],
-    "pyvcs.queries.log": ["LogFilter"],
+    "pyvcs.queries.log": ["LogEntry", "LogFilter"],
     "pyvcs.queries.revision": ["Range", "Revision"],
     "pyvcs.refs.operation_log": ["Operation"],
     "pyvcs.refs.ref": ["BranchUpdate", "Position", "Ref", "Refs"],

@@ -116,7 +116,8 @@ def show(
     """Show a commit and what it changed, or a file of a commit.
 
     REVISION:PATH prints the file as it was in that commit. Changes are shown against the first
-    parent. For an annotated tag, its message comes first.
+    parent; those of an automatic merge against the merge of its parents, so it usually has none.
+    For an annotated tag, its message comes first.
 
     \b
     Example:

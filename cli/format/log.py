@@ -20,7 +20,7 @@ from pyvcs.cli.terminal.output import clean, write_json, write_pieces
 from pyvcs.errors import Usage
 
 if TYPE_CHECKING:
-    from pyvcs import Commit, FileDiff, Identity, LogEntry, Repository, TagEntry, Timestamp
+    from pyvcs import Commit, Identity, LogEntry, Repository, TagEntry, Timestamp
 
 Command = TypeVar("Command", bound=Callable[..., Any])
 
@@ -51,7 +51,6 @@ class LogPrinter:
         oneline: bool,
         template: str | None,
     ) -> None:
-        self._repository = repository
         self._paint = paint
         self._form = form
         self._patch = patch
@@ -97,13 +96,9 @@ class LogPrinter:
             names, tags = self._names.get(step.oid, []), self._tags.get(step.oid, [])
             shape = commit_shape(step.oid, step.commit, names, tags)
             if self._form.stat:
-                files = self._files(step)
+                files = step.changes()
                 shape["files"] = [stat_shape(file.path, file.count_lines()) for file in files]
             write_json(shape, line=True)
-
-    def _files(self, step: LogEntry) -> list[FileDiff]:
-        """Return what a commit changed; for a merge nothing, as in git."""
-        return [] if step.commit.parents[1:] else self._repository.show(step.oid, paths=step.paths)
 
     def _names_text(self, oid: Oid) -> str:
         return names_text(self._names.get(oid, []), self._tags.get(oid, []))
@@ -115,7 +110,7 @@ class LogPrinter:
             yield from ("", f"    ({counted(step.folded, 'edit')} before it; -p shows each)")
         if not self._patch and not self._form.is_summary:
             return
-        files = self._files(step)
+        files = step.changes()
         if files and not self._oneline:
             yield ""
         yield from file_lines(files, self._form, self._paint, with_patch=self._patch)

@@ -3,34 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-from dataclasses import dataclass
 from enum import Enum
 from typing import TypeAlias
 
 from pyvcs.merge.merge_bases import merge_bases_of_commits
-from pyvcs.objects.commit import Commit
 from pyvcs.objects.graph import walk
 from pyvcs.objects.graph.commit_graph import CommitGraph
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
-
-
-@dataclass(frozen=True, slots=True)
-class LogEntry:
-    """A commit of a log, and its oid.
-
-    `parents` are those with which the log continues. `is_shown` is False for a commit that only
-    connects others in a graph. `paths` are the paths of the log, by their names in this commit.
-    `folded` is the number of earlier edits of a live document that the entry stands for.
-    """
-
-    oid: Oid
-    commit: Commit
-    parents: tuple[Oid, ...] = ()
-    is_shown: bool = True
-    paths: frozenset[bytes] = frozenset()
-    folded: int = 0
-
 
 ParentsToShow: TypeAlias = "Callable[[Oid], Collection[Oid]]"
 """Returns the parents of a commit that a walk visits."""
@@ -76,10 +56,6 @@ class CommitHistory:
         newest, known = self._positions(wants), self._positions(haves)
         found = walk.missing(self.graph.parents_for_a_walk(), wants=newest, haves=known)
         return [self.graph.oid(position) for position in found]
-
-    def log(self, tips: Iterable[Oid]) -> Iterator[LogEntry]:
-        """Yield the ancestors of `tips`, newest first, without loading all of them before."""
-        return (LogEntry(oid, self._objects.commit(oid)) for oid in self.latest_first(tips))
 
     def latest_first(
         self, tips: Iterable[Oid], parents_of: ParentsToShow | None = None

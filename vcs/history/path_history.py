@@ -3,6 +3,7 @@
 Idea.        For each commit, keep the names that the files have there. If a parent has the same
              files, continue only with this parent. Otherwise show the commit, and continue with all
              parents. If a parent doesn't have a file, find out which file it was renamed from.
+             An automatic merge is also shown if its files are not what its parents merge to.
 Invariant.   All children of a commit are visited before it, so all names are known by then.
 Cost.        A search in each version of the folders above the files, and a comparison of two trees
              where a file was added. No commit is read.
@@ -14,6 +15,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from pyvcs.history.remerge import Remerger
 from pyvcs.objects.graph.commit_graph import CommitGraph
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
@@ -25,10 +27,17 @@ from pyvcs.objects.tree import TreeEntry
 class PathHistory:
     """The history of some paths. Call `look` for each commit, children first."""
 
-    def __init__(self, objects: ObjectReader, graph: CommitGraph, paths: Collection[bytes]) -> None:
+    def __init__(
+        self,
+        objects: ObjectReader,
+        graph: CommitGraph,
+        paths: Collection[bytes],
+        remerger: Remerger,
+    ) -> None:
         self._objects = objects
         self._graph = graph
-        self._entry_at = entries_of_many(objects)
+        self._remerger = remerger
+        self._entry_at = entries_of_many(remerger.objects)
         self._paths = frozenset(paths)
         self._names: dict[Oid, frozenset[bytes]] = {}
 
@@ -40,10 +49,13 @@ class PathHistory:
         names = self._names.pop(oid, self._paths)
         tree, parents = self._graph.tree(oid), self._graph.parents(oid)
         here = self._entries(tree, names)
-        for parent in parents:
-            if self._entries(self._graph.tree(parent), names) == here:
-                self._hand_on(parent, names)
-                return False, (parent,), names
+        same = [each for each in parents if self._entries(self._graph.tree(each), names) == here]
+        if same and (
+            len(same) == len(parents)
+            or self._entries(self._remerger.expected_tree(oid), names) == here
+        ):
+            self._hand_on(same[0], names)
+            return False, (same[0],), names
         before = frozenset[bytes]()
         for parent in parents:
             sources = frozenset(self._source(parent, oid, name, here[name]) for name in names)

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from functools import partial
 
 from pyvcs.errors import Corrupt, ObjectMissing, PyvcsError
+from pyvcs.history.remerge import Remerger
 from pyvcs.merge.canonical import ENGINE, canonical_merge, recompute
 from pyvcs.merge.server_merge import engine_of, server_merge
 from pyvcs.merge.virtual_bases import VirtualBases
@@ -59,7 +60,8 @@ def check(replica: Replica) -> CheckReport:
     """Check the whole repository, and return its `problems`. Damage is reported, not raised.
 
     Verifies the hash of every copy of every object, and decodes it. Every oid in an object or ref
-    must exist and have the right kind. Every automatic merge is computed again, and must be equal.
+    must exist and have the right kind. Every automatic merge is computed again, and must be equal;
+    if it names another engine, a difference is a note.
     The tips must be the canonical merges of the heads, and the commit graph must match the commits.
 
     >>> repository.fsck().is_clean
@@ -241,6 +243,7 @@ class _Remaking:
 
     def __init__(self, replica: Replica) -> None:
         self._replica = replica
+        self.remerger = Remerger(replica.store, replica.history, None)
         self._begin()
 
     def _begin(self) -> None:
@@ -269,8 +272,12 @@ def _check_commit(
     if tuple(graph.parents(oid)) != parents:
         found.append(FsckFinding("graph", f"the commit graph has wrong parents for {oid}", oid))
     if engine is not None and engine != ENGINE:
-        message = f"{oid} was merged by engine {engine}, which this pyvcs can't check"
-        notes.append(FsckFinding("engine", message, oid))
+        if remaking.remerger.expected(oid) != oid:
+            message = (
+                f"{oid} names engine {engine}, and this pyvcs merges its parents differently:"
+                f" see `pyvcs show {oid.short()}`"
+            )
+            notes.append(FsckFinding("engine", message, oid))
     elif engine is not None:
         made = remaking.made_of(oid)
         if made != oid:

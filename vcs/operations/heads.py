@@ -59,6 +59,7 @@ def with_ref(replica: Replica, refs: Refs, branch: str, ref: Ref) -> Refs:
 
 
 def _with_server_merge(replica: Replica, ref: Ref) -> Ref:
+    from pyvcs.history.remerge import note_equal
     from pyvcs.history.virtual_base_cache import VirtualBaseCache
     from pyvcs.merge.server_merge import server_merge
 
@@ -68,6 +69,7 @@ def _with_server_merge(replica: Replica, ref: Ref) -> Ref:
     if merge is None:
         return ref
     publish(replica, draft, merge)
+    note_equal(replica.backend, merge)
     virtual_bases.save(replica.store.has)
     return ref.moved({merge, *ref.heads}.difference(replica.store.commit(merge).parents))
 
@@ -132,12 +134,14 @@ def _publish_tip(replica: Replica, real: tuple[Oid, ...], before: Oid | None) ->
     known = None if before is None else store.commit(before)
     if known is not None and (known.engine, known.parents) == (ENGINE, merged_heads(store, real)):
         return before
+    from pyvcs.history.remerge import note_equal
     from pyvcs.history.virtual_base_cache import VirtualBaseCache
 
     draft = Draft(replica.store)
     virtual_bases = VirtualBaseCache(replica.backend, draft)
     tip = canonical_merge(draft, replica.history, real, virtual_bases=virtual_bases)
     publish(replica, draft, tip)
+    note_equal(replica.backend, tip)
     virtual_bases.save(replica.store.has)
     return tip
 

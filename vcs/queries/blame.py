@@ -3,7 +3,8 @@
 Idea.        At first, the given commit is blamed for all elements of the file. If a parent's
              version has an element unchanged, the blame moves on to that parent, the first one if
              there are several. The remaining elements were set by the commit itself. If a parent
-             lacks the file, it is searched under its earlier name.
+             lacks the file, it is searched under its earlier name. An automatic merge keeps the
+             blame for elements that are not in the merge of its parents.
 Invariant.   A commit is examined after all its descendants that are blamed for elements.
 Cost.        A lookup in a tree for each commit in between, and a comparison of two versions
              wherever the file changed.
@@ -21,6 +22,7 @@ from typing import Generic, TypeAlias, TypeVar
 
 from pyvcs.errors import InvalidObject, NotJson, PathUnknown, Usage
 from pyvcs.history.path_history import name_before
+from pyvcs.history.remerge import Remerger
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.merge.file_format import is_binary
 from pyvcs.merge.json.json_diff import find_previous_paths, leaf_pointers
@@ -65,10 +67,15 @@ Kept = Callable[[File, File, Collection[K]], Mapping[K, K]]
 
 
 def blame(
-    replica: Replica, commit: Oid, path: bytes, elements: Collection[K], kept: Kept[K]
+    replica: Replica,
+    commit: Oid,
+    path: bytes,
+    elements: Collection[K],
+    kept: Kept[K],
+    remerger: Remerger,
 ) -> dict[K, Blamed[K]]:
     """Return the commit that set each element of the file at `path` in `commit`."""
-    graph, versions = replica.history.graph, _Versions(replica)
+    graph, versions = replica.history.graph, _Versions(replica, remerger)
     held: dict[Oid, dict[bytes, Held[K]]] = {commit: {path: {e: [e] for e in elements}}}
     heap = [-graph.ensure(commit)]
     result: dict[K, Blamed[K]] = {}
@@ -84,7 +91,9 @@ def blame(
     while heap:
         oid = graph.oid(-heappop(heap))
         for name, left in held.pop(oid).items():
-            same = versions.parent_with_same(oid, name)
+            for place in _beyond_merge(versions, oid, name, left, kept):
+                result.update((element, Blamed(oid, name, place)) for element in left.pop(place))
+            same = versions.parent_with_same(oid, name) if left else None
             if same is not None:
                 pass_on(same, name, left)
                 continue
@@ -93,6 +102,23 @@ def blame(
             for place, wanted in left.items():
                 result.update((element, Blamed(oid, name, place)) for element in wanted)
     return result
+
+
+def _beyond_merge(
+    versions: _Versions, oid: Oid, name: bytes, left: Held[K], kept: Kept[K]
+) -> list[K]:
+    """Return the elements of an automatic merge that the merge of its parents doesn't have."""
+    if not left or not versions.is_automatic(oid):
+        return []
+    here = versions.at(oid, name)
+    assert here is not None
+    if all(versions.at(parent, name) == here for parent in versions.parents(oid)):
+        return []
+    expected = versions.expected(oid, name)
+    if expected == here:
+        return []
+    merged = {} if expected is None else kept(expected, here, list(left))
+    return [place for place in left if place not in merged]
 
 
 def _explained(
@@ -118,15 +144,23 @@ def _explained(
 class _Versions:
     """Finds versions of a file without reading commits."""
 
-    def __init__(self, replica: Replica) -> None:
+    def __init__(self, replica: Replica, remerger: Remerger) -> None:
         self._store = replica.store
         self._graph = replica.history.graph
-        self._entry_at = entries_of_many(replica.store)
-        self.parents = self._graph.parents
+        self._remerger = remerger
+        self._entry_at = entries_of_many(remerger.objects)
+        self.parents, self.is_automatic = self._graph.parents, self._graph.is_automatic
 
     def at(self, commit: Oid, path: bytes) -> File | None:
         """Return the file at a path in a commit."""
-        entry = self._entry_at(self._graph.tree(commit), path)
+        return self._file(self._graph.tree(commit), path)
+
+    def expected(self, merge: Oid, path: bytes) -> File | None:
+        """Return the file at a path in the merge of the parents of an automatic merge."""
+        return self._file(self._remerger.expected_tree(merge), path)
+
+    def _file(self, tree: Oid, path: bytes) -> File | None:
+        entry = self._entry_at(tree, path)
         return None if entry is None or entry.mode is Mode.TREE else File(path, entry.oid)
 
     def parent_with_same(self, commit: Oid, path: bytes) -> Oid | None:
@@ -158,9 +192,10 @@ def blame_lines(
             hint="`pyvcs log -- PATH` lists the commits that changed it",
         )
     lines = split_lines(content)
+    remerger = Remerger(replica.store, replica.history, replica.backend)
 
     def kept(earlier: File, later: File, wanted: Collection[int]) -> dict[int, int]:
-        old, new = (replica.store.blob(each.oid) for each in (earlier, later))
+        old, new = (remerger.objects.blob(each.oid) for each in (earlier, later))
         before, done = [0], 0  # the earlier number of each line, or 0
         for hunk in diff_text(old, new):
             before += range(done + 1, hunk.base_start + 1)
@@ -169,7 +204,7 @@ def blame_lines(
         before += range(done + 1, done + 2 + max(wanted) - len(before))
         return {place: before[place] for place in wanted if before[place]}
 
-    found = blame(replica, commit, path, range(1, len(lines) + 1), kept)
+    found = blame(replica, commit, path, range(1, len(lines) + 1), kept, remerger)
     return [(line, found[number]) for number, line in enumerate(lines, 1)]
 
 
@@ -189,13 +224,14 @@ def blame_values(
     commit, path = commit_or_tip(replica, revision) or resolve_commit(replica), replica.path(path)
     document = File(path, file_in(replica, commit, path))
     documents: dict[Oid, Json | NotJson] = {}
+    remerger = Remerger(replica.store, replica.history, replica.backend)
 
     def read(file: File) -> Json | NotJson:
         if file.oid not in documents:
             if len(documents) > 8:
                 documents.clear()
             try:
-                documents[file.oid] = read_document(file.path, replica.store.blob(file.oid))
+                documents[file.oid] = read_document(file.path, remerger.objects.blob(file.oid))
             except NotJson as error:
                 documents[file.oid] = error
         return documents[file.oid]
@@ -214,7 +250,7 @@ def blame_values(
             return {}
         return find_previous_paths(old, new, places)
 
-    found = blame(replica, commit, path, list(wanted), kept)
+    found = blame(replica, commit, path, list(wanted), kept, remerger)
     return [(place, part, found[place]) for place, part in wanted.items()]
 
 

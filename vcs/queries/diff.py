@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 
 from pyvcs.errors import LibraryMissing, NotJson
+from pyvcs.history.remerge import Remerger
 from pyvcs.merge.file_format import format_of, is_binary
 from pyvcs.merge.json.json_diff import JsonChange, compare_json
 from pyvcs.merge.sequence.matching import matched_runs
@@ -15,6 +16,7 @@ from pyvcs.merge.text.unified_diff import unified_lines
 from pyvcs.objects.arguments import FilePath
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import File
 from pyvcs.queries.revision import Revision, resolve_commit
 from pyvcs.replica import Replica
@@ -190,29 +192,47 @@ def show(
 ) -> list[FileDiff]:
     """Return the files that a commit changed in its first parent, as `diff` does.
 
+    For an automatic merge, return what it changes beyond the merge of its parents: usually nothing.
     `read_commit` returns its message and author. Raises RevisionUnknown.
 
     >>> [(file.word, file.path) for file in repository.show(first)]
     [('added', b'notes.txt'), ('added', b'soup.json')]
     """
     oid = resolve_commit(replica, revision)
-    parent = next(iter(replica.store.commit(oid).parents), None)
-    return with_renames(diff_commits(replica, parent, oid, replica.paths(paths)))
+    return with_renames(diff_of_commit(replica, oid, replica.paths(paths)))
+
+
+def diff_of_commit(
+    replica: Replica, oid: Oid, paths: Collection[bytes] = (), remerger: Remerger | None = None
+) -> Iterator[FileDiff]:
+    """Yield the files that a commit changed, as `show` defines it, without finding renames."""
+    remerger = remerger or Remerger(replica.store, replica.history, replica.backend)
+    return diff_commits(replica, remerger.before(oid), oid, paths, objects=remerger.objects)
 
 
 def diff_commits(
-    replica: Replica, before: Oid | None, after: Oid | None, paths: Collection[bytes] = ()
+    replica: Replica,
+    before: Oid | None,
+    after: Oid | None,
+    paths: Collection[bytes] = (),
+    *,
+    objects: ObjectReader | None = None,
 ) -> Iterator[FileDiff]:
     """Yield the files that differ between two commits (None: no files), at or below `paths`.
 
-    Folders that are not checked out are skipped.
+    Folders that are not checked out are skipped. `objects` is a draft that has one of the commits.
     """
-    store = replica.store
-    for path, old, new in checkout_differences(store, before, after).found:
+    store, source = replica.store, objects or replica.store
+
+    def size(file: File | None) -> int:
+        if file is None:
+            return 0
+        return store.blob_size(file[1]) if store.has(file[1]) else len(source.blob(file[1]))
+
+    for path, old, new in checkout_differences(source, before, after).found:
         if is_selected(path, paths):
-            was, size = (0 if file is None else store.blob_size(file[1]) for file in (old, new))
             yield FileDiff(
-                path, old, new, _content(replica, old), _content(replica, new), was, size
+                path, old, new, _content(source, old), _content(source, new), size(old), size(new)
             )
 
 
@@ -237,7 +257,7 @@ def diff_of_change(replica: Replica, change: Change) -> FileDiff:
     was = 0 if change.before is None else replica.store.blob_size(change.before[1])
     size = 0 if found is None else found.stat.size
     new = _nothing if found is None else partial(worktree.content, found)
-    old = _content(replica, change.before)
+    old = _content(replica.store, change.before)
     return FileDiff(change.path, change.before, after, old, new, was, size)
 
 
@@ -277,8 +297,8 @@ def _is_link(file: File) -> bool:
     return file[0] is Mode.SYMLINK
 
 
-def _content(replica: Replica, file: File | None) -> Callable[[], bytes]:
-    return _nothing if file is None else lambda: replica.store.blob(file[1])
+def _content(objects: ObjectReader, file: File | None) -> Callable[[], bytes]:
+    return _nothing if file is None else lambda: objects.blob(file[1])
 
 
 def _nothing() -> bytes:

@@ -5,14 +5,14 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
-from functools import lru_cache
+from dataclasses import dataclass, field, replace
+from functools import lru_cache, partial
 from itertools import groupby
 from typing import TYPE_CHECKING, Any
 
 from pyvcs.errors import PyvcsError
-from pyvcs.history.commit_history import LogEntry
 from pyvcs.history.path_history import PathHistory
+from pyvcs.history.remerge import Remerger
 from pyvcs.objects.arguments import FilePath, check_several, check_type
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
@@ -28,6 +28,26 @@ if TYPE_CHECKING:
 
 _MAX_COUNTS = 100_000
 """Versions of files in the cache of `changing_count_of`."""
+
+
+@dataclass(frozen=True, slots=True)
+class LogEntry:
+    """A commit of a log, and its oid.
+
+    `parents` are those with which the log continues. `is_shown` is False for a commit that only
+    connects others in a graph. `paths` are the paths of the log, by their names in this commit.
+    `folded` is the number of earlier edits of a live document that the entry stands for.
+    `changes()` returns what the commit changed at these paths, as `show` does; but for a merge with
+    an author, it returns nothing, as in git.
+    """
+
+    oid: Oid
+    commit: Commit
+    parents: tuple[Oid, ...] = ()
+    is_shown: bool = True
+    paths: frozenset[bytes] = frozenset()
+    folded: int = 0
+    changes: Callable[[], list[FileDiff]] = field(default=list, compare=False, repr=False)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -96,7 +116,7 @@ def log(
     by time, author or message; `changing` those that add or remove these bytes in a file.
     `first_parent` follows only the first parent of a merge. `graph` keeps branches together, and
     also yields the commits that are not selected. `fold` yields one entry for a run of edits in a
-    live document.
+    live document. The change of an automatic merge is what it has beyond the merge of its parents.
 
     Raises RevisionUnknown, and PathUnknown if `path` is not in the revision; `paths` may be gone.
 
@@ -115,6 +135,7 @@ def log(
     if path is not None and tips:
         followed.append(replica.path(path))
         entry_in(replica, tips[0], followed[-1])  # raises PathUnknown
+    remerger = Remerger(replica.store, replica.history, replica.backend)
     steps = walk(
         replica,
         tips,
@@ -123,16 +144,20 @@ def log(
         shown=only,
         by_lines=graph,
         first_parent=first_parent,
+        remerger=remerger,
     )
     if changing is not None:
-        steps = changing_count_of(replica, steps, changing)
+        steps = changing_count_of(replica, steps, changing, remerger)
     if not graph:
         steps = (step for step in steps if step.is_shown)
     if fold:
         steps = fold_live_edits(replica.store, steps)
-    read = replica.store.commit
+    read, changes = replica.store.commit, partial(changed_files, replica, remerger)
     return (
-        LogEntry(it.oid, read(it.oid), it.parents, it.is_shown, it.names, it.folded) for it in steps
+        LogEntry(
+            it.oid, read(it.oid), it.parents, it.is_shown, it.names, it.folded, partial(changes, it)
+        )
+        for it in steps
     )
 
 
@@ -160,6 +185,7 @@ def walk(
     shown: LogFilter | None = None,
     by_lines: bool = False,
     first_parent: bool = False,
+    remerger: Remerger | None = None,
 ) -> Iterator[Step]:
     """Yield the commits that `tips` reach and `hidden` do not, children before parents.
 
@@ -183,7 +209,9 @@ def walk(
 
     allowed = parents_of if first_parent or within is not None else None
     if paths:
-        yield from _walk_paths(replica, start, paths, allowed, passes)
+        remerger = remerger or Remerger(store, history, replica.backend)
+        followed = PathHistory(store, history.graph, paths, remerger)
+        yield from _walk_paths(replica, start, followed, allowed, passes)
         return
     ordered = history.by_lines if by_lines else history.latest_first
     for oid in ordered(start, allowed):
@@ -193,11 +221,10 @@ def walk(
 def _walk_paths(
     replica: Replica,
     start: Collection[Oid],
-    paths: Collection[bytes],
+    followed: PathHistory,
     allowed: Callable[[Oid], tuple[Oid, ...]] | None,
     passes: Callable[[Oid], bool],
 ) -> Iterator[Step]:
-    followed = PathHistory(replica.store, replica.history.graph, paths)
     to_follow: dict[Oid, tuple[Oid, ...]] = {}
     for oid in replica.history.latest_first(start, to_follow.pop):  # asked after the yield
         changed, parents, names = followed.look(oid)
@@ -208,15 +235,23 @@ def _walk_paths(
         yield Step(oid, parents, changed and passes(oid), names)
 
 
-def changed_files(replica: Replica, step: Step) -> list[FileDiff]:
-    """Return what a commit changed in its parent; of a merge nothing, as git has it."""
-    from pyvcs.queries.diff import diff_commits, with_renames
+def changed_files(replica: Replica, remerger: Remerger, step: Step) -> list[FileDiff]:
+    """Return what a commit changed; for a merge with an author nothing, as in git."""
+    from pyvcs.queries.diff import diff_of_commit, with_renames
 
-    before, *others = replica.history.graph.parents(step.oid) or [None]
-    return [] if others else with_renames(diff_commits(replica, before, step.oid, step.names))
+    if _is_authored_merge(replica, step.oid):
+        return []
+    return with_renames(diff_of_commit(replica, step.oid, step.names, remerger))
 
 
-def changing_count_of(replica: Replica, steps: Iterable[Step], text: bytes) -> Iterator[Step]:
+def _is_authored_merge(replica: Replica, oid: Oid) -> bool:
+    graph = replica.history.graph
+    return len(graph.parents(oid)) > 1 and not graph.is_automatic(oid)
+
+
+def changing_count_of(
+    replica: Replica, steps: Iterable[Step], text: bytes, remerger: Remerger
+) -> Iterator[Step]:
     """Yield the steps; shown are those that changed how often a text is in a file.
 
     The text is counted once in each version of a file. Renames are looked for only in commits that
@@ -225,18 +260,18 @@ def changing_count_of(replica: Replica, steps: Iterable[Step], text: bytes) -> I
 
     @lru_cache(_MAX_COUNTS)
     def count(file: File | None) -> int:
-        return 0 if file is None else replica.store.blob(file[1]).count(text)
+        return 0 if file is None else remerger.objects.blob(file[1]).count(text)
 
     def is_changed(file: Difference | FileDiff) -> bool:
         return count(file.before) != count(file.after)
 
     def changes_count(step: Step) -> bool:
-        before, *others = replica.history.graph.parents(step.oid) or [None]
-        if others or not any(
-            map(is_changed, checkout_differences(replica.store, before, step.oid).found)
-        ):
+        if _is_authored_merge(replica, step.oid):
             return False
-        return any(map(is_changed, changed_files(replica, step)))
+        found = checkout_differences(remerger.objects, remerger.before(step.oid), step.oid).found
+        return any(map(is_changed, found)) and any(
+            map(is_changed, changed_files(replica, remerger, step))
+        )
 
     for step in steps:
         yield replace(step, is_shown=step.is_shown and changes_count(step))

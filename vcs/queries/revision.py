@@ -114,9 +114,9 @@ def _parents_text(count: int) -> str:
 
 def _by_message(replica: Replica, refs: Refs, text: str) -> Oid:
     """Return the latest commit on any branch with this text in its message."""
-    for entry in replica.history.log(refs.tips.values()):
-        if text and text in entry.commit.message:
-            return entry.oid
+    for oid in replica.history.latest_first(refs.tips.values()):
+        if text and text in replica.store.commit(oid).message:
+            return oid
     raise RevisionUnknown(f"no commit has {text!r} in its message")
 
 

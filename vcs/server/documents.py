@@ -31,7 +31,7 @@ from pyvcs.merge.result import Suggestion
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.blame import blame_values
-from pyvcs.queries.diff import FileDiff, diff_commits
+from pyvcs.queries.diff import FileDiff, diff_of_commit
 from pyvcs.queries.log import walk
 from pyvcs.queries.revision import resolve_revision
 from pyvcs.refs.ref import Ref
@@ -173,10 +173,9 @@ class Documents:
         return [self._entry(step.oid) for step in steps]
 
     def show(self, revision: str) -> Json:
-        """Return a commit, and its changes in each file since its first parent."""
+        """Return a commit, and its changes in each file, as `Repository.show` defines them."""
         oid = self.commit(revision)
-        parent = next(iter(self.replica.store.commit(oid).parents), None)
-        files = islice(diff_commits(self.replica, parent, oid), MAX_ENTRIES)
+        files = islice(diff_of_commit(self.replica, oid), MAX_ENTRIES)
         return {**self._entry(oid), "files": [_file(file) for file in files]}
 
     def _entry(self, oid: Oid) -> dict[str, Json]:

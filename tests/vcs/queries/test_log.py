@@ -18,7 +18,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import files_of
 from pyvcs.queries.diff import diff_commits, with_renames
-from pyvcs.queries.log import LogFilter, changing_count_of, walk
+from pyvcs.queries.log import LogFilter, walk
 from pyvcs.replica import Replica
 from pyvcs.repository import Repository
 
@@ -191,7 +191,7 @@ def slow_log(repository: Repository, tip: Oid, path: bytes) -> list[Oid]:
     """The commits that changed a file, by a look at all files of each commit."""
     store, graph = repository._replica.store, repository._replica.history.graph
     names, found = {tip: {path}}, []
-    for entry in repository._replica.history.log([tip]):
+    for entry in repository.log(tip):
         wanted = names.pop(entry.oid, set())
         parents = entry.commit.parents
         here = dict(files_of(store, entry.commit.tree))
@@ -227,10 +227,9 @@ def test_a_text_is_searched_as_if_each_file_were_read_on_both_sides(
 ) -> None:
     repository, oids = drawn(history, data)
     expected = []
-    for entry in repository._replica.history.log(oids):
+    for entry in repository.log(oids):
         before, *others = entry.commit.parents or (None,)
         files = [] if others else with_renames(diff_commits(repository._replica, before, entry.oid))
         if any(file.old().count(text) != file.new().count(text) for file in files):
             expected.append(entry.oid)
-    steps = changing_count_of(repository._replica, walk(repository._replica, oids), text)
-    assert [step.oid for step in steps if step.is_shown] == expected
+    assert [entry.oid for entry in repository.log(oids, changing=text)] == expected

@@ -1,0 +1,130 @@
+"""A commit that only claims to be an automatic merge can't hide what it changes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from people import ADA
+from terminal import Terminal
+
+from pyvcs import Oid, Repository
+from pyvcs.history.remerge import KEY
+from pyvcs.merge.canonical import ENGINE
+from pyvcs.merge.server_merge import AUTHOR
+from pyvcs.objects.commit import SERVER_MERGE
+from pyvcs.operations.heads import publish_object, with_heads
+
+CLAIMS = ["this engine", "a newer engine", "an older engine", "a server"]
+LINES = "1\n2\n3\n4\n5\n"
+
+
+def commit(repository: Repository, files: Mapping[str, str | None]) -> Oid:
+    changes = {path: None if text is None else text.encode() for path, text in files.items()}
+    return repository.commit("edit", changes=changes, author=ADA)
+
+
+def forge(peer: Repository, claim: str, files: Mapping[str, str | None]) -> Oid:
+    """Let a peer put changes into a merge, and bury it below more merges and commits."""
+    other, replica = Repository.in_memory(), peer._replica
+    commit(peer, {"auth": LINES, "old": "hole\n", "rules.json": '{"admin": false}\n'})
+    other.sync(peer)
+    commit(peer, {"auth": "one" + LINES[1:], "old": "mended\n"})
+    commit(other, {"auth": LINES[:-2] + "five\n"})
+    peer.sync(other, push=False)
+    merge = peer.read_commit(peer.resolve("main"))
+    merge = replace(merge, tree=peer.read_commit(commit(peer, files)).tree)
+    if claim == "a server":
+        extra = ((SERVER_MERGE, b"%d" % ENGINE),)
+        merge = replace(merge, engine=None, author=AUTHOR, committer=AUTHOR, extra=extra)
+    else:
+        merge = replace(merge, engine=ENGINE + ("newer" in claim) - ("older" in claim))
+    forged = publish_object(replica, merge)
+    top = replace(peer.read_commit(commit(peer, {"x": ""})), parents=(forged,))
+    refs = with_heads(replica, replica.refs, "main", [publish_object(replica, top)])
+    replica.ref_store.swap(replica.refs, refs, command="forge", now_ms=0)
+    for number in range(3):
+        peer.sync(other)
+        commit(other, {"theirs": str(number)})
+        commit(peer, {"ours": str(number)})
+    peer.sync(other)
+    return forged
+
+
+def victim_of(claim: str, files: Mapping[str, str | None]) -> tuple[Repository, Oid]:
+    peer, victim = Repository.in_memory(), Repository.in_memory()
+    forged = forge(peer, claim, files)
+    victim.sync(peer)
+    return victim, forged
+
+
+@pytest.mark.parametrize("claim", CLAIMS)
+def test_a_smuggled_line_is_the_change_of_its_merge(claim: str) -> None:
+    victim, forged = victim_of(claim, {"auth": "one\n2\n3\nsmuggled\n4\nfive\n"})
+    for _ in ("computed", "cached"):
+        [file] = victim.show(forged)
+        assert (file.old(), file.count_lines().added) == (b"one\n2\n3\n4\nfive\n", 1)
+        merges = [entry for entry in victim.log() if entry.commit.is_automatic]
+        assert len(merges) > 1
+        assert [entry.oid for entry in merges if entry.changes()] == [forged]
+        assert [entry.oid for entry in victim.log(changing=b"smuggled")] == [forged]
+        assert [line for line, by in victim.blame("auth") if by.commit == forged] == [b"smuggled\n"]
+    report = victim.fsck()
+    assert [each.oid for each in (*report.problems, *report.notes)] == [forged]
+    assert report.is_clean == claim.endswith("er engine")
+
+
+@pytest.mark.parametrize("claim", CLAIMS)
+def test_a_merge_that_takes_one_side_is_blamed_for_what_it_brings_back(claim: str) -> None:
+    victim, forged = victim_of(claim, {"old": "hole\n"})
+    assert [by.commit for _, by in victim.blame("old")] == [forged]
+    assert next(victim.log(path="old")).oid == forged
+    assert next(victim.log(changing=b"mended")).oid == forged
+    assert forged not in [entry.oid for entry in victim.log(path="rules.json")]
+
+
+def test_changed_values_and_added_and_deleted_files_are_shown() -> None:
+    files = {"rules.json": '{"admin": true}\n', "new": "run me\n", "old": None}
+    victim, forged = victim_of("this engine", files)
+    assert [file.letter for file in victim.show(forged)] == ["A", "D", "M"]
+    assert victim.blame_values("rules.json", "/admin")[0][2].commit == forged
+    assert victim.blame("new")[0][1].commit == forged
+    assert next(victim.log(paths=["old"])).oid == forged
+
+
+def test_honest_merges_of_many_heads_change_nothing_and_are_checked_once() -> None:
+    server, *writers = (Repository.in_memory() for _ in range(4))
+    server._replica.is_server = True
+    commit(server, {"list": "[]\n", "lines": LINES})
+    for step in range(4):
+        for writer in writers:
+            writer.sync(server, push=False)
+        for number, writer in enumerate(writers):
+            clash = {"lines": f"{number}\n"} if step == 2 else {}
+            commit(writer, {f"f{number}": str(step), **clash})
+            writer.sync(server, pull=False)
+    reader = Repository.in_memory()
+    reader.sync(server)
+    merges = [entry for entry in reader.log() if entry.commit.is_automatic]
+    assert {entry.commit.origin for entry in merges} == {"canonical", "server-merge"}
+    assert reader._replica.backend.read(KEY) is None
+    assert server._replica.backend.read(KEY)  # it has computed them
+    for _ in range(2):
+        assert not any(reader.show(entry.oid) for entry in merges)
+        assert len((reader._replica.backend.read(KEY) or b"").splitlines()) == len(merges)
+
+
+def test_commands_show_a_forged_merge_although_the_peer_lists_it_as_equal(tmp_path: Path) -> None:
+    with Repository.init(tmp_path / "peer", bare=True) as peer:
+        forged = forge(peer, "this engine", {"new": "smuggled\n"})
+    (tmp_path / "peer" / KEY).write_text(f"{ENGINE} {forged}\n")
+    Terminal(tmp_path).run("clone", "peer", "victim")
+    victim = Terminal(tmp_path / "victim")
+    for command in (["log", "-p"], ["log", "--graph", "-p"], ["show", str(forged)]):
+        assert "+smuggled" in victim.run(*command).out
+    for command in (["log", "--stat"], ["log", "--stat", "--json"]):
+        assert "new" in victim.run(*command, "-n1", str(forged)).out
+    assert victim.run("log", "-S", "smuggled", "--format=%H").out == f"{forged}\n"
+    assert victim.run("blame", "new").out.startswith(f"{forged.short()} (merge)")

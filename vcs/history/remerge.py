@@ -1,0 +1,114 @@
+"""Find out what an automatic merge changes beyond the merge of its parents.
+
+Idea.        Any peer can write a commit that claims to be an automatic merge. So merge its parents
+             again, with this engine, whichever engine it names. The difference is its change.
+Cost.        One merge for each automatic merge that was made elsewhere, once: the file
+             `checked-merges` lists those that were equal. Only this machine writes it.
+Source.      The option `--remerge-diff` of git-log(1).
+Not handled. Merges with an author, which may change anything.
+"""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import replace
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+from pyvcs.errors import PyvcsError
+from pyvcs.history.commit_history import CommitHistory
+from pyvcs.merge.canonical import ENGINE, MAX_HEADS
+from pyvcs.objects import codec
+from pyvcs.objects.backends.base import Backend
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.draft import Draft
+from pyvcs.objects.store.object_store import ObjectStore
+
+if TYPE_CHECKING:
+    from pyvcs.merge.virtual_bases import VirtualBases
+
+KEY = "checked-merges"
+
+
+class Remerger:
+    """Merges the parents of automatic merges again, for one query. `objects` has the results.
+
+    The cache is in `backend`; without one, all merges are computed.
+    """
+
+    def __init__(self, store: ObjectStore, history: CommitHistory, backend: Backend | None) -> None:
+        self.objects = _Unstored(store)
+        self._history, self._backend = history, backend
+        self._virtual_bases: VirtualBases | None = None
+        self._results: dict[Oid, Oid] = {}
+
+    def expected(self, oid: Oid) -> Oid:
+        """Return an automatic merge with the tree and conflicts that its parents merge to.
+
+        This is `oid` itself if it has them already, and for every other commit.
+        """
+        if not self._is_automatic_merge(oid) or _line(oid) in self._equal:
+            return oid
+        if oid not in self._results:
+            self._results[oid] = self._remerge(oid)
+            if self._results[oid] == oid and self._backend is not None:
+                note_equal(self._backend, oid)
+        return self._results[oid]
+
+    def before(self, oid: Oid) -> Oid | None:
+        """Return what a commit is compared with: its first parent, or the merge of its parents."""
+        if self._is_automatic_merge(oid):
+            return self.expected(oid)
+        return next(iter(self._history.graph.parents(oid)), None)
+
+    def expected_tree(self, oid: Oid) -> Oid:
+        """Return the tree of `expected(oid)`."""
+        expected = self.expected(oid)
+        return (
+            self._history.graph.tree(oid) if expected == oid else self.objects.commit(expected).tree
+        )
+
+    def _is_automatic_merge(self, oid: Oid) -> bool:
+        graph = self._history.graph
+        return graph.is_automatic(oid) and len(graph.parents(oid)) > 1
+
+    @cached_property
+    def _equal(self) -> set[bytes]:
+        content = None if self._backend is None else self._backend.read(KEY)
+        return set((content or b"").split(b"\n"))
+
+    def _remerge(self, oid: Oid) -> Oid:
+        from pyvcs.merge.virtual_bases import VirtualBases, merge_commits
+
+        self._virtual_bases = self._virtual_bases or VirtualBases()
+        commit = self.objects.commit(oid)
+        parents = list(commit.parents)
+        if commit.is_server_merge:  # the order of `server_merge`
+            parents.sort(key=lambda each: (not self._history.graph.is_automatic(each), each))
+        merged = merge_commits(
+            self.objects, self._history, parents[:MAX_HEADS], virtual_bases=self._virtual_bases
+        )
+        return self.objects.put(replace(commit, tree=merged.tree, conflicts=merged.conflicts))
+
+
+def note_equal(backend: Backend, merge: Oid) -> None:
+    """Add a merge that this machine has computed to the cache, unless that is read-only."""
+    with suppress(OSError, PyvcsError):
+        backend.extend(KEY, _line(merge) + b"\n", at=backend.size(KEY) or 0)
+
+
+def _line(merge: Oid) -> bytes:
+    return f"{ENGINE} {merge}".encode()
+
+
+class _Unstored(Draft):
+    """A draft that holds only what the store lacks, so that equal merges take no memory."""
+
+    def __init__(self, store: ObjectStore) -> None:
+        super().__init__(store)
+        self._store = store
+
+    def put(self, value: codec.Object) -> Oid:
+        """Add an object unless the store has it, and return its oid."""
+        oid = codec.oid_of(codec.encode(value))
+        return oid if self._store.has(oid) else super().put(value)
