@@ -6,7 +6,8 @@ from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 
 from pyvcs.conflicts.unresolved import sorted_conflicts
-from pyvcs.merge.canonical import canonical_merge
+from pyvcs.merge.canonical import ENGINE, canonical_merge
+from pyvcs.objects.commit import SERVER_MERGE, Commit
 from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import tree_and_conflicts
@@ -15,6 +16,7 @@ from pyvcs.operations.follow import UP_TO_DATE, WorktreeUpdate
 from pyvcs.operations.remote_tracking import lost_there
 from pyvcs.refs.ref import BranchUpdate, Ref, Refs
 from pyvcs.replica import Replica
+from pyvcs.worktree.path_text import some_of
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,7 +77,7 @@ def report_of(
         followed=is_at_tip(replica),
         conflicts=_conflicts(replica, [*(move.after for move in pulled.moved), following.commit]),
         following=following,
-        notes=(*notes, *_lost(pulled, pushed)),
+        notes=(*notes, *_lost(pulled, pushed), *_other_engines(replica, pulled.moved)),
     )
 
 
@@ -87,6 +89,27 @@ def _lost(pulled: FetchResult, pushed: FetchResult) -> Iterator[str]:
             f"{', '.join(pushed.lost)} could not be sent, because objects are lost here:"
             " `pyvcs fsck --repair --from REPOSITORY` restores them from another replica"
         )
+
+
+def _other_engines(replica: Replica, moved: Collection[BranchUpdate]) -> Iterator[str]:
+    """Yield a warning if automatic merges arrived that name another engine than ours."""
+    wants = [move.after for move in moved if move.after is not None]
+    if not wants:
+        return
+    before = {**replica.refs.tips, **{move.branch: move.before for move in moved}}
+    haves = [tip for tip in before.values() if tip is not None]
+    new = replica.history.missing(wants=wants, haves=haves)
+    merges = filter(replica.history.graph.is_automatic, new)
+    odd = [oid.short() for oid in merges if not _names_our_engine(replica.store.commit(oid))]
+    if odd:
+        yield (
+            f"received automatic merges of another version of pyvcs: {some_of(odd)};"
+            " `pyvcs log -p` shows where this one merges differently"
+        )
+
+
+def _names_our_engine(merge: Commit) -> bool:
+    return merge.engine == ENGINE or (SERVER_MERGE, b"%d" % ENGINE) in merge.extra
 
 
 def moved_branches(replica: Replica, declared: Refs, ours: Refs) -> tuple[BranchUpdate, ...]:

@@ -56,7 +56,10 @@ def forge(peer: Repository, claim: str, files: Mapping[str, str | None]) -> Oid:
 def victim_of(claim: str, files: Mapping[str, str | None]) -> tuple[Repository, Oid]:
     peer, victim = Repository.in_memory(), Repository.in_memory()
     forged = forge(peer, claim, files)
-    victim.sync(peer)
+    notes = victim.sync(peer).notes
+    assert (forged.short() in "".join(notes)) == claim.endswith("er engine")
+    commit(peer, {"later": ""})
+    assert not victim.sync(peer).notes
     return victim, forged
 
 
