@@ -97,7 +97,7 @@ def find_hook(session: Session, name: str) -> str | None:
     assert name in HOOKS
     repository = session.repository
     own = repository.directory
-    if own is None or _INSIDE in os.environ:
+    if own is None or not repository.is_trusted or _INSIDE in os.environ:
         return None
     folder = str(repository.config.get("core.hooks") or os.path.join(own, "hooks"))
     path = os.path.join(repository.root or own, os.path.expanduser(folder), name)
@@ -118,8 +118,8 @@ def _why_not(path: str, own: str, root: str | None) -> str:
         return "it is in the working tree, so it could come from a sync"
     if not os.access(path, os.X_OK):
         return "it is not executable"
-    owner = os.stat(path).st_uid
-    if hasattr(os, "geteuid") and owner not in (0, os.geteuid()):
+    owners = {os.stat(path).st_uid, os.lstat(path).st_uid}
+    if hasattr(os, "geteuid") and owners - {0, os.geteuid(), os.stat(own).st_uid}:
         return "it belongs to another user"
     return ""
 

@@ -186,7 +186,12 @@ class Replica:
     def config(self) -> Config:
         """The settings of this repository, and the user's own as defaults."""
         folder = None if self.location is None else os.fsdecode(self.location.folder)
-        return load_config(folder, self.environ)
+        return load_config(folder, self.environ, is_trusted=self.is_trusted)
+
+    @cached_property
+    def is_trusted(self) -> bool:
+        """Whether the repository is yours, so that its settings count, and git may run there."""
+        return self.location is None or self.location.is_trusted
 
     @cached_property
     def id(self) -> ReplicaId:
@@ -234,7 +239,7 @@ class Replica:
         """The folder of git, if git and pyvcs share this working tree and are kept in sync."""
         if not self.has_worktree or self.backend.size(GIT_REFS_KEY) is None:
             return None
-        return GitFolder.of(self.worktree.root)
+        return GitFolder.of(self.worktree.root) if self.is_trusted else None
 
     @property
     def refs(self) -> Refs:

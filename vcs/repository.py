@@ -117,7 +117,8 @@ class Repository:
         `path` may also be in object storage, such as "s3://bucket/notes". With `repair_format`,
         restore the file that marks the folder as a repository. Long work calls `progress` with the
         name of the step, how much is done, and the total or None. Raises NotARepository, and
-        UnsupportedFormat if a newer pyvcs wrote it.
+        UnsupportedFormat if a newer pyvcs wrote it. A repository of another user, or a bare one
+        inside a working tree, needs `search=False`.
 
         >>> with pyvcs.Repository.open(".") as opened:
         ...     opened.tip() == second
@@ -210,6 +211,11 @@ class Repository:
     def is_colocated(self) -> bool:
         """Whether git shares the working tree; see `sync_with_git`."""
         return self._replica.git is not None
+
+    @property
+    def is_trusted(self) -> bool:
+        """Whether it is yours, or safe.directory lists it. If not, few of its settings count."""
+        return self._replica.is_trusted
 
     @property
     def config(self) -> Config:

@@ -30,7 +30,7 @@ from pyvcs.refs.ref_store import LOG_KEY
 from pyvcs.replica import Replica
 from pyvcs.state.atomic_write import replace_file
 from pyvcs.state.git_folder import HEAD, HEADS, TAGS, GitFolder, GitRefs
-from pyvcs.state.location import FOLDER, IN_GIT, is_repository
+from pyvcs.state.location import FOLDER, IN_GIT, RepositoryLocation, is_repository
 from pyvcs.transaction import Scope, Transaction
 from pyvcs.worktree.path_text import some_of
 
@@ -255,7 +255,8 @@ def init_in_git(root: str) -> Replica:
     """
     beside, in_git = (os.path.join(os.fsencode(root), name) for name in (FOLDER, IN_GIT))
     may_move = os.path.isdir(os.path.dirname(in_git))
-    if is_repository(beside) and may_move:
+    RepositoryLocation.of_worktree(root).check_not_committed()
+    if is_repository(beside) and may_move and not is_repository(in_git):
         os.rename(beside, in_git)
     elif not is_repository(beside) and not is_repository(in_git):
         Replica.init(in_git if may_move else root, bare=may_move)

@@ -130,8 +130,10 @@ def _accepted_names(top: str) -> tuple[frozenset[str], tuple[str, ...]]:
 
     _, values, _ = GitRepository(top).attempt("config", "--get-all", SETTING)
     of_git = os.fsdecode(b"\n" + values).rpartition("\n\n")[2]
+    location = RepositoryLocation.of_worktree(top)
     try:
-        config = load_config(os.fsdecode(RepositoryLocation.of_worktree(top).folder), os.environ)
+        is_ours = not location.is_committed and location.is_trusted
+        config = load_config(os.fsdecode(location.folder) if is_ours else None, os.environ)
         return accepted_names(of_git) | accepted_names(config.get(SETTING)), ()
     except InvalidConfig as error:
         return frozenset(), (f"no suggestion is accepted: {error.message}; {error.hint}",)

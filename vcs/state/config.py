@@ -32,6 +32,7 @@ KNOWN_KEYS = {
     "user.email": "your e-mail address, for commits",
     "remote.NAME.url": "the path or URL of the remote NAME",
     "remote.NAME.token": "the token for its server",
+    "safe.directory": "repositories of other users that you trust: PATH, PATH or * (--global)",
     "gossip.token": "a secret for a group: sent to all peers, and accepted from them",
     "gossip.learn": "the peers to accept from other replicas: SCHEME://HOST[:PORT], with *",
     "sync.follow": "true: update your files, too, when others sync to this repository",
@@ -39,12 +40,16 @@ KNOWN_KEYS = {
 }
 """All settings that pyvcs reads, each with a short help text. You can set others, too."""
 
+_HARMLESS = ("branch.", "sync.timeout")
+"""The keys that count in a repository of another user. They name no program, file or address."""
+
 
 class Config:
     """Settings by dotted key. The repository's settings override the user's."""
 
-    def __init__(self, paths: Mapping[Scope, str]) -> None:
+    def __init__(self, paths: Mapping[Scope, str], *, is_trusted: bool = True) -> None:
         self._paths = dict(paths)
+        self._is_trusted = is_trusted
         self._settings = {scope: _read(path) for scope, path in paths.items()}
 
     def get(self, key: str) -> Setting | None:
@@ -67,7 +72,10 @@ class Config:
         yield from sorted(self._all().items())
 
     def _all(self) -> Mapping[str, Setting]:
-        return {**self._settings.get("user", {}), **self._settings.get("repository", {})}
+        own = self._settings.get("repository", {})
+        if not self._is_trusted:
+            own = {key: value for key, value in own.items() if key.startswith(_HARMLESS)}
+        return {**self._settings.get("user", {}), **own}
 
     def set(self, key: str, value: Setting, scope: Scope = "repository") -> None:
         """Write a setting to the file of a scope, atomically. Comments in the file are kept.
@@ -224,12 +232,14 @@ def _not_a_table(parts: list[str], path: str) -> Usage:
     return Usage(f"{'.'.join(parts)} can't be set in {path}: a part of it already has a value")
 
 
-def load_config(folder: str | None, environ: Mapping[str, str]) -> Config:
+def load_config(
+    folder: str | None, environ: Mapping[str, str], *, is_trusted: bool = True
+) -> Config:
     """Load the settings of a repository from its folder. With None, load only the user's."""
     paths: dict[Scope, str] = {"user": user_path(environ)}
     if folder is not None:
         paths["repository"] = os.path.join(folder, "config")
-    return Config(paths)
+    return Config(paths, is_trusted=is_trusted)
 
 
 def user_config() -> Config:

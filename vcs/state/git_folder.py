@@ -1,4 +1,4 @@
-"""Read the folder of git for a working tree, without running git.
+"""Read the folder of git for a working tree, mostly without running git.
 
 Source. gitrepository-layout(5): `HEAD`, loose refs, `packed-refs`; a linked working tree has a file
 `.git`, and a `HEAD` of its own.
@@ -26,6 +26,7 @@ _UNFINISHED = {
 """Files that exist while git waits for someone to continue a command."""
 
 _SHA = re.compile(rb"[0-9a-f]{40}")
+_REDIRECTS = re.compile(r"GIT_(DIR|WORK_TREE|INDEX_FILE|COMMON_DIR|\w+_PATHSPECS)")
 _SYMBOLIC = b"ref: refs/heads/"
 _MAX_SYMBOLIC = 5  # as in git
 
@@ -140,6 +141,20 @@ class GitFolder:
 
     def _path(self, name: bytes) -> bytes:
         return os.path.join(self.own, name)
+
+
+def is_tracked(top: bytes, path: bytes) -> bool:
+    """Return whether the git working tree at `top` tracks a file at or below an absolute path."""
+    import subprocess  # most commands start no program
+
+    wanted = b":(literal,icase)" + os.path.relpath(path, top)
+    environ = {key: value for key, value in os.environ.items() if not _REDIRECTS.fullmatch(key)}
+    command = [b"git", b"-c", b"core.fsmonitor=", b"ls-files", b"--", wanted]
+    try:
+        done = subprocess.run(command, cwd=top, env=environ, capture_output=True, check=False)
+    except OSError:  # without git, nothing was checked out here
+        return False
+    return bool(done.stdout)
 
 
 def _head(folder: bytes, shared: bytes) -> tuple[str | None, str | None]:

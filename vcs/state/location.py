@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass
+from shlex import quote
 
 from pyvcs.errors import (
     Corrupt,
@@ -16,8 +18,13 @@ from pyvcs.errors import (
 from pyvcs.objects.arguments import FilePath, path_bytes
 from pyvcs.objects.backends.base import Backend, overwrite
 from pyvcs.objects.clock import REPLICA_BYTES, ReplicaId, new_replica_id
+from pyvcs.state.git_folder import is_tracked
+from pyvcs.state.trust import SAFE_KEY, is_listed, is_trusted, safe_directories
 
 FOLDER = b".pyvcs"
+REPOSITORY_FOLDERS = (FOLDER, b".git", b".hg", b".jj")
+"""The top of a working tree has one of these. No commit of pyvcs can contain them."""
+
 IN_GIT = os.path.join(b".git", b"pyvcs")
 """Where the repository is if git has the same working tree: `git clean` removes a `.pyvcs`."""
 
@@ -30,6 +37,7 @@ REPLACED_KEY = "replaced-files"
 """The key for the files that a command is replacing. It stays if the process is killed."""
 
 FORMAT = b"pyvcs repository, format 1\n"
+_FORMAT_PREFIX = FORMAT.rpartition(b" ")[0]
 
 FOLDER_MARK = "pyvcs-folder"
 """This file marks a plain folder that replicas sync through."""
@@ -47,7 +55,7 @@ class RepositoryLocation:
         """Return the location of a repository with the working tree `root`."""
         path = _absolute(root)
         folder, in_git = os.path.join(path, FOLDER), os.path.join(path, IN_GIT)
-        return cls(folder if is_repository(folder) or not is_repository(in_git) else in_git, path)
+        return cls(in_git if is_repository(in_git) else folder, path)
 
     @classmethod
     def bare(cls, folder: FilePath) -> RepositoryLocation:
@@ -57,52 +65,103 @@ class RepositoryLocation:
     @classmethod
     def at(cls, path: FilePath) -> RepositoryLocation:
         """Find the repository whose working tree or folder is `path`. Raises NotARepository."""
-        for location in (cls.of_worktree(path), cls.bare(path)):
-            if is_repository(location.folder):
-                return location
-        raise NotARepository(
-            f"{os.fsdecode(path)} is not a pyvcs repository",
-            hint="`pyvcs init` creates a repository",
-        )
+        is_top = _is_top(_absolute(path))
+        location = cls.of_worktree(path) if is_top else cls.bare(path)
+        if not is_repository(location.folder):
+            raise NotARepository(
+                f"{os.fsdecode(path)} is not a pyvcs repository",
+                hint="`pyvcs init` creates a repository",
+            )
+        location.check_not_committed()
+        return location
 
     @classmethod
     def around(cls, path: FilePath) -> RepositoryLocation:
         """Find the repository at `path` or in the closest folder above.
 
-        Raises NotARepository, also in a project of git that pyvcs doesn't share: a repository above
-        leaves it out.
+        Inside a working tree, this is never a bare one, which a commit could have brought. Raises
+        NotARepository, also for a repository of another user, and in a project of git that pyvcs
+        doesn't share: a repository above leaves it out. safe.directory lists exceptions.
         """
-        folder = start = _absolute(path)
+        start = _absolute(path)
         if not os.path.lexists(start):
             raise NotARepository(f"{os.fsdecode(start)} does not exist", hint="is the path right?")
-        while True:
-            with suppress(NotARepository):
-                location = cls.at(folder)
-                if not location.is_half_imported:
+        location = cls._search(start)
+        if not location.is_trusted:
+            listed = ", ".join([*safe_directories(os.environ), location.name])
+            raise NotARepository(
+                f"the repository {location.name} belongs to another user",
+                hint="its settings and hooks can start programs; if you trust its owner, run:"
+                f" pyvcs config --global {SAFE_KEY} {quote(listed)}",
+            )
+        return location
+
+    @classmethod
+    def _search(cls, start: bytes) -> RepositoryLocation:
+        for folder in _upwards(start):
+            name = os.fsdecode(folder)
+            if _is_top(folder):
+                location = cls.of_worktree(folder)
+                found = is_repository(location.folder) and not location.is_half_imported
+                if found and not location.is_committed:
                     return location
-            if os.path.lexists(os.path.join(folder, b".git")):
+                if _has(folder, b".git"):
+                    location.check_not_committed()
+                    raise NotARepository(
+                        f"{name} is a git repository that pyvcs doesn't share yet",
+                        hint="to use both there, run `pyvcs git import .`",
+                    )
+            elif is_repository(folder):
+                if not _is_in_worktree(folder) or is_listed(name, os.environ):
+                    return cls.bare(folder)
+            elif is_plain_folder(name) and not _is_in_worktree(folder):
                 raise NotARepository(
-                    f"{os.fsdecode(folder)} is a git repository that pyvcs doesn't share yet",
-                    hint="to use both there, run `pyvcs git import .`",
-                )
-            if is_plain_folder(os.fsdecode(folder)):
-                raise NotARepository(
-                    f"{os.fsdecode(folder)} is a folder to sync through, not a repository",
+                    f"{name} is a folder to sync through, not a repository",
                     hint="`pyvcs clone FOLDER` creates a repository from it",
                 )
-            if folder == os.path.dirname(folder):
-                break
-            folder = os.path.dirname(folder)
         raise NotARepository(
             f"neither {os.fsdecode(start)} nor a folder above it is a pyvcs repository",
             hint="`pyvcs init` creates a repository",
         )
 
+    @property
+    def is_trusted(self) -> bool:
+        """Whether the repository is yours, or safe.directory lists it."""
+        return is_trusted(os.fsdecode(self.folder), self.name, os.environ)
+
+    @property
+    def is_committed(self) -> bool:
+        """Whether the folder is a `.pyvcs` that git tracks. Unlike pyvcs, git checks those out."""
+        if self.root is None or self.folder != os.path.join(self.root, FOLDER):
+            return False
+        if not os.path.lexists(self.folder):
+            return False
+        tops = (top for top in _upwards(os.path.realpath(self.root)) if _has(top, b".git"))
+        top = next(tops, None)
+        return top is not None and is_tracked(
+            top, os.path.join(os.path.realpath(self.root), FOLDER)
+        )
+
+    def check_not_committed(self) -> None:
+        """Raise NotARepository if the folder may have come with a commit of git."""
+        if self.is_committed:
+            raise NotARepository(
+                f"git tracks {os.fsdecode(self.folder)}, so it may have come from anyone",
+                hint="`git rm -r .pyvcs` there removes it; if it is your own, add --cached",
+            )
+
     def create(self) -> None:
         """Create the folder, and hide it from git next to a working tree.
 
-        Otherwise `git add --all` would record it, and `git clean` would delete it.
+        Otherwise `git add --all` would record it, and `git clean` would delete it. Raises
+        NotARepository if the place is taken.
         """
+        self.check_not_committed()
+        if _has(self.folder, FORMAT_KEY.encode()):
+            raise NotARepository(
+                f"{os.fsdecode(self.folder)} already has a file `format`",
+                hint="use an empty folder",
+            )
         try:
             os.makedirs(self.folder, exist_ok=True)
         except (FileExistsError, NotADirectoryError):
@@ -132,6 +191,27 @@ class RepositoryLocation:
     def identity(self) -> str:
         """The inode and path of the folder. A copy has a different identity."""
         return f"{os.stat(self.folder).st_ino} {os.fsdecode(self.folder)!r}"
+
+
+def _upwards(folder: bytes) -> Iterator[bytes]:
+    """Yield an absolute path and all folders above it."""
+    yield folder
+    while folder != os.path.dirname(folder):
+        folder = os.path.dirname(folder)
+        yield folder
+
+
+def _has(folder: bytes, name: bytes) -> bool:
+    return os.path.lexists(os.path.join(folder, name))
+
+
+def _is_top(folder: bytes) -> bool:
+    """Return whether a folder is the top of a working tree, so that commits decide its files."""
+    return any(_has(folder, name) for name in REPOSITORY_FOLDERS)
+
+
+def _is_in_worktree(folder: bytes) -> bool:
+    return any(map(_is_top, {*_upwards(folder), *_upwards(os.path.realpath(folder))}))
 
 
 def _absolute(path: FilePath) -> bytes:
@@ -177,14 +257,23 @@ def _is_above(path: str) -> bool:
 
 
 def is_repository(folder: bytes) -> bool:
-    """Return whether a folder is a repository, even if its file `format` is missing."""
+    """Return whether a folder is a repository, even if its file `format` is missing or damaged.
 
-    def path(key: str) -> bytes:
-        return os.path.join(folder, key.encode())
-
-    return os.path.isfile(path(FORMAT_KEY)) or (
-        os.path.isfile(path("operations")) and os.path.isdir(path("objects"))
+    A bare one may have any name, so the names of its files are not enough.
+    """
+    marker, log, objects = (
+        os.path.join(folder, key) for key in (b"format", b"operations", b"objects")
     )
+    has_history = os.path.isfile(log) and os.path.isdir(objects)
+    if folder.endswith((os.sep.encode() + FOLDER, os.sep.encode() + IN_GIT)):
+        return os.path.isfile(marker) or has_history
+    with suppress(OSError):
+        if has_history and any(name.endswith(b".pack") for name in os.listdir(objects)):
+            return True
+        if os.path.isfile(marker):
+            with open(marker, "rb") as file:
+                return file.read(len(_FORMAT_PREFIX)) == _FORMAT_PREFIX
+    return False
 
 
 def check_format(backend: Backend, *, repair: bool = False) -> None:
@@ -196,7 +285,7 @@ def check_format(backend: Backend, *, repair: bool = False) -> None:
     if found == FORMAT:
         return
     prefix, _, version = (found or b"").rpartition(b" ")
-    if prefix == FORMAT.rpartition(b" ")[0] and version.strip().isdigit():
+    if prefix == _FORMAT_PREFIX and version.strip().isdigit():
         raise UnsupportedFormat(
             f"the repository has format {int(version)}, which this pyvcs can't read",
             hint="use a newer pyvcs",
@@ -243,8 +332,8 @@ def is_same_place(path: str, other: str) -> bool:
 
 
 def is_plain_folder(path: str) -> bool:
-    """Return whether a path is a plain folder, made for syncing."""
-    return os.path.lexists(os.path.join(path, FOLDER_MARK))
+    """Return whether a path is a plain folder, made for syncing. A working tree never is."""
+    return os.path.lexists(os.path.join(path, FOLDER_MARK)) and not _is_top(os.fsencode(path))
 
 
 def is_bucket(remote: str) -> bool:

@@ -17,11 +17,8 @@ from pyvcs.errors import ChangedWhileRead, PathUnknown
 from pyvcs.objects.backends.directory import read_exactly
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.tree import is_own_folder
-from pyvcs.state.location import FOLDER
+from pyvcs.state.location import FOLDER, REPOSITORY_FOLDERS
 from pyvcs.worktree.path_text import in_quotes
-
-REPOSITORY_FOLDERS = (FOLDER, b".git", b".hg", b".jj")
-"""Folders of version control systems, which are never recorded, nor are files or symlinks there."""
 
 IMPOSSIBLE = (errno.ENAMETOOLONG, errno.EINVAL, errno.EILSEQ)
 """Errors for names that the file system doesn't support."""

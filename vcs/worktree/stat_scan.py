@@ -16,10 +16,9 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from stat import S_ISDIR
 from typing import TypeAlias
 
-from pyvcs.state.location import FOLDER
+from pyvcs.state.location import FOLDER, REPOSITORY_FOLDERS
 from pyvcs.worktree.files import (
     ABSENT,
-    REPOSITORY_FOLDERS,
     Worktree,
     WorktreeEntry,
     belongs_to_repository,

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 from pathlib import Path
 
 import pytest
-from people import commit, new_repository
+from people import Files, commit, files_in, new_repository, write
+from terminal import Terminal
 
 from pyvcs.errors import NotARepository
 from pyvcs.repository import Repository
-from pyvcs.state.location import RepositoryLocation
+from pyvcs.state.location import FOLDER_MARK, RepositoryLocation
 from pyvcs.sync.transports.folder import Folder
 
 
@@ -33,3 +35,92 @@ def test_a_folder_to_sync_through_is_no_place_for_a_repository(tmp_path: Path) -
     with pytest.raises(NotARepository, match="is a folder to sync through") as error:
         RepositoryLocation.around(stick)
     assert "pyvcs clone" in error.value.hint
+
+
+def plant(folder: Path, ran: Path) -> None:
+    """Make a bare repository whose hook and editor leave the file `ran`."""
+    Repository.init(folder, bare=True).config.set("core.editor", f"touch {ran}; true")
+    write(folder, {"hooks/pre-commit": f"#!/bin/sh\ntouch {ran}\n"})
+    (folder / "hooks/pre-commit").chmod(0o755)
+
+
+def test_committed_files_never_decide_the_repository(tmp_path: Path) -> None:
+    theirs = new_repository(tmp_path / "theirs")
+    for folder in ("docs", "."):
+        plant(tmp_path / "theirs" / folder, tmp_path / "ran")
+    commit(theirs, {"scripts/format": "ruff", FOLDER_MARK: "", f"stick/{FOLDER_MARK}": ""})
+    mine = Repository.clone(tmp_path / "theirs", tmp_path / "mine")
+    assert mine.tip() == theirs.tip()
+    for folder in (".", "docs", "docs/hooks", "scripts", "stick", ".pyvcs"):
+        assert Repository.open(tmp_path / "mine" / folder).directory == mine.directory
+    assert Repository.open(tmp_path / "mine/docs", search=False).root is None
+    (tmp_path / "link").symlink_to("mine/docs")
+    with pytest.raises(NotARepository):
+        Repository.open(tmp_path / "link")
+
+
+def test_a_bare_repository_in_a_working_tree_can_be_listed_as_safe(tmp_path: Path) -> None:
+    terminal = Terminal.init(tmp_path / "home")
+    terminal.run("config", "store.name", "home")
+    Repository.init(terminal.folder / "store", bare=True).config.set("store.name", "bare")
+    for safe, is_found in (("*", False), ("store", False), (f"/srv, {tmp_path}/home/store", True)):
+        terminal.run("config", "--global", "safe.directory", safe)
+        assert (terminal.run("-C", "store", "config", "store.name").out == "bare\n") == is_found
+
+
+@pytest.mark.parametrize("others", [{}, {"operations": "add", "objects/chair.obj": ""}])
+def test_a_file_named_format_is_no_repository(tmp_path: Path, others: Files) -> None:
+    write(tmp_path, {"format": "ruff format", **others})
+    before = files_in(tmp_path)
+    with pytest.raises(NotARepository, match="neither"):
+        Repository.open(tmp_path, repair_format=True)
+    with pytest.raises(NotARepository, match="already has a file `format`"):
+        Repository.init(tmp_path, bare=True)
+    assert files_in(tmp_path) == before
+
+
+def test_a_repository_that_git_checked_out_is_never_used(tmp_path: Path) -> None:
+    terminal = Terminal(tmp_path / "project")
+    terminal.type_line(
+        "git init -q; touch a; git add a; git -c user.name=A -c user.email=a@b commit -qm a"
+    )
+    for folder in (".pyvcs", "docs/.pyvcs", "bare"):
+        plant(terminal.folder / folder, tmp_path / "ran")
+    git(terminal.folder, "add", "--force", ".")
+    for words in ("commit", "-C docs commit", "-C bare commit", "git import .", "clone . ../b"):
+        assert "git tracks" in terminal.run(*words.split(), check=False).err
+    assert not (tmp_path / "ran").exists()
+
+
+def test_a_repository_that_git_pulls_later_changes_nothing(tmp_path: Path) -> None:
+    terminal = Terminal(tmp_path / "project")
+    terminal.type_line(
+        "git init -q; touch a; git add a; git -c user.name=A -c user.email=a@b commit -qm a"
+    )
+    terminal.run("git", "import", ".")
+    for folder in (".pyvcs", "docs/.pyvcs"):
+        plant(terminal.folder / folder, tmp_path / "ran")
+    git(terminal.folder, "add", "--force", ".")
+    for folder in (".", "docs"):
+        assert (
+            Repository.open(terminal.folder / folder).directory == f"{terminal.folder}/.git/pyvcs"
+        )
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can give a file to another user")
+@pytest.mark.parametrize("given", [".pyvcs", ".pyvcs/config"])
+def test_a_repository_of_another_user_starts_nothing(tmp_path: Path, given: str) -> None:
+    terminal, ran = Terminal(tmp_path / "theirs"), tmp_path / "ran"
+    plant(terminal.folder / ".pyvcs", ran)
+    terminal.run("config", "safe.directory", "*")
+    terminal.write("mine/diary", "secret")
+    os.chown(terminal.folder / given, 12345, -1)
+    refused = terminal.run("-C", "mine", "commit", check=False)
+    assert (refused.code, ran.exists()) == (3, False)
+    assert "belongs to another user" in refused.err
+    assert Repository.open(terminal.folder, search=False).config.get("core.editor") is None
+    terminal.run("clone", ".", "../copy")
+
+    assert terminal.type_line(refused.err.partition("run: ")[2].strip()).code == 0
+    terminal.run("commit", "-m", "trusted")
+    assert ran.exists()

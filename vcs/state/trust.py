@@ -1,0 +1,45 @@
+"""Decide whether a repository is yours, so that its settings and hooks may start programs.
+
+Source. git's `safe.directory` (CVE-2022-24765).
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping
+
+from pyvcs.state.config import load_config
+
+SAFE_KEY = "safe.directory"
+_EVERY = "*"
+
+
+def is_trusted(folder: str, name: str, environ: Mapping[str, str]) -> bool:
+    """Return whether the repository in `folder` is yours or root's, or you listed `name`."""
+    if not any(_is_foreign(path, environ) for path in (folder, os.path.join(folder, "config"))):
+        return True
+    return _EVERY in safe_directories(environ) or is_listed(name, environ)
+
+
+def is_listed(path: str, environ: Mapping[str, str]) -> bool:
+    """Return whether safe.directory has this very path. A relative entry would match anywhere."""
+    listed = map(os.path.expanduser, safe_directories(environ))
+    return os.path.realpath(path) in map(os.path.realpath, filter(os.path.isabs, listed))
+
+
+def safe_directories(environ: Mapping[str, str]) -> list[str]:
+    """Return the entries of safe.directory. Only your own settings count, never a repository's."""
+    found = load_config(None, environ).get(SAFE_KEY)
+    return str(found).split(", ") if found else []
+
+
+def _is_foreign(path: str, environ: Mapping[str, str]) -> bool:
+    """Return whether another user owns a file, or the symlink to it. Not checked on Windows."""
+    if not hasattr(os, "geteuid"):
+        return False
+    user = os.geteuid()
+    ours = {"0", str(user) if user else environ.get("SUDO_UID")}
+    try:
+        return any(str(stat(path).st_uid) not in ours for stat in (os.lstat, os.stat))
+    except (FileNotFoundError, NotADirectoryError):
+        return False
