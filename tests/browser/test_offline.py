@@ -259,7 +259,7 @@ STORE = """async put => {
 """Returns all files of a replica, and replaces them by others."""
 
 
-def test_an_old_store_that_is_put_back_takes_a_new_id(
+def test_an_old_store_that_is_put_back_loses_nothing(
     keepers: tuple[Keeper, Keeper], repository: Repository
 ) -> None:
     ada, _ = keepers
@@ -275,8 +275,6 @@ def test_an_old_store_that_is_put_back_takes_a_new_id(
     ada.write_note()
     ada.says("Kept offline")
     wait_until(lambda: notes_of(repository) == {"ada 1", "ada 2", "ada 3"}, "all notes")
-    replicas = {c["replica"] for c in ada.ask("commits") if c["author"] == "ada"}
-    assert len(replicas) == 2
 
 
 def test_without_shared_workers_one_tab_has_the_copy_until_it_is_deleted(

@@ -25,8 +25,8 @@ class DocumentEdit:
 
     Conflicts stay open, except those whose value the edit changes, and those at the pointers in
     `resolved`. `taken` is a side of a conflict about the whole file; then there are no operations.
-    `request` is the id of a request, so that `find_request` finds the commit. `branch` is the one
-    that the editor saw, even if another one is checked out by now.
+    `request` is the id of a request, so that `find_request` finds the commit, and `request_ms` is
+    its time. `branch` is the one that the editor saw, even if another one is checked out by now.
     """
 
     seen: DocumentVersion
@@ -37,6 +37,7 @@ class DocumentEdit:
     resolved: Collection[str] = ()
     request: str = ""
     taken: Taken | None = None
+    request_ms: int | None = None
 
     def applied(self) -> DocumentVersion | None:
         """Return the new version, or None if the edit deletes the file.
@@ -63,6 +64,7 @@ class DocumentEdit:
             extra=((REQUEST, self.request.encode()),) if self.request or not self.message else (),
             taken=self.taken,
             branch=self.branch,
+            request_ms=self.request_ms,
         )
 
 

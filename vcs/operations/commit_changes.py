@@ -35,7 +35,7 @@ class NewEdit:
     """One commit of `commit_together`. The fields are the arguments of `commit_changes`.
 
     `taken` is a side of a conflict about a whole file, which this commit takes. `branch` is the
-    current one by default.
+    current one by default. For `request_ms`, see `CommitInfo`.
     """
 
     message: str
@@ -46,6 +46,7 @@ class NewEdit:
     extra: tuple[tuple[str, bytes], ...] = ()
     taken: Taken | None = None
     branch: str | None = None
+    request_ms: int | None = None
 
 
 def commit_changes(
@@ -141,6 +142,7 @@ def _put_edit(
         edit.author or replica.identity(),
         onto,
         extra=edit.extra,
+        request_ms=edit.request_ms,
     )
     return put_commit(replica, writer, info, files, None)[0]
 

@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from pyvcs.errors import NothingToCommit
+from pyvcs.objects.clock import tick
 from pyvcs.objects.commit import Commit, Identity, Timestamp
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
@@ -22,7 +23,7 @@ class CommitInfo:
 
     `onto` is the commit that its files are based on, by default the first parent. `time` is when
     the changes were made, by default now. `committer` is by default the author. `extra` are
-    additional fields.
+    additional fields. `request_ms` is the time of the request that a server makes the commit for.
     """
 
     parents: tuple[Oid, ...]
@@ -33,10 +34,13 @@ class CommitInfo:
     time: Timestamp | None = None
     committer: Identity | None = None
     extra: tuple[tuple[str, bytes], ...] = ()
+    request_ms: int | None = None
 
 
 def new_commit(replica: Replica, info: CommitInfo, tree: Oid) -> Commit:
     """Return a commit of `tree`, created here and now."""
+    if info.request_ms is not None:
+        return _commit_of_request(replica, info, tree, info.request_ms)
     now = replica.timestamp()
     return Commit(
         tree=tree,
@@ -48,6 +52,26 @@ def new_commit(replica: Replica, info: CommitInfo, tree: Oid) -> Commit:
         author=info.author,
         committer=info.committer or info.author,
         replica=replica.id,
+        conflicts=tuple(sorted(info.conflicts)),
+        extra=info.extra,
+    )
+
+
+def _commit_of_request(replica: Replica, info: CommitInfo, tree: Oid, time_ms: int) -> Commit:
+    """Return the commit that every server makes for a request, so that it has one effect.
+
+    It has nothing of this machine: not its time, its replica id or its signature.
+    """
+    last = max(replica.store.commit(oid).clock for oid in info.parents)
+    return Commit(
+        tree=tree,
+        parents=info.parents,
+        message=info.message.rstrip("\n") + "\n",
+        authored=Timestamp(time_ms // 1000),
+        committed=Timestamp(time_ms // 1000),
+        clock=tick(last, now_ms=time_ms),
+        author=info.author,
+        committer=info.author,
         conflicts=tuple(sorted(info.conflicts)),
         extra=info.extra,
     )

@@ -17,7 +17,8 @@ from pyvcs.live.document_version import DocumentReader
 from pyvcs.live.edit_document import DocumentEdit, edit_documents, find_request
 from pyvcs.merge.json.json_patch import Operation
 from pyvcs.merge.json.value import Json, dump_json
-from pyvcs.objects.commit import Identity
+from pyvcs.objects.clock import MAX_MILLISECONDS
+from pyvcs.objects.commit import Commit, Identity
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica
 from pyvcs.server.documents import Documents, problem
@@ -69,6 +70,7 @@ class EditRequest:
             resolved=[str(pointer) for pointer in resolved],
             request=number,
             taken=None if take is None else _taken(documents.replica, base, take),
+            request_ms=_time_of(request, documents.replica.store.commit(base)),
         )
 
     def response(self, mine: Oid) -> dict[str, Json]:
@@ -86,6 +88,7 @@ def edit_together(
     """Commit the edits of several pages, with one merge; return for each its response or error.
 
     If a page sends the same request again, it has no further effect: its hash is in the commit.
+    If the request also reaches another server, that one makes the same commit.
     """
     plans = [_outcome(each.plan) for each in requests]
     edits = {plan.request: plan for plan in plans if isinstance(plan, DocumentEdit)}
@@ -103,6 +106,16 @@ def _outcome(work: Callable[[], T]) -> T | PyvcsError:
         return work()
     except PyvcsError as error:
         return error
+
+
+def _time_of(request: dict[str, Json], base: Commit) -> int:
+    """Return the time of an edit in milliseconds. The clock of a server can't be the default."""
+    if "time" not in request:
+        return base.committed.seconds * 1000
+    time = request["time"]
+    if isinstance(time, bool) or not isinstance(time, int) or not 0 <= time <= MAX_MILLISECONDS:
+        raise Usage("time is a whole number of milliseconds since 1970")
+    return time
 
 
 def _operation(written: Json) -> Operation:

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from people import ADA
 
-from pyvcs.errors import InvalidObject, PyvcsError
+from pyvcs.errors import InvalidObject, PyvcsError, Usage
 from pyvcs.live.document_version import DocumentReader
 from pyvcs.merge.json.value import Json
 from pyvcs.objects.kind import Mode
@@ -65,6 +65,44 @@ def test_if_all_are_invalid_nothing_is_committed(repository: Repository) -> None
     before = repository._replica.refs
     assert all(isinstance(each, PyvcsError) for each in send(repository, ("1", "/a/b", 1)))
     assert repository._replica.refs == before
+
+
+def visit(repository: Repository, seen: str, **fields: Json) -> Any:
+    """Send the edit that counts the first visit."""
+    reader = DocumentReader(repository._replica)
+    patch: Json = {"op": "replace", "path": "/visits", "value": 1}
+    body: Json = {"id": "1", "rev": seen, "ops": [patch], **fields}
+    request = EditRequest(Documents(reader, ALL_RIGHTS, "ada"), b"count.json", body)
+    return edit_together(reader, [request])[0]
+
+
+@pytest.fixture
+def seen(repository: Repository) -> str:
+    rules = b'version = 1\n[[file]]\npath = "count.json"\n'
+    rules += b'[[file.place]]\npointer = "/visits"\nmerge = "counter"\n'
+    changes = {".pyvcs.toml": rules, "count.json": b'{"visits": 0}'}
+    return str(repository.commit("count", changes=changes, author=ADA))
+
+
+@pytest.mark.parametrize("fields", [{}, {"time": 1_700_000_000_000}])
+def test_an_edit_that_reaches_two_servers_has_one_effect(
+    repository: Repository, seen: str, fields: dict[str, Json]
+) -> None:
+    other = Repository.in_memory()
+    other.sync(repository)
+    other._replica.now_ms = lambda: 4_000_000_000_000
+    assert visit(repository, seen, **fields) == visit(other, seen, **fields)
+    other.sync(repository)
+    assert json.loads(other.read("main", "count.json")) == {"visits": 1}
+
+
+def test_an_edit_has_the_time_of_its_request(repository: Repository, seen: str) -> None:
+    for wrong in (-1, 2**48, True, 1.5, "now"):
+        assert isinstance(visit(repository, seen, time=wrong), Usage)
+    visit(repository, seen, time=1_700_000_000_999)
+    edit, before = (repository.read_commit(name) for name in ("main", seen))
+    assert edit.authored.seconds == edit.committed.seconds == 1_700_000_000
+    assert edit.clock > before.clock
 
 
 def test_an_edit_sent_twice_at_once_has_one_effect(repository: Repository) -> None:

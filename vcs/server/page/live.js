@@ -82,7 +82,7 @@ export class LiveDocument extends EventTarget {
     if (this.#busy || !this.unsaved) return;
     this.#busy = true;
     if (!this.#request) {
-      this.#request = {id: newId(), rev: this.rev, branch: this.branch, ops: this.#ops, resolved: this.#resolved};
+      this.#request = {id: newId(), time: Date.now(), rev: this.rev, branch: this.branch, ops: this.#ops, resolved: this.#resolved};
       this.#ops = []; this.#resolved = [];
       this.#tell();                                                    // after a reload: the same id, too
     }

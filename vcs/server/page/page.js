@@ -152,7 +152,7 @@ function conflicts(parent, doc, belongs) {
 async function take(doc, {id, about_file, ...sides}, side) {
   await doc.save();
   try {
-    await doc.ask('documents', '', {id: newId(), rev: doc.rev, branch: doc.branch, ops: [], take: {conflict: id, side}});
+    await doc.ask('documents', '', {id: newId(), time: Date.now(), rev: doc.rev, branch: doc.branch, ops: [], take: {conflict: id, side}});
     await list();
   } catch (error) { $('state').textContent = error.message; return; }
   if (repository.files.includes(sides[side])) location.hash = fileLink(sides[side]);
@@ -209,7 +209,7 @@ async function logPage() {
   return [element('div', {className: 'title'}, element('h1', {textContent: 'History'})), list];
 }
 
-// One row of the graph. Each replica has a colour; an automatic merge is a ring.
+// One row of the graph. Each author has a colour; an automatic merge is a ring.
 function drawing({commit, lane, edges, before}, width) {
   const svg = (tag, attributes) => {
     const made = document.createElementNS('http://www.w3.org/2000/svg', tag);
@@ -224,7 +224,8 @@ function drawing({commit, lane, edges, before}, width) {
     else if (id) edge(`M${x(at)} 0V${height}`);
   });
   for (const to of edges) edge(`M${x(lane)} ${middle}C${x(lane)} ${height} ${x(to)} ${middle} ${x(to)} ${height}`);
-  const colour = commit.replica ? `hsl(${parseInt(commit.replica.slice(0, 4), 16) % 360} 55% 50%)` : 'var(--soft)';
+  const hue = [...commit.author].reduce((sum, letter) => (sum * 31 + letter.codePointAt(0)) % 360, 0);
+  const colour = commit.author ? `hsl(${hue} 55% 50%)` : 'var(--soft)';
   const isRing = commit.kind !== 'authored';
   graph.append(svg('circle', {cx: x(lane), cy: middle, r: isRing ? 4 : 5.5, stroke: colour, fill: isRing ? 'var(--back)' : colour}));
   return graph;
