@@ -39,7 +39,10 @@ REPLACED_KEY = "replaced-files"
 FORMAT = b"pyvcs repository, format 1\n"
 _FORMAT_PREFIX = FORMAT.rpartition(b" ")[0]
 
-FOLDER_MARK = "pyvcs-folder"
+STORAGE_FORMAT = b"pyvcs storage, format "
+"""How the file `format` begins in a plain folder, a bucket or a bundle."""
+
+OLD_FOLDER_MARK = FOLDER_MARK = "pyvcs-folder"
 """This file marks a plain folder that replicas sync through."""
 
 

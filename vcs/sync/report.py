@@ -35,11 +35,13 @@ class FetchResult:
     """What one replica received: new commits, and changed branches.
 
     `lost` are the branches and tags that the sender left out, because it has lost some objects.
+    `skipped` are the files of a folder or bucket that are damaged, or have not fully arrived.
     """
 
     commits: int = 0
     moved: tuple[BranchUpdate, ...] = ()
     lost: tuple[str, ...] = ()
+    skipped: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

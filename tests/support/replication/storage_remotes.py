@@ -1,0 +1,33 @@
+"""Sync with a storage object, such as one in memory, which has no address."""
+
+from __future__ import annotations
+
+from pyvcs import Repository, SyncReport
+from pyvcs.objects.backends.storage import Storage
+from pyvcs.sync.report import SyncOptions, report_of
+from pyvcs.sync.segments.exchange import exchange_with_storage
+from pyvcs.sync.segments.files import StorageFiles
+from pyvcs.sync.segments.remote import StorageRemote
+
+
+def sync_with(
+    repository: Repository,
+    storage: Storage,
+    *,
+    key: str | None = None,
+    push: bool = True,
+    repack: bool = False,
+) -> SyncReport:
+    """Sync as a new process would, and allow unrelated histories."""
+    replica, notes = repository._replica, list[str]()
+    remote = StorageRemote(replica, StorageFiles(storage, key))
+    options = SyncOptions(push=push, allow_unrelated=True, repack=repack)
+    pulled, pushed, _ = exchange_with_storage(replica, remote, options, notes)
+    return report_of(replica, storage.name, pulled, pushed, notes=notes)
+
+
+def clone_of(storage: Storage, *, key: str | None = None) -> Repository:
+    """Return a new repository in memory that has pulled from a storage."""
+    repository = Repository.in_memory()
+    sync_with(repository, storage, key=key, push=False)
+    return repository

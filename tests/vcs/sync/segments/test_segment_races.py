@@ -1,0 +1,185 @@
+"""Writers race on one storage and are killed; a tool copies files late, in part, and out of order.
+
+Writers are greenlets, and the seed decides which one runs after each request.
+"""
+
+from __future__ import annotations
+
+import random
+from collections import Counter
+from collections.abc import Callable, Collection
+
+import pytest
+from greenlet import getcurrent, greenlet
+from storage_remotes import clone_of, sync_with
+
+from pyvcs import Oid, Repository
+from pyvcs.objects.backends.storage import FileInfo, MemoryStorage
+from pyvcs.sync.segments import contents, remote
+from pyvcs.sync.transfer.merge_refs import heads_of
+
+Change = tuple[str, bytes | None]
+"""A file with its new content, or None if it was deleted."""
+
+
+@pytest.fixture(autouse=True)
+def small_limits(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let a few small commits cause many packs and compactions."""
+    monkeypatch.setattr(remote, "COMPACT_AT", (2, 5))
+    monkeypatch.setattr(contents, "MAX_INLINE_BYTES", 700)
+    monkeypatch.setattr(contents, "PACK_BYTES", 1500)
+
+
+class Killed(BaseException):
+    """Ends a writer between two steps."""
+
+
+class SlowStorage(MemoryStorage):
+    """Calls `step` during each request, and for each listed name. `log` has the changes."""
+
+    def __init__(self, step: Callable[[], None] = lambda: None) -> None:
+        super().__init__()
+        self.step = step
+        self.log: list[Change] = []
+
+    def list(self, folder: str) -> dict[str, FileInfo]:
+        found: dict[str, FileInfo] = {}
+        while True:
+            self.step()
+            now, passed = super().list(folder), max(found, default="")
+            name = min((name for name in now if name > passed), default=None)
+            if name is None:
+                return found
+            found[name] = now[name]
+
+    def get(self, name: str, *, limit: int) -> bytes | None:
+        self.step()
+        return super().get(name, limit=limit)
+
+    def put(self, name: str, content: bytes) -> None:
+        self.step()
+        super().put(name, content)
+        self.log.append((name, content))
+        self.step()
+
+    def delete(self, names: Collection[str]) -> None:
+        for name in random.sample(sorted(names), len(names)):
+            self.step()
+            super().delete([name])
+            self.log.append((name, None))
+
+
+def work(repository: Repository, name: str) -> Oid:
+    """Commit, and sometimes tag, or create or delete a branch. Return the commit."""
+    oid = repository.commit(name, changes={f"f{name}": name.encode()})
+    if random.random() < 0.15:
+        repository.tag(f"t{name}", oid, message=random.choice(["annotated", None]))
+    if random.random() < 0.15:
+        repository.switch(f"b{name}", create=True)
+        repository.commit("side", changes={"side": name.encode()})
+        repository.switch("main")
+    others = [each for each in repository._replica.refs.live_branches() if each != "main"]
+    if others and random.random() < 0.2:
+        repository.delete_branch(random.choice(others))
+    return oid
+
+
+def commits_of(repository: Repository) -> set[Oid]:
+    replica = repository._replica
+    return {*replica.history.missing(wants=replica.refs.branch("main").oids, haves=[])}
+
+
+def copy_of(storage: MemoryStorage) -> MemoryStorage:
+    copy = MemoryStorage()
+    copy.files = dict(storage.files)
+    return copy
+
+
+@pytest.mark.parametrize("seed", range(2))
+def test_no_confirmed_commit_is_lost_when_writers_race_and_are_killed(seed: int) -> None:
+    random.seed(seed)
+    scheduler, seen = getcurrent(), Counter[str]()
+    confirmed: set[Oid] = set()
+
+    def step() -> None:
+        scheduler.switch()
+        seen["steps"] += 1
+        if seen["steps"] % 150 == 0:
+            raise Killed
+
+    def write(number: int) -> None:
+        repository = Repository.in_memory()
+        for turn in range(5):
+            if random.random() < 0.15:  # the machine is lost, with all that it could repair
+                repository = Repository.in_memory()
+            oid, before = work(repository, f"{number}-{turn}"), set(confirmed)
+            try:
+                sync_with(repository, storage, repack=random.random() < 0.1)
+            except Killed:
+                seen["kills"] += 1
+            else:
+                assert before <= commits_of(repository)
+                confirmed.add(oid)
+
+    storage = SlowStorage(step)
+    writers = [greenlet(lambda number=number: write(number)) for number in range(8)]
+    while writers := [each for each in writers if not each.dead]:
+        chosen = random.choice(writers)
+        for _ in range(random.choice([1, 1, 1, 5, 60])):
+            if not chosen.dead:
+                chosen.switch()
+        if confirmed and random.random() < 0.02:
+            assert confirmed <= commits_of(clone_of(copy_of(storage)))
+    assert confirmed <= commits_of(clone_of(copy_of(storage)))
+    assert seen["kills"]
+    assert any(content is None for _, content in storage.log)
+
+
+class Copy:
+    """One machine's copy of a folder, and the changes of the others that are on their way."""
+
+    def __init__(self) -> None:
+        self.storage = SlowStorage()
+        self.repository = Repository.in_memory()
+        self.coming: list[Change] = []
+        self._deleted: set[str] = set()
+
+    def deliver(self, count: int, *, truncated: float) -> None:
+        random.shuffle(self.coming)
+        due, self.coming = self.coming[:count], self.coming[count:]
+        for name, content in due:
+            if content is None:
+                self.storage.files.pop(name, None)
+                self._deleted.add(name)
+            elif name in self._deleted:
+                if random.random() < 0.1:  # it comes back
+                    self.storage.files[name] = content, 0
+            elif name != "format" and random.random() < truncated:
+                self.storage.files[name] = content[: random.randrange(len(content))], 0
+                self.coming.append((name, content))
+            else:
+                self.storage.files[name] = content, 0
+
+
+@pytest.mark.parametrize("seed", range(2))
+def test_copies_agree_when_files_come_late_truncated_or_after_their_deletion(seed: int) -> None:
+    random.seed(seed)
+    copies, confirmed, notes = [Copy() for _ in range(4)], set(), list[str]()
+    for copy in copies:
+        sync_with(copy.repository, copy.storage)
+    for turn in range(35):
+        copy = random.choice(copies)
+        copy.deliver(random.randrange(20), truncated=0.3)
+        confirmed.add(work(copy.repository, str(turn)))
+        copy.storage.log = []
+        notes += sync_with(copy.repository, copy.storage, repack=random.random() < 0.05).notes
+        for other in copies:
+            other.coming += copy.storage.log if other is not copy else []
+        if random.random() < 0.1:
+            copy.repository = Repository.in_memory()
+    for copy in copies:
+        copy.deliver(len(copy.coming), truncated=0)
+    clones = [clone_of(copy.storage) for copy in copies]  # no writer gets to repair anything
+    assert len({frozenset(heads_of(each._replica.refs)) for each in clones}) == 1
+    assert confirmed <= commits_of(clones[0])
+    assert notes

@@ -1,0 +1,1 @@
+"""Sync through a storage, where no program runs: a directory, a bucket or a bundle."""

@@ -1,0 +1,173 @@
+"""Write the objects of a segment to a storage, and read them back, a few packs at a time."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator
+from functools import partial
+from itertools import chain
+
+from pyvcs.errors import ConnectionLost, Corrupt
+from pyvcs.objects.kind import Kind
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.packs.block import BLOCK, block_lengths
+from pyvcs.objects.progress import BYTES
+from pyvcs.operations.remote_tracking import note_shared
+from pyvcs.refs.ref import Refs
+from pyvcs.replica import Replica
+from pyvcs.sync.segments.files import StorageFiles
+from pyvcs.sync.segments.segment import (
+    MAX_INLINE_BYTES,
+    PACKS,
+    SEGMENTS,
+    Header,
+    Segment,
+    encode_header,
+)
+from pyvcs.sync.transfer.merge_refs import heads_of, local_commits
+from pyvcs.sync.transfer.missing_objects import MissingObjects
+from pyvcs.sync.transfer.reachable_objects import checked_record
+from pyvcs.sync.transfer.receive import object_receiver
+from pyvcs.sync.transfer.send import blocks_to_send
+from pyvcs.transaction import Scope
+
+PACK_BYTES = 8 * 1024 * 1024
+
+MAX_UPLOAD_MS = 24 * 60 * 60 * 1000
+"""A writer gives up after this time, long before a repack takes its packs for abandoned."""
+
+
+def lacking(replica: Replica, wants: Collection[Oid], known: Collection[Oid]) -> list[Oid]:
+    """Return the commits that `wants` reach and `known` don't, and the unknown tags in `wants`."""
+    store = replica.store
+    commits = replica.history.missing(
+        wants=local_commits(store, wants), haves=local_commits(store, known)
+    )
+    return [*commits, *_without_commits(replica, wants).difference(known)]
+
+
+def count_commits(replica: Replica, oids: Iterable[Oid]) -> int:
+    """Count the commits among these objects, without automatic merges."""
+    store, is_automatic = replica.store, replica.history.graph.is_automatic
+    return sum(store.kind(oid) is Kind.COMMIT and not is_automatic(oid) for oid in oids)
+
+
+def write_segment(
+    replica: Replica,
+    files: StorageFiles,
+    refs: Refs,
+    *,
+    known: Collection[Oid],
+    number: int = 1,
+    level: int = 1,
+    replaces: Collection[Segment] = (),
+) -> Segment:
+    """Write refs, and what they and the replaced segments reach, except what `known` reach.
+
+    Raises NotFound or Corrupt, before it writes anything, if an object is lost or damaged here.
+    """
+    wants = heads_of(refs).union(*(old.header.heads for old in replaces))
+    heads, needs = _heads_and_needs(replica, wants, known)
+    common = local_commits(replica.store, needs)
+    _check_objects(replica, heads, common)
+    note_shared(replica, local_commits(replica.store, wants))
+    started_ms = replica.now_ms()
+    blocks = blocks_to_send(
+        replica.store, replica.history, wants=heads, common=common, progress=replica.progress
+    )
+    packs, inline = _write_packs(files, blocks if heads else ())
+    if packs and replica.now_ms() > started_ms + MAX_UPLOAD_MS:
+        raise ConnectionLost(f"writing to {files.name} took more than a day", hint="try again")
+    header = Header(level, refs, heads, needs, packs, tuple(old.name for old in replaces))
+    name, size = files.put(f"{SEGMENTS}/{number:012}-", encode_header(header) + b"\n" + inline)
+    return Segment(name, size, header)
+
+
+def _heads_and_needs(
+    replica: Replica, wants: set[Oid], known: Collection[Oid]
+) -> tuple[tuple[Oid, ...], tuple[Oid, ...]]:
+    """Return the newest objects that are not known, and the newest known ones that they need."""
+    history = replica.history
+    new = set(lacking(replica, wants, known))
+    tags = _without_commits(replica, wants)
+    parents = {parent for oid in new - tags for parent in history.graph.parents(oid)}
+    old = history.heads({*parents, *local_commits(replica.store, wants)} - new)
+    return (*sorted(new - tags - parents), *sorted(tags & new)), (*old, *sorted(tags - new))
+
+
+def _without_commits(replica: Replica, oids: Iterable[Oid]) -> set[Oid]:
+    return {oid for oid in oids if replica.store.kind(oid) is not Kind.COMMIT}
+
+
+def _check_objects(replica: Replica, heads: Collection[Oid], common: Collection[Oid]) -> None:
+    """Hash the objects of a new segment. No storage does, and it may replace their good copies."""
+    missing = MissingObjects(replica.store, replica.history, common, (), thin=False)
+    for oid, _ in missing.objects(heads):
+        checked_record(replica.store, oid)
+
+
+def _write_packs(files: StorageFiles, blocks: Iterable[bytes]) -> tuple[dict[str, int], bytes]:
+    """Write blocks as packs, and return their sizes by name. Few blocks are returned instead."""
+    pieces = _cut(blocks)
+    first = next(pieces, b"")
+    if len(first) <= MAX_INLINE_BYTES:
+        return {}, first
+    return dict(files.map(partial(files.put, f"{PACKS}/"), chain([first], pieces))), b""
+
+
+def _cut(blocks: Iterable[bytes]) -> Iterator[bytes]:
+    """Yield the bytes of blocks in pieces of PACK_BYTES. A block may be larger than that."""
+    rest = bytearray()
+    for block in blocks:
+        rest += block
+        while len(rest) >= PACK_BYTES:
+            yield bytes(rest[:PACK_BYTES])
+            del rest[:PACK_BYTES]
+    if rest:
+        yield bytes(rest)
+
+
+def read_blocks(files: StorageFiles, segment: Segment, inline: bytes | None) -> Iterator[bytes]:
+    """Yield the blocks of a segment. `inline` is what follows its header, if that is at hand.
+
+    Raises Corrupt if one of its files is damaged or gone.
+    """
+
+    def get(name: str) -> bytes:
+        content = files.get(name)
+        if content is None:
+            raise Corrupt(f"{name} in {files.name} is missing", hint="")
+        return content
+
+    if segment.header.packs:
+        yield from _split(files.map(get, segment.header.packs), segment.name)
+    else:
+        content = get(segment.name).partition(b"\n")[2] if inline is None else inline
+        yield from _split([content], segment.name)
+
+
+def _split(pieces: Iterable[bytes], name: str) -> Iterator[bytes]:
+    """Yield the blocks in a stream of bytes."""
+    rest = bytearray()
+    for piece in pieces:
+        rest += piece
+        while len(rest) >= BLOCK.size:
+            end = BLOCK.size + block_lengths(bytes(rest[: BLOCK.size]), name)[1]
+            if len(rest) < end:
+                break
+            yield bytes(rest[:end])
+            del rest[:end]
+    if rest:
+        raise Corrupt(f"the last block of {name} is truncated", hint="")
+
+
+def receive_blocks(replica: Replica, blocks: Iterable[bytes], heads: Collection[Oid]) -> None:
+    """Check the objects of a segment, and add them to the store: all, or none."""
+    size = 0
+    with object_receiver(replica) as receiver:
+        for block in blocks:
+            receiver.add(block)
+            size += len(block)
+            replica.progress(BYTES, size, None)
+        with replica.transaction("sync", Scope.REFS):
+            receiver.check_connectivity(heads, commits=())
+            replica.history.graph.extend(receiver.publish(), receiver.commits)

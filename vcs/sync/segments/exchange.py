@@ -1,0 +1,103 @@
+"""Sync with a storage: pull, join the refs, push, and say what was left out."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from pyvcs.refs.ref import Refs
+from pyvcs.replica import Replica
+from pyvcs.sync.report import FetchResult, SyncOptions, moved_branches
+from pyvcs.sync.segments.contents import count_commits, lacking
+from pyvcs.sync.segments.files import nothing_there
+from pyvcs.sync.segments.remote import StorageRemote
+from pyvcs.sync.transfer.merge_refs import (
+    are_related,
+    heads_of,
+    local_commits,
+    lost_refs,
+    merge_known,
+    offered_refs,
+    unrelated,
+    would_update_refs,
+)
+from pyvcs.sync.transfer.reachable_objects import leaving_out_lost
+from pyvcs.sync.transfer.receive import object_receiver, publish
+from pyvcs.worktree.path_text import some_of
+
+_REPACK = "run `pyvcs sync --repack` in a replica that has all commits"
+
+
+def exchange_with_storage(
+    replica: Replica, remote: StorageRemote, options: SyncOptions, notes: list[str]
+) -> tuple[FetchResult, FetchResult, Refs]:
+    """Pull and push; return both results, and the refs in the storage afterwards.
+
+    Objects are received even without `options.pull`, because a push builds on them. Adds messages
+    about skipped files to `notes`. Raises NotARepository if there is nothing to pull, and Refused
+    for a wrong key or unrelated histories. If the push fails, what was pulled stays.
+    """
+    before = replica.refs
+    theirs = remote.pull()
+    if not (remote.exists or options.push or theirs.branches):
+        raise nothing_there(remote.files.name)
+    pulled = join_pulled(replica, theirs, options, before=before)
+    if options.pull:
+        pulled = replace(pulled, skipped=tuple(remote.skipped()))
+    notes += pull_notes(remote)
+    if not options.push:
+        return pulled, FetchResult(), theirs
+    pushed, offered = _push(replica, remote, repack=options.repack)
+    return pulled, pushed, merge_known(replica, theirs, offered)
+
+
+def join_pulled(
+    replica: Replica, theirs: Refs, options: SyncOptions, *, before: Refs, command: str = "sync"
+) -> FetchResult:
+    """Join refs whose objects are here. `before` are our refs before these objects came."""
+    if not would_update_refs(replica, theirs, to=replica.refs):
+        return FetchResult()
+    if not options.allow_unrelated and not are_related(replica, heads_of(theirs)):
+        raise unrelated()
+    if not options.pull:
+        return FetchResult()
+    with object_receiver(replica) as nothing_more:
+        result = publish(replica, nothing_more, theirs, command=command)
+    taken = heads_of(theirs) & heads_of(replica.refs)
+    new = lacking(replica, taken, local_commits(replica.store, heads_of(before)))
+    return replace(result, commits=count_commits(replica, new))
+
+
+def pull_notes(remote: StorageRemote) -> list[str]:
+    """Return messages about the segments that the last pull skipped or missed."""
+    name, skipped = remote.files.name, remote.skipped()
+    notes = [
+        f"{remote.damaged[each]}; it was skipped. If this stays, {_REPACK}, then delete it"
+        for each in skipped
+        if each in remote.damaged
+    ]
+    if late := [each for each in skipped if each not in remote.damaged]:
+        notes.append(
+            f"files for {some_of(late)} have not arrived in {name} yet: the next sync tries again."
+            f" If they are lost, {_REPACK}"
+        )
+    if remote.is_set_back:
+        notes.append(
+            f"{name} was set back: it lacks changes that it had at the last sync. A sync from each"
+            " replica writes them again"
+        )
+    return notes
+
+
+def _push(replica: Replica, remote: StorageRemote, *, repack: bool) -> tuple[FetchResult, Refs]:
+    """Push what we offer, and return the result and these refs."""
+    stored = remote.stored_refs()
+    try:
+        count, refs = leaving_out_lost(
+            replica.store, offered_refs(replica), lambda refs: remote.push(refs, repack=repack)
+        )
+    except OSError as error:
+        hint = "`push=False` only reads"
+        why = f"cannot be written: {error.strerror}; what it had was received; {hint}"
+        raise OSError(error.errno, why, remote.files.name) from error
+    moved = () if count is None else moved_branches(replica, stored, refs)
+    return FetchResult(count or 0, moved, lost_refs(refs)), refs

@@ -1,0 +1,219 @@
+"""The files of a storage: salted, named by their hash, and encrypted if there is a key.
+
+Format: docs/formats/storage.md.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Callable, Iterable, Iterator
+from typing import TYPE_CHECKING, TypeVar
+
+from blake3 import blake3
+
+from pyvcs.errors import Corrupt, NotARepository, Refused, UnsupportedFormat, Usage
+from pyvcs.objects.backends.storage import Storage
+from pyvcs.state.location import FORMAT_KEY, OLD_FOLDER_MARK, STORAGE_FORMAT
+
+if TYPE_CHECKING:
+    from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
+
+Item = TypeVar("Item")
+Result = TypeVar("Result")
+
+MAX_FILE_BYTES = 16 * 1024 * 1024
+"""No file is larger. Readers skip larger ones without reading them."""
+
+HASH = "[0-9a-f]{32}"
+KEY_HINT = "set PYVCS_KEY, or run `pyvcs config remote.NAME.key KEY`"
+OLD_FORMAT = "has the format of pyvcs 0.1.0, which this version can't read"
+
+_PLAIN, _ENCRYPTED = b"pyvcs 2 plain\n", b"pyvcs 2 encrypted\n"
+_SALT_BYTES = 32
+_NONCE = bytes(12)  # every file has a key of its own
+_KEY = re.compile(r"pyvcs-key-([0-9a-f]{64})")
+_FORMAT_LINE = re.compile(re.escape(STORAGE_FORMAT) + rb"2, (plain|encrypted [0-9a-f]{32})\n")
+_MAX_FORMAT_BYTES = 1024
+_OLD_MARKS = (OLD_FOLDER_MARK, "index")
+
+
+def new_key() -> str:
+    """Return a random key for an encrypted folder or bucket. Keep it: nothing can replace it.
+
+    >>> new_key()
+    'pyvcs-key-...'
+    """
+    return f"pyvcs-key-{os.urandom(32).hex()}"
+
+
+class StorageFiles:
+    """Reads and writes the files of a storage. `key` comes from `new_key`.
+
+    Up to `threads` files are transferred at once. Raises Usage for an invalid key, and Refused if
+    the library for it is not installed.
+    """
+
+    def __init__(self, storage: Storage, key: str | None = None, *, threads: int = 1) -> None:
+        self.storage = storage
+        self.name = storage.name
+        self._threads = threads
+        self._key = None if key is None else parse_key(key, storage.name)
+        self._magic = _PLAIN if key is None else _ENCRYPTED
+
+    @property
+    def format_line(self) -> bytes:
+        """The content of the file `format`. It identifies the key, but doesn't reveal it."""
+        if self._key is None:
+            return STORAGE_FORMAT + b"2, plain\n"
+        check = blake3(b"key check", key=self._key).hexdigest(16)
+        return STORAGE_FORMAT + f"2, encrypted {check}\n".encode()
+
+    def write_format(self) -> None:
+        """Write the file `format`, which makes an empty place a storage."""
+        self.storage.put(FORMAT_KEY, self.format_line)
+
+    def check_format(self) -> bool:
+        """Return whether the storage has a file `format`.
+
+        Raises UnsupportedFormat if the storage is older or newer, and Refused if our key is wrong,
+        missing or not needed.
+        """
+        found = self.storage.get(FORMAT_KEY, limit=_MAX_FORMAT_BYTES)
+        if found is None:
+            self._refuse_old_format()
+        elif not _FORMAT_LINE.fullmatch(found):
+            raise UnsupportedFormat(
+                f"{self.name} has a format that this pyvcs can't read: {repr(found[:60])[1:]}",
+                hint="use a newer pyvcs; if the file `format` is damaged, sync to a new address",
+            )
+        elif found != self.format_line:
+            raise self._wrong_key(is_encrypted=b"encrypted" in found)
+        return found is not None
+
+    def _refuse_old_format(self) -> None:
+        if not self.storage.list("").keys().isdisjoint(_OLD_MARKS):
+            raise UnsupportedFormat(
+                f"{self.name} {OLD_FORMAT}",
+                hint="run `pyvcs init --folder NEW-ADDRESS`, and sync every replica with that; if"
+                " no replica has its commits, clone it with pyvcs 0.1.0 first",
+            )
+
+    def _wrong_key(self, *, is_encrypted: bool) -> Refused:
+        if self._key is None:
+            return Refused(f"{self.name} is encrypted, and you gave no key", hint=KEY_HINT)
+        if is_encrypted:
+            return Refused(f"the key for {self.name} is wrong", hint=KEY_HINT)
+        return Refused(
+            f"{self.name} is not encrypted, but you gave a key",
+            hint="if it should be, check the address; else unset PYVCS_KEY or remote.NAME.key",
+        )
+
+    def put(self, prefix: str, content: bytes) -> tuple[str, int]:
+        """Write a new file whose name is `prefix` and its hash; return its name and size.
+
+        The salt makes the name unique. Otherwise a repack could write a pack again under its old
+        name, and then delete it.
+        """
+        stored = self._encode(prefix, content)
+        name = prefix + _hash(stored)
+        self.storage.put(name, stored)
+        return name, len(stored)
+
+    def get(self, name: str) -> bytes | None:
+        """Return the content of a file of `put`, or None. Raises Corrupt if it is damaged."""
+        stored = self.storage.get(name, limit=MAX_FILE_BYTES)
+        if stored is None:
+            return None
+        if not name.endswith(digest := _hash(stored)):
+            raise Corrupt(f"{name} in {self.name} is damaged, or not fully copied yet", hint="")
+        return self._decode(name, name.removesuffix(digest), stored)
+
+    def write(self, name: str, content: bytes) -> None:
+        """Write a file under a name of your choice."""
+        self.storage.put(name, self._encode(name, content))
+
+    def read(self, name: str) -> bytes | None:
+        """Return the content of a file of `write`, or None. Raises Corrupt."""
+        stored = self.storage.get(name, limit=MAX_FILE_BYTES)
+        return None if stored is None else self._decode(name, name, stored)
+
+    def _encode(self, label: str, content: bytes) -> bytes:
+        """Return the bytes of a file. With a key, they are valid only under this `label`."""
+        salt = os.urandom(_SALT_BYTES)
+        if self._key is not None:
+            content = _cipher(self._key, salt).encrypt(_NONCE, content, label.encode())
+        stored = b"".join([self._magic, salt, content])
+        if len(stored) > MAX_FILE_BYTES:
+            raise Refused(
+                f"there are too many branches and tags for {self.name}",
+                hint="sync with a repository or a server instead",
+            )
+        return stored
+
+    def _decode(self, name: str, label: str, stored: bytes) -> bytes:
+        start = len(self._magic) + _SALT_BYTES
+        salt, content = stored[len(self._magic) : start], stored[start:]
+        foreign = Corrupt(f"{name} in {self.name} is forged, or from another storage", hint="")
+        if not stored.startswith(self._magic):
+            raise foreign
+        if self._key is None:
+            return content
+        from cryptography.exceptions import InvalidTag
+
+        try:
+            return _cipher(self._key, salt).decrypt(_NONCE, content, label.encode())
+        except InvalidTag:
+            raise foreign from None
+
+    def map(self, transfer: Callable[[Item], Result], items: Iterable[Item]) -> Iterator[Result]:
+        """Yield the result for each item, in order. Only a few are in memory at a time."""
+        if self._threads == 1:
+            yield from map(transfer, items)
+            return
+        from concurrent.futures import Future, ThreadPoolExecutor
+
+        with ThreadPoolExecutor(self._threads) as threads:
+            started: list[Future[Result]] = []
+            for item in items:
+                if len(started) == self._threads:
+                    yield started.pop(0).result()
+                started.append(threads.submit(transfer, item))
+            while started:
+                yield started.pop(0).result()
+
+
+def nothing_there(name: str) -> NotARepository:
+    """Return the error for an address without a storage."""
+    return NotARepository(
+        f"there is no repository at {name}",
+        hint="check the address; `init_folder(PATH)` prepares a new one",
+    )
+
+
+def _hash(stored: bytes) -> str:
+    return blake3(stored).hexdigest(16)
+
+
+def parse_key(key: str, name: str) -> bytes:
+    """Return the bytes of the key for a storage. Raises Usage, or Refused without the library."""
+    match = _KEY.fullmatch(key.strip())
+    if match is None:
+        raise Usage(
+            f"the key for {name} is not valid: a key is `pyvcs-key-` and 64 hex digits",
+            hint=KEY_HINT,
+        )
+    secret = bytes.fromhex(match[1])
+    _cipher(secret, b"")  # fail before anything is written
+    return secret
+
+
+def _cipher(key: bytes, salt: bytes) -> ChaCha20Poly1305:
+    try:
+        from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
+    except ModuleNotFoundError:
+        raise Refused(
+            "encryption needs the library cryptography",
+            hint="run: pip install 'pyvcs-store[encrypt]'",
+        ) from None
+    return ChaCha20Poly1305(blake3(salt, key=key).digest())

@@ -1,0 +1,362 @@
+"""StorageRemote: pull from a storage and push to it, without any coordination.
+
+Idea.        Each push writes one segment that never changes. Segments name the commits that they
+             build on, never each other's packs. So any writer may replace some segments by one
+             that has their commits and refs, while others build on them.
+Invariant.   1. A segment builds only on commits in segments of lower levels.
+             2. A segment is deleted only after another was written that has all its commits and
+             refs, and no higher level. So what the levels up to any n hold only grows. Without
+             levels, two compactions could each build on what the other one deletes.
+Cost.        One listing, one request for each new file, and one for all deletions. Compaction
+             leaves about a dozen segments, and writes each byte O(log n) times.
+Source.      Log-structured merge trees (O'Neil et al., 1996), with size-tiered compaction.
+Not handled. The commits of a deleted branch stay, because a writer may be building on them.
+"""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Collection, Iterable, Mapping
+from contextlib import suppress
+from functools import partial, reduce
+from itertools import groupby
+
+from pyvcs.errors import (
+    DECODE_ERRORS,
+    Corrupt,
+    InvalidObject,
+    NotFound,
+    ObjectMissing,
+    PyvcsError,
+    RemoteProtocolError,
+)
+from pyvcs.objects.backends.storage import FileInfo
+from pyvcs.objects.kind import Kind
+from pyvcs.objects.oid import Oid
+from pyvcs.refs.ref import Position, Ref, Refs
+from pyvcs.replica import Replica
+from pyvcs.sync.segments.contents import (
+    count_commits,
+    lacking,
+    read_blocks,
+    receive_blocks,
+    write_segment,
+)
+from pyvcs.sync.segments.files import StorageFiles
+from pyvcs.sync.segments.header_cache import HeaderCache
+from pyvcs.sync.segments.segment import (
+    MAX_INLINE_BYTES,
+    MAX_NUMBER,
+    PACK_NAME,
+    PACKS,
+    SEGMENT_NAME,
+    SEGMENTS,
+    Segment,
+    compaction_start,
+    decode_segment,
+)
+from pyvcs.sync.transfer.merge_refs import branch_heads, heads_of, merge_known, would_update_refs
+
+COMPACT_AT = (8, 16)
+"""A push compacts a run of so many segments. It draws the number, so that writers differ."""
+
+MAX_LISTINGS = 20
+"""A pull lists again if a file was missing, until the listing stays the same, or this often."""
+
+ABANDONED_SECONDS = 7 * 24 * 60 * 60
+"""A repack removes files of this age that are unreadable, or that no segment names."""
+
+
+class StorageRemote:
+    """One replica's view of a storage. Only one thread may use it at a time.
+
+    A push builds on the last pull, however old that is. The attributes describe the last pull.
+    """
+
+    def __init__(self, replica: Replica, files: StorageFiles) -> None:
+        self._replica = replica
+        self.files = files
+        self._cache = HeaderCache(replica.backend, files)
+        self._listing: dict[str, FileInfo] = {}
+        self._segments: dict[str, Segment] = {}  # those whose header we know
+        self._whole: set[str] = set()  # those whose files are all there
+        self._inline: dict[str, bytes] = {}  # blocks that came with a header
+        self.exists = True
+        """False if the place has no file `format`. The next push writes it."""
+        self.damaged: dict[str, str] = {}
+        """The segments that can't be read, each with a message that says why."""
+        self.is_set_back = False
+        """Whether the storage lacks commits or refs that it had at the pull before."""
+
+    # -- pulling ---------------------------------------------------------------------------------
+
+    def pull(self) -> Refs:
+        """Receive the objects of all segments, and return the join of their refs.
+
+        No ref of the replica moves. Segments that are damaged or incomplete are left out: see
+        `skipped`. Raises the errors of `check_format`.
+        """
+        self.damaged, before = {}, None
+        for _ in range(MAX_LISTINGS):
+            listed = self.files.storage.list(SEGMENTS)
+            self._listing = {name: listed[name] for name in listed if SEGMENT_NAME.fullmatch(name)}
+            if self._listing == before:
+                break
+            self._replica.store.refresh()
+            self._read_headers()
+            self._receive()
+            if not self.skipped():
+                break
+            before = self._listing
+        self.is_set_back = self._has_lost(self._cache.segments)
+        self._update_cache()
+        return self._join(each.header.refs for each in self._live())
+
+    def skipped(self) -> list[str]:
+        """Return the segments whose commits or refs we could not take."""
+        taken = {each.name for each in self._segments.values() if self._is_here(each)}
+        return sorted(self._listing.keys() - taken - self._replaced().keys())
+
+    def _read_headers(self) -> None:
+        """Download the segments that we don't know yet, and find out which are whole."""
+        known = self._segments | self._cache.segments
+        self._segments = {name: known[name] for name in self._listing.keys() & known.keys()}
+        if self._cache.segments.keys().isdisjoint(self._listing):
+            self.exists = self.files.check_format()
+        new = sorted(self._listing.keys() - self._segments.keys() - self.damaged.keys())
+        self._segments |= {each.name: each for each in self.files.map(self._download, new) if each}
+        if self._listing and not self._segments and not self.exists:
+            raise Corrupt(
+                f"{self.files.name} has no file `format`, and no segment that can be read",
+                hint="check the address, and the key if it is encrypted",
+            )
+        self._whole = self._find_whole()
+
+    def _download(self, name: str) -> Segment | None:
+        """Return a segment, or None if it is damaged or was just replaced."""
+        try:
+            content = self.files.get(name)
+            if content is None:
+                return None
+            line, _, inline = content.partition(b"\n")
+            segment = decode_segment(name, self._listing[name].size, line)
+        except Corrupt as error:
+            self.damaged[name] = error.message
+        except DECODE_ERRORS:
+            self.damaged[name] = f"{name} in {self.files.name} has an invalid header"
+        else:
+            if len(inline) <= MAX_INLINE_BYTES:
+                self._inline[name] = inline
+            return segment
+        return None
+
+    def _find_whole(self) -> set[str]:
+        """Return the segments whose files have all arrived, and have no known damage.
+
+        Where no other tool touches the files, the packs of cached segments are still there.
+        """
+        storage = self.files.storage
+        checked = () if storage.delete_delay else self._cache.segments
+        packs = {name: each.header.packs for name, each in self._segments.items()}
+        packs = {name: packs[name] for name in packs if packs[name] and name not in checked}
+        listed = storage.list(PACKS) if packs else {}
+        sizes = {(name, info.size) for name, info in listed.items()}
+        return {
+            name
+            for name, each in self._segments.items()
+            if each.size == self._listing[name].size
+            and sizes.issuperset(packs.get(name, {}).items())
+        }.difference(self.damaged)
+
+    def _receive(self) -> None:
+        """Receive the segments whose heads we lack. A replacement comes before what it replaces."""
+        waiting = _by_level(self._segments[name] for name in self._whole)
+        before = 0
+        while len(waiting) != before:  # a higher level may have repaired a lower one
+            before = len(waiting)
+            for segment in waiting:
+                if not self._has(segment.header.heads) and self._has(segment.header.needs):
+                    self._receive_segment(segment)
+            waiting = [each for each in waiting if each.name in self._whole]
+            waiting = [each for each in waiting if not self._has(each.header.heads)]
+        self._inline = {}
+
+    def _receive_segment(self, segment: Segment) -> None:
+        blocks = read_blocks(self.files, segment, self._inline.get(segment.name))
+        try:
+            receive_blocks(self._replica, blocks, segment.header.heads)
+        except (ObjectMissing, Corrupt, InvalidObject, RemoteProtocolError) as error:
+            self.damaged[segment.name] = f"{segment.name} can't be used: {error.message[:300]}"
+            self._whole.remove(segment.name)
+
+    def _has_lost(self, before: Mapping[str, Segment]) -> bool:
+        """Return whether a segment is gone without a replacement."""
+        gone = [each for name, each in before.items() if name not in self._listing]
+        gone = [each for each in gone if self._is_here(each)]
+        if not gone or self.skipped():  # the replacement may be on its way
+            return False
+        usable = self._usable()
+        refs = self._join(each.header.refs for each in gone)
+        stored = self._join(each.header.refs for each in usable)
+        return would_update_refs(self._replica, refs, to=stored)
+
+    def _update_cache(self) -> None:
+        """Cache the whole segments. A cached one stays if it was damaged, so we can replace it."""
+        names = self._segments.keys() & {*self._whole, *self._cache.segments}
+        self._cache.replace({name: self._segments[name] for name in names})
+
+    # -- what the storage holds ------------------------------------------------------------------
+
+    def stored_refs(self) -> Refs:
+        """Return the refs that a clone of the storage would get, as far as we can tell."""
+        return self._join(each.header.refs for each in self._usable())
+
+    def _live(self) -> list[Segment]:
+        """Return the segments whose commits we have and that are not replaced, by level."""
+        replaced = self._replaced()
+        found = (each for name, each in self._segments.items() if name not in replaced)
+        return _by_level(filter(self._is_here, found))
+
+    def _usable(self) -> list[Segment]:
+        """Return the live segments that are whole, and whose needs lower levels meet."""
+        usable: list[Segment] = []
+        whole = (each for each in self._live() if each.name in self._whole)
+        for _, same_level in groupby(whole, lambda each: each.header.level):
+            known = _heads(usable)
+            usable += [
+                each
+                for each in same_level
+                if self._has(each.header.needs)
+                and not lacking(self._replica, each.header.needs, known)
+            ]
+        return usable
+
+    def _replaced(self) -> dict[str, float]:
+        """Return the segments that a whole one replaces, each with the time of that one."""
+        replaced = {}
+        for new in _by_level(self._segments[name] for name in self._whole):
+            if new.header.replaces and self._is_here(new):
+                for name in self._listing.keys() & new.header.replaces:
+                    old = self._segments.get(name)
+                    if old is None or (
+                        self._has(old.header.heads) and new.header.may_replace(old.header)
+                    ):
+                        replaced[name] = self._listing[new.name].modified
+        return replaced
+
+    def _is_here(self, segment: Segment) -> bool:
+        """Return whether we have the heads of a segment and of its refs."""
+        header, kind = segment.header, self._replica.store.kind
+        return self._has([*header.heads, *heads_of(header.refs)]) and all(
+            kind(oid) is Kind.COMMIT for oid in branch_heads(header.refs)
+        )
+
+    def _has(self, oids: Iterable[Oid]) -> bool:
+        return all(map(self._replica.store.has, oids))
+
+    def _join(self, states: Iterable[Refs]) -> Refs:
+        return reduce(partial(merge_known, self._replica), [*states] or [Refs(Position(None))])
+
+    # -- pushing ---------------------------------------------------------------------------------
+
+    def push(self, refs: Refs, *, repack: bool = False) -> int | None:
+        """Store refs, and return the number of commits that the storage lacked.
+
+        Returns None if it had everything. With `repack`, the new segment replaces all others whose
+        commits we have. Raises NotFound or Corrupt if `refs` need an object that is lost here.
+        """
+        if not self.exists:
+            self.files.write_format()
+            self.exists = True
+        usable = self._usable()
+        stored = self._join(each.header.refs for each in usable)
+        changed = _changed(refs, since=stored)
+        count = None
+        if would_update_refs(self._replica, changed, to=stored):
+            new = lacking(self._replica, heads_of(changed), _heads(usable))
+            count = count_commits(self._replica, new)
+        if repack:
+            self._write(changed, usable, replaces=self._live())
+            self._delete_abandoned()
+        elif count is not None or any(each.name in self.damaged for each in self._live()):
+            self._write_and_compact(changed, usable)
+        with suppress(OSError, PyvcsError):  # the push is done, and the next one tries again
+            self._delete_replaced()
+        self._update_cache()
+        return count
+
+    def _write_and_compact(self, refs: Refs, usable: list[Segment]) -> None:
+        """Write a segment that replaces the unusable ones, and the top levels if they are many."""
+        run = usable[compaction_start([each.total_size for each in usable]) :]
+        replaces = [each for each in self._live() if each not in usable]
+        replaces += run if len(run) >= random.randint(*COMPACT_AT) else []
+        if replaces:
+            with suppress(NotFound, Corrupt):  # they may have objects that are lost here
+                self._write(refs, usable, replaces=replaces)
+                return
+        self._write(refs, usable, replaces=())
+
+    def _write(self, refs: Refs, usable: list[Segment], *, replaces: Collection[Segment]) -> None:
+        highest = max((each.number for each in self._segments.values()), default=0)
+        number = min(highest + 1, MAX_NUMBER)
+        level = min([number, *(old.header.level for old in replaces)])
+        segment = write_segment(
+            self._replica,
+            self.files,
+            self._join([refs, *(old.header.refs for old in replaces)]),
+            known=_heads(each for each in usable if each.header.level < level),
+            number=number,
+            level=level,
+            replaces=replaces,
+        )
+        self._segments[segment.name] = segment
+        self._listing[segment.name] = FileInfo(segment.size, self._now())
+        self._whole.add(segment.name)
+
+    def _delete_replaced(self) -> None:
+        """Delete the replaced segments and their packs, also those that killed writers left."""
+        delay, now = self.files.storage.delete_delay, self._now()
+        names = {name for name, at in self._replaced().items() if not delay or at + delay < now}
+        if names:
+            rest = {name: each for name, each in self._segments.items() if name not in names}
+            packs = _packs(self._segments.values()) - _packs(rest.values())
+            self.files.storage.delete([*sorted(names), *sorted(packs)])
+            self._segments = rest
+            self._listing = {name: self._listing[name] for name in self._listing.keys() - names}
+            self._whole -= names
+
+    def _delete_abandoned(self) -> None:
+        """Delete old files: segments without a readable header, and packs that none names."""
+        named = _packs(self._segments.values())
+        packs = self.files.storage.list(PACKS)
+        unused = {name: packs[name] for name in packs.keys() - named if PACK_NAME.fullmatch(name)}
+        unreadable = self._listing.keys() & self.damaged.keys() - self._segments.keys()
+        unused |= {name: self._listing[name] for name in unreadable}
+        old = [name for name in unused if unused[name].modified + ABANDONED_SECONDS < self._now()]
+        if old:
+            self.files.storage.delete(old)
+
+    def _now(self) -> float:
+        return self._replica.now_ms() / 1000
+
+
+def _by_level(segments: Iterable[Segment]) -> list[Segment]:
+    """Sort segments by level, and those of one level from new to old."""
+    return sorted(segments, key=lambda each: (each.header.level, -each.number, each.name))
+
+
+def _heads(segments: Iterable[Segment]) -> set[Oid]:
+    return {oid for each in segments for oid in each.header.heads}
+
+
+def _packs(segments: Iterable[Segment]) -> set[str]:
+    return {name for each in segments for name in each.header.packs}
+
+
+def _changed(refs: Refs, *, since: Refs) -> Refs:
+    """Return the branches and tags that differ, without those whose heads are lost."""
+    branches, tags = (
+        {name: ref for name, ref in new.items() if ref not in (old.get(name), Ref())}
+        for new, old in ((refs.branches, since.branches), (refs.tags, since.tags))
+    )
+    return Refs(Position(None), branches=branches, tags=tags)
