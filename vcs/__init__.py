@@ -59,6 +59,7 @@ if TYPE_CHECKING:
     from pyvcs.queries.grep import FoundLine
     from pyvcs.queries.log import LogEntry, LogFilter
     from pyvcs.queries.revision import Range, Revision
+    from pyvcs.queries.signatures import Signature
     from pyvcs.refs.operation_log import Operation
     from pyvcs.refs.ref import BranchUpdate, Position, Ref, Refs
     from pyvcs.repository import Remotes, Repository
@@ -153,6 +154,7 @@ __all__ = [
     "Revision",
     "Rights",
     "Setting",
+    "Signature",
     "Status",
     "SyncReport",
     "Tag",
@@ -234,6 +236,7 @@ _HOMES = {
     "pyvcs.queries.grep": ["FoundLine"],
     "pyvcs.queries.log": ["LogEntry", "LogFilter"],
     "pyvcs.queries.revision": ["Range", "Revision"],
+    "pyvcs.queries.signatures": ["Signature"],
     "pyvcs.refs.operation_log": ["Operation"],
     "pyvcs.refs.ref": ["BranchUpdate", "Position", "Ref", "Refs"],
     "pyvcs.repository": ["Remotes", "Repository"],

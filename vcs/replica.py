@@ -304,6 +304,14 @@ class Replica:
         """Return the author of new commits. Raises IdentityUnknown if none is set."""
         return identity(self.config, self.environ)
 
+    def configured_file(self, key: str) -> str | None:
+        """Return the file that a setting names, relative to the repository, or None."""
+        found = self.config.get(key)
+        if not found:
+            return None
+        path = os.path.expanduser(str(found))
+        return path if self.location is None else self.location.resolve(path)
+
     def timestamp(self) -> Timestamp:
         """Return the current time, with the time zone of this machine."""
         seconds = self.now_ms() // 1000

@@ -11,7 +11,7 @@ from pyvcs.cli.commands.scripting import names_a_file, print_stored
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.colour import paint_for
 from pyvcs.cli.format.diff import Form, file_diff_shape, form_options, print_files
-from pyvcs.cli.format.json import Shape, commit_shape, conflict_shape
+from pyvcs.cli.format.json import Shape, commit_shape, conflict_shape, signature_shape
 from pyvcs.cli.format.log import LogPrinter, commit_options
 from pyvcs.cli.format.text import conflict_lines, time_text
 from pyvcs.cli.parser.completion import complete
@@ -108,6 +108,7 @@ def show(
     color: str,
     oneline: bool,
     template: str | None,
+    show_signature: bool,
     no_patch: bool,
     as_json: bool,
     after: list[str] | None,
@@ -131,13 +132,24 @@ def show(
     oid, paths = commit_and_paths(session, arguments, after)
     repository = session.repository
     if as_json:
-        write_exact_json(_shape(repository, oid, paths))
+        shape = _shape(repository, oid, paths)
+        if show_signature:
+            shape["signature"] = signature_shape(repository.verify_commit(oid))
+        write_exact_json(shape)
         return
     look, paint = Form(**form), paint_for(session, color)
-    printer = LogPrinter(repository, paint, look, patch=True, oneline=oneline, template=template)
+    printer = LogPrinter(
+        repository,
+        paint,
+        look,
+        patch=True,
+        oneline=oneline,
+        template=template,
+        show_signature=show_signature,
+    )
     with pager(session):
         if arguments and not printer.is_short:
-            _print_tag(repository, arguments[0])
+            _print_tag(repository, arguments[0], show_signature=show_signature)
         for line in printer.commit_lines(oid, repository.read_commit(oid)):
             write(line)
         if not printer.is_short:
@@ -148,11 +160,14 @@ def show(
             print_files(files, look, paint)
 
 
-def _print_tag(repository: Repository, name: str) -> None:
+def _print_tag(repository: Repository, name: str, *, show_signature: bool) -> None:
     """Print the message of an annotated tag, if this is the name of one."""
     tag = None if name in repository.branches() else repository.read_tag(name)
     if tag is not None:
-        for line in (f"tag {name}", f"Tagger: {tag.tagger}", f"Date:   {time_text(tag.tagged)}"):
+        write(f"tag {name}")
+        if show_signature:
+            write(repository.verify_tag(name).message)
+        for line in (f"Tagger: {tag.tagger}", f"Date:   {time_text(tag.tagged)}"):
             write(line)
         write(f"\n{tag.message}")
 

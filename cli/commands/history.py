@@ -97,6 +97,7 @@ def log(
     all_branches: bool,
     first_parent: bool,
     template: str | None,
+    show_signature: bool,
     color: str,
     as_json: bool,
     after: list[str] | None,
@@ -118,7 +119,15 @@ def log(
     graph = graph and not as_json
     repository = session.repository
     look, paint = Form(**form), paint_for(session, color)
-    printer = LogPrinter(repository, paint, look, patch=patch, oneline=oneline, template=template)
+    printer = LogPrinter(
+        repository,
+        paint,
+        look,
+        patch=patch,
+        oneline=oneline,
+        template=template,
+        show_signature=show_signature,
+    )
     tips, hidden, paths = _range(session, arguments, after, all_branches=all_branches)
     shown = _filter(repository, since, until, author, grep, merges, ignore_case=ignore_case)
     is_text = not (graph or as_json or reverse or patch or look.is_summary or template)

@@ -19,6 +19,7 @@ if TYPE_CHECKING:
         Mode,
         Oid,
         Operation,
+        Signature,
         Status,
         TagEntry,
     )
@@ -48,6 +49,16 @@ def time_shape(time: Timestamp) -> str:
 def identity_shape(identity: Identity | None) -> Shape | None:
     """Return a person, or None for a canonical merge."""
     return None if identity is None else {"name": identity.name, "email": identity.email}
+
+
+def signature_shape(signature: Signature) -> Shape:
+    """Return the result of checking a signature."""
+    return {
+        "status": signature.status,
+        "signer": signature.signer,
+        "key": signature.key,
+        "message": signature.message,
+    }
 
 
 def commit_shape(

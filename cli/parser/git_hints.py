@@ -67,6 +67,8 @@ COMMANDS = {
     "remote rm": "`pyvcs remote remove NAME` removes it",
     "remote set-url": "`pyvcs config remote.NAME.url URL` changes the address",
     "remote show": "`pyvcs remote` lists the addresses",
+    "verify-commit": "`pyvcs show -s --show-signature REV` checks who signed a commit",
+    "verify-tag": "`pyvcs tag --verify NAME` checks who signed a tag",
     "version": "`pyvcs --version` prints it",
     "worktree": "use a second replica: `pyvcs clone . ../other`, then `pyvcs sync`",
 }
@@ -77,7 +79,7 @@ _SIDES = "merge first, then take a side with `pyvcs resolve PATH --ours`"
 _AMEND_LATER = "change the new commit afterwards, with `pyvcs commit --amend`"
 _SAVE_FIRST = "`pyvcs restore .` first: it saves your edits, and tells you where"
 _NEVER_BEHIND = "leave it out: a sync never refuses commits for being behind"
-_NO_SIGNATURES = "pyvcs has no signatures; every object is verified by its hash"
+_SIGNING_KEY = "`pyvcs config user.signingKey FILE` signs all commits and tags with an ssh key"
 _NO_SUBMODULES = "commits leave out folders that are repositories themselves"
 _REGULAR = "leave it out: patterns are always regular expressions"
 _FIELDS = "use `--json`, which has all fields"
@@ -120,7 +122,7 @@ _OPTIONS = (
     ("commit", "--reset-author", "use `--author 'NAME <EMAIL>'`"),
     ("commit", "--signoff --trailer -s", "write the line into the message"),
     ("commit", "--template -t", "`pyvcs config commit.template FILE` sets one"),
-    ("commit merge", "--gpg-sign -S", _NO_SIGNATURES),
+    ("commit merge", "--gpg-sign -S", _SIGNING_KEY),
     ("config", "--add --replace-all", "leave it out: `pyvcs config KEY VALUE` sets a key"),
     ("config", "--edit -e", "`pyvcs help config` says where the files are"),
     ("config", "--get-all --get-regexp", "use `--list`"),
@@ -148,7 +150,6 @@ _OPTIONS = (
     ("log", "--date-order --topo-order", "use `--graph` to keep branches together"),
     ("log", "--no-decorate", "use `--format`, without %d"),
     ("log", "--not", "write ^REV"),
-    ("log show", "--show-signature", _NO_SIGNATURES),
     ("log", "--skip", "name the commit to start from: `pyvcs log REV~10`"),
     ("log", "--walk-reflogs -g", "`pyvcs op log` lists all operations"),
     ("log", "-G", "use `-S TEXT` to find where a text was added or removed, or `pyvcs log -p`"),
@@ -179,7 +180,7 @@ _OPTIONS = (
     ("sync", "--ff-only --no-rebase --rebase -r", "leave it out: a sync merges"),
     ("sync", "--force --force-with-lease -f", _NEVER_BEHIND),
     ("sync", "--set-upstream -u", _NO_UPSTREAM),
-    ("tag", "--local-user --sign --verify -s -u -v", _NO_SIGNATURES),
+    ("tag", "--local-user -u", _SIGNING_KEY),
     ("tag", "-n", "use `pyvcs tag --json` to see the messages"),
 )
 

@@ -14,12 +14,14 @@ from dataclasses import replace
 
 from pyvcs.errors import Refused
 from pyvcs.git.agreed_refs import NOTHING, AgreedRefs, read_agreed, save_agreed
-from pyvcs.git.export_commits import exporting
+from pyvcs.git.export_commits import RAW_TAG, exporting
 from pyvcs.git.export_history import refs_for_git, remove_clashes
+from pyvcs.git.git_commits import sha_of
 from pyvcs.git.git_objects import Sha
 from pyvcs.git.import_commits import importing
 from pyvcs.git.import_history import with_ref
 from pyvcs.git.run_git import GitRepository
+from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import display
 from pyvcs.operations.undo import COMMIT
@@ -175,6 +177,7 @@ def _export_refs(
     changed = {name: oid for name, oid in wanted.items() if agreed.oids.get(name) != oid}
     ids = {name: sha for name, sha in before.ids.items() if name in kept or name in wanted}
     ids |= _export_objects(replica, git, agreed, changed)
+    notes += _unsigned_for_git(replica, git, agreed, changed)
     there = GitRefs(branch, ids)
     if there != before:
         _update_git(git, before, there, _message(replica, refs, before))
@@ -200,6 +203,31 @@ def _export_objects(
     haves = {oid for name, oid in agreed.oids.items() if not name.startswith(TAGS)}
     with exporting(replica, git) as run:
         return run.refs(refs, haves)
+
+
+def _unsigned_for_git(
+    replica: Replica, git: GitRepository, agreed: AgreedRefs, changed: Mapping[str, Oid]
+) -> list[str]:
+    """Return notes about new commits and tags that git would have signed. It can't read ours."""
+    store = replica.store
+    tags = {name: oid for name, oid in changed.items() if name.startswith(TAGS)}
+    wants = {oid for name, oid in changed.items() if name not in tags}
+    haves = {oid for name, oid in agreed.oids.items() if not name.startswith(TAGS)}
+    new = replica.history.missing(wants=wants, haves=haves)
+    ours = {
+        "commit": [oid.short() for oid in new if sha_of(store.commit(oid)) is None],
+        "tag": [
+            name.removeprefix(TAGS)
+            for name, oid in tags.items()
+            if store.kind(oid) is not Kind.TAG or RAW_TAG not in dict(store.tag(oid).extra)
+        ],
+    }
+    return [
+        f"git signs {kind}s here ({kind}.gpgSign), but sees those of pyvcs as unsigned:"
+        f" {some_of(names)}; if you need git's signature, use `git {kind}`"
+        for kind, names in ours.items()
+        if names and git.attempt("config", "--type=bool", f"{kind}.gpgSign")[1] == b"true\n"
+    ]
 
 
 def _message(replica: Replica, refs: Refs, before: GitRefs) -> str:

@@ -37,6 +37,9 @@ from pyvcs.objects.tree import MAX_DEPTH, TreeEntry
 from pyvcs.queries.git_ids import read_exported, save_exported
 from pyvcs.replica import Replica
 
+TAG_SIGNATURE = b"pyvcs-signature"
+"""The header of a git tag with our signature."""
+
 RAW_TAG = "git-tag"
 
 
@@ -273,4 +276,6 @@ def tag_to_git(tag: Tag, target: Sha) -> bytes:
         (b"tag", tag.name.encode()),
         (b"tagger", write_person(tag.tagger, tag.tagged)),
     ]
+    if tag.signature:
+        headers.append((TAG_SIGNATURE, tag.signature))
     return write_commit(headers, tag.message.encode())

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 
 from pyvcs.conflicts.unresolved import unresolved_by
 from pyvcs.errors import InvalidObject, ObjectMissing, Usage
-from pyvcs.git.export_commits import RAW_TAG, tag_to_git
+from pyvcs.git.export_commits import RAW_TAG, TAG_SIGNATURE, tag_to_git
 from pyvcs.git.git_commits import (
     CONFLICTS,
     Change,
@@ -195,6 +195,7 @@ class CommitImport:
             tagger=tagger,
             tagged=tagged,
             message=message_of(git.message, git.encoding),
+            signature=git.first(TAG_SIGNATURE) or b"",
         )
         if tag_to_git(value, there) != raw:
             value = replace(value, extra=((RAW_TAG, raw),))

@@ -47,6 +47,7 @@ class NewEdit:
     taken: Taken | None = None
     branch: str | None = None
     request_ms: int | None = None
+    may_sign: bool = False
 
 
 def commit_changes(
@@ -66,7 +67,9 @@ def commit_changes(
     Raises Refused if a new file would replace a folder, or a folder a file, unless `changed`
     removes the old files.
     """
-    edit = NewEdit(message, _checked_contents(replica, changed), onto, author, resolved)
+    edit = NewEdit(
+        message, _checked_contents(replica, changed), onto, author, resolved, may_sign=True
+    )
     [made] = commit_together(replica, [edit])
     if isinstance(made, PyvcsError):
         raise made
@@ -143,6 +146,7 @@ def _put_edit(
         onto,
         extra=edit.extra,
         request_ms=edit.request_ms,
+        may_sign=edit.may_sign,
     )
     return put_commit(replica, writer, info, files, None)[0]
 

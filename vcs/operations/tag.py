@@ -10,6 +10,7 @@ from pyvcs.objects.commit import Tag
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.heads import publish_object
+from pyvcs.operations.new_commit import signed
 from pyvcs.queries.revision import Revision, resolve_commit, resolve_revision, revision_text
 from pyvcs.refs.ref import check_ref_name
 from pyvcs.replica import Replica
@@ -109,6 +110,8 @@ def create_tag(
 ) -> TagEntry:
     """Tag a revision, and return the tag. With a message, it also records who tagged, and when.
 
+    The setting user.signingKey signs a tag that has a message.
+
     Raises Refused if the tag exists, unless `force` is set. This replaces the tag on all replicas,
     also if it had several heads. Raises Usage if the name is not valid.
 
@@ -128,7 +131,9 @@ def create_tag(
             )
         head = resolve_revision(replica, refs, revision)
         if message is not None:
-            head = publish_object(replica, _annotated(replica, name, head, message))
+            head = publish_object(
+                replica, signed(replica, _annotated(replica, name, head, message))
+            )
         _set(tx, name, [head], f"tag {name}")
     return _entry(replica, name, (head,))
 

@@ -30,6 +30,8 @@ KNOWN_KEYS = {
     "merge.accept": "suggestions that merges accept by themselves: changelog, higher-version",
     "user.name": "your name, for commits",
     "user.email": "your e-mail address, for commits",
+    "user.signingKey": "the file of the ssh key that signs your commits and tags",
+    "sign.allowedSigners": "a file with the keys that you trust, in git's format",
     "remote.NAME.url": "the path or URL of the remote NAME",
     "remote.NAME.token": "the token for its server",
     "safe.directory": "repositories of other users that you trust: PATH, PATH or * (--global)",

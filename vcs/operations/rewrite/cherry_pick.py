@@ -9,7 +9,7 @@ and the working tree change only once, after all commits were created.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from pyvcs.conflicts.unresolved import sorted_conflicts
 from pyvcs.errors import NothingToCommit, Usage
@@ -177,11 +177,10 @@ def _pick(replica: Replica, here: Oid, change: _Change) -> Picked | None:
     current = replica.store.commit(here)
     if (merged.tree, merged.conflicts) == (current.tree, current.conflicts):
         return None
-    info = CommitInfo((here,), merged.conflicts, change.message, replica.identity())
-    commit = new_commit(replica, info, merged.tree)
-    if change.by is not None and change.by.author is not None:
-        commit = replace(commit, author=change.by.author, authored=change.by.authored)
-    oid = draft.put(commit)
+    you, by = replica.identity(), change.by
+    author, time = (by.author, by.authored) if by and by.author else (you, None)
+    info = CommitInfo((here,), merged.conflicts, change.message, author, time=time, committer=you)
+    oid = draft.put(new_commit(replica, info, merged.tree))
     publish(replica, draft, oid)
     new = [conflict for conflict in merged.conflicts if conflict not in current.conflicts]
     return Picked(oid, change.source, sorted_conflicts(replica.store, new))
