@@ -32,6 +32,9 @@ TRANSLATIONS = {
     "`take='ours'`": "--ours",
     "`take='theirs'`": "--theirs",
     "`value=b{}`": "--value {}",
+    "set safe.directory to {} in `pyvcs.user_config()`": (
+        "run: pyvcs config --global safe.directory {}"
+    ),
     "set user.name and user.email in `pyvcs.user_config()`": (
         'run: pyvcs config --global user.name "Your Name"'
         " && pyvcs config --global user.email you@example.org"

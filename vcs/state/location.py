@@ -19,7 +19,7 @@ from pyvcs.objects.arguments import FilePath, path_bytes
 from pyvcs.objects.backends.base import Backend, overwrite
 from pyvcs.objects.clock import REPLICA_BYTES, ReplicaId, new_replica_id
 from pyvcs.state.git_folder import is_tracked
-from pyvcs.state.trust import SAFE_KEY, is_listed, is_trusted, safe_directories
+from pyvcs.state.trust import is_listed, is_trusted, safe_directories
 
 FOLDER = b".pyvcs"
 REPOSITORY_FOLDERS = (FOLDER, b".git", b".hg", b".jj")
@@ -94,8 +94,8 @@ class RepositoryLocation:
             listed = ", ".join([*safe_directories(os.environ), location.name])
             raise NotARepository(
                 f"the repository {location.name} belongs to another user",
-                hint="its settings and hooks can start programs; if you trust its owner, run:"
-                f" pyvcs config --global {SAFE_KEY} {quote(listed)}",
+                hint="its settings and hooks can start programs; if you trust its owner,"
+                f" set safe.directory to {quote(listed)} in `pyvcs.user_config()`",
             )
         return location
 
@@ -150,7 +150,7 @@ class RepositoryLocation:
         if self.is_committed:
             raise NotARepository(
                 f"git tracks {os.fsdecode(self.folder)}, so it may have come from anyone",
-                hint="`git rm -r .pyvcs` there removes it; if it is your own, add --cached",
+                hint="if you made it, run `git rm -r --cached .pyvcs` there; otherwise remove it",
             )
 
     def create(self) -> None:
