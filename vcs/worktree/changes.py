@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from enum import Enum
+from functools import partial
 from operator import attrgetter
 
 from pyvcs.errors import ChangedWhileRead
@@ -12,7 +13,7 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.worktree.files import Worktree, WorktreeEntry, changed_while_read
-from pyvcs.worktree.ignore import Ignore, global_excludes
+from pyvcs.worktree.ignore import Ignore, local_excludes
 from pyvcs.worktree.stat_cache import UNKNOWN, Cached, StatCache
 from pyvcs.worktree.stat_scan import compare
 
@@ -49,7 +50,7 @@ def changes(worktree: Worktree, cache: StatCache) -> list[Change]:
     Files that this file system can't store don't count as deleted: they are in `worktree.refused`.
     Reads only files whose stat changed, and updates the stats of unchanged files in `cache`.
     """
-    ignore = Ignore(worktree.read, global_excludes)
+    ignore = Ignore(worktree.read, partial(local_excludes, worktree.aside))
     found_changes: list[Change] = []
     packed = cache.packed()
 
@@ -80,12 +81,19 @@ def _compare(
         return None
     same_sort = (cached.mode is Mode.SYMLINK) == (found.mode is Mode.SYMLINK)
     same_size = cached.stat.size in (found.stat.size, UNKNOWN.size)
-    if not same_sort or not same_size or oid_of_file(worktree, found) != cached.oid:
+    if not same_sort or not same_size or not _has_content(worktree, found, cached.oid):
         return ChangeKind.MODIFIED
     if cached.mode is not found.mode:
         return ChangeKind.MODE
     cache.put(found.path, (cached.mode, cached.oid), found.stat)
     return None
+
+
+def _has_content(worktree: Worktree, found: WorktreeEntry, oid: Oid) -> bool:
+    try:
+        return oid_of_file(worktree, found) == oid
+    except PermissionError:  # it counts as changed, as in git, and doesn't hide the other changes
+        return False
 
 
 def oid_of_file(worktree: Worktree, found: WorktreeEntry) -> Oid:

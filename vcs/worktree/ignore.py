@@ -2,8 +2,8 @@
 
 They work as in git: the last line that matches a path decides. The lines of a folder come after
 those of its parent folders, and in each folder, `.pyvcsignore` comes after `.gitignore`. The user's
-global excludes file and `.git/info/exclude` come first. Files in an ignored folder are always
-ignored.
+global excludes file, `.pyvcs/exclude` and `.git/info/exclude` come first. Files in an ignored
+folder are always ignored.
 """
 
 from __future__ import annotations
@@ -17,6 +17,9 @@ from pyvcs.objects.tree import is_own_folder
 IGNORE_FILES = (b".gitignore", b".pyvcsignore")
 """The ignore files of a folder. Later ones take precedence."""
 
+EXCLUDE_KEY = "exclude"
+"""The ignore file in the repository's own folder, which is not synced."""
+
 _SYSTEM_CONFIG = "/etc/gitconfig"
 _REPOSITORY_EXCLUDES = b".git/info/exclude"
 _BYTE_ORDER_MARK = b"\xef\xbb\xbf"
@@ -29,7 +32,7 @@ _Above = tuple[tuple[int, "_Rules"], ...]
 class Ignore:
     """The ignore rules of a working tree.
 
-    `read` returns the content of a file in it, and `excludes` that of the global excludes file.
+    `read` returns the content of a file in it, and `excludes` that of the files outside.
     They return None if there is no such file.
     """
 
@@ -112,6 +115,12 @@ class _Rules:
             ):
                 return pattern.ignores
         return None
+
+
+def local_excludes(folder: bytes) -> bytes:
+    """Return the ignore rules of this machine: the user's, then those in a repository's folder."""
+    own = _content(os.path.join(os.fsdecode(folder), EXCLUDE_KEY))
+    return b"\n".join(filter(None, (global_excludes(), own)))
 
 
 def global_excludes() -> bytes | None:
