@@ -51,6 +51,7 @@ nav:
       - In a git project: docs/git-project.md
       - Teams that use git: docs/teams.md
       - Replay your git merges: docs/replay.md
+      - A folder that syncs itself: docs/watch.md
       - Library: docs/library.md
       - Live documents: docs/live.md
       - Offline in the browser: docs/offline.md

@@ -13,6 +13,7 @@ SECTIONS = {
         "switch": "Switch to another branch, and update your files",
         "merge": "Merge branches or commits into the current branch",
         "sync": "Exchange commits with another replica, and merge",
+        "watch": "Keep this folder in sync, until Ctrl-C",
         "undo": "Undo the last command that changed branches, tags or files",
     },
     "Files": {
@@ -93,6 +94,7 @@ _FILES = {
     "serve": "serve token",
     "sync": "sync",
     "undo": "undo redo op",
+    "watch": "watch",
     "worktree": "status restore mv rm",
 }
 MODULES = {name: module for module, names in _FILES.items() for name in names.split()}

@@ -37,7 +37,8 @@ def review_changes(changes: Collection[Change]) -> None:
 
     Raises Refused if the answer is no.
     """
-    warnings = warnings_of(changes)
+    added = [change.path for change in changes if change.before is None]
+    warnings = [*_secrets(added), *_many(added)]
     for warning in warnings:
         info(f"warning: {warning}")
     if not warnings:
@@ -46,12 +47,6 @@ def review_changes(changes: Collection[Change]) -> None:
         info("hint: if this is a mistake, run `pyvcs undo` before you sync")
     elif prompt("Commit anyway? [y/N] ").lower() not in ("y", "yes"):
         raise Refused("nothing was committed", hint="list these files in .gitignore")
-
-
-def warnings_of(changes: Collection[Change]) -> list[str]:
-    """Return a sentence for each kind of new files that people often record by mistake."""
-    added = [change.path for change in changes if change.before is None]
-    return [*_secrets(added), *_many(added)]
 
 
 def summary(changes: Collection[Change]) -> str:
@@ -63,21 +58,26 @@ def summary(changes: Collection[Change]) -> str:
 
 
 def _secrets(added: list[bytes]) -> list[str]:
-    found = [path for path in added if _is_secret(path.rpartition(b"/")[2])]
+    found = [path for path in added if is_secret(path)]
     return [f"this may publish passwords or private keys: {some_paths(found)}"] if found else []
 
 
-def _is_secret(name: bytes) -> bool:
+def is_secret(path: bytes) -> bool:
     """Return whether files with this name usually contain passwords or private keys."""
+    name = path.rpartition(b"/")[2]
     is_env = name.startswith(b".env.") and not name.endswith(_TEMPLATES)
     return is_env or name in _NAMES or name.endswith(_ENDINGS)
+
+
+def new_files_by_folder(added: list[bytes]) -> Counter[bytes]:
+    """Count the files in each top folder, whose name ends with `/`."""
+    return Counter([path[: path.find(b"/") + 1] for path in added if b"/" in path])
 
 
 def _many(added: list[bytes]) -> list[str]:
     if len(added) < MANY_FILES:
         return []
-    folders = Counter([path[: path.find(b"/") + 1] for path in added])
-    del folders[b""]
+    folders = new_files_by_folder(added)
     most = [
         f", {count:,} of them in {quoted_path(folder)}" for folder, count in folders.most_common(1)
     ]

@@ -77,6 +77,7 @@ if TYPE_CHECKING:
     from pyvcs.sync.report import FetchResult, SyncReport
     from pyvcs.sync.transports.bundle import BundleHeader
     from pyvcs.sync.transports.folder import init_folder
+    from pyvcs.sync.watched_folder import WatchedFolder, prepare_watch
     from pyvcs.worktree.changes import Change, ChangeKind
     from pyvcs.worktree.files import FileStat, WorktreeEntry
 
@@ -169,6 +170,7 @@ __all__ = [
     "ValueChange",
     "Verdict",
     "Verified",
+    "WatchedFolder",
     "WorktreeEntry",
     "WorktreeUpdate",
     "__version__",
@@ -180,6 +182,7 @@ __all__ = [
     "install_merge_driver",
     "is_bucket",
     "is_url",
+    "prepare_watch",
     "read_bundle",
     "replay_merges",
     "serve_stdio",
@@ -250,6 +253,7 @@ _HOMES = {
     "pyvcs.sync.open_replica": ["serve_stdio"],
     "pyvcs.sync.peer_group": ["PeerGroup", "PeerStatus"],
     "pyvcs.sync.peers": ["PeerRecord"],
+    "pyvcs.sync.watched_folder": ["WatchedFolder", "prepare_watch"],
     "pyvcs.sync.protocol.permissions": ["Rights"],
     "pyvcs.sync.report": ["FetchResult", "SyncReport"],
     "pyvcs.sync.transports.bundle": ["BundleHeader"],

@@ -89,7 +89,16 @@ def sync(
       pyvcs sync ../laptop/notes
     """
     if watch:
-        return _watch(session, remote, every=every, commits=commits, verify=not no_verify)
+        from pyvcs.cli.service.watch import watch_peers
+
+        return watch_peers(
+            session,
+            None if remote is None else session.remote(remote),
+            every=every,
+            commits=commits,
+            verify=not no_verify,
+            allow_unrelated=allow_unrelated,
+        )
     if commits:
         raise Usage("--commit needs --watch", hint="`pyvcs commit`, then `pyvcs sync`")
     place = _place(session, remote)
@@ -111,15 +120,6 @@ def sync(
         if no_merge:
             _print_heads(session, report)
     return finish(session, report)
-
-
-def _watch(
-    session: Session, remote: str | None, *, every: float, commits: bool, verify: bool
-) -> int:
-    from pyvcs.cli.service.watch import watch_peers
-
-    place = None if remote is None else _place(session, remote)
-    return watch_peers(session, place, every=every, commits=commits, verify=verify)
 
 
 def _place(session: Session, remote: str | None) -> str:

@@ -19,6 +19,7 @@ from pyvcs.cli.format.text import (
     orphaned_line,
     skipped_lines,
     waiting_line,
+    when_text,
 )
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import (
@@ -91,6 +92,7 @@ def _lines(status: Status, paint: Paint) -> Iterator[str]:
         yield "No commits yet"
     yield from _branch_lines(status)
     yield from map(_standing_line, status.remotes)
+    yield from _sync_lines(status)
     if status.is_bisecting:
         yield "You are bisecting; `pyvcs bisect status` shows what to test next"
     yield from _conflict_lines(status)
@@ -130,6 +132,14 @@ def _branch_lines(status: Status) -> Iterator[str]:
         yield orphaned_line(status.branch)
     else:
         yield waiting_line(status.branch, status.waiting)
+
+
+def _sync_lines(status: Status) -> Iterator[str]:
+    if times := [f"{when_text(each.seen_ms)} with {each.remote}" for each in status.remotes]:
+        yield f"Last sync: {', '.join(times)}"
+    if status.watcher:
+        yield "The watcher is waiting:"
+        yield from (f"  {line}" for line in status.watcher)
 
 
 def _standing_line(standing: AheadBehind) -> str:

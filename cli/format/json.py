@@ -148,6 +148,7 @@ def status_shape(status: Status) -> Shape:
             }
             for standing in status.remotes
         ],
+        "watcher": list(status.watcher),
         "bisecting": status.is_bisecting,
         "skipped": [
             {"path": path_shape(path), "reason": reason} for path, reason in status.skipped

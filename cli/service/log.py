@@ -1,4 +1,4 @@
-"""The log of `serve` and `sync --watch`: lines on stderr, each with its time and level."""
+"""The log of `serve` and `watch`: lines on stderr, each with its time and level."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ import pyvcs
 from pyvcs import Meeting, Repository, SyncReport
 from pyvcs.cli.format.status import attention_lines
 from pyvcs.cli.format.text import counted
+from pyvcs.cli.hints import with_options
 from pyvcs.cli.terminal.output import flush, info, write
 from pyvcs.errors import PyvcsError
 
@@ -72,25 +73,38 @@ class AttentionLog:
 
 
 class PeerLog:
-    """Logs syncs with peers, and everything that needs a person's attention."""
+    """Logs syncs with peers, and everything that needs a person's attention.
+
+    A warning is logged when it appears, not in each round.
+    """
 
     def __init__(self, folder: str) -> None:
-        self._failed: set[str] = set()
+        self.failures: dict[str, str] = {}
+        """Why the last sync failed, by address."""
+        self._notes: dict[str, tuple[str, ...]] = {}
         self._attention = AttentionLog(folder)
 
-    def write(self, meeting: Meeting | None) -> None:
-        """Log one sync if it did anything. `meeting` is None if no peer was due."""
-        if meeting is not None:
-            self._write(meeting.address, meeting.report, meeting.error)
-        self._attention.poll()
+    def write(self, meetings: list[Meeting]) -> None:
+        """Log the syncs of one round, if they did anything."""
+        if all(each.address for each in meetings) and (over := self.failures.pop("", "")):
+            _log.info(f"settled: {over.partition(';')[0]}")
+        for meeting in meetings:
+            if meeting.report is None:
+                self._write_failure(meeting)
+            else:
+                self._write(meeting.address, meeting.report)
+        if "" not in self.failures:
+            self._attention.poll()
 
-    def _write(self, address: str, report: SyncReport | None, error: str) -> None:
-        if report is None:
-            self._failed.add(address)
-            _log.warning(error if address in error else f"{address}: {error}")
-            return
-        if address in self._failed:
-            self._failed.remove(address)
+    def _write_failure(self, meeting: Meeting) -> None:
+        address, error = meeting.address, meeting.error
+        line = with_hint(error if address in error else f"{address}: {error}", meeting.hint)
+        if line != self.failures.get(address):
+            _log.warning(line)
+        self.failures[address] = line
+
+    def _write(self, address: str, report: SyncReport) -> None:
+        if self.failures.pop(address, ""):
             _log.info(f"{address}: in contact again")
         pulled, pushed = report.pulled, report.pushed
         if pulled.moved or pushed.moved:
@@ -98,6 +112,15 @@ class PeerLog:
                 f"{address}: pulled {counted(pulled.commits, 'commit')},"
                 f" pushed {counted(pushed.commits, 'commit')}"
             )
+        for note in report.notes:
+            if note not in self._notes.get(address, ()):
+                _log.warning(f"{address}: {with_options(note)}")
+        self._notes[address] = report.notes
+
+
+def with_hint(message: str, hint: str) -> str:
+    """Return an error and its hint on one line."""
+    return with_options(f"{message}; {hint}" if hint else message)
 
 
 def run_server(server: pyvcs.HttpServer, folder: str) -> None:

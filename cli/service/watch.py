@@ -1,25 +1,33 @@
-"""`pyvcs sync --watch`: keep syncing with peers until a signal arrives, and commit edits."""
+"""The loop of `pyvcs watch` and `sync --watch`: commit and sync until a signal arrives."""
 
 from __future__ import annotations
 
-import logging
 import signal
 import threading
-from functools import partial
+from collections.abc import Iterable
+from contextlib import AbstractContextManager, suppress
 
-from pyvcs import Change
+from pyvcs import Meeting, Repository
 from pyvcs.cli.exit_codes import DONE
-from pyvcs.cli.format.text import some_paths
-from pyvcs.cli.hooks import around_sync, ask_hook, checked_message, tell_hook
-from pyvcs.cli.review_changes import warnings_of
+from pyvcs.cli.hooks import around_sync
+from pyvcs.cli.service.auto_commit import AutoCommitter
 from pyvcs.cli.service.log import PeerLog, start_log
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info
-from pyvcs.errors import NothingToCommit, PyvcsError, Refused
+from pyvcs.errors import NotARepository, PyvcsError, Refused
+
+_SIGNAL_SECONDS = 1.0
+"""How often the main thread wakes up. On Windows, Ctrl-C doesn't end a wait."""
 
 
 def watch_peers(
-    session: Session, remote: str | None, *, every: float, commits: bool, verify: bool
+    session: Session,
+    remote: str | None,
+    *,
+    every: float,
+    commits: bool,
+    verify: bool,
+    allow_unrelated: bool,
 ) -> int:
     """Keep syncing with `remote`, or with all known peers, until SIGINT or SIGTERM.
 
@@ -29,71 +37,78 @@ def watch_peers(
     repository = session.repository
     folder = repository.root or repository.directory
     assert folder is not None
-    committer = AutoCommitter(folder, verify=verify) if commits else None
-
-    def before_round() -> None:
-        if committer is not None:
-            committer.poll()
-        session.sync_with_git()
-
-    is_over = threading.Event()
-    for number in (signal.SIGINT, signal.SIGTERM):
-        signal.signal(number, lambda *_: is_over.set())
+    if commits and repository.root is None:
+        raise Refused(f"{folder} has no files to commit", hint="run `pyvcs sync --watch` there")
+    rounds = _Rounds(folder, commits=commits, verify=verify)
     watching = repository.peers.watch(
         remote,
         every=every,
         token=session.token,
-        before_round=before_round,
-        around_sync=partial(around_sync, session, verify=verify),
-        after_round=PeerLog(folder).write,
+        allow_unrelated=allow_unrelated,
+        before_round=rounds.before,
+        around_sync=rounds.around_sync,
+        after_round=rounds.after,
     )
-    info("watching; press Ctrl-C to stop")
-    start_log()
-    with watching:
-        is_over.wait()
+    try:
+        _run_until_signal(watching, f"watching {folder}; press Ctrl-C to stop")
+    finally:
+        rounds.note_waiting(())
     return DONE
 
 
-_log = logging.getLogger(__name__)
+def _run_until_signal(watching: AbstractContextManager[None], greeting: str) -> None:
+    """Wait for a signal. A crash of the thread is raised here, or nothing would sync any more."""
+    is_over = threading.Event()
+    crashes: list[BaseException] = []
+
+    def crashed(details: threading.ExceptHookArgs) -> None:
+        crashes.append(details.exc_value or details.exc_type())
+        is_over.set()
+
+    threading.excepthook = crashed
+    for number in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, lambda *_: is_over.set())
+    info(greeting)
+    start_log()
+    with watching:
+        while not is_over.wait(_SIGNAL_SECONDS):
+            pass
+    if crashes:
+        raise crashes[0]
 
 
-class AutoCommitter:
-    """Commits changes that were stable for one polling interval (debounce).
+class _Rounds:
+    """What the command line adds to each round: commits, hooks, the log and the status."""
 
-    No one confirms the commit. So it refuses files that people often add by mistake.
-    """
-
-    def __init__(self, folder: str, *, verify: bool) -> None:
+    def __init__(self, folder: str, *, commits: bool, verify: bool) -> None:
         self._folder = folder
         self._verify = verify
-        self._seen: list[Change] = []
-        self._problem = ""
+        self._session = Session(folder)
+        self._committer = AutoCommitter(verify=verify) if commits else None
+        self._log = PeerLog(folder)
 
-    def poll(self) -> None:
-        """Commit the edits if they have not changed since the last call."""
-        session = Session(self._folder)
-        problem = ""
+    def before(self) -> None:
+        """Open the repository again, and commit. If it is gone, a repository above is not meant."""
         try:
-            found = list(session.repository.status().changes)
-            if found and found == self._seen:
-                self._commit(session, found)
-            self._seen = found
-        except NothingToCommit:
-            pass  # someone else has just committed them
-        except (PyvcsError, OSError) as error:
-            problem = f"your edits are not committed: {error}"
-        if problem and problem != self._problem:
-            _log.warning(problem)
-        self._problem = problem
+            self._session.open(self._folder, search=False)
+        except NotARepository as error:
+            error.hint = "if it is on a drive, connect it"
+            raise
+        if self._committer is not None:
+            self._committer.poll(self._session)
+            self._session.sync_with_git()
 
-    def _commit(self, session: Session, found: list[Change]) -> None:
-        if warnings := warnings_of(found):
-            raise Refused(f"{warnings[0]}; list it in .gitignore, or commit it yourself")
-        if self._verify:
-            ask_hook(session, "pre-commit")
-        message = f"Edit {some_paths([change.path for change in found], limit=3)}"
-        oid = session.repository.commit(
-            checked_message(session, message) if self._verify else message,
-        )
-        _log.info(f"committed {oid.short()} {message}")
-        tell_hook(session, "post-commit", str(oid))
+    def around_sync(self, place: str) -> AbstractContextManager[str]:
+        """Return a context that runs the hooks of a sync."""
+        return around_sync(self._session, place, verify=self._verify)
+
+    def after(self, meetings: list[Meeting]) -> None:
+        """Log the syncs, and record what is waiting."""
+        self._log.write(meetings)
+        held = [] if self._committer is None else self._committer.warnings
+        self.note_waiting([*self._log.failures.values(), *held])
+
+    def note_waiting(self, lines: Iterable[str]) -> None:
+        """Record these lines for `pyvcs status`, if possible. The log has them, too."""
+        with suppress(PyvcsError, OSError):
+            Repository.open(self._folder, search=False).peers.note_waiting(lines)

@@ -14,6 +14,7 @@ from pyvcs.operations.remote_tracking import AheadBehind, standings
 from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
+from pyvcs.state.state_file import StateFile
 from pyvcs.worktree.changes import Change
 from pyvcs.worktree.files import is_selected
 from pyvcs.worktree.stat_cache import StatCache
@@ -24,6 +25,14 @@ BISECT_KEY = "bisect"
 
 REPEATED = "a folder in too many copies"
 """Why a checkout leaves out a folder (`repeated_folders`)."""
+
+WATCHER = StateFile[tuple[str, ...]](
+    "watcher",
+    lambda lines: {"waiting": lines},
+    lambda document: tuple(map(str, document["waiting"])),
+    tuple,
+)
+"""What a watcher is waiting for, as sentences."""
 
 _MAX_TRACED = 10
 """For how many unavailable files to look up the commit that they come from."""
@@ -50,7 +59,7 @@ class Status:
     that are still open; `resolved` is the number of resolved ones that are not committed yet.
     `is_bisecting`: whether a bisection is running. `skipped` are new folders that commits
     skip, with the reason: they are repositories themselves, or can't be read. `remotes` compare the
-    branch with each remote, as of the last sync.
+    branch with each remote, as of the last sync. `watcher` says what `pyvcs watch` is waiting for.
     """
 
     branch: str | None
@@ -65,6 +74,7 @@ class Status:
     unavailable: tuple[Unavailable, ...] = ()
     skipped: tuple[tuple[bytes, str], ...] = ()
     remotes: tuple[AheadBehind, ...] = ()
+    watcher: tuple[str, ...] = ()
 
     @property
     def is_clean(self) -> bool:
@@ -107,6 +117,7 @@ def status(replica: Replica, *, paths: Iterable[FilePath] = ()) -> Status:
         remotes=tuple(
             standings(replica, position.branch, heads) if position.branch and heads else ()
         ),
+        watcher=WATCHER.read(replica.backend),
     )
     return _at_paths(found, selected)
 

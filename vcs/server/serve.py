@@ -87,10 +87,10 @@ class HttpServer:
         self.url = run.url_of(self._socket, tls)
         self.is_private = tls is not None or run.is_loopback(self._socket)
 
-    def run(self, after_round: Callable[[Meeting | None], None] = lambda _meeting: None) -> None:
+    def run(self, after_round: Callable[[list[Meeting]], None] = lambda _meetings: None) -> None:
         """Serve until `stop`, or in the main thread until SIGINT or SIGTERM; then close the port.
 
-        Every few seconds, `after_round` gets a sync with a peer, or None if no peer was due.
+        Every few seconds, `after_round` gets the syncs with the peers that were due.
 
         >>> server = pyvcs.HttpServer(".", "127.0.0.1:0")
         >>> server.stop()
@@ -101,7 +101,7 @@ class HttpServer:
             if self._gossip is not None:
                 self._gossip.run(stop, after_round)
             while not stop.wait(EVERY_SECONDS):
-                after_round(None)
+                after_round([])
 
         with self._socket, in_background(work, self._folder):
             self._server.run(sockets=[self._socket])

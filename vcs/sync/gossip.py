@@ -3,12 +3,13 @@
 Idea.        At random intervals, a replica syncs with a random peer that it knows. Both receive
              what the other has: commits, branches, tags, and the list of peers itself. After a
              failure, a peer is left alone for a while. The pause doubles with each failure, but the
-             attempts never end, so a peer that returns catches up.
+             attempts never end, so a peer that returns catches up. Folders on this machine cost
+             no request, so every round looks at all of them: a stick may be there only briefly.
 Invariant.   A meeting is a sync, so it may be lost, repeated or overtaken. The choice of peers
              affects how fast changes spread, never the final state of the replicas.
 Cost.        One sync per interval for each replica. Changes reach all N of them after about
              log2(N) + ln(N) intervals (Pittel, "On spreading a rumor", 1987).
-Result.      A `Meeting` for each step: what was exchanged, or why it failed.
+Result.      A `Meeting` for each sync: what was exchanged, or why it failed.
 Source.      Demers et al., "Epidemic algorithms for replicated database maintenance" (PODC
              1987), anti-entropy by push and pull.
 Not handled. Addresses that came from other peers are only used if they match a pattern in
@@ -17,14 +18,15 @@ Not handled. Addresses that came from other peers are only used if they match a 
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from typing import Protocol, Self
 from urllib.parse import urlsplit
 
-from pyvcs.errors import InvalidConfig, PyvcsError
-from pyvcs.operations.remotes import remotes
+from pyvcs.errors import InvalidConfig, NotARepository, PyvcsError
+from pyvcs.operations.remotes import address_of, is_url, remotes
 from pyvcs.replica import Replica
 from pyvcs.sync.peers import PeerRecord, PeerStore
 from pyvcs.sync.report import SyncReport
@@ -33,7 +35,7 @@ from pyvcs.sync.sync import sync
 EVERY_SECONDS = 5.0
 """The average pause between two meetings."""
 
-MAX_BACKOFF_SECONDS = 3600.0
+MAX_BACKOFF_SECONDS = 60.0
 LEARN_KEY = "gossip.learn"
 
 _PORTS = {"http": 80, "https": 443}
@@ -58,11 +60,22 @@ class StopEvent(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class Meeting:
-    """One attempt to sync with a peer: the report, or the error message."""
+    """One attempt to sync with a peer: the report, or the error message and its hint.
+
+    `address` is "" if no peer could be tried, because of this repository.
+    """
 
     address: str
     report: SyncReport | None
     error: str = ""
+    hint: str = ""
+
+
+def _failure(address: str, error: Exception) -> Meeting:
+    if os.path.isabs(address) and isinstance(error, NotARepository):
+        hint = "connect its drive; if it is new, `init_folder(PATH)` sets it up"
+        return Meeting(address, None, f"there is nothing to sync with at {address}", hint)
+    return Meeting(address, None, str(error), getattr(error, "hint", ""))
 
 
 def _sync(replica: Replica, address: str, token: str | None) -> SyncReport:
@@ -97,23 +110,32 @@ class Gossip:
         self._sync = sync
         self._records: dict[str, PeerRecord] = {}
 
-    def run(self, stop: StopEvent, tell: Callable[[Meeting | None], None]) -> None:
-        """Sync with peers until `stop`, and report each step."""
+    def run(self, stop: StopEvent, tell: Callable[[list[Meeting]], None]) -> None:
+        """Sync with peers until `stop`, and report each round."""
         pause = 0.0
         while not stop.wait(pause):
             tell(self.step())
             pause = self._dice.uniform(0.5, 1.5) * self._every
 
-    def step(self) -> Meeting | None:
-        """Sync with one peer, or return None if none is due."""
+    def step(self) -> list[Meeting]:
+        """Sync with each folder, and with one peer in the network if one is due."""
         try:
             replica = self._open()
-            addresses = self._addresses(replica)
+            return [self._sync_with(replica, address) for address in self._choose(replica)]
         except (PyvcsError, OSError) as error:
-            return Meeting("this repository", None, str(error))
+            return [_failure("", error)]
+
+    def _choose(self, replica: Replica) -> list[str]:
+        addresses = self._addresses(replica)
+        if not addresses and not self._own:  # a server that advertises itself waits for peers
+            raise NotARepository(
+                "there is nothing to sync with: no remote, and no peer",
+                hint="`pyvcs remote add origin ADDRESS` adds one",
+            )
+        folders = [each for each in addresses if not is_url(address_of(replica, each))]
         now_ms = replica.now_ms()
-        due = [each for each in addresses if self._is_due(each, now_ms)]
-        return self._sync_with(replica, self._dice.choice(due)) if due else None
+        due = [each for each in addresses if each not in folders and self._is_due(each, now_ms)]
+        return [*folders, self._dice.choice(due)] if due else folders
 
     def _addresses(self, replica: Replica) -> list[str]:
         if self._only:
@@ -128,7 +150,7 @@ class Gossip:
             or peer.address in named_here
             or any(pattern.matches(peer.address) for pattern in patterns)
         ]
-        named = [remote.url for remote in remotes(replica)]
+        named = [address_of(replica, remote.name) for remote in remotes(replica)]
         return [each for each in dict.fromkeys(known + named) if each not in self._own]
 
     def _is_due(self, address: str, now_ms: int) -> bool:
@@ -147,7 +169,7 @@ class Gossip:
             meeting = Meeting(address, report)
         except (PyvcsError, OSError) as error:
             record = before.failed(replica.now_ms(), str(error))
-            meeting = Meeting(address, None, record.error)
+            meeting = _failure(address, error)
         self._records[address] = record
         store = PeerStore(replica.backend)
         if address in {peer.address for peer in store.read().live()}:
@@ -175,7 +197,7 @@ def _backoff_seconds(failures: int, every: float) -> float:
     """Return the pause before the next attempt, after this many failures in a row.
 
     >>> [_backoff_seconds(n, 5.0) for n in (0, 1, 2, 30)]
-    [0.0, 5.0, 10.0, 3600.0]
+    [0.0, 5.0, 10.0, 60.0]
     """
     return min(every * 2.0 ** (min(failures, 40) - 1), MAX_BACKOFF_SECONDS) if failures else 0.0
 

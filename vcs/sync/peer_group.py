@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import random
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from dataclasses import dataclass, replace
 from functools import partial
 
 from pyvcs.errors import PyvcsError, Refused
 from pyvcs.method import method
+from pyvcs.operations.status import WATCHER
 from pyvcs.replica import Replica
 from pyvcs.sync.gossip import EVERY_SECONDS, Gossip, Meeting, patterns_of
 from pyvcs.sync.open_replica import open_replica
@@ -40,6 +41,15 @@ class PeerGroup:
     add = method(lambda: add_peer)
     remove = method(lambda: remove_peer)
 
+    def note_waiting(self, lines: Iterable[str]) -> None:
+        """Record what your watcher is waiting for, so that `status` shows it in any process.
+
+        >>> repository.peers.note_waiting(["the stick is not connected"])
+        >>> repository.status().watcher
+        ('the stick is not connected',)
+        """
+        WATCHER.update(self._replica.backend, lambda _old: tuple(lines))
+
     def all(self) -> list[PeerStatus]:
         """Return the peers, each with its last sync. Raises Corrupt if the list is damaged.
 
@@ -62,22 +72,24 @@ class PeerGroup:
         *,
         every: float = EVERY_SECONDS,
         token: str | None = None,
+        allow_unrelated: bool = False,
         before_round: Callable[[], object] = lambda: None,
         around_sync: Callable[[str], AbstractContextManager[object]] = nullcontext,
-        after_round: Callable[[Meeting | None], None] = lambda _meeting: None,
+        after_round: Callable[[list[Meeting]], None] = lambda _meetings: None,
     ) -> AbstractContextManager[None]:
-        """Keep syncing with `remote`, or with all peers and remotes in turn, during a `with` block.
+        """Keep syncing with `remote`, or with all peers and remotes, during a `with` block.
 
-        A thread pauses for `every` seconds on average. It calls `before_round`, then syncs with
-        one peer inside `around_sync(address)`. `after_round` gets the report or the error, or None
-        if no peer was due. `token` is only sent to peers that were added here. Raises Refused for
-        a repository in memory, and InvalidConfig if the setting gossip.learn is invalid.
+        A thread pauses for `every` seconds on average. It calls `before_round`, which can skip the
+        round by raising a PyvcsError. Then it syncs with each folder and with one peer in the
+        network, each inside `around_sync(address)`. `after_round` gets the reports and errors.
+        `token` is only sent to peers that were added here; `allow_unrelated` is that of `sync`.
+        Raises Refused for a repository in memory, and InvalidConfig if gossip.learn is invalid.
 
         >>> import queue
-        >>> meetings, stick = queue.Queue(), pyvcs.init_folder("../stick")
-        >>> with repository.peers.watch(stick, every=0.01, after_round=meetings.put):
-        ...     meetings.get().report.pushed.commits
-        2
+        >>> rounds, stick = queue.Queue(), pyvcs.init_folder("../stick")
+        >>> with repository.peers.watch(stick, every=0.01, after_round=rounds.put):
+        ...     [meeting.report.pushed.commits for meeting in rounds.get()]
+        [2]
         """
         if self._replica.location is None:
             raise Refused("a repository in memory can't be watched", hint="call `sync` yourself")
@@ -90,7 +102,7 @@ class PeerGroup:
 
         def sync_once(replica: Replica, address: str, token: str | None) -> SyncReport:
             with around_sync(address):
-                return sync(replica, address, token=token)
+                return sync(replica, address, token=token, allow_unrelated=allow_unrelated)
 
         only = () if remote is None else (remote,)
         gossip = Gossip(

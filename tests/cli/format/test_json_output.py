@@ -29,7 +29,7 @@ FIELDS: dict[str, tuple[list[str], set[str]]] = {
         ["status"],
         {
             *("branch", "commit", "tip", "heads", "changes", "conflicts", "resolved"),
-            *("waiting", "remotes", "bisecting", "unavailable", "skipped"),
+            *("waiting", "remotes", "watcher", "bisecting", "unavailable", "skipped"),
         },
     ),
     "log": (["log", "-n", "1"], COMMIT),

@@ -1,4 +1,4 @@
-"""`sync --watch`: keeps in step, commits edits that have settled, runs hooks, and logs."""
+"""`watch` and `sync --watch`: real processes that commit, sync, run hooks, and log."""
 
 from __future__ import annotations
 
@@ -29,13 +29,21 @@ def here(tmp_path: Path) -> Terminal:
 
 
 @contextmanager
-def watching(here: Terminal, *options: str) -> Iterator[Path]:
-    """Run `sync --watch` during the block; the file has what it says."""
-    command = [sys.executable, "-m", "pyvcs", "sync", "--watch", "--every", "0.05", *options]
-    path = here.folder.parent / "log"
+def watching(
+    here: Terminal, *options: str, words: str = "sync --watch", terminal: int | None = None
+) -> Iterator[Path]:
+    """Run a watcher during the block; the file has what it says, unless it has a terminal."""
+    command = [sys.executable, "-m", "pyvcs", *words.split(), "--every", "0.05", *options]
+    path = here.folder.with_suffix(".log")
     with (
         path.open("w") as log,
-        subprocess.Popen(command, cwd=here.folder, env=here.environ, stderr=log) as process,
+        subprocess.Popen(
+            command,
+            cwd=here.folder,
+            env=here.environ,
+            stdin=terminal or subprocess.DEVNULL,
+            stderr=terminal or log,
+        ) as process,
     ):
         try:
             yield path
@@ -69,7 +77,7 @@ def test_edits_are_committed_when_they_have_settled(here: Terminal) -> None:
         here.write("depth.txt", "4 m\n")
         wait_until(lambda: "Edit depth.txt" in there.run("log").out, "the commit over there")
         here.write("id_rsa", "secret\n")
-        wait_until(lambda: "private keys: id_rsa" in log.read_text(), "a warning")
+        wait_until(lambda: "id_rsa may contain" in log.read_text(), "a warning")
     assert (here.folder.parent / "committed").exists()
     assert here.run("status", "--short").out == "?? id_rsa\n"
     assert any(event.startswith("INFO committed") for event in events(log))
@@ -124,3 +132,51 @@ def test_commits_of_git_travel_too(tmp_path: Path) -> None:
         git.commit({"depth.txt": b"4 m\n"}, "deeper")
         wait_until(lambda: "deeper" in replica.run("log").out, "what git committed")
     assert replica.run("cat", "main:depth.txt").out == "4 m\n"
+
+
+def test_two_machines_and_a_stick_that_comes_and_goes(tmp_path: Path) -> None:
+    laptop = Terminal(tmp_path / "laptop")
+    desktop = laptop.at(tmp_path / "desktop")
+    laptop.write("a.md", "1\n")
+    desktop.write("b.md", "2\n")
+    stick = tmp_path / "stick"
+    laptop.run("init", "--folder", "../stick")
+    with (
+        watching(laptop, "../stick", words="watch") as log,
+        watching(desktop, "../stick", words="watch"),
+    ):
+        wait_until((laptop.folder / "b.md").exists, "the note of the desktop")
+        stick.rename(tmp_path / "away")
+        laptop.write("c.md", "3\n")
+        waiting = "Ahead of origin by 1 commit.*Last sync: 2.*is waiting:.*connect it"
+        wait_until(
+            lambda: bool(re.search(waiting, laptop.run("status").out, re.DOTALL)), "the status"
+        )
+        (tmp_path / "away").rename(stick)
+        wait_until((desktop.folder / "c.md").exists, "the note of the laptop")
+    assert log.read_text().count("connect it") == 1
+    assert "waiting" not in laptop.run("status").out
+
+
+def test_with_nothing_to_sync_with_it_says_so_until_there_is_a_remote(here: Terminal) -> None:
+    here.run("remote", "remove", "origin")
+    with watching(here) as log:
+        wait_until(lambda: "WARNING there is nothing to sync with" in log.read_text(), "a warning")
+        here.run("remote", "add", "origin", "../there")
+        wait_until(lambda: "settled: there is nothing" in log.read_text(), "a sync")
+
+
+def test_a_yes_on_the_terminal_deletes_most_files_everywhere(here: Terminal) -> None:
+    there = here.at(here.folder.parent / "there")
+    here.commit("more", {"a": "1", "b": "2"})
+    for name in "ab":
+        (here.folder / name).unlink()
+    ours, theirs = os.openpty()
+    with watching(here, words="watch", terminal=theirs):
+        wait_until(lambda: "2 of 3 files have vanished" in here.run("status").out, "a stop")
+        assert b"Delete them everywhere?" in os.read(ours, 4096)
+        assert "more" not in there.run("log").out
+        os.write(ours, b"y\n")
+        wait_until(lambda: "Delete a, b on " in there.run("log").out, "the deletion")
+    os.close(ours)
+    os.close(theirs)

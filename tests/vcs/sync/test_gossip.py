@@ -18,6 +18,7 @@ from terminal import Terminal
 from waiting import wait_until
 from wires import Wire
 
+from pyvcs import init_folder
 from pyvcs.errors import InvalidConfig, Refused, Usage
 from pyvcs.replica import Replica
 from pyvcs.repository import Repository
@@ -89,13 +90,24 @@ def test_a_peer_that_fails_is_left_alone_and_told_of(tmp_path: Path) -> None:
     address = "http://127.0.0.1:1/"
     add_peer(here._replica, address)
     gossip = Gossip(opener(here), random.Random(1), every=3600.0)
-    meeting = gossip.step()
-    assert meeting is not None
+    [meeting] = gossip.step()
     assert "cannot be reached" in meeting.error
-    assert gossip.step() is None
+    assert gossip.step() == []
     shown = json.loads(Terminal(tmp_path / "here").run("peers", "--json").out)
     assert (shown[0]["address"], shown[0]["failures"], shown[0]["seen"]) == (address, 1, None)
     assert "cannot be reached" in Terminal(tmp_path / "here").run("peers").out
+
+
+def test_every_round_looks_at_every_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    here = new_repository(tmp_path / "here")
+    commit(here, {"a": "1"})
+    for name in ("blue", "red"):
+        here.remotes.add(name, f"../{name}")
+    monkeypatch.chdir(tmp_path)  # these paths start at the repository
+    gossip = Gossip(opener(here), random.Random(1), every=3600.0)
+    assert ["connect its drive" in each.hint for each in gossip.step()] == [True, True]
+    init_folder(tmp_path / "red")
+    assert [each.report and each.report.pushed.commits for each in gossip.step()] == [None, 1]
 
 
 def test_addresses_that_others_told_are_met_only_where_the_settings_allow_it(
@@ -108,20 +120,19 @@ def test_addresses_that_others_told_are_met_only_where_the_settings_allow_it(
         add_peer(other._replica, address)
     here.sync(other)
     assert len(peers_of(here)) == 4
-    assert Gossip(opener(here), random.Random(1)).step() is None
+    assert met_by(here, 1) == ""
     here._replica.config.set("gossip.learn", "http://127.0.0.1:*")
     assert {met_by(here, seed) for seed in range(8)} == {inner[0]}
     here._replica.config.set("gossip.learn", "")
     add_peer(here._replica, inner[0])  # somebody names it here
     assert met_by(here, 1) == inner[0]
     here._replica.config.set("gossip.learn", "ssh://*")
-    assert met_by(here, 1) == "this repository"
+    assert met_by(here, 1) == ""
 
 
 def met_by(repository: Repository, seed: int) -> str:
     """The address that a new gossip would meet first."""
-    meeting = Gossip(opener(repository), random.Random(seed)).step()
-    assert meeting is not None
+    [meeting] = Gossip(opener(repository), random.Random(seed)).step()
     assert meeting.error
     return meeting.address
 
@@ -158,8 +169,7 @@ def test_meetings_are_recorded(tmp_path: Path) -> None:
     here, there = new_repository(tmp_path / "here"), new_repository(tmp_path / "there")
     commit(there, {"a": "1"})
     add_peer(here._replica, os.fspath(tmp_path / "there"))
-    meeting = Gossip(opener(here), random.Random(1)).step()
-    assert meeting is not None
+    [meeting] = Gossip(opener(here), random.Random(1)).step()
     assert meeting.report is not None
     record = PeerStore(here._replica.backend).records()[os.fspath(tmp_path / "there")]
     assert (record.ahead, record.behind, record.error, record.failures) == (1, 0, "", 0)
@@ -243,8 +253,7 @@ def test_one_secret_lets_a_group_of_peers_meet(team: list[Repository]) -> None:
         commit(team[0], {"news": "1"})
         gossip = Gossip(opener(team[0]), random.Random(1))
         while not tip(team[0]) == tip(team[1]) == tip(team[2]):
-            meeting = gossip.step()
-            assert meeting is not None
+            [meeting] = gossip.step()
             assert not meeting.error
         with pytest.raises(Refused, match="unknown"):
             team[3].sync(first.url, token=secret[:-1])
@@ -262,11 +271,9 @@ def test_our_token_is_for_peers_that_somebody_named_here(tmp_path: Path) -> None
         add_peer(named._replica, server.url)
         named.sync(learned)
         learned._replica.config.set("gossip.learn", "http://127.0.0.1:*")
-        met = Gossip(opener(named), random.Random(1), token=token).step()
-        assert met is not None
+        [met] = Gossip(opener(named), random.Random(1), token=token).step()
         assert met.report is not None
-        refused = Gossip(opener(learned), random.Random(1), token=token).step()
-        assert refused is not None
+        [refused] = Gossip(opener(learned), random.Random(1), token=token).step()
         assert "needs a token" in refused.error
 
 

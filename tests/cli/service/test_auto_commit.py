@@ -1,0 +1,132 @@
+"""What a watcher commits, and what it holds back. Each poll is a call, so nothing waits."""
+
+from __future__ import annotations
+
+import os
+import shutil
+from pathlib import Path
+
+import pytest
+from terminal import Terminal
+
+from pyvcs.cli.review_changes import MANY_FILES
+from pyvcs.cli.service.auto_commit import MAX_NEW_BYTES, AutoCommitter
+from pyvcs.cli.session import Session
+from pyvcs.errors import Refused
+
+NOTES = {f"notes/{name}.md": f"all about {name}\n" for name in "abcd"}
+
+
+class Watched:
+    """A repository with four notes, and a committer that polls when it is told to."""
+
+    def __init__(self, folder: Path) -> None:
+        self.here = Terminal.init(folder)
+        self.here.run("config", "user.name", "Ada")
+        self.here.run("config", "user.email", "ada@example.org")
+        self.here.commit("first", NOTES)
+        self.committer = AutoCommitter(verify=True)
+
+    def poll(self, times: int = 2) -> str:
+        """Poll, and return the short status."""
+        for _ in range(times):
+            session = Session(os.fspath(self.here.folder))
+            self.committer.poll(session)
+            session.close()
+        return self.here.run("status", "--short").out
+
+
+@pytest.fixture
+def watched(tmp_path: Path) -> Watched:
+    return Watched(tmp_path / "here")
+
+
+def test_a_file_that_keeps_changing_holds_back_only_itself(watched: Watched) -> None:
+    watched.here.write("new.md", "done\n")
+    watched.here.write("download", "1")
+    assert watched.poll(1) == "?? download\n?? new.md\n"
+    watched.here.write("download", "12")
+    assert watched.poll(1) == "?? download\n"
+    assert watched.poll(1) == ""
+
+
+def test_each_doubtful_file_holds_back_only_itself(watched: Watched) -> None:
+    here = watched.here
+    for name in ("Wedding talk.key", "film.mp4", "notes/a.md", "z.md"):
+        here.write(name, "new\n")
+    os.truncate(here.folder / "film.mp4", MAX_NEW_BYTES + 1)
+    assert watched.poll() == "?? Wedding talk.key\n?? film.mp4\n"
+    talk, film = watched.committer.warnings
+    assert "larger than 100 MiB" in film
+    assert here.type_line(talk.split("`")[1]).code == 0
+    here.write("Wedding talk.key", "newer\n")
+    assert watched.poll() == "?? film.mp4\n"
+
+
+def test_a_folder_of_packages_holds_back_only_itself(watched: Watched) -> None:
+    for number in range(MANY_FILES):
+        watched.here.write(f"packages/{number}", "")
+    watched.here.write("notes/a.md", "new\n")
+    assert watched.poll().count("\n") == MANY_FILES
+    assert "pyvcs commit -m add packages/" in watched.committer.warnings[0]
+
+
+@pytest.mark.skipif(os.name == "nt", reason="needs sh, and a backslash in a name")
+def test_a_file_whose_commit_fails_holds_back_only_itself(watched: Watched) -> None:
+    here = watched.here
+    hook = '#!/bin/sh\ntest -e ../lenient || ! grep -qr draft "${@:-notes}"\n'
+    here.write(".pyvcs/hooks/pre-commit", hook)
+    (here.folder / ".pyvcs/hooks/pre-commit").chmod(0o755)
+    for name, text in {"..\\x": "", "notes/a.md": "1", "notes/b.md": "draft", "z.md": ""}.items():
+        here.write(name, text)
+    assert watched.poll() == ' M notes/b.md\n?? "..\\\\x"\n'
+    assert "notes/b.md: the hook pre-commit stopped" in watched.committer.warnings[1]
+    here.write("../lenient", "")
+    assert watched.poll() == '?? "..\\\\x"\n'
+
+
+def test_it_stops_while_most_files_are_gone(watched: Watched) -> None:
+    notes, away = watched.here.folder / "notes", watched.here.folder.parent / "away"
+    notes.rename(away)
+    for name in "vwxyz":  # if they were committed, the others would no longer be most
+        watched.here.write(name, name)
+    for _ in range(3):
+        with pytest.raises(Refused, match="4 of 4 files have vanished"):
+            watched.poll(1)
+    away.rename(notes)
+    assert watched.poll() == ""
+    assert watched.here.run("cat", "main:notes/a.md").out == NOTES["notes/a.md"]
+
+
+def test_a_slow_removal_is_not_committed_piece_by_piece(watched: Watched) -> None:
+    for name in "ab":
+        (watched.here.folder / f"notes/{name}.md").unlink()
+        watched.poll(1)
+    shutil.rmtree(watched.here.folder / "notes")
+    with pytest.raises(Refused, match="4 of 4"):
+        watched.poll(1)
+
+
+def test_renames_and_a_few_deletions_need_no_answer(watched: Watched) -> None:
+    (watched.here.folder / "notes").rename(watched.here.folder / "archive")
+    (watched.here.folder / "archive/a.md").unlink()
+    assert watched.poll() == ""
+
+
+def test_a_resolution_that_changes_no_file_is_committed(watched: Watched) -> None:
+    here = watched.here
+    here.run("clone", ".", "../there")
+    here.at(here.folder.parent / "there").commit("edit", {"notes/a.md": "edited\n"})
+    here.run("rm", "notes/a.md")
+    watched.poll()
+    here.run("sync", "../there", check=False)
+    here.run("resolve", "notes/a.md", "--theirs")
+    watched.poll()
+    assert here.run("log", "--oneline", "-n", "1").out.count("Resolve conflicts on ") == 1
+
+
+def test_nothing_is_committed_where_no_sync_would_send_it(watched: Watched) -> None:
+    watched.here.run("switch", "--detach", "main")
+    watched.here.write("new.md", "")
+    assert watched.poll() == "?? new.md\n"
+    assert "not on a branch" in watched.committer.warnings[0]

@@ -1,0 +1,89 @@
+"""The set-up of `pyvcs watch`: it creates what is missing, and nothing else."""
+
+from __future__ import annotations
+
+import os
+import platform
+from pathlib import Path
+
+import pytest
+
+from pyvcs import Identity, Repository, prepare_watch
+from pyvcs.errors import NotARepository, Refused
+
+
+@pytest.fixture(autouse=True)
+def nobody(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Start in an empty folder, as a person without any settings."""
+    monkeypatch.chdir(tmp_path)
+    for name in ("HOME", "XDG_CONFIG_HOME", "GIT_CONFIG_GLOBAL", "GIT_CONFIG_SYSTEM"):
+        monkeypatch.setenv(name, os.fspath(tmp_path / "nothing"))
+    for name in ("PYVCS_AUTHOR_NAME", "PYVCS_AUTHOR_EMAIL"):
+        monkeypatch.delenv(name, raising=False)
+
+
+def machine(name: str, files: dict[str, str], address: str = "stick") -> Repository:
+    """Set up a folder with these files, then commit and sync, as the loop would."""
+    Path(name).mkdir(exist_ok=True)
+    for path, text in files.items():
+        Path(name, path).write_text(text)
+    folder = prepare_watch(name, address)
+    repository = Repository.open(folder.root)
+    if not repository.status().is_clean:
+        repository.commit("edit")
+    assert folder.remote is not None
+    repository.sync(folder.remote)
+    return repository
+
+
+def test_a_first_machine_needs_no_settings_and_commits_no_litter() -> None:
+    litter = (".DS_Store", ".n.md.swp", "~$Letter.docx", ".~lock.a.odt#", "#n.md#", "n.md~")
+    first = machine("a", dict.fromkeys(("n.md", "Cargo.lock", *litter), ""))
+    assert first.files() == [".pyvcs.toml", "Cargo.lock", "n.md"]
+    assert str(first.read_commit().author).endswith(f"@{platform.node()}>")
+    assert prepare_watch("a", "./stick/").notes == ()
+
+
+def test_an_empty_second_machine_gets_the_notes_and_they_merge_by_words() -> None:
+    machine("a", {"n.md": "a red car\n"})
+    machine("b", {})
+    machine("a", {"n.md": "a blue car\n"})
+    machine("b", {"n.md": "a red bike\n"})
+    assert Path("b/n.md").read_text() == "a blue bike\n"
+
+
+def test_a_second_machine_with_files_loses_none_and_adds_no_rules() -> None:
+    first = Repository.init("a", branch="trunk")
+    Path("a/a").touch()
+    first.commit("before it was watched", author=Identity("Ada", "ada@example.org"))
+    machine("a", {"same": "1\n", "other": "laptop\n"})
+    second = machine("b", {"same": "1\n", "other": "desktop\n", "b": ""})
+    assert second.files("trunk") == ["a", "b", "other", "same"]
+    assert [conflict.path for conflict in second.status().conflicts] == [b"other"]
+    assert {"laptop", "desktop"} < set(Path("b/other").read_text().split())
+
+
+def test_the_mount_point_of_a_known_stick_stays_empty() -> None:
+    machine("a", {"n.md": ""})
+    Path("stick").rename("away")
+    Path("stick").mkdir()
+    assert prepare_watch("a", "stick").remote == "origin"
+    assert os.listdir("stick") == []
+    assert prepare_watch("a", "second stick").remote == "remote2"
+
+
+@pytest.mark.parametrize("address", ["absent/notes", "/media/pyvcs-notes", "a/inside", "photos"])
+def test_a_wrong_address_leaves_nothing_behind(address: str) -> None:
+    Path("a").mkdir()
+    Path("photos/2026").mkdir(parents=True)
+    if os.path.ismount("/media"):
+        pytest.skip("/media is a drive here")
+    with pytest.raises((NotARepository, Refused)):
+        prepare_watch("a", address)
+    assert sorted(map(Path.as_posix, Path().rglob("*"))) == ["a", "photos", "photos/2026"]
+
+
+def test_the_folder_to_sync_through_is_not_made_a_repository() -> None:
+    machine("a", {"n.md": ""})
+    with pytest.raises(NotARepository, match="a folder to sync through"):
+        prepare_watch("stick")

@@ -1,0 +1,245 @@
+"""Set up a folder that keeps itself in sync: create whatever is missing, and nothing else."""
+
+from __future__ import annotations
+
+import getpass
+import os
+import platform
+import shutil
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from itertools import count
+from pathlib import Path
+
+from pyvcs.errors import IdentityUnknown, NotARepository, Refused
+from pyvcs.merge.file_format import RULES_PATH
+from pyvcs.objects.arguments import FilePath
+from pyvcs.objects.progress import Progress, quiet
+from pyvcs.operations.follow import update_worktree
+from pyvcs.operations.remotes import (
+    DEFAULT_REMOTE,
+    add_remote,
+    address_of,
+    is_url,
+    remote_called,
+    remotes,
+)
+from pyvcs.replica import Replica
+from pyvcs.state.atomic_write import replace_file
+from pyvcs.state.location import RepositoryLocation, is_plain_folder, is_same_place
+from pyvcs.sync.clone import choose_branch
+from pyvcs.sync.exchange import exchange
+from pyvcs.sync.report import SyncOptions
+from pyvcs.sync.transports.folder import init_folder
+from pyvcs.worktree.ignore import EXCLUDE_KEY
+
+LITTER = b"""\
+# Files that are ignored on this machine. `pyvcs watch` wrote this list; you can edit it.
+# Systems
+.DS_Store
+._*
+.Spotlight-V100/
+.fseventsd/
+.Trash*/
+Thumbs.db
+desktop.ini
+lost+found/
+.nfs*
+# Lock files of office programs and editors
+~$*
+.~lock.*#
+.#*
+# Swap files, backups and unfinished files
+.*.sw?
+*.swp
+*.kate-swp
+\\#*#
+*~
+*.tmp
+.goutputstream-*
+*.crdownload
+*.part
+"""
+
+RULES = b"""\
+# Two edits of one line of your notes merge, if they change different words.
+version = 1
+
+[[file]]
+path = "*.md"
+driver = "words"
+
+[[file]]
+path = "*.txt"
+driver = "words"
+"""
+
+MOUNT_FOLDERS = ("/media", "/run/media", "/mnt", "/Volumes")
+"""Where systems mount drives."""
+
+
+@dataclass(frozen=True, slots=True)
+class WatchedFolder:
+    """A working tree that is ready to be watched.
+
+    `remote` is the name of the given address. `is_new`: it had no commits of its own or from
+    others. `notes` say what was created.
+    """
+
+    root: str
+    remote: str | None
+    is_new: bool
+    notes: tuple[str, ...]
+
+
+def prepare_watch(
+    path: FilePath,
+    address: str | None = None,
+    *,
+    token: str | None = None,
+    progress: Progress = quiet,
+) -> WatchedFolder:
+    """Create what the folder `path` needs to stay in sync with `address`, as `pyvcs watch` does.
+
+    This is a repository, an author, a list of litter to ignore, and a remote. If the address is a
+    new path, a folder to sync through is created there. A remote that is absent is never created
+    again, because its drive may not be mounted. A repository without commits receives those at the
+    address; if there are none, it gets rules that merge notes by words. `token` is for a server.
+
+    Raises NotARepository or Refused for an address that can't be used, and the errors of `sync`.
+
+    >>> pyvcs.prepare_watch(".", "../stick").remote
+    'origin'
+    >>> repository.sync("../stick").pushed.commits
+    2
+    """
+    notes: list[str] = []
+    with _open_or_create(path, notes) as replica:
+        root = os.fsdecode(replica.worktree.root)
+        replica.progress = progress
+        _ignore_litter(replica)
+        remote = None if address is None else _connect(replica, address, token, notes)
+        _name_author(replica, notes)
+        is_new = not replica.refs.tips and (address is not None or not remotes(replica))
+        if is_new and replica.worktree.is_free(RULES_PATH):
+            replace_file(os.fsdecode(replica.worktree.absolute(RULES_PATH)), RULES)
+            notes.append("Created .pyvcs.toml, so that *.md and *.txt merge by words")
+        return WatchedFolder(root, remote, is_new, tuple(notes))
+
+
+@contextmanager
+def _open_or_create(path: FilePath, notes: list[str]) -> Iterator[Replica]:
+    """Yield the repository around `path`, or a new one, which is removed if the block fails."""
+    folder = Path(os.fsdecode(path)).absolute()
+    try:
+        location = RepositoryLocation.around(path)
+    except NotARepository:
+        if (folder / ".git").exists() or any(map(_holds_history, (folder, *folder.parents))):
+            raise  # it says why this one can't be used
+    else:
+        yield Replica.open(location.name, search=False)
+        return
+    own = RepositoryLocation.of_worktree(path).folder
+    existed = os.path.lexists(own)
+    replica = Replica.init(path)
+    notes.append(f"Created a repository in {os.fsdecode(own)}")
+    try:
+        yield replica
+    except BaseException:
+        if not existed and not replica.refs.tips:
+            shutil.rmtree(own, ignore_errors=True)
+        raise
+
+
+def _ignore_litter(replica: Replica) -> None:
+    if replica.backend.size(EXCLUDE_KEY) is None:
+        replica.backend.swap(EXCLUDE_KEY, expected=None, new=LITTER)
+
+
+def _name_author(replica: Replica, notes: list[str]) -> None:
+    """If the author is unknown, use the names of the account and of the machine."""
+    try:
+        replica.identity()
+    except IdentityUnknown:
+        account = _account()
+        email = f"{account}@{platform.node() or 'localhost'}"
+        for key, value in (("user.name", account), ("user.email", email)):
+            if not replica.config.get(key):
+                replica.config.set(key, value)
+        notes.append(f"Commits here are by {replica.identity()}")
+
+
+def _account() -> str:
+    try:
+        return getpass.getuser()
+    except (KeyError, OSError):  # a user id without a name, as in containers
+        return "user"
+
+
+def _connect(replica: Replica, address: str, token: str | None, notes: list[str]) -> str:
+    """Return the name of the remote at an address. Add it, once it is known to work."""
+    name = _known_name(replica, address)
+    if name is None and not is_url(address):
+        address = os.path.abspath(address)
+        _prepare_path(replica, Path(address), notes)
+    if not replica.refs.tips:
+        _receive(replica, name or address, token, notes)
+    if name is None:
+        names = (DEFAULT_REMOTE if number == 1 else f"remote{number}" for number in count(1))
+        name = next(each for each in names if remote_called(replica, each) is None)
+        add_remote(replica, name, address)
+        notes.append(f"Added the remote {name}: {address}")
+    return name
+
+
+def _known_name(replica: Replica, address: str) -> str | None:
+    for remote in remotes(replica):
+        url = address_of(replica, remote.name)
+        if address in (remote.name, url) or (not is_url(url) and is_same_place(address, url)):
+            return remote.name
+    return None
+
+
+def _prepare_path(replica: Replica, path: Path, notes: list[str]) -> None:
+    """Create a folder to sync through, unless there is one, or a repository."""
+    if path.resolve().is_relative_to(Path(os.fsdecode(replica.worktree.root)).resolve()):
+        raise Refused(
+            f"{path} is in the watched folder", hint="choose a folder outside, as on a stick"
+        )
+    if _holds_history(path):
+        return
+    if not path.parent.is_dir() or _is_unmounted(path.resolve()):
+        raise NotARepository(
+            f"{path} seems to be on a drive that is not connected",
+            hint="connect it, and try again; `init_folder(PATH)` creates the folder anyway",
+        )
+    notes.append(f"Created a folder to sync through in {init_folder(path)}")
+
+
+def _holds_history(path: Path) -> bool:
+    """Return whether a folder is a repository, or a folder to sync through."""
+    try:
+        RepositoryLocation.at(path)
+    except NotARepository:
+        return is_plain_folder(str(path))
+    return True
+
+
+def _is_unmounted(path: Path) -> bool:
+    """Return whether a path is where systems mount drives, but not on one."""
+    folders = [
+        each for each in (path, *path.parents) if any(map(each.is_relative_to, MOUNT_FOLDERS))
+    ]
+    return bool(folders) and not any(map(os.path.ismount, folders))
+
+
+def _receive(replica: Replica, remote: str, token: str | None, notes: list[str]) -> None:
+    """Receive everything, as a clone does, but keep the files that are here.
+
+    If one of them differs, nothing is checked out. The first commit here then has no parent, and
+    merges with the others, so that neither version is lost.
+    """
+    theirs = exchange(replica, remote, SyncOptions(push=False), notes, token=token)[2]
+    choose_branch(replica, theirs.position.branch or "")
+    update_worktree(replica)
