@@ -68,15 +68,15 @@ if TYPE_CHECKING:
     from pyvcs.server.tokens import Token, Tokens
     from pyvcs.state.config import KNOWN_KEYS, Config, Setting, user_config
     from pyvcs.state.location import is_bucket
-    from pyvcs.sync.bundle import Bundled, Verified, read_bundle
+    from pyvcs.sync.bundle import Bundled, BundleHeader, Verified, read_bundle
     from pyvcs.sync.gossip import Meeting
     from pyvcs.sync.open_replica import serve_stdio
     from pyvcs.sync.peer_group import PeerGroup, PeerStatus
     from pyvcs.sync.peers import PeerRecord
     from pyvcs.sync.protocol.permissions import Rights
     from pyvcs.sync.report import FetchResult, SyncReport
-    from pyvcs.sync.transports.bundle import BundleHeader
-    from pyvcs.sync.transports.folder import init_folder
+    from pyvcs.sync.segments.connect import init_folder
+    from pyvcs.sync.segments.files import new_key
     from pyvcs.sync.watched_folder import WatchedFolder, prepare_watch
     from pyvcs.worktree.changes import Change, ChangeKind
     from pyvcs.worktree.files import FileStat, WorktreeEntry
@@ -182,6 +182,7 @@ __all__ = [
     "install_merge_driver",
     "is_bucket",
     "is_url",
+    "new_key",
     "prepare_watch",
     "read_bundle",
     "replay_merges",
@@ -248,7 +249,7 @@ _HOMES = {
     "pyvcs.server.tokens": ["Token", "Tokens"],
     "pyvcs.state.config": ["Config", "KNOWN_KEYS", "Setting", "user_config"],
     "pyvcs.state.location": ["is_bucket"],
-    "pyvcs.sync.bundle": ["Bundled", "Verified", "read_bundle"],
+    "pyvcs.sync.bundle": ["BundleHeader", "Bundled", "Verified", "read_bundle"],
     "pyvcs.sync.gossip": ["Meeting"],
     "pyvcs.sync.open_replica": ["serve_stdio"],
     "pyvcs.sync.peer_group": ["PeerGroup", "PeerStatus"],
@@ -256,8 +257,8 @@ _HOMES = {
     "pyvcs.sync.watched_folder": ["WatchedFolder", "prepare_watch"],
     "pyvcs.sync.protocol.permissions": ["Rights"],
     "pyvcs.sync.report": ["FetchResult", "SyncReport"],
-    "pyvcs.sync.transports.bundle": ["BundleHeader"],
-    "pyvcs.sync.transports.folder": ["init_folder"],
+    "pyvcs.sync.segments.connect": ["init_folder"],
+    "pyvcs.sync.segments.files": ["new_key"],
     "pyvcs.worktree.changes": ["Change", "ChangeKind"],
     "pyvcs.worktree.files": ["FileStat", "WorktreeEntry"],
 }

@@ -378,7 +378,7 @@ class Repository:
 
         `pull` receives, and `push` sends. Then your working tree is updated, but not the other
         one; without `merge`, only if the branch has one head. The path may be a plain folder from
-        `init_folder`; `repack` then combines our packs there into one. `token` is for a server.
+        `init_folder`; `repack` then replaces its segments by one. `token` is for a server.
 
         Raises NotARepository for a wrong path, ConnectionLost, and Refused if the two histories
         have no common commit, unless you `allow_unrelated` ones.
@@ -438,7 +438,7 @@ class Repository:
 
         wanted = check_several("names", names, str)
         known = commits_since(self._replica, [*map(str, check_several("since", since, str, Oid))])
-        return create_bundle(self._replica, path_bytes("path", path), wanted, since=known)
+        return create_bundle(self._replica, path, wanted, since=known)
 
     def apply_bundle(
         self, path: FilePath, *, allow_unrelated: bool = False, merge: bool = True
@@ -451,11 +451,9 @@ class Repository:
         >>> pyvcs.Repository.in_memory().apply_bundle("../all.bundle").pulled.commits
         2
         """
-        from pyvcs.sync.bundle import apply_bundle, open_bundle
+        from pyvcs.sync.bundle import apply_bundle
 
-        return apply_bundle(
-            self._replica, open_bundle(path), allow_unrelated=allow_unrelated, merge=merge
-        )
+        return apply_bundle(self._replica, path, allow_unrelated=allow_unrelated, merge=merge)
 
     def verify_bundle(self, path: FilePath) -> pyvcs.Verified:
         """Check a bundle as if it were applied here, but save nothing. Raises Corrupt.
@@ -464,9 +462,9 @@ class Repository:
         >>> pyvcs.Repository.in_memory().verify_bundle("../new.bundle").missing == (first,)
         True
         """
-        from pyvcs.sync.bundle import open_bundle, verify_bundle
+        from pyvcs.sync.bundle import verify_bundle
 
-        return verify_bundle(open_bundle(path), self._replica)
+        return verify_bundle(self._replica, path)
 
     def document(self, path: FilePath, *, author: Identity | None = None) -> pyvcs.Document:
         """Return a JSON file as a live document: edit it like a dict or a list.

@@ -13,13 +13,15 @@ from pyvcs.cli.parser.parameters import (
     quiet_option,
 )
 from pyvcs.cli.session import Session
-from pyvcs.cli.terminal.output import info, write
+from pyvcs.cli.terminal.output import info, write, write_bytes
+from pyvcs.errors import Usage
 
 
 @click.command("init")
 @click.argument("directory", required=False, shell_complete=complete("folders"))
 @click.option("--bare", is_flag=True, help="Don't create a working tree.")
 @click.option("--folder", is_flag=True, help="Create a plain folder to sync through.")
+@click.option("--encrypt", is_flag=True, help="With --folder: encrypt it, and print its key.")
 @click.option(
     "-b", "--initial-branch", metavar="NAME", help="The name of the first branch (default: main)."
 )
@@ -30,24 +32,41 @@ def init(
     directory: str | None,
     bare: bool,
     folder: bool,
+    encrypt: bool,
     initial_branch: str | None,
 ) -> None:
     """Create a repository, here or in DIRECTORY.
 
     With --folder, create a plain folder that replicas can `pyvcs sync` through. Any tool may
-    copy it: put it on a USB stick, on a network disk, or in Syncthing or Dropbox.
+    copy it: put it on a USB stick, on a network disk, or in Syncthing or Dropbox. DIRECTORY
+    may also be in object storage (s3://BUCKET/PREFIX). With --encrypt, the host can read neither
+    names nor contents. The key is printed only once, and every replica needs it.
 
     \b
     Example:
       pyvcs init notes
     """
+    if encrypt and not folder:
+        raise Usage("--encrypt needs --folder", hint="run `pyvcs init --folder --encrypt ADDRESS`")
     path = os.path.normpath(session.resolve_path(directory or os.curdir))
     if folder:
-        write(f"Created a folder to sync through in {pyvcs.init_folder(path)}")
+        _init_folder(directory if directory and is_url(directory) else path, encrypt=encrypt)
         return
     branch = initial_branch or str(user_config().get("init.branch") or "main")
     repository = Repository.init(path, branch=branch, bare=bare)
     write(f"Created an empty repository in {repository.directory}")
+
+
+def _init_folder(address: str, *, encrypt: bool) -> None:
+    if not encrypt:
+        write(f"Created a folder to sync through in {pyvcs.init_folder(address)}")
+        return
+    key = pyvcs.new_key()
+    made = pyvcs.init_folder(address, key=key)
+    write_bytes(f"{key}\n".encode())  # also with --quiet
+    info(f"Created an encrypted folder to sync through in {made}")
+    info("Keep this key: pyvcs doesn't show it again, and nothing can be read without it.")
+    info("On each replica, set PYVCS_KEY to it, or run `pyvcs config remote.NAME.key KEY`.")
 
 
 @click.command("clone")

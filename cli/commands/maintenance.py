@@ -48,8 +48,8 @@ def config(
     """Read and change settings.
 
     With KEY, print that setting; with KEY and VALUE, set it; without arguments, list all
-    settings, except tokens. Settings of the repository override your own (--global). VALUE is
-    text, a number, true or false. Exits with 1 if KEY is not set.
+    settings, except tokens and keys. Settings of the repository override your own (--global).
+    VALUE is text, a number, true or false. Exits with 1 if KEY is not set.
 
     \b
     Example:
@@ -90,7 +90,8 @@ def _config(session: Session, is_global: bool) -> Config:
 
 
 def _list(config: Config, as_json: bool) -> None:
-    found = [(key, "***" if key.endswith(".token") else value) for key, value in config.items()]
+    secrets = (".token", ".key")
+    found = [(key, "***" if key.endswith(secrets) else value) for key, value in config.items()]
     if as_json:
         write_json(dict(found))
         return

@@ -145,7 +145,7 @@ def finish(session: Session, report: SyncReport) -> int:
             warn_of_checks(session, move.after, branch=move.branch)
     if not report.followed:
         info(f"hint: {_why_it_stayed(session, report)}")
-    return CONFLICTS if report.conflicts or not report.followed else DONE
+    return CONFLICTS if report.conflicts or report.pulled.skipped or not report.followed else DONE
 
 
 def _why_it_stayed(session: Session, report: SyncReport) -> str:

@@ -15,8 +15,6 @@ from replicas import assert_whole
 from terminal import NO_BYTECODE, Terminal
 
 from pyvcs.repository import Repository
-from pyvcs.sync.bundle import verify_bundle
-from pyvcs.sync.transports.bundle import Bundle
 
 
 def pyvcs(folder: Path, *arguments: str, full: bool = False) -> subprocess.Popen[str]:
@@ -105,7 +103,7 @@ def test_a_killed_writer_leaves_no_half_bundle(tmp_path: Path) -> None:
         child.kill()
         child.communicate()
         if path.exists():
-            verify_bundle(Bundle.open(os.fspath(path)), ada._replica)
+            ada.verify_bundle(path)
             path.unlink()
 
 

@@ -17,10 +17,10 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
 from replicas import Team, assert_whole, settle
 
+from pyvcs import init_folder
 from pyvcs.errors import NothingToCommit, PathUnknown, Refused, RevisionUnknown
 from pyvcs.operations.branch import create_branch, delete_branch, rename_branch, switch
 from pyvcs.repository import Repository
-from pyvcs.sync.transports.folder import Folder
 
 SIZE = 4
 REPLICAS = st.integers(0, SIZE - 1)
@@ -47,7 +47,7 @@ class Replicas(RuleBasedStateMachine):
     def start(self) -> None:
         self.team = Team(SIZE)
         self.folder = TemporaryDirectory()
-        self.stick = os.fspath(Folder.make(os.path.join(self.folder.name, "stick")).root)
+        self.stick = init_folder(os.path.join(self.folder.name, "stick"))
         self.bundle_files: list[str] = []
         self.record(0, {"notes.txt": text_of(["one", "two"]), "data.json": b"{}\n"})
         for replica in self.team.replicas[1:]:

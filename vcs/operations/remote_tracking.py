@@ -26,11 +26,13 @@ SHARED_KEY = "shared"
 class RemoteBranches:
     """The heads of a remote's branches by name, and when they were read, in ms since 1970 UTC.
 
-    A branch without heads is one whose commits the remote has lost.
+    A branch without heads is one whose commits the remote has lost. `notes` say what a clone
+    had to skip.
     """
 
     seen_ms: int
     branches: Mapping[str, tuple[Oid, ...]]
+    notes: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,12 +50,12 @@ class AheadBehind:
     behind: int | None
 
 
-def note_remote(replica: Replica, name: str, theirs: Refs) -> None:
+def note_remote(replica: Replica, name: str, theirs: Refs, notes: Iterable[str] = ()) -> None:
     """Record the branches of a remote."""
     named = theirs.branches.items()
     branches = {name: ref.oids for name, ref in named if ref.heads or not ref.deleted}
     known = remembered(replica.backend)
-    known[name] = RemoteBranches(replica.now_ms(), branches)
+    known[name] = RemoteBranches(replica.now_ms(), branches, tuple(notes))
     _BRANCHES.write_cache(replica.backend, known)
 
 
@@ -88,6 +90,7 @@ def _branches_from_json(document: dict[str, Any]) -> dict[str, RemoteBranches]:
         str(name): RemoteBranches(
             int(found["seen"]),
             {branch: tuple(map(Oid.from_hex, oids)) for branch, oids in found["heads"].items()},
+            tuple(map(str, found.get("notes", ()))),
         )
         for name, found in document["remotes"].items()
     }
@@ -127,6 +130,7 @@ def _branches_to_json(known: Mapping[str, RemoteBranches]) -> dict[str, Any]:
         name: {
             "heads": {branch: [*map(str, oids)] for branch, oids in sorted(found.branches.items())},
             "seen": found.seen_ms,
+            **({"notes": found.notes} if found.notes else {}),
         }
         for name, found in sorted(known.items())
     }

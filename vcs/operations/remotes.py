@@ -176,10 +176,11 @@ def is_url(remote: str) -> bool:
 
 
 def remote_warnings(replica: Replica, name: str) -> list[str]:
-    """Return warnings about a remote as of the last sync or clone: commits that it has lost.
+    """Return warnings about a remote as of the last sync or clone: lost commits, skipped files.
 
     >>> repository.remotes.warnings("origin")
     []
     """
     lost = lost_branches(replica, name)
-    return [lost_there(lost)] if lost else []
+    found = remembered(replica.backend).get(name)
+    return [*(found.notes if found else ()), *([lost_there(lost)] if lost else ())]

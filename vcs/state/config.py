@@ -15,8 +15,8 @@ from pyvcs.state.atomic_write import replace_file
 Scope: TypeAlias = Literal["repository", "user"]
 Setting = str | int | float | bool
 
-SECRET = "token"
-"""The last part of keys with secret values. A file that has one is readable only by its owner."""
+SECRETS = ("token", "key")
+"""The last parts of keys with secret values. A file that has one is readable only by its owner."""
 
 KNOWN_KEYS = {
     "alias.NAME": "the command that `pyvcs NAME` runs, such as: log --graph --oneline",
@@ -35,6 +35,7 @@ KNOWN_KEYS = {
     "remote.NAME.url": "the path or URL of the remote NAME",
     "remote.NAME.token": "the token for its server",
     "safe.directory": "repositories of other users that you trust: PATH, PATH or * (--global)",
+    "remote.NAME.key": "the key for its folder or bucket, if that is encrypted",
     "gossip.token": "a secret for a group: sent to all peers, and accepted from them",
     "gossip.learn": "the peers to accept from other replicas: SCHEME://HOST[:PORT], with *",
     "sync.follow": "true: update your files, too, when others sync to this repository",
@@ -219,7 +220,7 @@ def _read(path: str) -> Mapping[str, Setting]:
 
 def _write(path: str, text: str) -> None:
     os.makedirs(os.path.dirname(os.path.realpath(path)), exist_ok=True)
-    replace_file(path, text.encode(), is_private=SECRET in text)
+    replace_file(path, text.encode(), is_private=any(word in text for word in SECRETS))
 
 
 def _broken(path: str, why: str) -> InvalidConfig:

@@ -42,8 +42,8 @@ _FORMAT_PREFIX = FORMAT.rpartition(b" ")[0]
 STORAGE_FORMAT = b"pyvcs storage, format "
 """How the file `format` begins in a plain folder, a bucket or a bundle."""
 
-OLD_FOLDER_MARK = FOLDER_MARK = "pyvcs-folder"
-"""This file marks a plain folder that replicas sync through."""
+OLD_FOLDER_MARK = "pyvcs-folder"
+"""This file marks a plain folder of pyvcs 0.1.0."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -336,7 +336,14 @@ def is_same_place(path: str, other: str) -> bool:
 
 def is_plain_folder(path: str) -> bool:
     """Return whether a path is a plain folder, made for syncing. A working tree never is."""
-    return os.path.lexists(os.path.join(path, FOLDER_MARK)) and not _is_top(os.fsencode(path))
+    marker = os.path.join(path, FORMAT_KEY)
+    if _is_top(os.fsencode(path)):
+        return False
+    with suppress(OSError):
+        if os.path.isfile(marker):
+            with open(marker, "rb") as file:
+                return file.read(len(STORAGE_FORMAT)) == STORAGE_FORMAT
+    return os.path.lexists(os.path.join(path, OLD_FOLDER_MARK))
 
 
 def is_bucket(remote: str) -> bool:

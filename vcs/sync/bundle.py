@@ -1,40 +1,67 @@
-"""Bundles: commits, branches and tags in one file, to sync without a network."""
+"""Bundles: a storage with one segment, in a zip file. Format: docs/formats/storage.md."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
-from contextlib import suppress
+import os
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 
 from pyvcs.errors import (
     Corrupt,
-    InvalidObject,
     NotARepository,
     NotFound,
+    PathUnknown,
     Refused,
-    RemoteProtocolError,
     RevisionUnknown,
+    UnsupportedFormat,
+    WouldOverwrite,
 )
 from pyvcs.objects.arguments import FilePath, path_bytes
+from pyvcs.objects.backends.zip_storage import read_zip, write_zip
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.follow import update_worktree
-from pyvcs.operations.remote_tracking import note_shared
 from pyvcs.operations.remotes import Remote, address_of, open_remote, remote_called
 from pyvcs.queries.revision import resolve_revision
-from pyvcs.refs.ref import Ref, Refs
+from pyvcs.refs.ref import Position, Ref, Refs
 from pyvcs.replica import Replica
-from pyvcs.state.location import RepositoryLocation, is_bucket
-from pyvcs.sync.folder_sync import read_heads
+from pyvcs.state.atomic_write import replacing_file
+from pyvcs.state.location import STORAGE_FORMAT, RepositoryLocation, is_bucket, is_plain_folder
 from pyvcs.sync.peer_cache import PeerCache
-from pyvcs.sync.report import FetchResult, SyncReport, report_of
-from pyvcs.sync.transfer.merge_refs import branch_heads, heads_of, unrelated
-from pyvcs.sync.transfer.quarantine import ObjectReceiver
-from pyvcs.sync.transfer.receive import object_receiver, publish
-from pyvcs.sync.transfer.send import blocks_to_send
-from pyvcs.sync.transports.bundle import Bundle, BundleHeader, write_bundle
-from pyvcs.sync.transports.folder import Folder
+from pyvcs.sync.report import FetchResult, SyncOptions, SyncReport, report_of
+from pyvcs.sync.segments.connect import open_storage_remote
+from pyvcs.sync.segments.contents import (
+    BAD_OBJECTS,
+    count_commits,
+    lacking,
+    read_blocks,
+    read_segment,
+    receive_blocks,
+    write_segment,
+)
+from pyvcs.sync.segments.exchange import join_pulled
+from pyvcs.sync.segments.files import OLD_FORMAT, StorageFiles
+from pyvcs.sync.segments.segment import SEGMENT_NAME, SEGMENTS, Segment
+from pyvcs.sync.transfer.merge_refs import branch_heads, heads_of, lost_refs, offered_refs
+from pyvcs.sync.transfer.receive import object_receiver
 from pyvcs.worktree.path_text import some_of
+
+_OLD_MAGIC = b"pyvcs bundle, format 1\n"
+_FIRST_NAME_AT = 30
+"""Where a zip file has the name of its first file. The content follows."""
+
+
+@dataclass(frozen=True, slots=True)
+class BundleHeader:
+    """Branches and tags, and the `prerequisites`, sorted.
+
+    A prerequisite is a commit that the bundle builds on but does not contain. A replica with this
+    commit has everything that it reaches.
+    """
+
+    refs: Refs
+    prerequisites: tuple[Oid, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,121 +84,53 @@ class Verified:
     missing: tuple[Oid, ...]
 
 
+# -- writing ---------------------------------------------------------------------------------------
+
+
 def create_bundle(
-    replica: Replica,
-    path: str | bytes,
-    names: Collection[str] = (),
-    *,
-    since: Collection[Oid] = (),
+    replica: Replica, path: FilePath, names: Collection[str] = (), *, since: Collection[Oid] = ()
 ) -> Bundled:
     """Write branches and tags (default: all) with what they reach, except what `since` reach.
 
     The file appears when it is complete. Raises RevisionUnknown for an unknown name.
     """
-    refs = replica.refs
-    branches, tags = _chosen(refs, names)
-    chosen = Refs(refs.position, branches=branches, tags=tags)
-    store = replica.store
-    targets = {store.peeled(oid) for oid in heads_of(chosen)}
-    commits = sorted(oid for oid in targets if store.kind(oid) is Kind.COMMIT)
-    brought = set(replica.history.missing(wants=commits, haves=sorted(since)))
-    parents = {oid for commit in brought for oid in replica.history.graph.parents(commit)}
-    needed = tuple(sorted((parents | set(commits)) - brought))
-    header = BundleHeader(chosen, needed)
-    blocks = blocks_to_send(
-        store,
-        replica.history,
-        wants=heads_of(chosen),
-        common=needed,
-        progress=replica.progress,
-    )
-    size = write_bundle(path, header, blocks)
-    note_shared(replica, commits)
-    return Bundled(header, len(brought), size)
+    target = os.path.abspath(_path(path))
+    refs = Refs(Position(None), *_chosen(offered_refs(replica), names))
+    if lost := lost_refs(refs):
+        raise Corrupt(f"{some_of(lost)} can't be bundled, because commits are lost here")
+    _check_replaceable(target)
+    with replacing_file(target) as file:
+        with write_zip(file, target) as storage:
+            files = StorageFiles(storage)
+            files.write_format()
+            segment = write_segment(replica, files, refs, known=since)
+        size = file.tell() if file.seekable() else segment.total_size
+    count = count_commits(replica, lacking(replica, heads_of(refs), since))
+    return Bundled(_header(segment), count, size)
 
 
-def apply_bundle(
-    replica: Replica, bundle: Bundle, *, allow_unrelated: bool = False, merge: bool = True
-) -> SyncReport:
-    """Apply a bundle, like a sync with the replica that made it.
-
-    Everything is checked before it becomes visible. Raises Refused if prerequisites are missing, or
-    if the bundle and the repository have no commit in common.
-    """
-    missing = missing_prerequisites(replica, bundle)
-    if missing:
-        names = some_of(list(map(str, missing)))
-        raise Refused(
-            f"{bundle.path} needs commits that are missing here: {names}",
-            hint="apply the earlier bundle first, or ask for one made without `since`",
-        )
-    with replica.ref_store.one_command():
-        pulled = receive_bundle(replica, bundle, allow_unrelated=allow_unrelated)
-        following = update_worktree(replica, merge=merge)
-    return report_of(replica, bundle.path, pulled, FetchResult(), following)
-
-
-def receive_bundle(
-    replica: Replica, bundle: Bundle, *, allow_unrelated: bool = False
-) -> FetchResult:
-    """Receive a bundle whose prerequisites exist here."""
-    refs = bundle.header.refs
-    with object_receiver(replica) as receiver:
-        if not all(map(replica.store.has, heads_of(refs))):
-            _check_objects(bundle, receiver)
-        if not allow_unrelated and not _is_related(replica, receiver, refs):
-            raise unrelated()
-        return publish(replica, receiver, refs, command="bundle apply")
-
-
-def _check_objects(bundle: Bundle, receiver: ObjectReceiver) -> None:
-    """Let a receiver check all objects of a bundle. Raises Corrupt if one is wrong or missing."""
-    refs = bundle.header.refs
-    try:
-        for block in bundle.blocks():
-            receiver.add(block)
-        receiver.check_connectivity(heads_of(refs), commits=branch_heads(refs))
-    except (NotFound, Corrupt, InvalidObject, RemoteProtocolError) as error:
-        raise Corrupt(
-            f"{bundle.path} is damaged or incomplete: {error.message}",
-            hint="ask for a new copy; nothing from this one was saved",
-        ) from None
-
-
-def _is_related(replica: Replica, receiver: ObjectReceiver, refs: Refs) -> bool:
-    """Return whether a bundle builds on a commit of ours, or one of the two has none."""
-    new = receiver.commits
-    parents = {parent for commit in new.values() for parent in commit.parents}
-    return (
-        not (new and heads_of(replica.refs))
-        or not parents <= new.keys()
-        or any(map(replica.store.has, heads_of(refs)))
-    )
-
-
-def check_complete(bundle: Bundle) -> None:
-    """Raise Refused if a bundle for a clone has prerequisites."""
-    if bundle.header.prerequisites:
-        raise Refused(
-            f"{bundle.path} needs commits that it does not contain, so it cannot be cloned",
-            hint="clone the repository itself, or ask for a bundle made without `since`",
+def _check_replaceable(target: str) -> None:
+    """Raise WouldOverwrite for a file that is not a bundle, PathUnknown if there is no folder."""
+    folder = os.path.dirname(target)
+    if not os.path.isdir(folder):
+        raise PathUnknown(f"there is no folder {folder}", hint="create it first")
+    if os.path.isdir(target):
+        raise WouldOverwrite(f"{target} is a folder", hint="name a file in it")
+    start = _start_of(target)
+    is_bundle = start.startswith(b"format" + STORAGE_FORMAT, _FIRST_NAME_AT)
+    if start and not is_bundle and not start.startswith(_OLD_MAGIC):
+        raise WouldOverwrite(
+            f"{target} is not a bundle, and would be overwritten",
+            hint="move the file away, or choose another name",
         )
 
 
-def verify_bundle(bundle: Bundle, replica: Replica) -> Verified:
-    """Check a bundle as if it were applied, but save nothing. Raises Corrupt for an error."""
-    missing = missing_prerequisites(replica, bundle)
-    if missing:
-        return Verified(0, tuple(missing))
-    with object_receiver(replica) as receiver:
-        _check_objects(bundle, receiver)
-        return Verified(receiver.count, ())
-
-
-def missing_prerequisites(replica: Replica, bundle: Bundle) -> list[Oid]:
-    """Return the prerequisites of a bundle that a replica does not have."""
-    replica.store.refresh()
-    return [oid for oid in bundle.header.prerequisites if not replica.store.has(oid)]
+def _start_of(path: str) -> bytes:
+    """Return the first bytes of a regular file, or b"" for anything else."""
+    if not os.path.isfile(path):
+        return b""
+    with open(path, "rb") as file:
+        return file.read(100)
 
 
 def commits_since(replica: Replica, names: Collection[str]) -> set[Oid]:
@@ -198,9 +157,8 @@ def _heads_of_remote(replica: Replica, remote: Remote) -> Collection[Oid]:
         index = Bucket(remote.url).read()
         return () if index is None else heads_of(index.refs)
     path = address_of(replica, remote.name)
-    folder = Folder.at(path)
-    if folder is not None:
-        return {oid for file in read_heads(folder, []) for oid in heads_of(file.refs)}
+    if is_plain_folder(path):
+        return heads_of(open_storage_remote(replica, path).pull())
     with suppress(NotARepository):
         return heads_of(open_remote(replica, remote.name).refs)
     for address in (remote.url, RepositoryLocation.of_worktree(path).name):
@@ -228,9 +186,7 @@ def _chosen(refs: Refs, names: Collection[str]) -> tuple[Mapping[str, Ref], Mapp
     return branches, tags
 
 
-def open_bundle(path: FilePath) -> Bundle:
-    """Open the bundle at a path that a program has passed."""
-    return Bundle.open(path_bytes("path", path))
+# -- reading ---------------------------------------------------------------------------------------
 
 
 def read_bundle(path: FilePath) -> BundleHeader:
@@ -242,4 +198,107 @@ def read_bundle(path: FilePath) -> BundleHeader:
     >>> list(pyvcs.read_bundle("../all.bundle").refs.branches)
     ['main']
     """
-    return open_bundle(path).header
+    with _open(path) as (_, segment):
+        return _header(segment)
+
+
+def apply_bundle(
+    replica: Replica, path: FilePath, *, allow_unrelated: bool = False, merge: bool = True
+) -> SyncReport:
+    """Apply a bundle, like a sync with the replica that made it.
+
+    Everything is checked before it becomes visible. Raises Refused if prerequisites are missing, or
+    if the bundle and the repository have no commit in common.
+    """
+    if missing := _missing(replica, read_bundle(path).prerequisites):
+        raise Refused(
+            f"{_path(path)} needs commits that are missing here: {some_of([*map(str, missing)])}",
+            hint="apply the earlier bundle first, or ask for one made without `since`",
+        )
+    with replica.ref_store.one_command():
+        pulled = receive_bundle(replica, path, allow_unrelated=allow_unrelated)
+        following = update_worktree(replica, merge=merge)
+    return report_of(replica, _path(path), pulled, FetchResult(), following)
+
+
+def receive_bundle(
+    replica: Replica, path: FilePath, *, allow_unrelated: bool = False
+) -> FetchResult:
+    """Receive a bundle whose prerequisites exist here."""
+    before = replica.refs
+    with _open(path) as (files, segment):
+        heads, refs = segment.header.heads, segment.header.refs
+        if _missing(replica, heads):
+            receive_blocks(replica, read_blocks(files, segment), heads)
+        with object_receiver(replica) as nothing_more:
+            nothing_more.check_connectivity(heads_of(refs), commits=branch_heads(refs))
+    options = SyncOptions(allow_unrelated=allow_unrelated)
+    return join_pulled(replica, refs, options, before=before, command="bundle apply")
+
+
+def check_complete(path: str) -> None:
+    """Raise Refused if a bundle for a clone has prerequisites."""
+    if read_bundle(path).prerequisites:
+        raise Refused(
+            f"{path} needs commits that it does not contain, so it cannot be cloned",
+            hint="clone the repository itself, or ask for a bundle made without `since`",
+        )
+
+
+def verify_bundle(replica: Replica, path: FilePath) -> Verified:
+    """Check a bundle as if it were applied, but save nothing. Raises Corrupt for an error."""
+    with _open(path) as (files, segment), object_receiver(replica) as receiver:
+        if missing := _missing(replica, _header(segment).prerequisites):
+            return Verified(0, missing)
+        for block in read_blocks(files, segment):
+            receiver.add(block)
+        refs = segment.header.refs
+        receiver.check_connectivity(heads_of(refs), commits=branch_heads(refs))
+        return Verified(receiver.count, ())
+
+
+@contextmanager
+def _open(path: FilePath) -> Iterator[tuple[StorageFiles, Segment]]:
+    """Yield the files of a bundle, and its segment. Any damage in them raises Corrupt."""
+    name = _path(path)
+    if _start_of(name).startswith(_OLD_MAGIC):
+        raise UnsupportedFormat(
+            f"{name} {OLD_FORMAT}",
+            hint="ask for a new bundle, or apply or clone this one with pyvcs 0.1.0",
+        )
+    with read_zip(name) as storage:
+        files = StorageFiles(storage)
+        try:
+            yield files, _only_segment(files)
+        except BAD_OBJECTS as error:
+            raise Corrupt(
+                f"{name} is damaged or incomplete: {error.message}",
+                hint="ask for a new copy; no branch or tag has changed",
+            ) from None
+
+
+def _only_segment(files: StorageFiles) -> Segment:
+    listed = files.storage.list(SEGMENTS) if files.check_format() else {}
+    names = [*filter(SEGMENT_NAME.fullmatch, listed)]
+    if len(names) > 1:
+        raise UnsupportedFormat(
+            f"{files.name} has several segments, so it is not a bundle",
+            hint="unzip it, and sync with that folder",
+        )
+    found = read_segment(files, names[0], listed[names[0]].size) if names else None
+    if found is None:
+        raise Corrupt("it has no segment")
+    return found[0]
+
+
+def _header(segment: Segment) -> BundleHeader:
+    return BundleHeader(segment.header.refs, tuple(sorted(segment.header.needs)))
+
+
+def _missing(replica: Replica, oids: Collection[Oid]) -> tuple[Oid, ...]:
+    replica.store.refresh()
+    return tuple(oid for oid in oids if not replica.store.has(oid))
+
+
+def _path(path: FilePath) -> str:
+    return os.fsdecode(path_bytes("path", path))

@@ -34,7 +34,6 @@ from pyvcs.sync.transfer.merge_refs import (
     merge_refs,
     offered_refs,
 )
-from pyvcs.sync.transports.bundle import Bundle
 from pyvcs.transaction import Scope
 
 
@@ -69,30 +68,28 @@ def clone(
     return replica
 
 
-def _find_source(source: str) -> str | Bundle:
-    """Return the address of a repository or plain folder, or the bundle at this path."""
-    if is_url(source) or is_plain_folder(source):
+def _find_source(source: str) -> str:
+    """Return the address of a repository, a plain folder or a bundle."""
+    if is_url(source) or is_plain_folder(source) or os.path.isfile(source):
         return source if is_url(source) else os.path.abspath(source)
     try:
         return RepositoryLocation.at(source).name
     except NotARepository as error:
-        if Bundle.is_at(source):
-            return Bundle.open(source)
         error.hint = url_hint(source) or (
             "is the path right? For a git repository, use `pyvcs git import SOURCE FOLDER`"
         )
         raise
 
 
-def _fill(replica: Replica, source: str | Bundle, token: str | None) -> None:
+def _fill(replica: Replica, source: str, token: str | None) -> None:
     """Receive everything from the source, and check out a branch."""
     branch = ""
-    if isinstance(source, str):
-        add_remote(replica, DEFAULT_REMOTE, source)
-        branch = _receive(replica, source, token)
-    else:
+    if os.path.isfile(source):
         check_complete(source)
         receive_bundle(replica, source)
+    else:
+        add_remote(replica, DEFAULT_REMOTE, source)
+        branch = _receive(replica, source, token)
     choose_branch(replica, branch)
     if replica.has_worktree:
         check_out_tip(replica)
@@ -105,7 +102,7 @@ def _receive(replica: Replica, source: str, token: str | None) -> str:
     if not is_url(source) and not is_plain_folder(source):
         _copy_packs(replica, open_remote(replica, DEFAULT_REMOTE))
     theirs = exchange(replica, source, SyncOptions(push=False), notes, token=token)[2]
-    note_remote(replica, DEFAULT_REMOTE, theirs)
+    note_remote(replica, DEFAULT_REMOTE, theirs, notes)
     if lost := lost_branches(replica, DEFAULT_REMOTE):
         notes.append(lost_there(lost))
     if notes and not replica.refs.live_branches():

@@ -11,8 +11,9 @@ from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.state.location import is_bucket, is_plain_folder
 from pyvcs.sync.client import Client
-from pyvcs.sync.folder_sync import exchange_with_folder
 from pyvcs.sync.report import FetchResult, SyncOptions
+from pyvcs.sync.segments.connect import open_storage_remote
+from pyvcs.sync.segments.exchange import exchange_with_storage
 from pyvcs.sync.server import Server
 from pyvcs.sync.transports.open_url import open_transport
 
@@ -32,7 +33,7 @@ def exchange(
     if isinstance(remote, str):
         url = address_of(replica, remote)
         if is_plain_folder(url):
-            return exchange_with_folder(replica, url, options, notes)
+            return exchange_with_storage(replica, open_storage_remote(replica, url), options, notes)
         if is_bucket(url):
             return _exchange_with_bucket(replica, url, options, notes)
         if is_url(url):

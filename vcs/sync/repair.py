@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import replace
@@ -29,13 +30,14 @@ from pyvcs.operations.heads import reachable_heads, with_heads
 from pyvcs.operations.remotes import address_of, is_url, open_remote
 from pyvcs.refs.ref import Position, Ref, Refs
 from pyvcs.replica import Replica
+from pyvcs.state.location import is_plain_folder
 from pyvcs.sync.clone import clone
 from pyvcs.sync.protocol.blocks import records
+from pyvcs.sync.segments.connect import key_for, open_files
+from pyvcs.sync.segments.remote import StorageRemote
 from pyvcs.sync.transfer.reachable_objects import incomplete
 from pyvcs.sync.transfer.receive import object_receiver
 from pyvcs.sync.transfer.send import blocks_from
-from pyvcs.sync.transports.bundle import Bundle
-from pyvcs.sync.transports.folder import Folder
 from pyvcs.sync.transports.open_url import token_for
 from pyvcs.transaction import Scope, Transaction
 from pyvcs.worktree.changes import oid_of_file, store_file
@@ -287,9 +289,15 @@ def open_source(
         yield source
         return
     url = address_of(replica, source)
-    if not is_url(url) and not Bundle.is_at(url) and Folder.at(url) is None:
+    if not (is_url(url) or os.path.isfile(url) or is_plain_folder(url)):
         yield open_remote(replica, source)
         return
-    shown = token_for(replica, url, token)
     with TemporaryDirectory(prefix="pyvcs-") as folder:
-        yield clone(url, folder, bare=True, token=shown, progress=replica.progress)
+        if is_plain_folder(url):
+            copy = Replica.init(folder, bare=True)
+            copy.progress = replica.progress
+            StorageRemote(copy, open_files(url, key_for(replica, url))).pull()
+            yield copy
+        else:
+            shown = token_for(replica, url, token)
+            yield clone(url, folder, bare=True, token=shown, progress=replica.progress)

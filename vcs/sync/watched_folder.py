@@ -31,7 +31,7 @@ from pyvcs.state.location import RepositoryLocation, is_plain_folder, is_same_pl
 from pyvcs.sync.clone import choose_branch
 from pyvcs.sync.exchange import exchange
 from pyvcs.sync.report import SyncOptions
-from pyvcs.sync.transports.folder import init_folder
+from pyvcs.sync.segments.connect import init_folder
 from pyvcs.worktree.ignore import EXCLUDE_KEY
 
 LITTER = b"""\

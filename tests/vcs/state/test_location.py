@@ -10,10 +10,10 @@ import pytest
 from people import Files, commit, files_in, new_repository, write
 from terminal import Terminal
 
+from pyvcs import init_folder
 from pyvcs.errors import NotARepository
 from pyvcs.repository import Repository
-from pyvcs.state.location import FOLDER_MARK, RepositoryLocation
-from pyvcs.sync.transports.folder import Folder
+from pyvcs.state.location import OLD_FOLDER_MARK, STORAGE_FORMAT, RepositoryLocation
 
 
 def git(folder: Path, *arguments: str) -> str:
@@ -31,7 +31,7 @@ def test_git_neither_records_nor_deletes_a_repository_next_to_it(tmp_path: Path)
 
 
 def test_a_folder_to_sync_through_is_no_place_for_a_repository(tmp_path: Path) -> None:
-    stick = Folder.make(f"{tmp_path}/stick").root
+    stick = Path(init_folder(f"{tmp_path}/stick"))
     with pytest.raises(NotARepository, match="is a folder to sync through") as error:
         RepositoryLocation.around(stick)
     assert "pyvcs clone" in error.value.hint
@@ -48,7 +48,7 @@ def test_committed_files_never_decide_the_repository(tmp_path: Path) -> None:
     theirs = new_repository(tmp_path / "theirs")
     for folder in ("docs", "."):
         plant(tmp_path / "theirs" / folder, tmp_path / "ran")
-    commit(theirs, {"scripts/format": "ruff", FOLDER_MARK: "", f"stick/{FOLDER_MARK}": ""})
+    commit(theirs, {"scripts/format": "ruff", OLD_FOLDER_MARK: "", "stick/format": STORAGE_FORMAT})
     mine = Repository.clone(tmp_path / "theirs", tmp_path / "mine")
     assert mine.tip() == theirs.tip()
     for folder in (".", "docs", "docs/hooks", "scripts", "stick", ".pyvcs"):

@@ -5,16 +5,16 @@ from __future__ import annotations
 import json
 import os
 import random
-from dataclasses import replace
+import zipfile
 from pathlib import Path
 
 import pytest
-from format_pages import format_example
 from people import commit, files_in, new_repository, root_of, write
 from replicas import assert_whole
 from terminal import Terminal
 from transport_contract import Exchange, ExchangeContract
 
+from pyvcs import init_folder, read_bundle
 from pyvcs.errors import (
     Corrupt,
     NotFound,
@@ -24,12 +24,12 @@ from pyvcs.errors import (
     UnsupportedFormat,
     WouldOverwrite,
 )
+from pyvcs.objects.backends.zip_storage import write_zip
 from pyvcs.operations.branch import create_branch
 from pyvcs.operations.remotes import add_remote
 from pyvcs.repository import Repository
-from pyvcs.sync.bundle import verify_bundle
-from pyvcs.sync.transports.bundle import MAGIC, Bundle, decode_header, encode_header
-from pyvcs.sync.transports.folder import Folder
+from pyvcs.sync.segments.files import StorageFiles
+from pyvcs.sync.segments.segment import Header, encode_header
 
 
 @pytest.fixture
@@ -78,7 +78,7 @@ def test_a_bundle_replaces_a_bundle_and_no_other_file(tmp_path: Path, ada: Repos
     assert (tmp_path / "notes").read_text() == "my only copy"
     for _ in range(2):
         ada.bundle(os.fspath(tmp_path / "backup"))
-    assert verify_bundle(Bundle.open(os.fspath(tmp_path / "backup")), ada._replica).objects
+    assert ada.verify_bundle(tmp_path / "backup").objects
 
 
 def test_a_clone_of_a_bundle_is_a_clone(tmp_path: Path, ada: Repository) -> None:
@@ -103,9 +103,8 @@ def test_a_bundle_since_a_commit_brings_only_what_is_new(ada: Repository) -> Non
     tip = commit(ada, {"a": "4\n"}, "fourth")
     path = bundle_of(ada, "main", since=("HEAD~1",))
     assert os.path.getsize(path) < 5000 < os.path.getsize(before)
-    bundle = Bundle.open(path)
-    assert bundle.header.prerequisites == (ada.resolve("HEAD~1"),)
-    assert verify_bundle(bundle, ada._replica).objects == 3  # a blob, a tree, a commit
+    assert read_bundle(path).prerequisites == (ada.resolve("HEAD~1"),)
+    assert ada.verify_bundle(path).objects == 3  # a blob, a tree, a commit
     with pytest.raises(Refused, match=str(ada.resolve("HEAD~1"))):
         bob.apply_bundle(path)
     assert bob.tip() == old
@@ -118,11 +117,8 @@ def test_a_bundle_since_a_commit_brings_only_what_is_new(ada: Repository) -> Non
 def test_old_tags_bring_no_history_along(ada: Repository) -> None:
     ada.tag("old", "HEAD~2")
     path = bundle_of(ada, since=("HEAD",))
-    bundle = Bundle.open(path)
-    assert verify_bundle(bundle, ada._replica).objects == 0
-    assert set(bundle.header.prerequisites) == {
-        ada.resolve(name) for name in ("main", "topic", "old")
-    }
+    assert ada.verify_bundle(path).objects == 0
+    assert read_bundle(path).prerequisites == (ada.resolve("main"),)
     bob = clone_of(ada, "bob")
     bob.delete_tag("v1")
     bob.apply_bundle(path)
@@ -132,13 +128,13 @@ def test_old_tags_bring_no_history_along(ada: Repository) -> None:
 def test_since_a_remote_leaves_out_what_that_has(tmp_path: Path, ada: Repository) -> None:
     bob = clone_of(ada, "bob")
     add_remote(ada._replica, "bob", "../bob")
-    stick = Folder.make(os.fspath(tmp_path / "stick")).root
+    stick = Path(init_folder(tmp_path / "stick"))
     ada.sync(os.fspath(stick))
     add_remote(ada._replica, "stick", os.fspath(stick))
     commit(ada, {"a": "9\n"})
     for name in ("bob", "stick"):
         path = bundle_of(ada, since=(name,))
-        assert verify_bundle(Bundle.open(path), ada._replica).objects == 3
+        assert ada.verify_bundle(path).objects == 3
     bob.apply_bundle(path)
     assert bob.tip() == ada.tip()
 
@@ -154,7 +150,7 @@ def test_since_a_remote_that_is_away_counts_from_the_last_sync(
     commit(ada, {"a": "9\n"})
     (tmp_path / "bob").rename(tmp_path / "on a journey")
     path = bundle_of(ada, since=("bob",))
-    assert verify_bundle(Bundle.open(path), ada._replica).objects == 3
+    assert ada.verify_bundle(path).objects == 3
     with pytest.raises(NotFound, match="no sync with it yet"):
         bundle_of(ada, since=("nobody",))
     bob = Repository.open(os.fspath(tmp_path / "on a journey"))
@@ -190,18 +186,6 @@ def test_a_bundle_cut_off_anywhere_is_refused_and_nothing_is_seen(
     assert bob.tip() == ada.tip()
 
 
-def test_a_bundle_that_is_cut_while_it_is_read_is_refused(tmp_path: Path) -> None:
-    ada, eve = new_repository(tmp_path / "ada"), new_repository(tmp_path / "eve")
-    for number in range(4):
-        commit(ada, {f"{number}": os.urandom(500_000)})
-    path = bundle_of(ada)
-    size = os.path.getsize(path)
-    eve._replica.progress = lambda *_: os.truncate(path, size // 3)
-    with pytest.raises(Corrupt, match="damaged or incomplete"):
-        eve.apply_bundle(path)
-    assert eve._replica.refs.tips == {}
-
-
 def test_a_changed_byte_never_changes_what_is_taken_in(tmp_path: Path, ada: Repository) -> None:
     """It is refused, or it was in bytes that nobody reads: then all is as without it."""
     content = Path(bundle_of(ada)).read_bytes()
@@ -222,15 +206,16 @@ def test_a_changed_byte_never_changes_what_is_taken_in(tmp_path: Path, ada: Repo
 
 
 def test_a_bundle_that_lacks_an_object_is_refused_by_name(tmp_path: Path, ada: Repository) -> None:
-    bundle = Bundle.open(bundle_of(ada, since=("HEAD",)))
-    lying = encode_header(replace(bundle.header, prerequisites=()))
+    lying = encode_header(Header(1, ada._replica.refs, (), (), {}, ()))
     path = tmp_path / "lying.bundle"
-    path.write_bytes(MAGIC + b"%d\n" % len(lying) + lying)
+    with path.open("wb") as file, write_zip(file) as storage:
+        StorageFiles(storage).write_format()
+        StorageFiles(storage).put("segments/000000000001-", lying + b"\n")
     bob = Repository.in_memory()
     with pytest.raises(Corrupt, match="incomplete: the other side did not send the object"):
         bob.apply_bundle(os.fspath(path))
     with pytest.raises(Corrupt, match="incomplete"):
-        verify_bundle(Bundle.open(os.fspath(path)), bob._replica)
+        bob.verify_bundle(path)
     assert list(bob._replica.store.oids()) == []
 
 
@@ -239,13 +224,8 @@ def test_what_is_no_bundle_is_refused_in_a_sentence(tmp_path: Path, ada: Reposit
     for content, error in [
         (b"", Corrupt),
         (b"\x89PNG", Corrupt),
-        (b"pyvcs bundle, format 2\n", UnsupportedFormat),
-        (MAGIC, Corrupt),
-        (MAGIC + b"99999999999999\n{}", Corrupt),
-        (MAGIC + b"-1\n{}", Corrupt),
-        (MAGIC + b"2\n{}", Corrupt),
-        (MAGIC + b"2\n[]", Corrupt),
-        (MAGIC + b"100000\n" + b"[" * 100_000, Corrupt),
+        (b"pyvcs bundle, format 1\n2\n{}", UnsupportedFormat),
+        (b"PK\5\6" + bytes(18), Corrupt),  # an empty zip file
     ]:
         path.write_bytes(content)
         with pytest.raises(error):
@@ -259,14 +239,14 @@ def test_what_is_no_bundle_is_refused_in_a_sentence(tmp_path: Path, ada: Reposit
 def test_only_names_can_be_bundled(ada: Repository) -> None:
     with pytest.raises(RevisionUnknown, match="no branch or tag"):
         bundle_of(ada, "HEAD~1")
-    bundle = Bundle.open(bundle_of(ada, "topic", "v1"))
-    assert (list(bundle.header.refs.branches), list(bundle.header.refs.tags)) == (["topic"], ["v1"])
+    refs = read_bundle(bundle_of(ada, "topic", "v1")).refs
+    assert (list(refs.branches), list(refs.tags)) == (["topic"], ["v1"])
 
 
 def test_an_empty_repository_can_be_bundled_and_cloned(tmp_path: Path) -> None:
     empty = new_repository(tmp_path / "empty")
     path = bundle_of(empty)
-    assert verify_bundle(Bundle.open(path), empty._replica).objects == 0
+    assert empty.verify_bundle(path).objects == 0
     bob = Repository.clone(path, os.fspath(tmp_path / "bob"))
     assert bob._replica.refs.tips == {}
 
@@ -300,16 +280,11 @@ def test_the_commands_of_bundles(tmp_path: Path, ada: Repository) -> None:
     assert there.run("bundle", "apply", "../new.bundle", "main", check=False).code == 2
 
 
-def test_the_example_on_the_page_is_read_and_written(tmp_path: Path) -> None:
-    content = format_example("bundle.md", "bundle-example")
-    path = tmp_path / "example.bundle"
-    path.write_text(content, encoding="utf-8")
-    bundle = Bundle.open(os.fspath(path))
-    first, length, header = content.encode().split(b"\n", 2)
-    assert first + b"\n" == MAGIC
-    assert encode_header(bundle.header) == header
-    assert decode_header(header, "x") == bundle.header
-    assert int(length) == len(header)
-    assert len(bundle.header.prerequisites) == 1
-    found = verify_bundle(bundle, Repository.in_memory()._replica)
-    assert found.missing == bundle.header.prerequisites
+def test_bundles_that_are_unzipped_together_are_a_folder(tmp_path: Path, ada: Repository) -> None:
+    commit(ada, {"large": os.urandom(100_000)})
+    with zipfile.ZipFile(bundle_of(ada)) as archive:
+        archive.extractall(tmp_path / "stick")
+    tip = commit(ada, {"a": "new"})
+    with zipfile.ZipFile(bundle_of(ada, since=("HEAD~1",))) as archive:
+        archive.extractall(tmp_path / "stick")
+    assert Repository.clone(tmp_path / "stick", tmp_path / "bob").tip() == tip

@@ -10,10 +10,10 @@ import pytest
 from people import ADA, commit, new_repository
 from wires import run_session
 
+from pyvcs import init_folder
 from pyvcs.objects.clock import LAST
 from pyvcs.replica import wall_clock_ms
 from pyvcs.repository import Repository
-from pyvcs.sync.transports.folder import Folder
 
 DAY_MS = 24 * 3600 * 1000
 YEAR_MS = 365 * DAY_MS
@@ -23,7 +23,7 @@ Way = Callable[[Repository, Repository, Path], object]
 
 def by_folder(sender: Repository, receiver: Repository, folder: Path) -> None:
     """Sync through a plain folder."""
-    Folder.make(os.fspath(folder / "stick"))
+    init_folder(folder / "stick")
     sender.sync(os.fspath(folder / "stick"))
     assert receiver.sync(os.fspath(folder / "stick")).notes == ()
 

@@ -14,6 +14,7 @@ from storage_server import KEYS, serving_storage
 from terminal import Terminal
 from wires import Wire
 
+from pyvcs import init_folder
 from pyvcs.errors import Corrupt
 from pyvcs.objects.codec import encode, oid_of
 from pyvcs.objects.oid import Oid
@@ -27,7 +28,6 @@ from pyvcs.repository import Repository
 from pyvcs.sync.client import Client
 from pyvcs.sync.exchange import exchange
 from pyvcs.sync.report import FetchResult, SyncOptions
-from pyvcs.sync.transports.folder import Folder
 
 Pull = Callable[[Repository, Repository], FetchResult]
 
@@ -234,7 +234,7 @@ def test_a_replica_that_lost_objects_syncs_where_nothing_runs(
         monkeypatch.setenv(name, value)
     with serving_storage() as server:
         stick = os.fspath(tmp_path / "stick")
-        Folder.make(stick)
+        init_folder(stick)
         place = server.address() if is_bucket else stick
         assert damaged.sync(place).pushed.lost == ("side",)
         here.sync(place)

@@ -11,6 +11,7 @@ import pytest
 from people import commit, new_repository, root_of
 from terminal import Terminal
 
+from pyvcs import init_folder
 from pyvcs.errors import Corrupt, NotARepository, PyvcsError
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import create_branch, switch
@@ -19,7 +20,6 @@ from pyvcs.refs.ref_codec import encode_refs
 from pyvcs.replica import Replica
 from pyvcs.repository import Repository
 from pyvcs.sync.repair import repair
-from pyvcs.sync.transports.folder import Folder
 
 
 def reopened(folder: Path) -> Repository:
@@ -150,7 +150,7 @@ def test_lost_packs_come_back_from_a_bundle_and_a_plain_folder(work: Path, kind:
     if kind == "bundle":
         reopened(work).bundle(source)
     else:
-        Folder.make(source)
+        init_folder(source)
         reopened(work).sync(source)
     for pack in (work / ".pyvcs" / "objects").iterdir():
         pack.unlink()

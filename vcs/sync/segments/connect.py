@@ -11,6 +11,7 @@ from pyvcs.operations.remotes import address_of, is_url, remotes
 from pyvcs.replica import Replica
 from pyvcs.state.location import is_bucket, is_same_place
 from pyvcs.sync.segments.files import StorageFiles, parse_key
+from pyvcs.sync.segments.remote import StorageRemote
 from pyvcs.sync.segments.segment import SEGMENTS
 
 MAX_TRANSFERS = 4
@@ -24,6 +25,11 @@ def open_files(address: str, key: str | None) -> StorageFiles:
 
         return StorageFiles(BucketStorage(address), key, threads=MAX_TRANSFERS)
     return StorageFiles(DirectoryStorage(address), key)
+
+
+def open_storage_remote(replica: Replica, address: str) -> StorageRemote:
+    """Open a directory or a bucket for a replica, with the key that it has for this address."""
+    return StorageRemote(replica, open_files(address, key_for(replica, address)))
 
 
 def key_for(replica: Replica | None, address: str) -> str | None:

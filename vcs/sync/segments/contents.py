@@ -3,10 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator
+from contextlib import suppress
 from functools import partial
 from itertools import chain
 
-from pyvcs.errors import ConnectionLost, Corrupt
+from pyvcs.errors import (
+    DECODE_ERRORS,
+    ConnectionLost,
+    Corrupt,
+    InvalidObject,
+    ObjectMissing,
+    RemoteProtocolError,
+)
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BLOCK, block_lengths
@@ -21,6 +29,7 @@ from pyvcs.sync.segments.segment import (
     SEGMENTS,
     Header,
     Segment,
+    decode_segment,
     encode_header,
 )
 from pyvcs.sync.transfer.merge_refs import heads_of, local_commits
@@ -29,6 +38,9 @@ from pyvcs.sync.transfer.reachable_objects import checked_record
 from pyvcs.sync.transfer.receive import object_receiver
 from pyvcs.sync.transfer.send import blocks_to_send
 from pyvcs.transaction import Scope
+
+BAD_OBJECTS = (ObjectMissing, Corrupt, InvalidObject, RemoteProtocolError)
+"""What receiving a damaged or hostile segment raises."""
 
 PACK_BYTES = 8 * 1024 * 1024
 
@@ -126,7 +138,21 @@ def _cut(blocks: Iterable[bytes]) -> Iterator[bytes]:
         yield bytes(rest)
 
 
-def read_blocks(files: StorageFiles, segment: Segment, inline: bytes | None) -> Iterator[bytes]:
+def read_segment(files: StorageFiles, name: str, size: int) -> tuple[Segment, bytes] | None:
+    """Return a segment and the blocks after its header, or None if it is gone. Raises Corrupt."""
+    content = files.get(name)
+    if content is None:
+        return None
+    line, _, inline = content.partition(b"\n")
+    with suppress(*DECODE_ERRORS):
+        if len(inline) <= MAX_INLINE_BYTES:
+            return decode_segment(name, size, line), inline
+    raise Corrupt(f"{name} in {files.name} is not a valid segment", hint="")
+
+
+def read_blocks(
+    files: StorageFiles, segment: Segment, inline: bytes | None = None
+) -> Iterator[bytes]:
     """Yield the blocks of a segment. `inline` is what follows its header, if that is at hand.
 
     Raises Corrupt if one of its files is damaged or gone.

@@ -41,7 +41,7 @@ _OLD_MARKS = (OLD_FOLDER_MARK, "index")
 def new_key() -> str:
     """Return a random key for an encrypted folder or bucket. Keep it: nothing can replace it.
 
-    >>> new_key()
+    >>> pyvcs.new_key()
     'pyvcs-key-...'
     """
     return f"pyvcs-key-{os.urandom(32).hex()}"

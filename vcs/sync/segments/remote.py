@@ -22,13 +22,9 @@ from functools import partial, reduce
 from itertools import groupby
 
 from pyvcs.errors import (
-    DECODE_ERRORS,
     Corrupt,
-    InvalidObject,
     NotFound,
-    ObjectMissing,
     PyvcsError,
-    RemoteProtocolError,
 )
 from pyvcs.objects.backends.storage import FileInfo
 from pyvcs.objects.kind import Kind
@@ -36,24 +32,25 @@ from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Position, Ref, Refs
 from pyvcs.replica import Replica
 from pyvcs.sync.segments.contents import (
+    BAD_OBJECTS,
     count_commits,
     lacking,
     read_blocks,
+    read_segment,
     receive_blocks,
     write_segment,
 )
 from pyvcs.sync.segments.files import StorageFiles
 from pyvcs.sync.segments.header_cache import HeaderCache
 from pyvcs.sync.segments.segment import (
-    MAX_INLINE_BYTES,
     MAX_NUMBER,
     PACK_NAME,
     PACKS,
     SEGMENT_NAME,
     SEGMENTS,
     Segment,
+    by_level,
     compaction_start,
-    decode_segment,
 )
 from pyvcs.sync.transfer.merge_refs import branch_heads, heads_of, merge_known, would_update_refs
 
@@ -135,20 +132,14 @@ class StorageRemote:
     def _download(self, name: str) -> Segment | None:
         """Return a segment, or None if it is damaged or was just replaced."""
         try:
-            content = self.files.get(name)
-            if content is None:
-                return None
-            line, _, inline = content.partition(b"\n")
-            segment = decode_segment(name, self._listing[name].size, line)
+            found = read_segment(self.files, name, self._listing[name].size)
         except Corrupt as error:
             self.damaged[name] = error.message
-        except DECODE_ERRORS:
-            self.damaged[name] = f"{name} in {self.files.name} has an invalid header"
-        else:
-            if len(inline) <= MAX_INLINE_BYTES:
-                self._inline[name] = inline
-            return segment
-        return None
+            return None
+        if found is None:
+            return None
+        segment, self._inline[name] = found
+        return segment
 
     def _find_whole(self) -> set[str]:
         """Return the segments whose files have all arrived, and have no known damage.
@@ -170,7 +161,7 @@ class StorageRemote:
 
     def _receive(self) -> None:
         """Receive the segments whose heads we lack. A replacement comes before what it replaces."""
-        waiting = _by_level(self._segments[name] for name in self._whole)
+        waiting = by_level(self._segments[name] for name in self._whole)
         before = 0
         while len(waiting) != before:  # a higher level may have repaired a lower one
             before = len(waiting)
@@ -185,7 +176,7 @@ class StorageRemote:
         blocks = read_blocks(self.files, segment, self._inline.get(segment.name))
         try:
             receive_blocks(self._replica, blocks, segment.header.heads)
-        except (ObjectMissing, Corrupt, InvalidObject, RemoteProtocolError) as error:
+        except BAD_OBJECTS as error:
             self.damaged[segment.name] = f"{segment.name} can't be used: {error.message[:300]}"
             self._whole.remove(segment.name)
 
@@ -215,7 +206,7 @@ class StorageRemote:
         """Return the segments whose commits we have and that are not replaced, by level."""
         replaced = self._replaced()
         found = (each for name, each in self._segments.items() if name not in replaced)
-        return _by_level(filter(self._is_here, found))
+        return by_level(filter(self._is_here, found))
 
     def _usable(self) -> list[Segment]:
         """Return the live segments that are whole, and whose needs lower levels meet."""
@@ -234,7 +225,7 @@ class StorageRemote:
     def _replaced(self) -> dict[str, float]:
         """Return the segments that a whole one replaces, each with the time of that one."""
         replaced = {}
-        for new in _by_level(self._segments[name] for name in self._whole):
+        for new in by_level(self._segments[name] for name in self._whole):
             if new.header.replaces and self._is_here(new):
                 for name in self._listing.keys() & new.header.replaces:
                     old = self._segments.get(name)
@@ -338,11 +329,6 @@ class StorageRemote:
 
     def _now(self) -> float:
         return self._replica.now_ms() / 1000
-
-
-def _by_level(segments: Iterable[Segment]) -> list[Segment]:
-    """Sort segments by level, and those of one level from new to old."""
-    return sorted(segments, key=lambda each: (each.header.level, -each.number, each.name))
 
 
 def _heads(segments: Iterable[Segment]) -> set[Oid]:

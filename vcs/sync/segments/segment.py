@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -77,6 +77,11 @@ class Segment:
 def number_of(name: str) -> int:
     """Return the number in the name of a segment."""
     return int(name.removeprefix(f"{SEGMENTS}/").partition("-")[0])
+
+
+def by_level(segments: Iterable[Segment]) -> list[Segment]:
+    """Sort segments by level. A replacement comes before the segments that it replaces."""
+    return sorted(segments, key=lambda each: (each.header.level, -each.number, each.name))
 
 
 def encode_header(header: Header) -> bytes:

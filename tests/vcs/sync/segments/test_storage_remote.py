@@ -1,0 +1,322 @@
+"""The format on a storage in memory: requests, compaction, hostile files, and encryption."""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Collection
+from pathlib import Path
+from typing import Any
+
+import pytest
+from people import commit, new_repository
+from storage_remotes import clone_of, sync_with
+from terminal import Terminal
+
+from pyvcs import Oid, Repository, new_key
+from pyvcs.errors import Corrupt, Refused, UnsupportedFormat, Usage
+from pyvcs.objects.backends.storage import FileInfo, MemoryStorage
+from pyvcs.objects.packs.block import BLOCK, BLOCK_TAG
+from pyvcs.sync.segments.contents import PACK_BYTES
+from pyvcs.sync.segments.files import MAX_FILE_BYTES, StorageFiles
+from pyvcs.sync.segments.remote import StorageRemote
+from pyvcs.sync.segments.segment import MAX_NUMBER
+
+
+class CountingStorage(MemoryStorage):
+    requests = 0
+
+    def get(self, name: str, *, limit: int) -> bytes | None:
+        self.requests += 1
+        return super().get(name, limit=limit)
+
+    def put(self, name: str, content: bytes) -> None:
+        self.requests += 1
+        super().put(name, content)
+
+    def list(self, folder: str) -> dict[str, FileInfo]:
+        self.requests += 1
+        return super().list(folder)
+
+    def delete(self, names: Collection[str]) -> None:
+        self.requests += 1
+        super().delete(names)
+
+
+@pytest.fixture
+def storage() -> CountingStorage:
+    return CountingStorage()
+
+
+@pytest.fixture
+def ada() -> Repository:
+    made = Repository.in_memory()
+    edit(made, "first")
+    return made
+
+
+def edit(repository: Repository, path: str, content: bytes = b"x") -> Oid:
+    return repository.commit(path, changes={path: content})
+
+
+def requests_of(repository: Repository, storage: CountingStorage) -> int:
+    before = storage.requests
+    assert sync_with(repository, storage).notes == ()
+    return storage.requests - before
+
+
+# -- what a sync costs -----------------------------------------------------------------------------
+
+
+def test_syncs_take_few_requests_however_long_the_history_is(
+    ada: Repository, storage: CountingStorage
+) -> None:
+    remote = StorageRemote(ada._replica, StorageFiles(storage))
+    remote.pull()
+    for number in range(960):
+        edit(ada, "file", b"%d" % number)
+        remote.push(ada._replica.refs)
+    bob, pushes, pulls = clone_of(storage), 0, 0
+    for number in range(40):
+        edit(ada, "other", b"%d" % number)
+        pushes += requests_of(ada, storage)
+        pulls += requests_of(bob, storage)
+    assert max(pushes, pulls) <= 3 * 40
+    assert (requests_of(ada, storage), requests_of(bob, storage)) == (1, 1)
+    assert requests_of(clone := Repository.in_memory(), storage) <= 20
+    assert clone.tip() == bob.tip() == ada.tip()
+
+
+def test_a_push_writes_only_the_refs_that_changed(ada: Repository, storage: MemoryStorage) -> None:
+    for number in range(30):
+        ada.tag(f"v{number}", "main")
+    sync_with(ada, storage)
+    edit(ada, "second")
+    sync_with(ada, storage)
+    assert len(storage.files[max(storage.list("segments"))][0]) < 1000
+
+
+def test_a_block_that_is_larger_than_a_pack_is_cut(ada: Repository, storage: MemoryStorage) -> None:
+    tip = ada.commit(os.urandom(PACK_BYTES + 10**6).hex(), changes={"a": b"1"})
+    sync_with(ada, storage)
+    assert max(info.size for info in storage.list("packs").values()) < PACK_BYTES + 100
+    assert clone_of(storage).tip() == tip
+
+
+# -- compaction ------------------------------------------------------------------------------------
+
+
+def test_a_writer_builds_on_files_that_a_repack_deletes(
+    ada: Repository, storage: MemoryStorage
+) -> None:
+    edit(ada, "large", os.urandom(70_000))
+    sync_with(ada, storage)
+    bob = clone_of(storage)
+    slow = StorageRemote(bob._replica, StorageFiles(storage))
+    slow.pull()
+    old = set(storage.files)
+    sync_with(ada, storage, repack=True)  # the same bytes, but for the salt
+    assert old & storage.files.keys() == {"format"}
+    tip = edit(bob, "new")
+    slow.push(bob._replica.refs)
+    assert clone_of(storage).tip() == tip
+
+
+def test_a_repack_never_replaces_a_good_copy_by_our_damaged_one(
+    tmp_path: Path, storage: MemoryStorage
+) -> None:
+    content = os.urandom(5000)
+    commit(ada := new_repository(tmp_path / "ada"), {"a": content})
+    sync_with(ada, storage)
+    (pack,) = (tmp_path / "ada/.pyvcs/objects").glob("*.pack")
+    assert content[:99] in pack.read_bytes()
+    pack.chmod(0o644)
+    pack.write_bytes(pack.read_bytes().replace(content[:99], bytes(99)))
+    with pytest.raises(Corrupt):
+        sync_with(Repository.open(tmp_path / "ada"), storage, repack=True)
+    assert clone_of(storage).read("main", "a") == content
+
+
+def test_a_sync_after_a_prune_gets_what_the_storage_builds_on(
+    ada: Repository, storage: MemoryStorage
+) -> None:
+    ada.switch("topic", create=True)
+    edit(ada, "topic")
+    sync_with(ada, storage)
+    ada.switch("main")
+    ada.delete_branch("topic")
+    sync_with(ada, storage)
+    ada.gc(prune=True)
+    tip = edit(ada, "second")
+    report = sync_with(ada, storage, repack=True)
+    assert (report.notes, report.pulled.commits, report.pushed.commits) == ((), 0, 1)
+    assert clone_of(storage)._replica.refs.tips == {"main": tip}
+
+
+# -- hostile files ---------------------------------------------------------------------------------
+
+UNKNOWN = "ab" * 32
+
+
+def plant(storage: MemoryStorage, blocks: bytes = b"", number: int = 5, **fields: Any) -> str:
+    """Write a segment with a valid hash, and return its name."""
+    lists: dict[str, Any] = {"heads": [], "needs": [], "packs": [], "replaces": []}
+    line = json.dumps({"level": 1, "branches": {}, "tags": {}, **lists, **fields}).encode()
+    return StorageFiles(storage).put(f"segments/{number:012}-", line + b"\n" + blocks)[0]
+
+
+def head(oid: object) -> dict[str, Any]:
+    return {"heads": {str(oid): 0}, "deleted": {}}
+
+
+def assert_skipped(ada: Repository, storage: MemoryStorage, name: str) -> None:
+    tip = edit(ada, "second")
+    report = sync_with(ada, storage)
+    assert report.pulled.skipped == (name,)
+    (note,) = report.notes
+    assert name in note
+    assert clone_of(storage)._replica.refs.tips == {"main": tip}
+
+
+@pytest.mark.parametrize(
+    "fields",
+    [
+        {"level": "1"},
+        {"level": 6},
+        {"heads": 1},
+        {"heads": [UNKNOWN]},
+        {"heads": [UNKNOWN], "needs": ["cd" * 32]},
+        {"heads": [UNKNOWN], "blocks": BLOCK.pack(BLOCK_TAG, 1, 2**31, 2**31)},
+        {"heads": [UNKNOWN], "blocks": BLOCK.pack(BLOCK_TAG, 1, 3, 2**26) + b"zip"},
+        {"blocks": bytes(100_000)},
+        {"branches": {"../x": head(UNKNOWN)}},
+        {"branches": {"main": head(UNKNOWN)}},
+        {"packs": [["packs/../format", 1]]},
+        {"replaces": ["format"]},
+    ],
+    ids=lambda fields: "-".join(fields),
+)
+def test_a_hostile_segment_is_named_and_the_rest_syncs(
+    ada: Repository, storage: MemoryStorage, fields: dict[str, Any]
+) -> None:
+    sync_with(ada, storage)
+    assert_skipped(ada, storage, plant(storage, **fields))
+
+
+@pytest.mark.parametrize("content", [b"", b"[]", b"\xff", b"[" * 100_000], ids=len)
+def test_a_segment_that_is_no_json_object_is_skipped(
+    ada: Repository, storage: MemoryStorage, content: bytes
+) -> None:
+    sync_with(ada, storage)
+    assert_skipped(ada, storage, StorageFiles(storage).put(f"segments/{5:012}-", content)[0])
+
+
+def test_a_huge_file_is_skipped(ada: Repository, storage: MemoryStorage) -> None:
+    sync_with(ada, storage)
+    storage.put(name := f"segments/{5:012}-{'0' * 32}", bytes(MAX_FILE_BYTES + 1))
+    assert_skipped(ada, storage, name)
+
+
+def test_a_branch_at_a_tree_is_skipped(ada: Repository, storage: MemoryStorage) -> None:
+    sync_with(ada, storage)
+    tree = ada.read_commit("main").tree
+    assert_skipped(ada, storage, plant(storage, branches={"tree": head(tree)}))
+
+
+def test_false_claims_to_other_files_delete_nothing(
+    ada: Repository, storage: MemoryStorage
+) -> None:
+    edit(ada, "large", os.urandom(70_000))
+    sync_with(ada, storage)
+    good = set(storage.files)
+    packs = [(name, info.size) for name, info in storage.list("packs").items()]
+    thief = plant(storage, packs=packs, replaces=[*storage.list("segments")])
+    plant(storage, number=6, replaces=[thief])
+    sync_with(ada, storage)
+    assert thief not in storage.files
+    assert good <= storage.files.keys()
+    assert clone_of(storage).tip() == ada.tip()
+
+
+def test_the_highest_number_stops_nobody(ada: Repository, storage: MemoryStorage) -> None:
+    sync_with(ada, storage)
+    plant(storage, number=MAX_NUMBER)
+    for number in range(20):
+        edit(ada, f"{number}")
+        sync_with(ada, storage)
+    assert sync_with(ada, storage).pushed.moved == ()
+    assert clone_of(storage).tip() == ada.tip()
+
+
+def test_an_old_bucket_is_refused(ada: Repository, storage: MemoryStorage) -> None:
+    storage.put("index", b"{}")
+    with pytest.raises(UnsupportedFormat, match=r"pyvcs 0\.1\.0"):
+        sync_with(ada, storage)
+    assert [*storage.files] == ["index"]
+
+
+# -- encryption ------------------------------------------------------------------------------------
+
+
+def test_the_host_learns_neither_names_nor_contents(
+    ada: Repository, storage: MemoryStorage
+) -> None:
+    key, secret = new_key(), os.urandom(70_000)
+    tip = edit(ada, "salaries.csv", secret)
+    sync_with(ada, storage, key=key)
+    seen = b"".join(name.encode() + content for name, (content, _) in storage.files.items())
+    for word in (b"heads", b"salaries", secret[:16], tip, str(tip).encode(), key[-16:].encode()):
+        assert word not in seen
+    assert clone_of(storage, key=key).tip() == tip
+
+
+@pytest.mark.parametrize("state", ["empty", "used", "without format"])
+def test_a_wrong_or_missing_key_writes_nothing(
+    ada: Repository, storage: MemoryStorage, state: str
+) -> None:
+    key = new_key()
+    sync_with(Repository.in_memory() if state == "empty" else ada, storage, key=key)
+    storage.delete(["format"] if state == "without format" else [])
+    edit(ada, "second")
+    before = dict(storage.files)
+    for wrong, why in ((None, "no key"), (new_key(), "is wrong")):
+        with pytest.raises((Refused, Corrupt), match=f"{why}|no segment that can be read"):
+            sync_with(ada, storage, key=wrong)
+    with pytest.raises(Usage, match="not valid"):
+        sync_with(ada, storage, key=key[:-1])
+    assert storage.files == before
+
+
+def test_a_host_can_neither_forge_files_nor_turn_encryption_off(
+    ada: Repository, storage: MemoryStorage
+) -> None:
+    key = new_key()
+    sync_with(ada, storage, key=key)
+    plain = plant(storage, branches={"forged": head(ada.tip())})
+    other, _ = StorageFiles(storage, new_key()).put(f"segments/{6:012}-", b"{}")
+    assert sync_with(ada, storage, key=key).pulled.skipped == (plain, other)
+    assert [*ada._replica.refs.tips] == ["main"]
+    StorageFiles(storage).write_format()
+    with pytest.raises(Refused, match="is not encrypted"):
+        clone_of(storage, key=key)
+
+
+def test_the_key_is_printed_once_and_comes_from_a_variable_or_the_remote(tmp_path: Path) -> None:
+    top, ada = Terminal(tmp_path), Terminal(tmp_path / "ada")
+    key = top.run("init", "--quiet", "--folder", "--encrypt", "stick").out.removesuffix("\n")
+    ada.run("init")
+    ada.commit("first", {"a": "1"})
+    ada.run("remote", "add", "origin", "../stick")
+    refused = ada.run("sync", check=False)
+    assert (refused.code, "PYVCS_KEY" in refused.err) == (5, True)
+    ada.run("config", "remote.origin.key", key)
+    ada.run("sync", "../stick")
+    assert key not in ada.run("config").out + ada.run("config", "--json").out
+    assert (tmp_path / "ada/.pyvcs/config").stat().st_mode & 0o077 == 0
+    for pack in (tmp_path / "ada/.pyvcs/objects").iterdir():
+        pack.unlink()
+    ada.run("fsck", "--repair", "--from", "origin")
+    assert top.run("clone", "stick", "bob", check=False).code == 5
+    top.environ["PYVCS_KEY"] = key
+    top.run("clone", "stick", "bob")
+    assert Repository.open(tmp_path / "bob").tip() == Repository.open(tmp_path / "ada").tip()
