@@ -38,7 +38,7 @@ from pyvcs.worktree.path_text import conflict_line
     help="Sync even if there is no common commit.",
 )
 @click.option("--no-merge", is_flag=True, help="Don't merge concurrent heads; list them.")
-@click.option("--repack", is_flag=True, help="Combine what a plain folder or a bucket contains.")
+@click.option("--repack", is_flag=True, help="Rewrite a plain folder or a bucket, and clean it.")
 @click.option("--watch", is_flag=True, help="Keep syncing with REMOTE or all peers, until Ctrl-C.")
 @click.option(
     "--every",

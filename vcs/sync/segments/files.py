@@ -95,8 +95,8 @@ class StorageFiles:
         if not self.storage.list("").keys().isdisjoint(_OLD_MARKS):
             raise UnsupportedFormat(
                 f"{self.name} {OLD_FORMAT}",
-                hint="run `pyvcs init --folder NEW-ADDRESS`, and sync every replica with that; if"
-                " no replica has its commits, clone it with pyvcs 0.1.0 first",
+                hint="prepare a new place with `init_folder(PATH)`, and sync every replica with"
+                " it; if no replica has the commits, clone the old one with pyvcs 0.1.0 first",
             )
 
     def _wrong_key(self, *, is_encrypted: bool) -> Refused:
