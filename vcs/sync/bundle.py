@@ -33,8 +33,6 @@ from pyvcs.sync.report import FetchResult, SyncOptions, SyncReport, report_of
 from pyvcs.sync.segments.connect import open_storage_remote
 from pyvcs.sync.segments.contents import (
     BAD_OBJECTS,
-    count_commits,
-    lacking,
     read_blocks,
     read_segment,
     receive_blocks,
@@ -43,7 +41,13 @@ from pyvcs.sync.segments.contents import (
 from pyvcs.sync.segments.exchange import join_pulled
 from pyvcs.sync.segments.files import OLD_FORMAT, StorageFiles
 from pyvcs.sync.segments.segment import SEGMENT_NAME, SEGMENTS, Segment
-from pyvcs.sync.transfer.merge_refs import branch_heads, heads_of, lost_refs, offered_refs
+from pyvcs.sync.transfer.merge_refs import (
+    branch_heads,
+    commits_of,
+    heads_of,
+    lost_refs,
+    offered_refs,
+)
 from pyvcs.sync.transfer.receive import object_receiver
 from pyvcs.worktree.path_text import some_of
 
@@ -105,8 +109,8 @@ def create_bundle(
             files.write_format()
             segment = write_segment(replica, files, refs, known=since)
         size = file.tell() if file.seekable() else segment.total_size
-    count = count_commits(replica, lacking(replica, heads_of(refs), since))
-    return Bundled(_header(segment), count, size)
+    commits = replica.history.missing(wants=commits_of(replica.store, refs), haves=since)
+    return Bundled(_header(segment), len(commits), size)
 
 
 def _check_replaceable(target: str) -> None:
