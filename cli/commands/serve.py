@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import sys
 
 import click
@@ -22,7 +23,7 @@ from pyvcs.errors import Usage
 
 
 @click.command("serve")
-@click.argument("directory", default=".", shell_complete=complete("folders"))
+@click.argument("directory", required=False, shell_complete=complete("folders"))
 @click.option("--stdio", is_flag=True, help="Serve one client on stdin and stdout.")
 @click.option("--http", metavar="HOST:PORT", help="Run an HTTP server; port 0 picks a free port.")
 @click.option("--read-only", is_flag=True, help="With --stdio: refuse changes.")
@@ -85,7 +86,7 @@ from pyvcs.errors import Usage
 @click.pass_obj
 def serve(
     session: Session,
-    directory: str,
+    directory: str | None,
     stdio: bool,
     http: str | None,
     read_only: bool,
@@ -114,9 +115,9 @@ def serve(
     Example:
       pyvcs serve --http 127.0.0.1:8080 --public-read /srv/notes
     """
-    folder = directory if is_bucket(directory) else session.resolve_path(directory)
     if stdio == (http is not None):
         raise Usage("use either --stdio or --http HOST:PORT")
+    folder = _served(session, directory)
     if http is None:
         pyvcs.serve_stdio(folder, sys.stdin.fileno(), sys.stdout.fileno(), read_only=read_only)
         return
@@ -140,6 +141,17 @@ def serve(
     from pyvcs.cli.service.log import run_server
 
     run_server(server, folder)
+
+
+def _served(session: Session, directory: str | None) -> str:
+    """Return the place to serve. If none is named, it must be the repository of other commands."""
+    if directory is not None:
+        return directory if is_bucket(directory) else session.resolve_path(directory)
+    if not is_bucket(session.folder):
+        top = session.repository.root or session.repository.directory or ""
+        if not os.path.samefile(top, session.folder):
+            raise Usage(f"this folder is inside the repository {top}", hint="name it as DIRECTORY")
+    return session.folder
 
 
 @click.group("token", cls=Group, invoke_without_command=True)

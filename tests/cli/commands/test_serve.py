@@ -9,7 +9,7 @@ WITHOUT_UVICORN = """
 import sys
 sys.modules["uvicorn"] = None  # from now on, importing it fails
 from pyvcs.cli.main import main
-main(["serve", "--http", "127.0.0.1:0"])
+main(["serve", "--http", "127.0.0.1:0", "notes"])
 """
 
 

@@ -54,6 +54,7 @@ def test_committed_files_never_decide_the_repository(tmp_path: Path) -> None:
     for folder in (".", "docs", "docs/hooks", "scripts", "stick", ".pyvcs"):
         assert Repository.open(tmp_path / "mine" / folder).directory == mine.directory
     assert Repository.open(tmp_path / "mine/docs", search=False).root is None
+    assert Terminal(tmp_path / "mine/docs").run_process("serve", "--stdio", check=False).code == 2
     (tmp_path / "link").symlink_to("mine/docs")
     with pytest.raises(NotARepository):
         Repository.open(tmp_path / "link")
