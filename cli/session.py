@@ -105,7 +105,7 @@ class Session:
         if "://" in path:
             raise Usage(
                 f"{path.partition('://')[0]}://... is an address, not a path on this machine",
-                hint="`pyvcs sync URL` and `pyvcs git push URL` send commits to an address",
+                hint="`pyvcs sync URL` sends commits to a replica, `git push` to a git server",
             )
         is_here = self.folder == os.curdir or pyvcs.is_bucket(self.folder)
         if path == os.curdir:

@@ -18,6 +18,7 @@ if TYPE_CHECKING:
     from pyvcs.errors import PyvcsError
     from pyvcs.git.exchange import Git, import_from_git
     from pyvcs.git.export_history import Exported
+    from pyvcs.git.git_source import is_git_url
     from pyvcs.git.import_history import Imported
     from pyvcs.git.install_merge_driver import (
         Installed,
@@ -181,6 +182,7 @@ __all__ = [
     "init_folder",
     "install_merge_driver",
     "is_bucket",
+    "is_git_url",
     "is_url",
     "new_key",
     "prepare_watch",
@@ -207,6 +209,7 @@ _HOMES = {
     ],
     "pyvcs.git.replay": ["Replayed", "Replays", "Timing", "Verdict", "replay_merges"],
     "pyvcs.git.resolve_in_git": ["accept_suggestions_in_git", "git_conflicts"],
+    "pyvcs.git.git_source": ["is_git_url"],
     "pyvcs.git.run_git": ["git_worktree"],
     "pyvcs.history.commit_history": ["Relation"],
     "pyvcs.live.document": ["Document"],

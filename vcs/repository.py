@@ -167,10 +167,12 @@ class Repository:
         is for an HTTP server; `progress` is that of `open`. Raises NotARepository for a wrong
         source, and Refused if `path` is not empty. A clone that fails leaves nothing behind.
 
+        A git repository is cloned with git, which then shares the folder with pyvcs.
+
         >>> pyvcs.Repository.clone(".", "../laptop").files()
         ['notes.txt', 'soup.json']
         """
-        from pyvcs.sync.clone import clone
+        from pyvcs.git.clone import clone
 
         return cls(clone(source, path, bare=bare, token=token, progress=progress))
 

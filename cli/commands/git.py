@@ -42,7 +42,7 @@ _where = click.option(
 @click.group(
     "git",
     cls=LazyGroup,
-    modules=dict.fromkeys(("import", "export", "pull", "push", "replay"), "git_history"),
+    modules=dict.fromkeys(("import", "export", "replay"), "git_history"),
 )
 def git() -> None:
     """Import and export git repositories, or merge for git.

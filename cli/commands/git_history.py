@@ -1,4 +1,4 @@
-"""`pyvcs git import`, `pull`, `export`, `push` and `replay`: the history of git repositories."""
+"""`pyvcs git import`, `export` and `replay`: the history of git repositories."""
 
 from __future__ import annotations
 
@@ -86,17 +86,6 @@ def import_(
     )
 
 
-@click.command("pull")
-@click.argument("url")
-@chosen_branches
-@allow_unrelated_histories
-@click.pass_obj
-def pull(session: Session, url: str, branches: tuple[str, ...], allow_unrelated: bool) -> None:
-    """Fetch from a git server, and merge."""
-    git, place = session.repository.git, session.git_source(url)
-    _report(git.pull(place, branches=branches, allow_unrelated=allow_unrelated))
-
-
 def _import_target(session: Session, source: str, directory: str | None) -> str | None:
     """Return the typed folder, or the git working tree if the command runs in it, or else None."""
     if directory is not None:
@@ -134,21 +123,6 @@ def export(session: Session, directory: str, branches: tuple[str, ...]) -> None:
 
     exported = session.repository.git.export(session.resolve_path(directory), branches=branches)
     write(f"exported {counted(exported.commits, 'commit')}, {counted(len(exported.refs), 'ref')}")
-    write_notes(exported.notes)
-
-
-@click.command("push")
-@click.argument("url")
-@chosen_branches
-@click.pass_obj
-def push(session: Session, url: str, branches: tuple[str, ...]) -> None:
-    """Push branches and tags to a git server.
-
-    If the server has commits that you don't have, pull first.
-    """
-
-    exported = session.repository.git.push(session.git_source(url), branches=branches)
-    write(f"pushed {counted(len(exported.refs), 'ref')}")
     write_notes(exported.notes)
 
 

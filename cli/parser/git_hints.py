@@ -12,6 +12,10 @@ _NEVER_REWRITTEN = "commits are never rewritten, because other replicas may have
 _ONE_FILE = (
     "`pyvcs bundle create FILE BRANCH` writes commits to a file, `pyvcs bundle apply FILE` reads it"
 )
+_USE_GIT = (
+    "use `git {}` in a folder that git and pyvcs share: `pyvcs clone URL` creates one, and"
+    " `pyvcs git import .` shares a clone that you have"
+)
 _WHOLE = "every replica has all files and the full history"
 
 COMMANDS = {
@@ -58,6 +62,10 @@ COMMANDS = {
     " to get it back, `pyvcs cherry-pick later`",
     "submodule": "commits leave out folders that are repositories themselves",
     "subtree": "commits leave out folders that are repositories themselves",
+    "git fetch": _USE_GIT.format("fetch"),
+    "git pull": _USE_GIT.format("pull"),
+    "git push": _USE_GIT.format("push"),
+    "git clone": "`pyvcs clone URL` also clones git repositories",
     "op list": "`pyvcs op log` lists all operations",
     "peers list": "`pyvcs peers` lists them",
     "remote list": "`pyvcs remote` lists them",

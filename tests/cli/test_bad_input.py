@@ -75,7 +75,7 @@ CASES: list[tuple[list[str], int, str]] = [
     (["commit", "-m", "x", ""], 2, "a path is empty"),
     (["rev-parse", ""], 4, "revision is empty"),
     (["heads", "nowhere"], 4, "no branch 'nowhere'"),
-    (["clone", "nowhere", "x"], 3, "`pyvcs git import SOURCE FOLDER`"),
+    (["clone", "nowhere", "x"], 3, "is the path right?"),
     (["clone", ".", "."], 5, "not empty"),
     (["sync"], 3, "there is no remote 'origin' to sync with"),
     (["sync", "nowhere"], 3, "pyvcs remote add"),

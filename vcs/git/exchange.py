@@ -8,17 +8,18 @@ from collections.abc import Collection, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 
-from pyvcs.errors import NotARepository, PyvcsError, Refused
+from pyvcs.errors import NotARepository, PyvcsError, Refused, Usage
 from pyvcs.git.colocated import adopt, init_in_git
 from pyvcs.git.export_history import Exported, export_git
+from pyvcs.git.git_source import git_clone, opened
 from pyvcs.git.import_history import Imported, import_git
-from pyvcs.git.mirror import fetched, mirror_of, opened, pushed
 from pyvcs.git.run_git import GitRepository, git_worktree
 from pyvcs.objects.arguments import FilePath
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.operations.follow import check_out_tip, update_worktree
 from pyvcs.replica import Replica
 from pyvcs.state.location import FOLDER
+from pyvcs.sync.clone import new_folder
 
 
 class Git:
@@ -57,30 +58,6 @@ class Git:
         """
         with opened(os.fsdecode(source)) as git:
             return _import(self._replica, git, branches, allow_unrelated=allow_unrelated)
-
-    def pull(
-        self, url: str, *, branches: Collection[str] = (), allow_unrelated: bool = False
-    ) -> Imported:
-        """Import from a git server as `import_` does, but fetch only what is new since last time.
-
-        >>> _ = repository.git.export("../project")
-        >>> repository.git.pull(str(Path("../project").resolve())).commits
-        0
-        """
-        git = fetched(self._replica, url)
-        return _import(self._replica, git, branches, allow_unrelated=allow_unrelated)
-
-    def push(self, url: str, *, branches: Collection[str] = ()) -> Exported:
-        """Push to a git server. Raises Refused if it has commits that you don't have.
-
-        >>> _ = repository.git.export("../project")
-        >>> list(repository.git.push(str(Path("../project").resolve())).refs)
-        ['refs/heads/main']
-        """
-        git = mirror_of(self._replica)
-        exported = export_git(self._replica, git, branches=branches)
-        pushed(git, url, exported.refs)
-        return exported
 
 
 def _import(
@@ -124,6 +101,28 @@ def import_from_git(
                 return replace(imported, notes=(*imported.notes, *adopt(replica)))
             check_out_tip(replica)
             return imported
+
+
+def clone_git(source: str, path: FilePath, *, bare: bool, progress: Progress) -> Replica:
+    """Clone a git repository with git, and share the new folder with it, as `import_from_git` does.
+
+    Raises Refused if `path` is not empty, or pyvcs can't share it; nothing is left behind then.
+    """
+    if bare:
+        raise Usage(
+            "the clone of a git repository needs a working tree, which git and pyvcs share",
+            hint="for a bare one, create it first, and run `pyvcs git import SOURCE` there",
+        )
+    with new_folder(path) as folder:
+        git_clone(source, folder)
+        try:
+            import_from_git(folder, folder, progress=progress)
+        except Refused as error:
+            error.hint = error.hint.replace("import . ../NAME", "import SOURCE FOLDER")
+            raise
+    replica = Replica.open(folder, search=False)
+    replica.progress = progress
+    return replica
 
 
 @contextmanager

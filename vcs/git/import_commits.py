@@ -7,7 +7,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 
 from pyvcs.conflicts.unresolved import unresolved_by
-from pyvcs.errors import InvalidObject, ObjectMissing, Usage
+from pyvcs.errors import InvalidObject, ObjectMissing, Refused, Usage
 from pyvcs.git.export_commits import RAW_TAG, TAG_SIGNATURE, tag_to_git
 from pyvcs.git.git_commits import (
     CONFLICTS,
@@ -78,6 +78,7 @@ class CommitImport:
 
     def all(self, order: Sequence[Sha]) -> None:
         """Import the commits that are not known yet, parents first."""
+        self.source.fetch_missing([sha for sha in order if sha not in self.known])
         for number, sha in enumerate(order):
             if sha not in self.known:
                 try:
@@ -105,7 +106,13 @@ class CommitImport:
         git = read_commit(raw)
         if not git.tree:
             raise InvalidObject(f"the commit {sha} has no tree", hint="run `git fsck` there")
-        parents = [self.known[parent] for parent in git.parents]
+        try:
+            parents = [self.known[parent] for parent in git.parents]
+        except KeyError:  # git did not list it
+            raise Refused(
+                f"{self.source.called} is a shallow clone, without the commits before {sha[:12]}",
+                hint="run `git fetch --unshallow` there",
+            ) from None
         before = self._tree_before(git, parents)
         imported = self.trees.tree(bytes.fromhex(git.tree), before=before)
         commit = exported_commit(raw, git, imported, parents, self._merged(git))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
 
-from pyvcs.errors import NotFound, Refused
+from pyvcs.errors import NotFound
 from pyvcs.git.git_objects import Sha
 from pyvcs.git.import_commits import importing
 from pyvcs.git.run_git import GitRepository
@@ -49,11 +49,6 @@ def import_git(
     head is added to its heads, as in a sync. Raises NotFound for branches that git doesn't have,
     and Refused if both sides have commits but none in common, unless `allow_unrelated` is set.
     """
-    if source.run("rev-parse", "--is-shallow-repository").strip() == b"true":
-        raise Refused(
-            f"{source.called} is a shallow clone, without older commits",
-            hint="run `git fetch --unshallow` there",
-        )
     refs = {**_wanted(source, branches), **source.refs(TAGS)}
     order = source.commits(refs.values())
     with replica.transaction("git import", Scope.MAINTENANCE) as tx:

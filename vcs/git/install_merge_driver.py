@@ -16,7 +16,7 @@ from dataclasses import dataclass
 
 from pyvcs.errors import NotARepository
 from pyvcs.git.merge_driver import IN_CONFLICT
-from pyvcs.git.run_git import GitRepository, git_worktree
+from pyvcs.git.run_git import GitRepository, find_in_git, git_worktree
 from pyvcs.merge.file_format import NAMES
 from pyvcs.merge.suggestions.names import CHANGELOGS, SETTING
 from pyvcs.state.atomic_write import replace_file
@@ -114,13 +114,12 @@ def uninstall_merge_driver(folder: str, *, is_global: bool = False) -> bool:
 
 def _repository(folder: str, *, is_global: bool) -> GitRepository:
     """Return the repository that contains a folder, whatever its hash algorithm is."""
-    git = GitRepository(folder)
-    code, found, _ = git.attempt("rev-parse", "--absolute-git-dir")
-    if code and not is_global:
+    found = find_in_git(folder, "--absolute-git-dir")
+    if found is None and not is_global:
         raise NotARepository(
             f"{folder!r} is not a git repository", hint="use `is_global=True` for all"
         )
-    return git if code else GitRepository(os.fsdecode(found.removesuffix(b"\n")))
+    return GitRepository(found or folder)
 
 
 def _configure(git: GitRepository, scope: str) -> None:

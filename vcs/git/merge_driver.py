@@ -158,8 +158,9 @@ def _rules_for(name: bytes, top: str) -> tuple[FileRules, tuple[str, ...]]:
 
 
 def _labels(given: Sequence[str]) -> Labels:
-    """Return git's labels for the sides. Before 2.44, git doesn't replace `%S %X %Y`."""
-    names = zip(given, ("base", "ours", "theirs"), strict=True)
+    """Return git's labels, each on one line. Before 2.44, git doesn't replace `%S %X %Y`."""
+    lines = (label.replace("\r", " ").replace("\n", " ") for label in given)
+    names = zip(lines, ("base", "ours", "theirs"), strict=True)
     return Labels(*(plain if label in ("", "%S", "%X", "%Y") else label for label, plain in names))
 
 

@@ -27,8 +27,8 @@ from typing import NamedTuple
 
 from pyvcs.errors import GitFailed, PyvcsError, Refused
 from pyvcs.git.git_objects import Sha
+from pyvcs.git.git_source import opened
 from pyvcs.git.git_store import GitGraph, GitObjects, oid_of
-from pyvcs.git.mirror import opened
 from pyvcs.git.run_git import GitRepository
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.rules.rules import PathRule, Rules

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import shutil
 import subprocess
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import contextmanager, suppress
@@ -11,8 +12,13 @@ from typing import IO, Self
 from pyvcs.errors import GitFailed, InvalidObject, NotARepository, ObjectMissing, Refused
 from pyvcs.git.git_objects import Sha
 from pyvcs.git.git_pack import PackStream
+from pyvcs.state.git_process import git_environment, git_failed, try_git
 
-_SCRUBBED = ("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_OBJECT_DIRECTORY", "GIT_COMMON_DIR")
+_FETCH_OBJECTS = (
+    *("-c", "fetch.negotiationAlgorithm=noop", "fetch", "--stdin", "--filter=blob:none"),
+    *("--no-tags", "--no-write-fetch-head", "--recurse-submodules=no", "--no-auto-gc"),
+)
+"""Fetches objects by their hashes, and moves no ref. Source: git's partial-clone.txt."""
 
 _MAX_LOOSE = 100
 """The default of git's `transfer.unpackLimit`."""
@@ -21,21 +27,23 @@ _MAX_LOOSE = 100
 class GitRepository:
     """A git repository, bare or not. Messages call it `called`."""
 
-    def __init__(self, folder: str) -> None:
-        self.folder = self.called = folder
+    def __init__(self, folder: str, *, called: str = "") -> None:
+        self.folder, self.called = folder, called or folder
 
     @classmethod
-    def at(cls, path: str) -> Self:
+    def at(cls, path: str, *, called: str = "") -> Self:
         """Open the repository at a path. Raises NotARepository, or Refused if it uses SHA-256."""
-        found = cls(path)
         if not os.path.isdir(path):
             raise NotARepository(f"{path!r} is not a folder", hint="name a git repository")
-        try:
-            found = cls(found.path("rev-parse", "--absolute-git-dir"))
-        except GitFailed:
-            raise NotARepository(f"{path!r} is not a git repository") from None
+        folder = find_in_git(path, "--absolute-git-dir")
+        if folder is None:
+            raise NotARepository(f"{path!r} is not a git repository")
+        found = cls(folder, called=called)
         if found.run("rev-parse", "--show-object-format").strip() != b"sha1":
-            raise Refused(f"{path!r} uses SHA-256, which pyvcs doesn't support yet")
+            raise Refused(
+                f"{called or path!r} uses SHA-256, and pyvcs only reads and writes git's SHA-1",
+                hint="use git there; `pyvcs git install-driver` lets it merge with pyvcs",
+            )
         return found
 
     @classmethod
@@ -44,14 +52,14 @@ class GitRepository:
         if os.path.isdir(path) and os.listdir(path):
             return cls.at(path)
         os.makedirs(path, exist_ok=True)
-        cls(path).run("init", "--quiet", "--bare", ".")
+        cls(path).run("init", "--quiet", "--bare", "--object-format=sha1", ".")
         return cls.at(path)
 
     def run(self, *arguments: str, stdin: bytes | IO[bytes] = b"") -> bytes:
         """Run a git command; return its output. Raises GitFailed with git's message."""
         code, output, errors = self.attempt(*arguments, stdin=stdin)
         if code:
-            raise GitFailed(f"git {arguments[0]} in {self.called}: {_error_text(errors)}")
+            raise git_failed(f"git {arguments[0]} in {self.called}", errors)
         return output
 
     def path(self, *arguments: str) -> str:
@@ -64,19 +72,7 @@ class GitRepository:
 
     def attempt(self, *arguments: str, stdin: bytes | IO[bytes] = b"") -> tuple[int, bytes, bytes]:
         """Run a git command that may fail; return its exit code, output and errors."""
-        try:
-            done = subprocess.run(
-                ["git", *arguments],
-                cwd=self.folder,
-                env=_environment(),
-                input=stdin if isinstance(stdin, bytes) else None,
-                stdin=None if isinstance(stdin, bytes) else stdin,
-                capture_output=True,
-                check=False,
-            )
-        except FileNotFoundError:
-            raise GitFailed("git is not installed", hint="it is needed for this command") from None
-        return done.returncode, done.stdout, done.stderr
+        return try_git(self.folder, *arguments, stdin=stdin)
 
     def refs(self, *prefixes: str) -> dict[str, Sha]:
         """Return the full names of refs, and the hashes that they point to."""
@@ -87,7 +83,7 @@ class GitRepository:
     def head(self) -> str | None:
         """Return the full name of the branch that HEAD points to, or None."""
         _, found, _ = self.attempt("symbolic-ref", "--quiet", "HEAD")
-        return found.decode().strip() or None
+        return os.fsdecode(found).strip() or None
 
     def commits(self, tips: Iterable[Sha], *, without: Iterable[Sha] = ()) -> list[Sha]:
         """Return the commits that commits and tags reach, parents first, always in the same order.
@@ -98,6 +94,33 @@ class GitRepository:
         order = ("--topo-order", "--reverse")
         listed = self.run("rev-list", *order, "--ignore-missing", "--stdin", stdin=asked)
         return listed.decode().split()
+
+    def fetch_missing(self, commits: Collection[Sha]) -> None:
+        """Fetch the trees and files of some commits that a partial clone lacks, all at once.
+
+        Otherwise, git would send a request for each. Raises Refused if no remote provides them.
+        """
+        keys = r"^remote\..*\.(promisor|partialclonefilter)$"
+        found = self.attempt("config", "--name-only", "--get-regexp", keys)[1] if commits else b""
+        remotes = {key[len("remote.") :].rpartition(".")[0] for key in os.fsdecode(found).split()}
+        missing = self._missing(commits) if remotes else set()
+        while missing:  # twice, if trees are missing: only they say which files are
+            results = [
+                self.attempt(*_FETCH_OBJECTS, "--", remote, stdin=b"\n".join(missing))
+                for remote in sorted(remotes)
+            ]
+            before, missing = missing, self._missing(commits)
+            if missing == before:
+                reason = git_failed("git can't fetch them", results[0][2]).message
+                raise Refused(
+                    f"{self.called} is a partial clone without some files, and {reason}",
+                    hint="try again when `git fetch` works there",
+                )
+
+    def _missing(self, commits: Collection[Sha]) -> set[bytes]:
+        options = ("--objects", "--no-walk", "--quiet", "--missing=print", "--stdin")
+        listed = self.run("rev-list", *options, stdin="\n".join(commits).encode())
+        return {line[1:] for line in listed.splitlines() if line.startswith(b"?")}
 
     def set_refs(self, refs: dict[str, Sha]) -> None:
         """Set refs, given by their full names."""
@@ -128,7 +151,7 @@ class GitRepository:
         process = subprocess.Popen(
             ["git", "cat-file", "--batch"],
             cwd=self.folder,
-            env=_environment(),
+            env=git_environment(),
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
         )
@@ -170,8 +193,7 @@ class GitReader:
         if len(words) != 3:
             raise ObjectMissing(
                 f"git has no object {sha} in {self._called}",
-                hint="run `git fsck` there to see what is missing; a shallow or partial clone"
-                " doesn't have all objects",
+                hint="run `git fsck` there to see what is missing",
             )
         return words[1], int(words[2]), GitBody(self, sha, self._stdout, int(words[2]))
 
@@ -219,23 +241,22 @@ class GitBody:
 def git_worktree(source: str) -> str | None:
     """Return the top of the git working tree that contains `source`, or None.
 
+    Raises GitFailed if git finds a repository there, but can't open it.
+
     >>> print(pyvcs.git_worktree("."))
     None
     """
-    if not os.path.isdir(source):
+    if not os.path.isdir(source) or not shutil.which("git"):
         return None
-    try:
-        return GitRepository(source).path("rev-parse", "--show-toplevel") or None
-    except GitFailed:
-        return None
+    return find_in_git(source, "--show-toplevel")
 
 
-def _error_text(errors: bytes) -> str:
-    """Return git's error message, without the advice after it."""
-    words = errors.decode("utf-8", "replace").strip().partition("\n\n")[0]
-    return "; ".join(map(str.strip, words.splitlines()[-2:]))
+def find_in_git(folder: str, option: str) -> str | None:
+    """Return the path that `git rev-parse` prints for an option, or None if there is none.
 
-
-def _environment() -> dict[str, str]:
-    kept = {key: value for key, value in os.environ.items() if key not in _SCRUBBED}
-    return {**kept, "LC_ALL": "C", "GIT_TERMINAL_PROMPT": "0", "GIT_NO_REPLACE_OBJECTS": "1"}
+    Raises GitFailed with git's reason if it finds a repository, but can't open it.
+    """
+    code, output, errors = try_git(folder, "rev-parse", option)
+    if code and b"not a git repository" not in errors and b"in a work tree" not in errors:
+        raise git_failed(f"git can't open {folder!r}", errors)
+    return None if code else os.fsdecode(output.removesuffix(b"\n")) or None

@@ -23,7 +23,7 @@ _UNFINISHED = {
     b"rebase-merge": "rebase",
     b"rebase-apply": "rebase",
 }
-"""Files that exist while git waits for someone to continue a command."""
+"""Files and refs that exist while git waits for someone to continue a command."""
 
 _SHA = re.compile(rb"[0-9a-f]{40}")
 _REDIRECTS = re.compile(r"GIT_(DIR|WORK_TREE|INDEX_FILE|COMMON_DIR|\w+_PATHSPECS)")
@@ -64,11 +64,32 @@ class GitFolder:
 
         If `git pack-refs` runs at the same time, it removes a loose ref only after packing it.
         """
-        loose = self._loose_refs()
-        ids = {**self._packed_refs(), **loose}
-        branch, detached = _head(self.own, self.shared)
+        if self._has_reftable():
+            ids = self._reftable_refs(HEADS, TAGS)
+        else:
+            loose = self._loose_refs()
+            ids = {**self._packed_refs(), **loose}
+        branch, detached = self._head(self.own)
         found = detached if branch is None else ids.get(HEADS + branch)
         return GitRefs(branch, ids if found is None else {**ids, HEAD: found})
+
+    def _has_reftable(self) -> bool:
+        """Return whether refs are in git's binary format. `git refs migrate` may change this."""
+        return _read(self._path(b"HEAD")) == _SYMBOLIC + b".invalid"
+
+    def _reftable_refs(self, *patterns: str) -> dict[str, str]:
+        form = "--format=%(objectname) %(refname) %(symref)"
+        listed = _ask_git(self.own, "for-each-ref", "--include-root-refs", form, *patterns)
+        rows = (line.split(" ") for line in listed.split("\n") if line)
+        return {name: sha for sha, name, target in rows if not target}
+
+    def _head(self, folder: bytes) -> tuple[str | None, str | None]:
+        """Return the branch that HEAD of a working tree points to, or else the commit."""
+        if not self._has_reftable():
+            return _head(folder, self.shared)
+        if name := _ask_git(folder, "symbolic-ref", "--quiet", HEAD, may_be_missing=True):
+            return name.removeprefix(HEADS), None
+        return None, _ask_git(folder, "rev-parse", "--verify", HEAD)
 
     def _packed_refs(self) -> dict[str, str]:
         path = os.path.join(self.shared, b"packed-refs")
@@ -116,11 +137,17 @@ class GitFolder:
 
     def unfinished(self) -> str | None:
         """Return the unfinished command of git, such as `merge` or `rebase`, or None."""
-        found = (what for name, what in _UNFINISHED.items() if os.path.exists(self._path(name)))
-        return next(found, None)
+        refs = self._reftable_refs("*_HEAD") if self._has_reftable() else {}
+        for name, what in _UNFINISHED.items():
+            if name.decode() in refs or os.path.exists(self._path(name)):
+                return what
+        return None
 
     def last_action(self) -> str:
         """Return the last action that moved HEAD, such as `commit: fix it`; "" if it is unknown."""
+        if self._has_reftable():
+            options = ("--walk-reflogs", "-1", "--no-show-signature", "--format=%gs")
+            return _ask_git(self.own, "log", *options, "--ignore-missing", HEAD, "--")
         line = _read(self._path(b"logs/HEAD")).rpartition(b"\n")[2]
         return os.fsdecode(line.partition(b"\t")[2])
 
@@ -133,7 +160,7 @@ class GitFolder:
         if os.path.exists(os.path.join(self.shared, b"index")):  # otherwise it is bare
             folders.append(self.shared)
         for folder in folders:
-            branch = None if os.path.samefile(folder, self.own) else _head(folder, self.shared)[0]
+            branch = None if os.path.samefile(folder, self.own) else self._head(folder)[0]
             if branch is not None:
                 marker = _read(os.path.join(folder, b"gitdir")) or self.shared
                 found[branch] = os.fsdecode(os.path.dirname(marker))
@@ -167,6 +194,16 @@ def _head(folder: bytes, shared: bytes) -> tuple[str | None, str | None]:
         name = content.removeprefix(_SYMBOLIC)
         content = _read(os.path.join(shared, b"refs/heads", name))
     return (None, content.decode()) if name is None else (os.fsdecode(name), None)
+
+
+def _ask_git(folder: bytes, *arguments: str, may_be_missing: bool = False) -> str:
+    """Return what a git command prints. Raises GitFailed: a failure must not look like no refs."""
+    from pyvcs.state.git_process import git_failed, try_git
+
+    code, output, errors = try_git(folder, *arguments)
+    if code and not (may_be_missing and code == 1):
+        raise git_failed(f"git can't read the refs in {os.fsdecode(folder)}", errors)
+    return os.fsdecode(output.removesuffix(b"\n"))
 
 
 def _files(folder: bytes) -> Iterator[bytes]:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import os
 import shutil
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 
 from pyvcs.errors import (
@@ -51,21 +52,31 @@ def clone(
     Raises Refused when `path` exists and is not empty. A clone that fails leaves nothing behind.
     """
     found = _find_source(os.fsdecode(path_bytes("source", source)))
+    with new_folder(path) as target:
+        replica = Replica.begin(target, bare=bare)
+        replica.progress = progress
+        with replica.ref_store.one_command():
+            _fill(replica, found, token)
+    return replica
+
+
+@contextmanager
+def new_folder(path: FilePath) -> Iterator[str]:
+    """Yield the absolute path for a clone, and remove what is there if the block fails.
+
+    Raises Refused if the path exists, unless it is an empty folder.
+    """
     target = os.path.abspath(os.fsdecode(path_bytes("path", path)))
     existed = os.path.isdir(target)
     if os.path.lexists(target) and not (existed and not os.listdir(target)):
         raise Refused(f"{target} already exists and is not empty", hint="clone into a new folder")
     try:
-        replica = Replica.begin(target, bare=bare)
-        replica.progress = progress
-        with replica.ref_store.one_command():
-            _fill(replica, found, token)
+        yield target
     except BaseException:
         shutil.rmtree(target, ignore_errors=True)
         if existed:
             os.makedirs(target, exist_ok=True)
         raise
-    return replica
 
 
 def _find_source(source: str) -> str:
@@ -75,9 +86,7 @@ def _find_source(source: str) -> str:
     try:
         return RepositoryLocation.at(source).name
     except NotARepository as error:
-        error.hint = url_hint(source) or (
-            "is the path right? For a git repository, use `pyvcs git import SOURCE FOLDER`"
-        )
+        error.hint = url_hint(source) or "is the path right?"
         raise
 
 

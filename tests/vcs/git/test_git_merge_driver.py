@@ -219,7 +219,8 @@ def test_markers_surround_the_values_in_conflict(tmp_path: Path, case: str) -> N
     git = three_versions(tmp_path / "git", *versions, name=name)
     install(git)
     assert attempt(git, "merge", "topic")[0] == 1
-    assert (git.folder / name).read_text() == expected
+    found = (git.folder / name).read_text()  # since 2.44, git passes its own labels
+    assert found.replace("< HEAD", "< ours").replace("> topic", "> theirs") == expected
 
 
 def test_a_conflict_always_has_markers(tmp_path: Path) -> None:
@@ -243,6 +244,7 @@ def test_a_conflict_always_has_markers(tmp_path: Path) -> None:
         ("a.txt", 12, ("some base", "HEAD", "topic: ä"), "HEAD", "topic: ä"),
         ("a.json", 7, ("some base", "HEAD", "topic: ä"), "HEAD", "topic: ä"),
         ("a.json", 7, ("%S", "%X", "%Y"), "ours", "theirs"),  # git before 2.44 leaves them so
+        ("a.txt", 7, ("a\nb", "c\nd", "e\rf"), "c d", "e f"),
         ("a.json", 12, ("", "", ""), "ours", "theirs"),
     ],
 )

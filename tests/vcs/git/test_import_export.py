@@ -19,7 +19,6 @@ from pyvcs.cli import exit_codes
 from pyvcs.errors import InvalidObject, NotARepository, NotFound, Refused
 from pyvcs.git.export_history import export_git
 from pyvcs.git.import_history import Imported, import_git
-from pyvcs.git.mirror import fetched
 from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.tree import MAX_DEPTH
@@ -200,13 +199,12 @@ def test_the_commands(tmp_path: Path) -> None:
     assert files_in(tmp_path / "ours") == {"a": b"1\n", "d/x": b"x"}
     assert person.run("-C", "ours", "status").out.startswith("On branch main\n")
     git.commit({"a": b"2\n"})
-    person.run("-C", "ours", "git", "pull", "../git")
+    person.run("-C", "ours", "git", "import", "../git")
     assert files_in(tmp_path / "ours")["a"] == b"2\n"
     commit(Repository.open(os.fspath(tmp_path / "ours")), {"b": "3"})
     person.run("-C", "ours", "git", "export", "../back.git", "--branch", "main")
     assert list(refs_of(GitRepository.at(os.fspath(tmp_path / "back.git")))) == ["refs/heads/main"]
-    git.git("config", "receive.denyCurrentBranch", "updateInstead")
-    person.run("-C", "ours", "git", "push", "../git", "--branch", "main")
+    person.run("-C", "ours", "git", "export", "../git", "--branch", "main")
     assert (git.folder / "b").read_bytes() == b"3"
 
 
@@ -229,7 +227,7 @@ def test_folders_of_any_name_and_a_head_of_any_name(tmp_path: Path) -> None:
     git.git("symbolic-ref", "HEAD", b"refs/heads/caf\xe9")
     replica = new(tmp_path / "ours")
     assert GitRepository.at(folder).folder == os.path.join(folder, ".git")
-    assert "refs/heads/main" in refs_of(fetched(replica._replica, folder))
+    assert "main" in replica.git.import_(f"file://{folder}").branches
 
 
 def test_what_cannot_be_imported_is_told(tmp_path: Path) -> None:
@@ -287,7 +285,7 @@ def test_another_project_is_only_imported_on_request(tmp_path: Path) -> None:
     assert files_in(tmp_path / "ours") == {"guests": b"Ada"}
     person.run("-C", "ours", "git", "import", "../git", "--allow-unrelated-histories")
     assert files_in(tmp_path / "ours") == {"guests": b"Ada", "recipes": b"leek\n"}
-    person.run("-C", "ours", "git", "pull", "../git")
+    person.run("-C", "ours", "git", "import", "../git")
 
 
 def test_a_branch_with_a_root_of_its_own_belongs_to_the_project(tmp_path: Path) -> None:

@@ -17,6 +17,7 @@ def test_a_branch_that_git_cannot_have_next_to_another_stays_here(tmp_path: Path
     person.run("branch", "trip/food")
     note = "note: git can't have refs/heads/trip/food together with its other branches and tags\n"
     assert person.run("git", "export", "../back").err == note
-    server = GitRepository.init(os.fspath(tmp_path / "server"))
-    assert person.run("git", "push", "../server").err == note
-    assert [*server.refs()] == ["refs/heads/main", "refs/heads/trip"]
+    assert [*GitRepository.at(os.fspath(tmp_path / "back")).refs()] == [
+        "refs/heads/main",
+        "refs/heads/trip",
+    ]

@@ -1,0 +1,48 @@
+"""Start git as a process, and turn what it says into errors."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+from typing import IO
+
+from pyvcs.errors import GitFailed
+
+_SCRUBBED = ("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_OBJECT_DIRECTORY", "GIT_COMMON_DIR")
+
+
+def try_git(
+    folder: str | bytes, *arguments: str, stdin: bytes | IO[bytes] = b""
+) -> tuple[int, bytes, bytes]:
+    """Run git in a folder; return its exit code, output and errors.
+
+    Only `git clone` may ask for a password. Raises GitFailed if git is not installed.
+    """
+    try:
+        done = subprocess.run(
+            ["git", *arguments],
+            cwd=folder,
+            env=git_environment(may_ask=arguments[0] == "clone"),
+            input=stdin if isinstance(stdin, bytes) else None,
+            stdin=None if isinstance(stdin, bytes) else stdin,
+            capture_output=True,
+            check=False,
+        )
+    except FileNotFoundError:
+        raise GitFailed("git is not installed", hint="it is needed for this command") from None
+    return done.returncode, done.stdout, done.stderr
+
+
+def git_environment(*, may_ask: bool = False) -> dict[str, str]:
+    """Return our environment, without what would lead git to another repository."""
+    kept = {key: value for key, value in os.environ.items() if key not in _SCRUBBED}
+    prompt = {} if may_ask else {"GIT_TERMINAL_PROMPT": "0"}
+    return {**kept, **prompt, "LC_ALL": "C", "GIT_NO_REPLACE_OBJECTS": "1"}
+
+
+def git_failed(what: str, errors: bytes) -> GitFailed:
+    """Return the error that `what` failed, with git's message but without its advice."""
+    words = errors.decode("utf-8", "replace").strip().partition("\n\n")[0]
+    if "unknown repository extension" in words and "refstorage" in words:
+        return GitFailed(f"{what}: it uses reftable", hint="that needs git 2.45 or later")
+    return GitFailed(f"{what}: {'; '.join(map(str.strip, words.splitlines()[-2:]))}")
