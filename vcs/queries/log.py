@@ -10,6 +10,7 @@ from functools import lru_cache, partial
 from itertools import groupby
 from typing import TYPE_CHECKING, Any
 
+import pyvcs
 from pyvcs.errors import PyvcsError
 from pyvcs.history.path_history import PathHistory
 from pyvcs.history.remerge import Remerger
@@ -47,7 +48,7 @@ class LogEntry:
     is_shown: bool = True
     paths: frozenset[bytes] = frozenset()
     folded: int = 0
-    changes: Callable[[], list[FileDiff]] = field(default=list, compare=False, repr=False)
+    changes: Callable[[], list[pyvcs.FileDiff]] = field(default=list, compare=False, repr=False)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
