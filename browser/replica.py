@@ -16,7 +16,6 @@ from pyodide.ffi import JsException, to_js
 from pyvcs import Oid, Repository
 from pyvcs.errors import ConnectionLost, LibraryMissing, PyvcsError, Refused
 from pyvcs.merge.json.value import dump_json
-from pyvcs.operations.remote_tracking import shared, unshared
 from pyvcs.replica import Replica
 from pyvcs.server.document_app import DocumentApp
 from pyvcs.server.limits import Limits
@@ -107,10 +106,11 @@ class Kept:
     def state(self) -> str:
         """Return the branches, and how many commits only this browser has, as JSON."""
         refs = self._repository._replica.refs
+        shared = self._repository._replica.shared
         state: dict[str, Any] = {
             "branch": refs.position.branch,
             "branches": list(refs.live_branches()),
-            "unsynced": len(unshared(self._repository._replica)),
+            "unsynced": len(shared.compare.only_in(refs.shared_heads(), shared.heads())),
         }
         return dump_json(state).decode()
 
@@ -123,7 +123,7 @@ class Kept:
         create_bundle(
             self._repository._replica,
             BUNDLE,
-            since=() if everything else shared(self._repository._replica),
+            since=() if everything else self._repository._replica.shared.heads(),
         )
         with open(BUNDLE, "rb") as file:
             content = file.read()

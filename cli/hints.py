@@ -11,6 +11,7 @@ TRANSLATIONS = {
     "`branches=[NAME]`": "`--branch NAME`",
     "`fixed_strings=True`": "-F",
     "`init_folder(PATH)`": "`pyvcs init --folder PATH`",
+    "`force=True`": "--force",
     "`is_global=True`": "--global",
     "`kind=KIND`": "--format",
     "`parent=N`": "--parent N",

@@ -166,6 +166,11 @@ class Commit:
         """The first paragraph of the message, on one line."""
         return subject_of(self.message)
 
+    @property
+    def byline(self) -> str:
+        """The name of the author, if there is one, and the subject: `Ben: Add the invoice`."""
+        return self.subject if self.author is None else f"{self.author.name}: {self.subject}"
+
 
 def subject_of(message: str) -> str:
     r"""Return the subject of a message, as git defines it: the first paragraph, on one line.

@@ -63,6 +63,7 @@ if TYPE_CHECKING:
     from pyvcs.queries.signatures import Signature
     from pyvcs.refs.operation_log import Operation
     from pyvcs.refs.ref import BranchUpdate, Position, Ref, Refs
+    from pyvcs.refs.removals import Removal
     from pyvcs.repository import Remotes, Repository
     from pyvcs.server.limits import Limits
     from pyvcs.server.serve import HttpServer
@@ -148,6 +149,7 @@ __all__ = [
     "Relation",
     "Remote",
     "Remotes",
+    "Removal",
     "Replayed",
     "Replays",
     "ReplicaId",
@@ -246,6 +248,7 @@ _HOMES = {
     "pyvcs.queries.signatures": ["Signature"],
     "pyvcs.refs.operation_log": ["Operation"],
     "pyvcs.refs.ref": ["BranchUpdate", "Position", "Ref", "Refs"],
+    "pyvcs.refs.removals": ["Removal"],
     "pyvcs.repository": ["Remotes", "Repository"],
     "pyvcs.server.limits": ["Limits"],
     "pyvcs.server.serve": ["HttpServer"],

@@ -29,6 +29,7 @@ from pyvcs.objects.store.pack_list import MANY_PACKS
 from pyvcs.objects.store.repack import merge_packs, packs_to_merge
 from pyvcs.refs.ref import Position, Refs, check_ref_name
 from pyvcs.refs.ref_store import RefStore
+from pyvcs.refs.shared_commits import SharedCommits
 from pyvcs.state.config import Config, identity, load_config
 from pyvcs.state.git_folder import GitFolder
 from pyvcs.state.location import (
@@ -182,6 +183,11 @@ class Replica:
 
         return CommitHistory(store, CommitGraph(self.backend, load_commit=load_commit))
 
+    @property
+    def shared(self) -> SharedCommits:
+        """The commits that other replicas may have."""
+        return SharedCommits(self.store, self.history)
+
     @cached_property
     def config(self) -> Config:
         """The settings of this repository, and the user's own as defaults."""
@@ -266,12 +272,15 @@ class Replica:
             )
         with self._lock(command):
             files = self.updater if self.has_worktree else None
-            tx = Transaction(self.store, self.ref_store, files, self.now_ms)
+            tx = Transaction(self.store, self.ref_store, files, self.now_ms, self._check_removals)
             if scope is not Scope.MAINTENANCE:
                 tx.recover_checkout()
             yield tx
             if scope is not Scope.MAINTENANCE:
                 self._auto_repack()
+
+    def _check_removals(self, old: Refs, new: Refs, force: bool) -> None:
+        self.shared.check(old, new, self.config, force=force)
 
     def _lock(self, command: str) -> AbstractContextManager[object]:
         if self.location is None:

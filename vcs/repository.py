@@ -317,6 +317,9 @@ class Repository:
     create_branch = method(lambda: operations.branch.create_branch)
     rename_branch = method(lambda: operations.branch.rename_branch)
     delete_branch = method(lambda: operations.branch.delete_branch)
+    share_branch = method(lambda: operations.branch.share_branch)
+    restore_branch = method(lambda: operations.branch.restore_branch)
+    removed = method(lambda: operations.status.removed_by_syncs)
     switch = method(lambda: operations.branch.switch)
     tags = method(lambda: operations.tag.tags)
     tags_at = method(lambda: operations.tag.tags_at)
@@ -374,6 +377,7 @@ class Repository:
         allow_unrelated: bool = False,
         merge: bool = True,
         repack: bool = False,
+        share: Iterable[str] = (),
         token: str | None = None,
     ) -> pyvcs.SyncReport:
         """Exchange commits, branches and tags with a remote, a path, a URL or an open repository.
@@ -381,6 +385,7 @@ class Repository:
         `pull` receives, and `push` sends. Then your working tree is updated, but not the other
         one; without `merge`, only if the branch has one head. The path may be a plain folder from
         `init_folder`; `repack` then replaces its segments by one. `token` is for a server.
+        Private branches stay here, except those that you `share`, which is for good.
 
         Raises NotARepository for a wrong path, ConnectionLost, and Refused if the two histories
         have no common commit, unless you `allow_unrelated` ones.
@@ -404,6 +409,7 @@ class Repository:
             allow_unrelated=allow_unrelated,
             merge=merge,
             repack=repack,
+            share=check_several("share", share, str),
             token=token,
         )
 

@@ -42,7 +42,8 @@ class Transaction:
             tag = publish_object(replica, ...)
             tx.commit(tx.refs.with_tag("v1", ...), "tag v1")
 
-    `files` is None without a working tree.
+    `files` is None without a working tree. `check(old, new, force)` refuses a change that would
+    remove shared commits.
     """
 
     def __init__(
@@ -51,11 +52,13 @@ class Transaction:
         ref_store: RefStore,
         files: WorktreeUpdater | None,
         now_ms: Callable[[], int],
+        check: Callable[[Refs, Refs, bool], None],
     ) -> None:
         self._store = store
         self._ref_store = ref_store
         self._files = files
         self._now_ms = now_ms
+        self._check = check
         self._refs: Refs | None = None
 
     @property
@@ -73,13 +76,28 @@ class Transaction:
         *,
         in_run: bool = False,
         always_log: bool = False,
+        force: bool = False,
     ) -> Refs:
         """Apply an `update` of the working tree, log `command`, and swap the refs; return them.
 
         If nothing changes, nothing is logged, unless `always_log` is set. With `in_run`, the change
-        belongs to the last operation, if that has the same command and is recent. Raises StaleRefs,
-        and the errors of `WorktreeUpdater.applying`; then nothing has changed.
+        belongs to the last operation, if that has the same command and is recent. Raises Refused if
+        shared commits would be removed without `force`, StaleRefs, and the errors of
+        `WorktreeUpdater.applying`; then nothing has changed.
         """
+        self._check(self.refs, new, force)
+        return self.record(new, command, update, in_run=in_run, always_log=always_log)
+
+    def record(
+        self,
+        new: Refs,
+        command: str,
+        update: FileUpdate | None = None,
+        *,
+        in_run: bool = False,
+        always_log: bool = False,
+    ) -> Refs:
+        """As `commit`, for a change that was decided elsewhere, so that it can't be refused."""
         logged = NO_FILES if update is None else update.logged
         if new == self.refs and not logged and not always_log:
             return new
@@ -90,7 +108,13 @@ class Transaction:
             return self._swap(new, command, logged, in_run=in_run)
 
     def check_out(
-        self, new: Refs, command: str, *, merge: bool = False, known: FileChanges = NO_FILES
+        self,
+        new: Refs,
+        command: str,
+        *,
+        merge: bool = False,
+        known: FileChanges = NO_FILES,
+        force: bool = False,
     ) -> None:
         """Commit new refs, and update the working tree to their position. Edits are kept.
 
@@ -101,15 +125,21 @@ class Transaction:
         update = None
         if before != after and self._files is not None:
             update = self._files.plan_checkout(before, after, merge=merge, known=known)
-        self.commit(new, command, update)
+        self.commit(new, command, update, force=force)
 
     def move_head(
-        self, new: Refs, position: Position, command: str, *, merge: bool = False
+        self,
+        new: Refs,
+        position: Position,
+        command: str,
+        *,
+        merge: bool = False,
+        force: bool = False,
     ) -> None:
         """Commit new refs with HEAD at `position`, as `check_out` does."""
         if self._files is None:
             position = Position(position.branch)
-        self.check_out(self.with_head(new, position), command, merge=merge)
+        self.check_out(self.with_head(new, position), command, merge=merge, force=force)
 
     def with_head(self, new: Refs, position: Position) -> Refs:
         """Return `new` with another position. Conflicts that are marked as resolved stay marked."""

@@ -10,10 +10,12 @@ import click
 from pyvcs import Branch, Oid, Repository, TagEntry
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import Shape, signature_shape
+from pyvcs.cli.format.status import some_commits
 from pyvcs.cli.format.text import counted
 from pyvcs.cli.hooks import telling_of_moves
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import (
+    force_option,
     git_defaults,
     quiet_option,
 )
@@ -27,6 +29,10 @@ from pyvcs.errors import Corrupt, ObjectMissing, Usage, WouldOverwrite
     "names", nargs=-1, metavar="[NAME] [START]", shell_complete=complete("branches", "revisions")
 )
 @click.option("-d", "--delete", is_flag=True, help="Delete one or more branches.")
+@click.option("-D", "force_delete", is_flag=True, help="The same as --delete --force.")
+@force_option
+@click.option("--share", is_flag=True, help="Share private branches, by default the current one.")
+@click.option("--restore", is_flag=True, help="Bring back the commits that were removed from NAME.")
 @click.option("-m", "--move", is_flag=True, help="Rename the branch; arguments: [OLD] NEW.")
 @click.option("-v", "--verbose", is_flag=True, help="Show the subject of each tip.")
 @click.option(
@@ -49,6 +55,10 @@ def branch(
     session: Session,
     names: tuple[str, ...],
     delete: bool,
+    force_delete: bool,
+    force: bool,
+    share: bool,
+    restore: bool,
     move: bool,
     verbose: bool,
     merged: bool | None,
@@ -58,9 +68,9 @@ def branch(
 ) -> None:
     """List, create, rename or delete branches.
 
-    NAME is created at START (HEAD by default). Deletions and renames are synced. If someone
-    commits to a branch before they receive its deletion, the branch comes back with only these
-    commits.
+    NAME is created at START (HEAD by default). It is private until you share it. Deletions and
+    renames of shared branches are synced. If someone commits to a branch before they receive its
+    deletion, the branch comes back.
 
     \b
     Example:
@@ -68,14 +78,20 @@ def branch(
       pyvcs branch --move topic done
     """
     repository = session.repository
-    if delete and not move:
-        _delete_branches(repository, names, as_json)
-        return
-    if len(names) > 2:
-        raise Usage("give only a NAME and a START")
+    delete, force = delete or force_delete, force or force_delete
+    if delete + share + restore + move > 1 or (force and not delete):
+        raise Usage(
+            "use only one of --delete, --share, --restore and --move; --force needs --delete"
+        )
     name, start = (*names, None, None)[:2]
-    if move:
-        _rename_branch(repository, name, start, delete, as_json)
+    if delete:
+        _delete_branches(repository, names, force, as_json)
+    elif share or restore:
+        (_share if share else _restore)(repository, names or [_current(repository)])
+    elif len(names) > 2:
+        raise Usage("give only a NAME and a START")
+    elif move:
+        _rename_branch(repository, name, start, as_json)
     elif merged is not None:
         target = name or "HEAD"
         select = repository.list_branches
@@ -99,11 +115,37 @@ def _create_branch(repository: Repository, name: str, start: str, as_json: bool)
         write(f"Created branch {name} at {tip.short()}")
 
 
-def _delete_branches(repository: Repository, names: Sequence[str], as_json: bool) -> None:
+def _current(repository: Repository) -> str:
+    current = repository.head().branch
+    if current is None:
+        raise Usage("you are not on a branch; name one")
+    return current
+
+
+def _share(repository: Repository, names: Sequence[str]) -> None:
+    repository.share_branch(*names)
+    write(f"Shared {', '.join(names)}: the next sync sends {'it' if len(names) == 1 else 'them'}")
+
+
+def _restore(repository: Repository, names: Sequence[str]) -> None:
+    for name in names:
+        back = repository.restore_branch(name)
+        what = (
+            f"the tag {back.tag}"
+            if back.tag
+            else f"{counted(len(back.commits), 'commit')} of {name}"
+        )
+        write(f"Restored {what}: {some_commits(repository, back.commits)}")
+    then = "updates your files, and " if repository.root and repository.head().is_behind else ""
+    info(f"hint: `pyvcs sync` {then}tells the other replicas")
+
+
+def _delete_branches(
+    repository: Repository, names: Sequence[str], force: bool, as_json: bool
+) -> None:
     if not names:
         raise Usage("name the branch to delete")
-    for name in names:
-        tip = repository.delete_branch(name)
+    for name, tip in repository.delete_branch(*names, force=force).items():
         if as_json:
             write_json({"name": name, "tip": str(tip), "deleted": True})
         else:
@@ -111,13 +153,11 @@ def _delete_branches(repository: Repository, names: Sequence[str], as_json: bool
 
 
 def _rename_branch(
-    repository: Repository, name: str | None, start: str | None, delete: bool, as_json: bool
+    repository: Repository, name: str | None, start: str | None, as_json: bool
 ) -> None:
-    if name is None or delete:
-        raise Usage("--move takes [OLD] NEW, and no --delete")
-    old, new = (name, start) if start else (repository.head().branch, name)
-    if old is None:
-        raise Usage("you are not on a branch; name the one to rename")
+    if name is None:
+        raise Usage("--move takes [OLD] NEW")
+    old, new = (name, start) if start else (_current(repository), name)
     tip = repository.rename_branch(old, new)
     if as_json:
         write_json({"name": new, "tip": None if tip is None else str(tip), "before": old})
@@ -137,6 +177,7 @@ def _list_branches(
                     "tip": str(each.tip),
                     "heads": [str(oid) for oid in each.heads],
                     "current": each.name == current,
+                    "private": each.is_private,
                 }
                 for each in found
             ]
@@ -145,8 +186,9 @@ def _list_branches(
     for each in found:
         siblings = f" ({len(each.heads)} heads)" if len(each.heads) > 1 else ""
         subject = f" {_subject(repository, each.tip)}" if verbose else ""
+        private = " (private)" if each.is_private else ""
         mark = "*" if each.name == current else " "
-        write(f"{mark} {each.name} {each.tip.short()}{siblings}{subject}")
+        write(f"{mark} {each.name} {each.tip.short()}{siblings}{private}{subject}")
 
 
 def _subject(repository: Repository, tip: Oid) -> str:
@@ -161,7 +203,8 @@ def _subject(repository: Repository, tip: Oid) -> str:
 @click.argument("name", required=False, shell_complete=complete("branches"))
 @click.argument("start", required=False, shell_complete=complete("revisions"))
 @click.option("-c", "--create", is_flag=True, help="Create the branch NAME at START.")
-@click.option("-C", "--force-create", is_flag=True, help="Like -c, but replace NAME if it exists.")
+@click.option("-C", "--force-create", is_flag=True, help="Like -c, but move NAME if it exists.")
+@force_option
 @click.option("-d", "--detach", is_flag=True, help="Check out the commit NAME, without a branch.")
 @click.option("-m", "--merge", is_flag=True, help="Merge your edits, if there is no conflict.")
 @quiet_option
@@ -172,6 +215,7 @@ def switch(
     start: str | None,
     create: bool,
     force_create: bool,
+    force: bool,
     detach: bool,
     merge: bool,
 ) -> None:
@@ -193,16 +237,17 @@ def switch(
     name = repository.previous_branch() if name in ("-", "@{-1}") else name
     if (create and detach) or (start != "HEAD" and not create):
         raise Usage("use START only with --create, and --create without --detach")
+    if force and not force_create:
+        raise Usage("--force only goes with -C", hint="`pyvcs restore .` discards your edits")
     left = repository.head()
-    name = left.branch if name is None else name
-    if name is None:
-        raise Usage("you are not on a branch; name one")
+    name = _current(repository) if name is None else name
     try:
         with telling_of_moves(session, "post-checkout"):
             oid = repository.switch(
                 name,
                 create=create,
-                force=force_create,
+                reset=force_create,
+                force=force,
                 detach=detach,
                 start=start,
                 merge=merge,
@@ -230,7 +275,8 @@ def switch(
     "names", nargs=-1, metavar="[NAME] [REVISION]", shell_complete=complete("tags", "revisions")
 )
 @click.option("-m", "--message", metavar="MSG", help="Create an annotated tag with this message.")
-@click.option("-f", "--force", is_flag=True, help="Replace the tag if it exists.")
+@click.option("-f", "--force", is_flag=True, help="Replace the tag; or delete it, and its commits.")
+@click.option("--restore", is_flag=True, help="Set back a tag that was moved or deleted.")
 @click.option("-d", "--delete", is_flag=True, help="Delete one or more tags.")
 @click.option(
     "-l",
@@ -249,6 +295,7 @@ def tag(
     names: tuple[str, ...],
     message: str | None,
     force: bool,
+    restore: bool,
     delete: bool,
     only_list: bool,
     annotate: bool,
@@ -271,8 +318,11 @@ def tag(
         if not names or message or force or delete or only_list or annotate or sign:
             raise Usage("--verify takes names, and nothing else")
         return _verify_tags(session.repository, names, as_json)
-    if delete and (not names or message or force):
-        raise Usage("--delete takes names, and nothing else")
+    if (delete or restore) and (not names or message or (restore and (delete or force))):
+        raise Usage("--delete and --restore take names, and nothing else")
+    if restore:
+        _restore(session.repository, [f"tag:{name}" for name in names])
+        return DONE
     if len(names) > 2 and not delete:
         raise Usage("give only a NAME and a REVISION")
     name, revision = (*names, None, None)[:2]
@@ -295,8 +345,8 @@ def tag(
             as_json,
         )
     elif delete:
-        for each in names:
-            _delete_tags(repository, each, as_json)
+        for each, heads in repository.delete_tag(*names, force=force).items():
+            _print_deleted_tag(each, heads, as_json)
     else:
         made = repository.tag(name, revision or "HEAD", message=message, force=force)
         if as_json:
@@ -318,8 +368,7 @@ def _verify_tags(repository: Repository, names: Sequence[str], as_json: bool) ->
     return DONE if all(each.status == "good" for each in found.values()) else CONFLICTS
 
 
-def _delete_tags(repository: Repository, name: str, as_json: bool) -> None:
-    heads = repository.delete_tag(name)
+def _print_deleted_tag(name: str, heads: Sequence[Oid], as_json: bool) -> None:
     if as_json:
         write_json({"name": name, "heads": [str(oid) for oid in heads], "deleted": True})
     else:

@@ -175,6 +175,7 @@ def token(session: Session, as_json: bool) -> None:
         return
     for token in tokens:
         moves = " ".join(token.rights.move) or "nothing"
+        moves += " (only adds)" if token.rights.add_only else ""
         until = "" if token.expires_ms is None else f"\tuntil {when_text(token.expires_ms)}"
         write(f"{token.name}\tsees {' '.join(token.rights.see)}\tmoves {moves}{until}")
 
@@ -191,6 +192,7 @@ def token(session: Session, as_json: bool) -> None:
     help="Branches that it may change (default: those of --see).",
 )
 @click.option("--read-only", is_flag=True, help="The token can't change anything.")
+@click.option("--add-only", is_flag=True, help="The token can't remove commits or tags.")
 @click.option("--days", type=number(1, 36_500), help="Days until the token expires.")
 @click.pass_obj
 def add(
@@ -199,6 +201,7 @@ def add(
     see: tuple[str, ...],
     move: tuple[str, ...],
     read_only: bool,
+    add_only: bool,
     days: int | None,
 ) -> None:
     """Create a token, and print its secret once.
@@ -214,7 +217,11 @@ def add(
     if read_only and move:
         raise Usage("use either --read-only or --move")
     changes = () if read_only else move or None
-    write(session.repository.tokens.add(name, see=see or ["*"], move=changes, days=days))
+    write(
+        session.repository.tokens.add(
+            name, see=see or ["*"], move=changes, add_only=add_only, days=days
+        )
+    )
     info("Copy the secret now: pyvcs doesn't show it again. On the client, set PYVCS_TOKEN to it,")
     info("or run `pyvcs config remote.NAME.token TOKEN`.")
 
@@ -233,6 +240,7 @@ def _token_shape(token: pyvcs.Token) -> Shape:
         "name": token.name,
         "see": list(token.rights.see),
         "move": list(token.rights.move),
+        "add_only": token.rights.add_only,
         "created": token.created_ms,
         "expires": token.expires_ms,
     }

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 import click
 
 from pyvcs import DEFAULT_REMOTE, BranchUpdate, FetchResult, SyncReport
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
-from pyvcs.cli.format.json import Shape, conflict_shape, oid_shape, path_shape
+from pyvcs.cli.format.json import Shape, conflict_shape, oid_shape, path_shape, removal_shape
+from pyvcs.cli.format.status import news_lines
 from pyvcs.cli.format.text import counted, some_paths
 from pyvcs.cli.hooks import around_sync
 from pyvcs.cli.parser.completion import complete
@@ -19,7 +22,7 @@ from pyvcs.cli.session import Session
 from pyvcs.cli.suggestions import warn_of_checks
 from pyvcs.cli.terminal.output import info, write, write_json, write_notes, write_warning
 from pyvcs.errors import NotARepository, Usage
-from pyvcs.worktree.path_text import conflict_line
+from pyvcs.worktree.path_text import conflict_line, some_of
 
 
 @click.command("sync")
@@ -28,6 +31,15 @@ from pyvcs.worktree.path_text import conflict_line
     required=False,
     metavar="[REMOTE-OR-PATH]",
     shell_complete=complete("remotes", "folders"),
+)
+@click.option(
+    "-b",
+    "--branch",
+    "share",
+    multiple=True,
+    metavar="NAME",
+    shell_complete=complete("branches"),
+    help="Share the private branch NAME, from now on.",
 )
 @click.option("--pull", is_flag=True, help="Only receive.")
 @click.option("--push", is_flag=True, help="Only send.")
@@ -58,6 +70,7 @@ from pyvcs.worktree.path_text import conflict_line
 def sync(
     session: Session,
     remote: str | None,
+    share: tuple[str, ...],
     pull: bool,
     push: bool,
     allow_unrelated: bool,
@@ -76,11 +89,13 @@ def sync(
     plain folder made by `pyvcs init --folder`. For a server that requires a token, set PYVCS_TOKEN,
     or run `pyvcs config remote.NAME.token TOKEN`.
 
-    Afterwards, both replicas have the same commits and the same branches. Your files are
+    Afterwards, both replicas have the same shared branches; a new branch is private until you
+    share it with -b. Your files are
     updated, and uncommitted edits are merged; if that would cause a conflict, your files stay as
     they are. The files of the other replica don't change, unless its owner set `sync.follow`:
     there, `pyvcs status` shows the new commits, and `pyvcs merge` updates the files. Exits with 1
-    if there are conflicts or your files weren't updated. With --watch, pyvcs keeps syncing, at
+    if there are conflicts, your files weren't updated, or a branch couldn't be sent or taken.
+    With --watch, pyvcs keeps syncing, at
     random intervals, with REMOTE or with all peers and remotes in turn. With --commit, it also
     commits your edits as soon as you pause.
 
@@ -91,6 +106,7 @@ def sync(
     if watch:
         from pyvcs.cli.service.watch import watch_peers
 
+        session.repository.share_branch(*share)
         return watch_peers(
             session,
             None if remote is None else session.remote(remote),
@@ -111,6 +127,7 @@ def sync(
             allow_unrelated=allow_unrelated,
             merge=not no_merge,
             repack=repack,
+            share=share,
             token=session.token,
         )
     if as_json:
@@ -139,13 +156,24 @@ def _place(session: Session, remote: str | None) -> str:
 
 def finish(session: Session, report: SyncReport) -> int:
     """Say what is left to do after a sync; return the exit code."""
-    write_notes(report.notes)
+    write_notes([*report.notes, *_private_notes(report)])
+    for line in news_lines(session.repository, report):
+        info(line)
     for move in report.pulled.moved:
         if move.after is not None and move.after != move.before:
             warn_of_checks(session, move.after, branch=move.branch)
     if not report.followed:
         info(f"hint: {_why_it_stayed(session, report)}")
-    return CONFLICTS if report.conflicts or report.pulled.skipped or not report.followed else DONE
+    return CONFLICTS if report.conflicts or not (report.followed and report.is_complete) else DONE
+
+
+def _private_notes(report: SyncReport) -> Iterator[str]:
+    if len(report.private) > 3:
+        yield f"{some_of([*report.private], 3)} are private; `pyvcs sync -b NAME` shares one"
+    for name, count in report.private.items() if len(report.private) <= 3 else ():
+        yield f"{name} is private ({counted(count, 'commit')}); `pyvcs sync -b {name}` shares it"
+    if report.held_back:
+        yield f"tags stay here until a shared branch has their commits: {some_of(report.held_back)}"
 
 
 def _why_it_stayed(session: Session, report: SyncReport) -> str:
@@ -177,6 +205,12 @@ def _shape(report: SyncReport) -> Shape:
         "carried": [path_shape(path) for path in report.following.carried],
         "in_the_way": [path_shape(path) for path in report.following.in_the_way],
         "conflicts": [conflict_shape(conflict) for conflict in report.conflicts],
+        "removed": [*map(removal_shape, report.removed)],
+        "returned": [*map(removal_shape, report.returned)],
+        "renamed": dict(report.renamed),
+        "private": dict(report.private),
+        "held_back": list(report.held_back),
+        "complete": report.is_complete,
         "notes": list(report.notes),
     }
 

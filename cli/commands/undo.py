@@ -12,6 +12,7 @@ from pyvcs.cli.format.text import when_text
 from pyvcs.cli.parser.groups import Group
 from pyvcs.cli.parser.parameters import (
     CommandWithCount,
+    force_option,
     number,
 )
 from pyvcs.cli.session import Session
@@ -19,19 +20,20 @@ from pyvcs.cli.terminal.output import info, write, write_json
 
 
 @click.command("undo")
+@force_option
 @click.pass_obj
-def undo(session: Session) -> None:
+def undo(session: Session, force: bool) -> None:
     """Undo the last command that changed branches, tags or files.
 
     Repeat it to go further back; `pyvcs redo` goes forward again. Undoing a commit leaves your
-    files as they are. Undo is local: commits that other replicas already have come back with
-    the next sync.
+    files as they are. What a sync brought comes back with the next sync. Undoing your own commit
+    after it was shared needs --force.
 
     \b
     Example:
       pyvcs undo
     """
-    undone = session.repository.undo()
+    undone = session.repository.undo(force=force)
     print_undone(session.repository, undone, "Undid")
     if any(each.command.startswith("sync") for each in undone.operations):
         info("hint: the next sync brings it back; to get it back now, run `pyvcs redo`")
@@ -50,8 +52,9 @@ def print_undone(repository: Repository, undone: Undone, verb: str) -> None:
 
 
 @click.command("redo")
+@force_option
 @click.pass_obj
-def redo(session: Session) -> None:
+def redo(session: Session, force: bool) -> None:
     """Redo what the last `pyvcs undo` undid.
 
     You can't redo after another command has changed something.
@@ -60,7 +63,7 @@ def redo(session: Session) -> None:
     Example:
       pyvcs undo && pyvcs redo
     """
-    undone = session.repository.redo()
+    undone = session.repository.redo(force=force)
     print_undone(session.repository, undone, "Redid")
 
 
@@ -91,10 +94,11 @@ def log(session: Session, max_count: int | None, as_json: bool) -> None:
 
 @op.command("restore")
 @click.argument("number", type=number(0))
+@force_option
 @click.pass_obj
-def restore(session: Session, number: int) -> None:
+def restore(session: Session, number: int, force: bool) -> None:
     """Restore branches, tags and files as they were after NUMBER."""
-    undone = session.repository.restore_operation(number)
+    undone = session.repository.restore_operation(number, force=force)
     print_undone(session.repository, undone, "Restored")
 
 

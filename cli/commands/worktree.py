@@ -11,7 +11,7 @@ import click
 from pyvcs import DEFAULT_REMOTE
 from pyvcs.cli.format.colour import Paint, paint_for
 from pyvcs.cli.format.json import status_shape
-from pyvcs.cli.format.status import porcelain_lines, porcelain_path
+from pyvcs.cli.format.status import porcelain_lines, porcelain_path, removal_lines
 from pyvcs.cli.format.text import (
     conflict_lines,
     counted,
@@ -27,7 +27,7 @@ from pyvcs.cli.parser.parameters import (
     quiet_option,
 )
 from pyvcs.cli.session import Session
-from pyvcs.cli.terminal.output import write, write_json, write_pieces
+from pyvcs.cli.terminal.output import info, write, write_json, write_pieces
 from pyvcs.merge.canonical import MAX_HEADS
 from pyvcs.worktree.path_text import path_text
 
@@ -81,6 +81,8 @@ def status(
         write_pieces(line + ("\0" if nul else "\n") for line in lines)
     else:
         write("\n".join(_lines(found, paint_for(session))))
+        for removal in found.removed:
+            info("\n".join(removal_lines(session.repository, removal)))
 
 
 def _lines(status: Status, paint: Paint) -> Iterator[str]:
@@ -91,6 +93,8 @@ def _lines(status: Status, paint: Paint) -> Iterator[str]:
     if status.commit is None and status.tip is None:
         yield "No commits yet"
     yield from _branch_lines(status)
+    if status.is_private:
+        yield f"The branch is private; `pyvcs sync -b {status.branch}` shares it"
     yield from map(_standing_line, status.remotes)
     yield from _sync_lines(status)
     if status.is_bisecting:

@@ -19,6 +19,7 @@ if TYPE_CHECKING:
         Mode,
         Oid,
         Operation,
+        Removal,
         Signature,
         Status,
         TagEntry,
@@ -127,6 +128,11 @@ def merge_shape(outcome: MergeOutcome) -> Shape:
     }
 
 
+def removal_shape(removal: Removal) -> Shape:
+    """Return the commits that a branch, or `tag:NAME`, has lost."""
+    return {"name": removal.name, "commits": [str(oid) for oid in removal.commits]}
+
+
 def status_shape(status: Status) -> Shape:
     """Return the status of a working tree, compared with its remotes."""
     return {
@@ -149,6 +155,8 @@ def status_shape(status: Status) -> Shape:
             for standing in status.remotes
         ],
         "watcher": list(status.watcher),
+        "private": status.is_private,
+        "removed": [*map(removal_shape, status.removed)],
         "bisecting": status.is_bisecting,
         "skipped": [
             {"path": path_shape(path), "reason": reason} for path, reason in status.skipped

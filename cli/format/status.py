@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from pyvcs import Mode
@@ -14,7 +14,7 @@ from pyvcs.cli.format.text import counted, orphaned_line, some_paths, waiting_li
 from pyvcs.worktree.path_text import conflict_line, quoted_path
 
 if TYPE_CHECKING:
-    from pyvcs import Change, Repository, Status
+    from pyvcs import Change, Oid, Removal, Repository, Status, SyncReport
 
 
 def porcelain_lines(
@@ -66,13 +66,57 @@ def _branch(status: Status) -> str:
     return status.branch
 
 
+_MAX_COMMITS = 20
 _MAX_CONFLICTS = 20
 """The most conflicts of one branch to list."""
 
 
 def attention_lines(repository: Repository) -> list[str]:
-    """Return a line for each open conflict, and one if the files are behind their branch."""
-    return [*dict.fromkeys(_conflict_lines(repository)), *_file_lines(repository)]
+    """Return lines for removed commits, open conflicts, and files that are behind their branch."""
+    removed = [line for each in repository.removed() for line in removal_lines(repository, each)]
+    return [*removed, *dict.fromkeys(_conflict_lines(repository)), *_file_lines(repository)]
+
+
+def news_lines(repository: Repository, report: SyncReport) -> Iterator[str]:
+    """Yield warnings about what a sync removed, brought back or renamed."""
+    for removal in report.removed:
+        yield from removal_lines(repository, removal, report.remote)
+    for back in report.returned:
+        count = len(back.commits)
+        name = back.name if back.tag is None else f"the tag {back.tag}"
+        why = f"{report.remote} protects {name}" if back in report.refused else name
+        commits = f"{counted(count, 'removed commit')} {'is' if count == 1 else 'are'} back"
+        yield f"warning: {why}: {commits}: {some_commits(repository, back.commits)}"
+    for old, new in report.renamed.items():
+        yield f"warning: {report.remote} has a branch {old}, so your private one is now {new}"
+
+
+def removal_lines(repository: Repository, removal: Removal, peer: str = "a sync") -> list[str]:
+    """Return the warning about removed commits or a changed tag, and how to take that back."""
+    name, tag = removal.name, removal.tag
+    commits = some_commits(repository, removal.commits)
+    if tag is None:
+        count = len(removal.commits)
+        them = "it" if count == 1 else "them"
+        return [
+            f"warning: {peer} removed {counted(count, 'commit')} from {name}: {commits}",
+            f"hint: `pyvcs branch --restore {name}` brings {them} back, for everybody",
+        ]
+    verb = "moved" if any(each.name == tag for each in repository.tags()) else "deleted"
+    return [
+        f"warning: {peer} {verb} the tag {tag}, which was at {commits}",
+        f"hint: `pyvcs tag --restore {tag}` sets it back, for everybody",
+    ]
+
+
+def some_commits(repository: Repository, commits: Sequence[Oid]) -> str:
+    """Return the id, author and subject of one commit, or of several on lines of their own."""
+    lines = [
+        f"{oid.short()} {repository.read_commit(oid).byline}" for oid in commits[:_MAX_COMMITS]
+    ]
+    if len(commits) > _MAX_COMMITS:
+        lines.append(f"and {len(commits) - _MAX_COMMITS} more")
+    return lines[0] if len(lines) == 1 else "".join(f"\n  {line}" for line in lines)
 
 
 def _conflict_lines(repository: Repository) -> Iterator[str]:

@@ -89,3 +89,8 @@ def seconds(word: str | float) -> float:
 
 def _is_count(word: str) -> bool:
     return word[:1] == "-" and word[1:].isdecimal() and word.isascii()
+
+
+force_option = click.option(
+    "--force", is_flag=True, help="Allow removing shared commits, on every replica."
+)

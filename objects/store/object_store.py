@@ -163,6 +163,11 @@ class ObjectStore(PackList):
             oid = self.tag(oid).target
         return oid
 
+    def commits_of(self, heads: Iterable[Oid]) -> list[Oid]:
+        """Return the commits that these heads point to, if they are in the store."""
+        found = (self.peeled(oid) for oid in heads if self.has(oid))
+        return [oid for oid in dict.fromkeys(found) if self.kind(oid) is Kind.COMMIT]
+
     def conflict(self, oid: Oid) -> Conflict:
         """Return a conflict."""
         return self._typed(oid, Conflict)

@@ -94,28 +94,28 @@ def _import_refs(
     if stayed:
         tx.recover_checkout()
     old = new = tx.refs
-    for name in sorted({*agreed.oids, *oids}):
+    for name in sorted({*agreed.oids, *oids}, key=lambda name: (name not in oids, name)):
         before, after = agreed.oids.get(name), oids.get(name)
         if before != after:
             new = with_ref(replica, new, name, before, after)
     at = old.position
     if stayed:
         # The action is an older one, and pyvcs may have commits that git doesn't have yet.
-        tx.commit(new, "git tag" if new.tips == old.tips else "git branch")
+        tx.record(new, "git tag" if new.tips == old.tips else "git branch")
         return oids
     if at.branch == agreed.git.branch != there.branch:
         # The commits on the previous branch are a separate operation, so `undo` works for each.
         left = Position(at.branch, oids.get(f"{HEADS}{at.branch}", at.commit))
         is_commit = left.commit != at.commit
         command = _commit(replica, left.commit) if is_commit else "git"
-        new = tx.commit(tx.with_head(new, left), command)
+        new = tx.record(tx.with_head(new, left), command)
     elif there.branch == agreed.git.branch != at.branch:
-        tx.commit(new, f"git {action}")  # pyvcs has switched, but git has not
+        tx.record(new, f"git {action}")  # pyvcs has switched, but git has not
         return oids
     position = Position(there.branch, oids.get(HEAD))
     is_commit = action.startswith(COMMIT) and there.branch == agreed.git.branch
     command = _commit(replica, position.commit) if is_commit else f"git {action}"
-    tx.commit(tx.with_head(new, position), command)
+    tx.record(tx.with_head(new, position), command)
     return oids
 
 

@@ -11,8 +11,7 @@ from pyvcs.git.import_commits import importing
 from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.repack import merge_packs, packs_out_of_order
-from pyvcs.operations.heads import with_heads, without_branch
-from pyvcs.operations.remote_tracking import is_shared
+from pyvcs.operations.heads import rewritten, without_branch
 from pyvcs.queries.git_ids import known_commits
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
@@ -66,7 +65,11 @@ def import_git(
             raise unrelated()
         for name, oid in sorted(found.items()):
             new = with_ref(replica, new, name, None, oid)
-        tx.commit(_follow_head(old, new, source), "git import")
+        tx.record(_follow_head(old, new, source), "git import")
+        # Git may have tags on no branch. They are shared, like all that comes from there.
+        replica.shared.add(
+            replica.shared.held_back(replace(new, private=frozenset()), found.values())
+        )
         merge_packs(replica.store, packs_out_of_order(replica.store), progress=replica.progress)
     heads, tags = (
         tuple(sorted(name.removeprefix(kind) for name in found if name.startswith(kind)))
@@ -135,14 +138,18 @@ def _with_branch(
     new = [*(head for head in heads if head not in gone), *([] if after is None else [after])]
     if not new:
         return without_branch(replica, refs, name) if heads else refs
-    moved = with_heads(replica, refs, name, new)
-    rewritten = [head for head in gone if not any(is_ancestor(head, each) for each in new)]
-    if any(is_shared(replica, head) for head in rewritten):
-        # Otherwise other replicas would bring the old commits back. One of their ancestors may be a
-        # head again.
-        ref = refs.branch(name).moved(moved.branch(name).heads, deleted=[*rewritten, *new])
-        moved = moved.with_branch(name, ref, moved.tips[name])
+    moved = rewritten(replica, refs, name, new)
+    if not heads and _has_private_commits(replica, refs, new):  # it was renamed or copied in git
+        moved = replace(moved, private=moved.private | {name})
     return moved
+
+
+def _has_private_commits(replica: Replica, refs: Refs, heads: Collection[Oid]) -> bool:
+    """Return whether these heads reach a commit that only private branches have."""
+    shared = replica.shared
+    sent = [*refs.shared_heads(), *shared.heads()]
+    private = shared.compare.only_in([refs.tips[name] for name in refs.private], sent)
+    return bool(private) and not {*private}.isdisjoint(shared.compare.only_in(heads, sent))
 
 
 def _follow_head(before: Refs, refs: Refs, source: GitRepository) -> Refs:

@@ -1,24 +1,39 @@
-"""Create, rename and delete branches, and switch to a branch or commit."""
+"""Create, share, rename, delete and restore branches, and switch to a branch or commit."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from pyvcs.errors import PyvcsError, Refused, RevisionUnknown
+from pyvcs.errors import NotFound, PyvcsError, Refused, RevisionUnknown
 from pyvcs.objects.arguments import check_type
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.heads import reachable_heads, with_heads, without_branch
+from pyvcs.operations.heads import (
+    reachable_heads,
+    renamed,
+    restored,
+    rewritten,
+    with_heads,
+    with_ref,
+    with_shared,
+    without_branch,
+)
 from pyvcs.queries.revision import Revision, resolve_commit, resolve_revision, revision_text
-from pyvcs.refs.ref import Position, Refs, check_ref_name
+from pyvcs.refs.ref import TAG_PREFIX, Position, Refs, check_ref_name
+from pyvcs.refs.removals import Removal
 from pyvcs.replica import Replica
 from pyvcs.transaction import Scope
+from pyvcs.worktree.path_text import some_of
+
+SHARE_SETTING = "branch.share"
 
 
 def create_branch(replica: Replica, name: str, start: Revision = "HEAD") -> Oid:
     """Create a branch at a revision, and return its tip. You stay on the current branch.
 
-    Raises Refused if the branch exists, and Usage if the name is not valid.
+    The branch is private until you share it, unless the repository has no working tree, or
+    `branch.share` is true. Raises Refused if the branch exists, and Usage if the name is not valid.
 
     >>> repository.create_branch("topic", first) == first
     True
@@ -31,44 +46,120 @@ def create_branch(replica: Replica, name: str, start: Revision = "HEAD") -> Oid:
     return moved.tips[name]
 
 
-def with_new_branch(
-    replica: Replica, refs: Refs, name: str, start: str, *, force: bool = False
-) -> Refs:
-    """Return the refs with a new branch at a revision. With `force`, it may replace another."""
+def with_new_branch(replica: Replica, refs: Refs, name: str, start: str) -> Refs:
+    """Return the refs with a new branch at a revision. Raises Refused if it exists."""
     check_ref_name(name)
     head = resolve_revision(replica, refs, start)
-    if name in refs.tips and not force:
+    if name in refs.tips:
         raise Refused(
             f"the branch {name!r} already exists", hint=f"`pyvcs switch {name}` switches to it"
         )
-    if name in refs.tips:
-        refs = without_branch(replica, refs, name)
-    return with_heads(replica, refs, name, [head])
+    moved = with_heads(replica, refs, name, [head])
+    if not replica.has_worktree or replica.config.get(SHARE_SETTING) is True:
+        return moved
+    return replace(moved, private=refs.private | {name})
 
 
-def delete_branch(replica: Replica, name: str) -> Oid:
-    """Delete a branch, here and with the next syncs everywhere. Returns its last tip.
+def share_branch(replica: Replica, *names: str) -> None:
+    """Share private branches: from now on, every sync sends them. This is for good.
 
-    Raises Refused for the current branch, and RevisionUnknown for an unknown one.
+    Raises RevisionUnknown for an unknown branch.
 
     >>> _ = repository.create_branch("topic")
-    >>> repository.delete_branch("topic") == second
+    >>> repository.share_branch("topic")
+    >>> [branch.is_private for branch in repository.list_branches()]
+    [False, False]
+    """
+    with replica.transaction("branch", Scope.REFS) as tx:
+        refs = tx.refs
+        for name in _existing(refs, names):
+            if name in refs.private:
+                refs = with_shared(refs, name)
+        tx.commit(refs, f"branch --share {some_of(names)}")
+
+
+def delete_branch(replica: Replica, *names: str, force: bool = False) -> dict[str, Oid]:
+    """Delete branches in one operation; shared ones also on all other replicas.
+
+    Returns their last tips by name. Raises RevisionUnknown for an unknown branch, and Refused for
+    the current one, for a protected one, and, unless you `force` it, if no remaining shared branch
+    has its shared commits. Then no branch is deleted.
+
+    >>> _ = repository.create_branch("topic")
+    >>> repository.delete_branch("topic") == {"topic": second}
+    True
+    """
+    with replica.transaction("branch", Scope.REFS) as tx:
+        refs = tx.refs
+        tips = {name: refs.tips[name] for name in _existing(refs, names)}
+        if (current := refs.position.branch) in tips:
+            raise Refused(f"you are on the branch {current!r}", hint="switch to another one first")
+        for name in tips:
+            refs = without_branch(replica, refs, name)
+        tx.commit(refs, f"branch --delete {some_of(names)}", force=force)
+    return tips
+
+
+def _existing(refs: Refs, names: Sequence[str]) -> Sequence[str]:
+    """Return the names. Raises RevisionUnknown unless all are branches."""
+    for name in names:
+        check_type("name", name, str)
+        if name not in refs.tips:
+            raise RevisionUnknown(f"there is no branch {name!r}", hint="`pyvcs branch` lists them")
+    return names
+
+
+def restore_branch(replica: Replica, name: str) -> Removal:
+    """Bring back the shared commits that were last removed from a branch, for everybody.
+
+    Newer commits stay, and are merged with them. Your files don't change until you `merge`.
+    `tag:NAME` sets a tag back. Returns the commits. Raises NotFound if none were removed.
+
+    >>> _ = repository.sync(pyvcs.Repository.in_memory())
+    >>> _ = repository.switch("main", reset=True, start=first, force=True)
+    >>> repository.restore_branch("main").commits == (second,)
     True
     """
     check_type("name", name, str)
     with replica.transaction("branch", Scope.REFS) as tx:
         refs = tx.refs
-        if name not in refs.tips:
-            raise RevisionUnknown(f"there is no branch {name!r}", hint="`pyvcs branch` lists them")
-        if name == refs.position.branch:
-            raise Refused(f"you are on the branch {name!r}", hint="switch to another one first")
-        tip = refs.tips[name]
-        tx.commit(without_branch(replica, refs, name), f"branch --delete {name}")
-    return tip
+        heads, back = _last_removed(replica, refs, name)
+        if back.tag is not None:
+            ref = refs.tag(back.tag)
+            tag = ref.moved(heads, deleted=ref.heads.keys() - heads).restored(heads)
+            tx.commit(refs.with_tag(back.tag, tag), f"tag --restore {back.tag}", force=True)
+            return back
+        if name in refs.private:
+            raise Refused(
+                f"your private branch {name!r} has the name of the deleted one",
+                hint=f"rename it first: `pyvcs branch --move {name} NEW`",
+            )
+        moved = with_ref(replica, refs, name, restored(replica, refs.branch(name), heads))
+        tx.commit(moved, f"branch --restore {name}")
+    return back
+
+
+def _last_removed(replica: Replica, refs: Refs, name: str) -> tuple[Sequence[Oid], Removal]:
+    """Return earlier heads of a branch or tag, and the commits that it has lost since.
+
+    These are all that `status` warns of, or else those of the latest operation that lost any.
+    """
+    shared, now = replica.shared, refs.shared(name)
+    pending = [*filter(replica.store.has, refs.removed.get(name, ()))]
+    if lost := shared.compare.lost(name, pending, now):
+        return pending, Removal(name, lost)
+    for operation in replica.ref_store.operations():
+        heads = [*filter(replica.store.has, operation.heads_before(name))]
+        if lost := shared.among(shared.compare.lost(name, heads, now)):
+            return heads if name.startswith(TAG_PREFIX) else lost, Removal(name, lost)
+    raise NotFound(
+        f"no shared commits were removed from {name!r}",
+        hint="`pyvcs op log` lists what happened; `pyvcs undo` takes your own commands back",
+    )
 
 
 def rename_branch(replica: Replica, old: str, new: str) -> Oid | None:
-    """Rename a branch, here and with the next syncs everywhere. Returns its tip, if it has one.
+    """Rename a branch; a shared one also on all other replicas. Returns its tip, if it has one.
 
     This creates a new branch with the same heads, and deletes the old one, in one step. If someone
     commits to the old branch at the same time, it comes back with this commit, for you to merge. If
@@ -84,19 +175,13 @@ def rename_branch(replica: Replica, old: str, new: str) -> Oid | None:
     check_ref_name(new)
     with replica.transaction("branch", Scope.REFS) as tx:
         refs = tx.refs
-        stands_here = refs.position.branch == old
-        if old not in refs.tips and not stands_here:
-            raise RevisionUnknown(f"there is no branch {old!r}", hint="`pyvcs branch` lists them")
+        if refs.position.branch != old:
+            _existing(refs, [old])
         if new in refs.tips or new == old:
             raise Refused(
                 f"the branch {new!r} already exists", hint=f"`pyvcs merge {new}` merges the two"
             )
-        moved = refs
-        if old in refs.tips:
-            moved = with_heads(replica, refs, new, refs.branch(old).oids)
-            moved = without_branch(replica, moved, old)
-        if stands_here:
-            moved = replace(moved, position=replace(refs.position, branch=new))
+        moved = renamed(replica, refs, old, new)
         tx.commit(moved, f"branch --move {old} {new}")
     return moved.tips.get(new)
 
@@ -106,6 +191,7 @@ def switch(
     branch: Revision,
     *,
     create: bool = False,
+    reset: bool = False,
     force: bool = False,
     detach: bool = False,
     start: Revision = "HEAD",
@@ -113,7 +199,8 @@ def switch(
 ) -> Oid | None:
     r"""Check out a branch, and return its commit; None if it has no commits.
 
-    `create` creates the branch at `start`; with `force`, an existing one is deleted first. With
+    `create` creates the branch at `start`. So does `reset`, but it moves an existing branch there;
+    it raises Refused if that removes shared commits, unless you `force` it. With
     `detach`, `branch` is any revision, and you are on no branch afterwards.
 
     Edits are kept if the switch doesn't change their files. Otherwise raises WouldOverwrite before
@@ -133,11 +220,13 @@ def switch(
             position = Position(None, target)
             tx.move_head(refs, position, f"switch {branch}", merge=merge)
             return tx.refs.position.commit
-        moved = refs
-        if create and not refs.tips and start == "HEAD" and refs.position.commit is None:
+        moved, create = refs, create or reset
+        if reset and branch in refs.tips:
+            moved = rewritten(replica, refs, branch, [resolve_revision(replica, refs, start)])
+        elif create and not refs.tips and start == "HEAD" and refs.position.commit is None:
             moved = replace(refs, position=Position(check_ref_name(branch)))  # no commits yet
         elif create:
-            moved = with_new_branch(replica, refs, branch, start, force=force)
+            moved = with_new_branch(replica, refs, branch, start)
         if branch not in moved.tips and branch != moved.position.branch:
             raise _no_branch(replica, refs, branch)
         elsewhere = {} if replica.git is None else replica.git.branches_elsewhere()
@@ -148,7 +237,7 @@ def switch(
                 f" `switch(NAME, create=True, start='{branch}')`",
             )
         position = Position(branch, moved.tips.get(branch))
-        tx.move_head(moved, position, f"switch {branch}", merge=merge)
+        tx.move_head(moved, position, f"switch {branch}", merge=merge, force=force)
         return tx.refs.position.commit
 
 

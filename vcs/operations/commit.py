@@ -13,9 +13,8 @@ from pyvcs.objects.commit import Commit, Identity, Timestamp
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import Changes
 from pyvcs.operations.commit_changes import commit_changes
-from pyvcs.operations.heads import with_heads
+from pyvcs.operations.heads import rewritten, with_heads
 from pyvcs.operations.new_commit import CommitInfo, nothing_to_commit, write_commit
-from pyvcs.operations.remote_tracking import is_shared
 from pyvcs.queries.revision import Revision, resolve_commit
 from pyvcs.queries.snapshot import WorktreeSnapshot, unknown_path
 from pyvcs.refs.ref import Position, Refs
@@ -205,11 +204,6 @@ def amendable(replica: Replica, refs: Refs) -> Commit:
             f"{oid.short()} is not a head of {branch}: other commits build on it",
             hint="commit your changes on top of it",
         )
-    if is_shared(replica, oid):
-        raise Refused(
-            f"{oid.short()} was already synced: other replicas would keep both versions",
-            hint="commit your changes on top of it, or `pyvcs revert` it",
-        )
     return commit
 
 
@@ -278,8 +272,8 @@ def _advance(
     branch = refs.position.branch
     if branch is not None:
         heads = {*refs.branch(branch).oids, oid} - {replaced}
-        moved = with_heads(replica, refs, branch, heads)
-    moved = replace(moved, position=Position(branch, oid, resolved))
+        moved = (with_heads if replaced is None else rewritten)(replica, refs, branch, heads)
+    moved = replace(moved, position=Position(branch, oid, resolved), removed={})
     tx.commit(moved, f"commit {replica.store.commit(oid).subject}")
 
 

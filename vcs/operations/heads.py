@@ -27,25 +27,75 @@ def with_heads(replica: Replica, refs: Refs, branch: str, heads: Collection[Oid]
     return with_ref(replica, refs, branch, refs.branch(branch).moved(_real_heads(replica, heads)))
 
 
-def without_branch(replica: Replica, refs: Refs, branch: str) -> Refs:
-    """Return `refs` with a branch deleted.
+def rewritten(replica: Replica, refs: Refs, branch: str, heads: Collection[Oid]) -> Refs:
+    """Return `refs` with new heads for a branch, which need not descend from the old ones.
 
-    The deletion lists the newest commits that only this branch has, and their parents, because a
-    replica with an older state of the branch may never receive the newer commits.
-
-    Raises Refused if the branch has more heads than a deletion can list.
+    On a shared branch, the commits that leave get a tombstone, so that they leave everywhere. It
+    lists the newest of them, because a replica with an older state of the branch may never receive
+    the newer commits. Raises Refused if the branch has more heads than a tombstone can list.
     """
+    ref, real = refs.branch(branch), _real_heads(replica, heads)
+    gone = [] if branch in refs.private else replica.history.missing(wants=ref.oids, haves=real)
+    if not gone:
+        return with_ref(replica, refs, branch, ref.moved(real))
+    _check_deletable(branch, ref)
+    deleted = dict.fromkeys([*ref.heads.keys() & gone, *gone[-MAX_NAMED:]])
+    moved = ref.moved(real, deleted=list(deleted)[:MAX_DELETED])
+    if any(
+        replica.history.is_ancestor(head, old) for head in real for old in ref.heads.keys() & gone
+    ):
+        moved = moved.restored(real)  # a tombstone also deletes the ancestors of its commit
+    return with_ref(replica, refs, branch, moved)
+
+
+def without_branch(replica: Replica, refs: Refs, branch: str) -> Refs:
+    """Return `refs` with a branch deleted. A private one leaves no trace.
+
+    The deletion lists the newest commits that only this branch has, and their parents, see
+    `rewritten`. Raises Refused if the branch has more heads than a deletion can list.
+    """
+    if branch in refs.private:
+        return refs.with_branch(branch, refs.shared(branch), None)
     ref = refs.branch(branch)
+    _check_deletable(branch, ref)
+    others = [tip for name, tip in refs.tips.items() if name != branch and name not in refs.private]
+    own = replica.history.missing(wants=ref.oids, haves=others)[-MAX_NAMED:]
+    below = [parent for oid in own for parent in replica.history.graph.parents(oid)]
+    deleted = dict.fromkeys([*ref.oids, *own, *below])
+    return refs.with_branch(branch, ref.moved([], deleted=list(deleted)[:MAX_DELETED]), None)
+
+
+def _check_deletable(branch: str, ref: Ref) -> None:
     if len(ref.heads) > MAX_DELETED:
         raise Refused(
             f"{branch} has {len(ref.heads):,} heads; at most {MAX_DELETED:,} can be deleted",
             hint=f"merge them first: `pyvcs switch {branch}`, then `pyvcs merge`",
         )
-    others = [tip for name, tip in refs.tips.items() if name != branch]
-    own = replica.history.missing(wants=ref.oids, haves=others)[-MAX_NAMED:]
-    below = [parent for oid in own for parent in replica.history.graph.parents(oid)]
-    deleted = dict.fromkeys([*ref.oids, *own, *below])
-    return refs.with_branch(branch, ref.moved([], deleted=list(deleted)[:MAX_DELETED]), None)
+
+
+def restored(replica: Replica, ref: Ref, heads: Collection[Oid]) -> Ref:
+    """Return a branch with these heads added, so that no known deletion removes them again."""
+    here = _commits_here(replica, {*ref.heads, *heads})
+    return ref.restored({*_real_heads(replica, here), *(ref.heads.keys() - here)})
+
+
+def renamed(replica: Replica, refs: Refs, old: str, new: str) -> Refs:
+    """Return `refs` with a branch under an unused name. It stays private or shared, and current."""
+    moved = refs
+    if old in refs.tips:
+        moved = without_branch(replica, with_heads(replica, refs, new, refs.branch(old).oids), old)
+    if old in refs.private:
+        moved = replace(moved, private=moved.private | {new})
+    if refs.position.branch == old:
+        moved = replace(moved, position=replace(refs.position, branch=new))
+    return moved
+
+
+def with_shared(refs: Refs, branch: str) -> Refs:
+    """Return `refs` with a private branch shared, which outbids deletions of its name."""
+    ref = refs.branch(branch)
+    shared = refs.with_branch(branch, ref.restored(ref.heads), refs.tips[branch])
+    return replace(shared, private=refs.private - {branch})
 
 
 def with_ref(replica: Replica, refs: Refs, branch: str, ref: Ref) -> Refs:

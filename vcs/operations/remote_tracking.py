@@ -1,25 +1,22 @@
-"""Remember what other replicas have: the branches of each remote, and all commits that were synced.
+"""Remember the branches of each remote, so that `status` needs no network.
 
-So `status` needs no network, and `commit --amend` knows what others have. Both are JSON, each under
-its key. If the branches are lost, the next sync writes them again. If the commits are lost, pyvcs
-assumes that nothing was synced.
+If this record is lost, the next sync writes it again.
 """
 
 from __future__ import annotations
 
-import errno
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Refs
+from pyvcs.refs.shared_commits import note_protected
 from pyvcs.replica import Replica
 from pyvcs.state.state_file import StateFile
 
 BRANCHES_KEY = "remote-branches"
-SHARED_KEY = "shared"
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,8 +47,11 @@ class AheadBehind:
     behind: int | None
 
 
-def note_remote(replica: Replica, name: str, theirs: Refs, notes: Iterable[str] = ()) -> None:
-    """Record the branches of a remote."""
+def note_remote(
+    replica: Replica, name: str, theirs: Refs, protected: Sequence[str], notes: Iterable[str] = ()
+) -> None:
+    """Record the branches of a remote, and the patterns of those that it protects."""
+    note_protected(replica.backend, name, protected)
     named = theirs.branches.items()
     branches = {name: ref.oids for name, ref in named if ref.heads or not ref.deleted}
     known = remembered(replica.backend)
@@ -75,6 +75,7 @@ def lost_there(names: Iterable[str]) -> str:
 
 def forget_remote(backend: Backend, name: str) -> None:
     """Delete the recorded branches of a remote."""
+    note_protected(backend, name, ())
     known = remembered(backend)
     if known.pop(name, None) is not None:
         _BRANCHES.write_cache(backend, known)
@@ -137,52 +138,6 @@ def _branches_to_json(known: Mapping[str, RemoteBranches]) -> dict[str, Any]:
     return {"remotes": remotes}
 
 
-# -- commits that another replica has -----------------------------------------------------------
-
-
-def note_shared(replica: Replica, commits: Collection[Oid]) -> None:
-    """Record that another replica has these commits and all their ancestors.
-
-    A repository that can't be written needs no record, because nobody can amend commits there.
-    """
-    try:
-        _add_shared(replica, commits)
-    except OSError as error:
-        if error.errno not in (errno.EACCES, errno.EPERM, errno.EROFS):
-            raise
-
-
-def _add_shared(replica: Replica, commits: Collection[Oid]) -> None:
-    def add(before: frozenset[Oid]) -> frozenset[Oid]:
-        heads = frozenset(replica.history.heads({*filter(replica.store.has, {*before, *commits})}))
-        return before if heads.issubset(before) else heads
-
-    _SHARED.update(replica.backend, add)
-
-
-def is_shared(replica: Replica, commit: Oid) -> bool:
-    """Return whether another replica has a commit, as far as this one knows."""
-    return any(replica.history.is_ancestor(commit, head) for head in shared(replica))
-
-
-def unshared(replica: Replica) -> list[Oid]:
-    """Return the commits of all branches that only this replica has, as far as it knows."""
-    refs = replica.refs
-    heads = {oid for name in refs.live_branches() for oid in refs.branch(name).oids}
-    return replica.history.missing(wants=heads, haves=shared(replica))
-
-
-def shared(replica: Replica) -> list[Oid]:
-    """Return the heads of what other replicas have, as far as this one knows."""
-    return [*filter(replica.store.has, sorted(_SHARED.read(replica.backend)))]
-
-
 _BRANCHES = StateFile[dict[str, RemoteBranches]](
     BRANCHES_KEY, _branches_to_json, _branches_from_json, dict
-)
-_SHARED = StateFile[frozenset[Oid]](
-    SHARED_KEY,
-    lambda heads: {"heads": sorted(map(str, heads))},
-    lambda document: frozenset(map(Oid.from_hex, document["heads"])),
-    frozenset,
 )

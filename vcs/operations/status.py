@@ -13,6 +13,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.operations.remote_tracking import AheadBehind, standings
 from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.refs.ref import Position, Refs
+from pyvcs.refs.removals import Removal
 from pyvcs.replica import Replica
 from pyvcs.state.state_file import StateFile
 from pyvcs.worktree.changes import Change
@@ -59,7 +60,9 @@ class Status:
     that are still open; `resolved` is the number of resolved ones that are not committed yet.
     `is_bisecting`: whether a bisection is running. `skipped` are new folders that commits
     skip, with the reason: they are repositories themselves, or can't be read. `remotes` compare the
-    branch with each remote, as of the last sync. `watcher` says what `pyvcs watch` is waiting for.
+    branch with each remote, as of the last sync, unless it `is_private`. `removed` is what syncs
+    took from branches and tags since your last commit. `watcher` says what `pyvcs watch` is waiting
+    for.
     """
 
     branch: str | None
@@ -75,6 +78,8 @@ class Status:
     skipped: tuple[tuple[bytes, str], ...] = ()
     remotes: tuple[AheadBehind, ...] = ()
     watcher: tuple[str, ...] = ()
+    is_private: bool = False
+    removed: tuple[Removal, ...] = ()
 
     @property
     def is_clean(self) -> bool:
@@ -99,11 +104,12 @@ def status(replica: Replica, *, paths: Iterable[FilePath] = ()) -> Status:
     worktree, cache = snapshot.worktree, snapshot.cache
     conflicts, resolved = _conflicts(replica, position, cache, snapshot.changes)
     cache.save(replica.backend)
-    heads = refs.branch(position.branch or "").oids
+    branch = position.branch or ""
+    heads, is_private = refs.branch(branch).oids, branch in refs.private
     found = Status(
         branch=position.branch,
         commit=position.commit,
-        tip=refs.tips.get(position.branch or ""),
+        tip=refs.tips.get(branch),
         heads=heads,
         changes=tuple(snapshot.changes.values()),
         conflicts=conflicts,
@@ -114,12 +120,29 @@ def status(replica: Replica, *, paths: Iterable[FilePath] = ()) -> Status:
             replica, position, worktree.refused | dict.fromkeys(cache.left_out, REPEATED)
         ),
         skipped=tuple(sorted(worktree.skipped.items())),
-        remotes=tuple(
-            standings(replica, position.branch, heads) if position.branch and heads else ()
-        ),
         watcher=WATCHER.read(replica.backend),
+        remotes=tuple(standings(replica, branch, heads) if heads and not is_private else ()),
+        is_private=is_private,
+        removed=tuple(_removed(replica, refs)),
     )
     return _at_paths(found, selected)
+
+
+def removed_by_syncs(replica: Replica) -> list[Removal]:
+    """Return what syncs took from branches and tags since your last commit, and is still missing.
+
+    `restore_branch` brings it back.
+
+    >>> repository.removed()
+    []
+    """
+    return _removed(replica, replica.refs)
+
+
+def _removed(replica: Replica, refs: Refs) -> list[Removal]:
+    pending = sorted(refs.removed.items())
+    found = (replica.shared.compare.removal(name, heads, refs) for name, heads in pending)
+    return [removal for removal in found if removal.commits]
 
 
 def count_waiting(replica: Replica) -> int:

@@ -12,9 +12,10 @@ from pyvcs.objects.oid import Oid
 from pyvcs.operations.heads import publish_object
 from pyvcs.operations.new_commit import signed
 from pyvcs.queries.revision import Revision, resolve_commit, resolve_revision, revision_text
-from pyvcs.refs.ref import check_ref_name
+from pyvcs.refs.ref import Refs, check_ref_name
 from pyvcs.replica import Replica
-from pyvcs.transaction import Scope, Transaction
+from pyvcs.transaction import Scope
+from pyvcs.worktree.path_text import some_of
 
 
 @dataclass(frozen=True, slots=True)
@@ -134,32 +135,37 @@ def create_tag(
             head = publish_object(
                 replica, signed(replica, _annotated(replica, name, head, message))
             )
-        _set(tx, name, [head], f"tag {name}")
+        tx.commit(_with_tag(replica, refs, name, [head]), f"tag {name}", force=force)
     return _entry(replica, name, (head,))
 
 
-def delete_tag(replica: Replica, name: str) -> tuple[Oid, ...]:
-    """Delete a tag, here and with the next syncs everywhere. Returns its last heads.
+def delete_tag(replica: Replica, *names: str, force: bool = False) -> dict[str, tuple[Oid, ...]]:
+    """Delete tags in one operation, also on all other replicas. Returns their last heads by name.
 
-    Raises RevisionUnknown if there is no such tag.
+    Raises RevisionUnknown if there is no such tag, and Refused for a protected one, or, unless you
+    `force` it, if no shared branch has its shared commits.
 
     >>> _ = repository.tag("v1")
-    >>> repository.delete_tag("v1") == (second,)
+    >>> repository.delete_tag("v1") == {"v1": (second,)}
     True
     """
-    check_type("name", name, str)
     with replica.transaction("tag", Scope.REFS) as tx:
         refs = tx.refs
-        heads = refs.tag(name).oids
-        if not heads:
-            raise RevisionUnknown(f"there is no tag {name!r}", hint="`pyvcs tag` lists them")
-        _set(tx, name, [], f"tag --delete {name}")
+        for name in names:
+            check_type("name", name, str)
+            if tx.refs.tag(name).is_deleted:
+                raise RevisionUnknown(f"there is no tag {name!r}", hint="`pyvcs tag` lists them")
+            refs = _with_tag(replica, refs, name, [])
+        heads = {name: tx.refs.tag(name).oids for name in names}
+        tx.commit(refs, f"tag --delete {some_of(names)}", force=force)
     return heads
 
 
-def _set(tx: Transaction, name: str, heads: list[Oid], command: str) -> None:
-    ref = tx.refs.tag(name)
-    tx.commit(tx.refs.with_tag(name, ref.moved(heads, deleted=ref.heads)), command)
+def _with_tag(replica: Replica, refs: Refs, name: str, heads: list[Oid]) -> Refs:
+    """Return `refs` with new heads for a tag. Heads that were held back leave no trace."""
+    ref = refs.tag(name)
+    deleted = ref.heads.keys() - replica.shared.held_back(refs, ref.heads)
+    return refs.with_tag(name, ref.moved(heads, deleted=deleted))
 
 
 def _annotated(replica: Replica, name: str, target: Oid, message: str) -> Tag:

@@ -1,8 +1,9 @@
 """Undo operations: restore the refs, the working tree and HEAD as they were before.
 
-The operation log is never shortened: undoing is an operation of its own, and can be undone. Undo is
-local. The commits stay in the store, and come back with the next sync if other replicas have them.
-To remove changes everywhere, use `revert`.
+The operation log is never shortened: undoing is an operation of its own, and can be undone. Like a
+restored backup, earlier refs remove nothing elsewhere: what you received comes back with the next
+sync. But undoing your own commits after they were shared needs `force`, and removes them
+everywhere.
 """
 
 from __future__ import annotations
@@ -14,12 +15,16 @@ from typing import TypeAlias
 from pyvcs.errors import ObjectMissing, Refused, WouldOverwrite
 from pyvcs.objects.arguments import check_type
 from pyvcs.objects.store.tree_files import File, file_at
+from pyvcs.operations.heads import rewritten, without_branch
 from pyvcs.refs.operation_log import Operation
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
 
 UNDO, REDO, COMMIT = "undo", "redo", "commit"
+
+_RECEIVING = ("sync", "clone", "bundle apply", "git import", "fsck --repair")
+"""Commands that take over what others did."""
 
 Log: TypeAlias = "Mapping[int, Operation]"
 """Operations by number, newest first."""
@@ -33,12 +38,12 @@ class Undone:
     refs: Refs
 
 
-def undo(replica: Replica) -> Undone:
+def undo(replica: Replica, *, force: bool = False) -> Undone:
     """Undo the last command that is not undone yet. Call it again to go further back.
 
     Undoing a commit changes no files: its changes are uncommitted again. Undoing other operations
-    restores the files, too. Raises Refused at the beginning of the log, and WouldOverwrite if a
-    later edit is in the way.
+    restores the files, too. Raises WouldOverwrite if a later edit is in the way. Raises Refused
+    at the beginning of the log, and if shared commits would be removed, unless you `force` it.
 
     >>> [operation.command for operation in repository.undo().operations]
     ['commit new price']
@@ -52,11 +57,13 @@ def undo(replica: Replica) -> Undone:
             raise Refused("there is no operation to undo", hint="see `pyvcs op log`")
         first = _first_step(log, last)
         taken = [log[number] for number in range(first, last + 1)]
-        return _go_to(replica, tx, first - 1, f"{UNDO} {first}", taken)
+        return _go_to(replica, tx, first - 1, f"{UNDO} {first}", taken, force=force)
 
 
-def redo(replica: Replica) -> Undone:
+def redo(replica: Replica, *, force: bool = False) -> Undone:
     """Redo what the last `undo` undid. Raises Refused if anything else was done since.
+
+    `force` is that of `undo`.
 
     >>> _ = repository.undo()
     >>> _ = repository.redo()
@@ -70,14 +77,15 @@ def redo(replica: Replica) -> Undone:
             raise Refused("there is nothing to redo", hint="see `pyvcs op log`")
         first, last = _number(undone), _effective_operation(log, undone.number - 1)
         again = [log[number] for number in range(first, last + 1)]
-        return _go_to(replica, tx, last, f"{REDO} {last}", again, undone)
+        return _go_to(replica, tx, last, f"{REDO} {last}", again, undone, force=force)
 
 
-def restore_operation(replica: Replica, number: int) -> Undone:
+def restore_operation(replica: Replica, number: int, *, force: bool = False) -> Undone:
     """Restore refs and working tree as they were after operation `number` (0: the new repository).
 
     Uncommitted edits are kept. Raises WouldOverwrite if one is in the way, and NotFound for an
-    unknown number.
+    unknown number. Shared commits come back with the next sync, unless they were removed at that
+    time: removing them again needs `force`.
 
     >>> _ = repository.restore_operation(1)
     >>> repository.tip() == first
@@ -85,7 +93,7 @@ def restore_operation(replica: Replica, number: int) -> Undone:
     """
     check_type("number", number, int)
     with replica.transaction("op restore") as tx:
-        tx.check_out(_state_after(replica, number), f"op restore {number}")
+        tx.check_out(_state_after(replica, number), f"op restore {number}", force=force)
         return Undone((), tx.refs)
 
 
@@ -109,12 +117,18 @@ def _go_to(
     command: str,
     steps: Sequence[Operation],
     undone: Operation | None = None,
+    *,
+    force: bool,
 ) -> Undone:
     """Undo some operations, so that refs and files are as after operation `number`.
 
     With `undone`, redo them: that is the undo, which may have merged edits into the old files.
     """
     old, new, back = tx.refs, _state_after(replica, number), undone is None
+    if any(step.command in _RECEIVING for step in steps):
+        force = True
+    elif back:
+        new = _with_tombstones(replica, old, new)
     files: dict[bytes, tuple[File | None, File | None]] = {}
     for step in reversed(steps) if back else steps:
         standing, wanted = step.files(before=not back), step.files(before=back)
@@ -130,7 +144,7 @@ def _go_to(
     if replica.has_worktree and not steps[0].command.startswith(COMMIT):
         if old.position.commit != new.position.commit:
             try:
-                tx.check_out(new, command, merge=True, known=files)
+                tx.check_out(new, command, merge=True, known=files, force=force)
             except WouldOverwrite as error:  # running `undo` again would undo a commit
                 hint = f"run `pyvcs op restore {number}`"
                 error.hint = (error.hint or "").replace("try again", hint)
@@ -138,7 +152,26 @@ def _go_to(
             return Undone(tuple(steps), tx.refs)
         update = replica.updater.plan_undo(files)
     # Log it even if no ref changes, so that the next undo knows about this one.
-    return Undone(tuple(steps), tx.commit(new, command, update, always_log=True))
+    return Undone(tuple(steps), tx.commit(new, command, update, always_log=True, force=force))
+
+
+def _with_tombstones(replica: Replica, old: Refs, new: Refs) -> Refs:
+    """Return `new`, so that the shared commits which its branches lack are removed everywhere."""
+    for removal in replica.shared.compare.removals(old, new):
+        name = removal.name
+        if (
+            removal.tag is None
+            and name not in new.private
+            and replica.shared.among(removal.commits)
+        ):
+            heads = new.branch(name).oids
+            new = new.with_branch(name, old.branch(name), old.tips[name])
+            new = (
+                rewritten(replica, new, name, heads)
+                if heads
+                else without_branch(replica, new, name)
+            )
+    return new
 
 
 def _committed(replica: Replica, refs: Refs, path: bytes) -> File | None:

@@ -87,11 +87,15 @@ def tip(replica: Replica, branch: str | None = None) -> Oid | None:
 
 @dataclass(frozen=True, slots=True)
 class Branch:
-    """A branch: its heads, sorted, and its tip, which is the only head or their merge."""
+    """A branch: its heads, sorted, and its tip, which is the only head or their merge.
+
+    Syncs don't send it while it `is_private`.
+    """
 
     name: str
     tip: Oid
     heads: tuple[Oid, ...]
+    is_private: bool
 
 
 def list_branches(
@@ -110,7 +114,10 @@ def list_branches(
     ['main']
     """
     refs = replica.refs
-    found = [Branch(name, refs.tips[name], refs.branch(name).oids) for name in refs.live_branches()]
+    found = [
+        Branch(name, refs.tips[name], refs.branch(name).oids, name in refs.private)
+        for name in refs.live_branches()
+    ]
     if merged is not None:
         target = resolve_commit(replica, merged)
         found = [each for each in found if replica.history.is_ancestor(each.tip, target)]

@@ -18,7 +18,7 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File
 from pyvcs.objects.tree import display
-from pyvcs.refs.ref import Refs
+from pyvcs.refs.ref import TAG_PREFIX, Refs
 from pyvcs.refs.ref_codec import (
     add_checksum,
     decode_position,
@@ -26,7 +26,7 @@ from pyvcs.refs.ref_codec import (
     remove_checksum,
 )
 
-_LOGGED: dict[str, type] = {"branches": dict, "tags": dict, "tips": str}
+_LOGGED: dict[str, type] = {"branches": dict, "tags": dict, "tips": str, "private": bool}
 
 FileChanges: TypeAlias = Mapping[bytes, tuple[File | None, File | None]]
 """Changed files of the working tree by path, before and after."""
@@ -51,6 +51,12 @@ class Operation:
     after: dict[str, Any]
     continues: bool = False
     """Whether the operation before this one belongs to the same command."""
+
+    def heads_before(self, name: str) -> list[Oid]:
+        """Return the heads that a branch or `tag:NAME` had before, if the operation changed it."""
+        part = "tags" if name.startswith(TAG_PREFIX) else "branches"
+        ref = self.before.get(part, {}).get(name.removeprefix(TAG_PREFIX)) or {}
+        return [Oid.from_hex(oid) for oid in ref.get("heads", ())]
 
     def files(self, *, before: bool) -> dict[bytes, File | None]:
         """Return the files that the command changed in the working tree, before or after."""

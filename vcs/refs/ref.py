@@ -29,7 +29,12 @@ from pyvcs.objects.oid import Oid
 MAX_NAME_BYTES = 255
 _FORBIDDEN = set(' ~^:?*[\\"\x7f') | {chr(code) for code in range(32)}
 
+TAG_PREFIX = "tag:"
+"""Begins the name of a tag where branches and tags are listed together."""
+
 MAX_EPOCH = 2**32 - 1
+"""Only a head can have this epoch, so that every deletion can be outbid."""
+
 MAX_DELETED = 4096
 """Deleted commits that a ref remembers: those of the latest epochs."""
 
@@ -68,11 +73,20 @@ class Ref:
     def moved(self, heads: Iterable[Oid], *, deleted: Iterable[Oid] = ()) -> Ref:
         """Return the ref with exactly these heads. The `deleted` ones disappear on all replicas."""
         now = max(self.heads.values(), default=0)
-        gone = _latest(self.deleted, dict.fromkeys(deleted, now))
-        new = set(heads)
+        gone = _latest(self.deleted, dict.fromkeys(deleted, min(now, MAX_EPOCH - 1)))
+        new, after = set(heads), Ref(self.heads, _limited(gone))
         if self.is_deleted or not new.isdisjoint(gone):
-            now = min(MAX_EPOCH, max([now, *(epoch + 1 for epoch in gone.values())]))
-        return Ref(dict.fromkeys(new, now), _limited(gone))
+            return after.restored(new)
+        return Ref(dict.fromkeys(new, now), after.deleted)
+
+    def restored(self, heads: Iterable[Oid]) -> Ref:
+        """Return the ref with exactly these heads, in an epoch after all of its deletions."""
+        epochs = [*self.heads.values(), *(epoch + 1 for epoch in self.deleted.values())]
+        return Ref(dict.fromkeys(heads, min(MAX_EPOCH, max(epochs, default=0))), self.deleted)
+
+    def has_deleted_more_than(self, other: Ref) -> bool:
+        """Return whether this ref has a deletion that the other one lacks."""
+        return any(epoch > other.deleted.get(oid, -1) for oid, epoch in self.deleted.items())
 
     def join(self, other: Ref, *, ancestors: Ancestors | None = None) -> Ref:
         """Return the heads of both refs that neither of them has deleted.
@@ -124,6 +138,10 @@ class Refs:
 
     `tips` caches the canonical tips of the branches, which are always computed from the heads.
     `operation` is the number of the last operation, and `log_bytes` the length of the log up to it.
+
+    `private` are the branches whose heads stay on this replica. Their deletions are those of an
+    earlier shared branch with the same name. `removed` are the heads that syncs took from branches
+    and tags (`tag:NAME`) since the last commit.
     """
 
     position: Position
@@ -132,6 +150,8 @@ class Refs:
     tips: Mapping[str, Oid] = field(default_factory=dict)
     operation: int = 0
     log_bytes: int = 0
+    private: frozenset[str] = frozenset()
+    removed: Mapping[str, tuple[Oid, ...]] = field(default_factory=dict)
 
     @property
     def is_behind(self) -> bool:
@@ -157,16 +177,39 @@ class Refs:
         """Return a tag; an empty ref if it never existed."""
         return self.tags.get(name) or Ref()
 
+    def names(self) -> list[str]:
+        """Return the names of all branches, and `tag:NAME` for all tags, including deleted ones."""
+        return [*self.branches, *(TAG_PREFIX + name for name in self.tags)]
+
+    def shared(self, name: str) -> Ref:
+        """Return a branch or `tag:NAME` as other replicas know it: without private heads."""
+        if name.startswith(TAG_PREFIX):
+            return self.tag(name.removeprefix(TAG_PREFIX))
+        return Ref({}, self.branch(name).deleted) if name in self.private else self.branch(name)
+
+    def shared_heads(self) -> set[Oid]:
+        """Return the heads of all branches that are not private."""
+        return {oid for name in self.branches for oid in self.shared(name).heads}
+
     def with_branch(self, name: str, ref: Ref, tip: Oid | None) -> Refs:
         """Return a copy with one branch changed. `tip` is None if the branch is deleted."""
         tips = {known: oid for known, oid in self.tips.items() if known != name}
         if tip is not None:
             tips[name] = tip
-        return replace(self, branches={**self.branches, name: ref}, tips=tips)
+        private = self.private - {name} if ref.is_deleted else self.private
+        return replace(self, branches=_with(self.branches, name, ref), tips=tips, private=private)
 
     def with_tag(self, name: str, ref: Ref) -> Refs:
         """Return a copy with one tag changed."""
-        return replace(self, tags={**self.tags, name: ref})
+        return replace(self, tags=_with(self.tags, name, ref))
+
+
+def _with(refs: Mapping[str, Ref], name: str, ref: Ref) -> dict[str, Ref]:
+    """Return refs with one of them changed. An empty one leaves no trace."""
+    changed = {**refs, name: ref}
+    if ref == Ref():
+        del changed[name]
+    return changed
 
 
 def check_ref_name(name: str) -> str:

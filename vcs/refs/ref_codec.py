@@ -14,6 +14,7 @@ from pyvcs.refs.ref import MAX_EPOCH, Position, Ref, Refs
 
 FORMAT = 1
 
+_OPTIONAL = ("private", "removed")
 _CHECKSUM = b'{"checksum":"'
 _CHECKSUM_BYTES = 8
 _CHECKSUM_LENGTH = len(_CHECKSUM) + 2 * _CHECKSUM_BYTES + len(b'",')
@@ -21,7 +22,8 @@ _CHECKSUM_LENGTH = len(_CHECKSUM) + 2 * _CHECKSUM_BYTES + len(b'",')
 
 def encode_refs(refs: Refs) -> bytes:
     """Return refs as canonical JSON, with a checksum and a final newline."""
-    return add_checksum(dumps(refs_document(refs), sort_keys=True).encode() + b"\n")
+    document = {k: v for k, v in refs_document(refs).items() if v or k not in _OPTIONAL}
+    return add_checksum(dumps(document, sort_keys=True).encode() + b"\n")
 
 
 def refs_document(refs: Refs) -> dict[str, Any]:
@@ -37,6 +39,8 @@ def refs_document(refs: Refs) -> dict[str, Any]:
         },
         **encode_branches_and_tags(refs),
         "tips": {name: str(oid) for name, oid in refs.tips.items()},
+        "private": dict.fromkeys(sorted(refs.private), True),
+        "removed": {name: [*map(str, heads)] for name, heads in refs.removed.items()},
     }
 
 
@@ -66,6 +70,11 @@ def refs_of_document(document: Mapping[str, Any]) -> Refs:
         tips={name: Oid.from_hex(oid) for name, oid in document["tips"].items()},
         operation=decode_count(document["operation"]),
         log_bytes=decode_count(document["log_bytes"]),
+        private=frozenset(document.get("private", {}).keys()),
+        removed={
+            name: tuple(map(Oid.from_hex, heads))
+            for name, heads in document.get("removed", {}).items()
+        },
     )
 
 

@@ -38,7 +38,7 @@ from pyvcs.refs.ref import Ref
 from pyvcs.replica import Replica
 from pyvcs.sync.protocol.permissions import Rights
 from pyvcs.sync.protocol.ref_digest import BRANCH, NamedRef, heads_in, named_refs
-from pyvcs.sync.transfer.merge_refs import local_commits
+from pyvcs.sync.transfer.merge_refs import offered_refs
 from pyvcs.worktree.repeated_folders import listed_files
 
 T = TypeVar("T")
@@ -64,8 +64,9 @@ class Documents:
 
     @property
     def branch(self) -> str:
-        """The current branch; "" if there is none."""
-        return self.replica.refs.position.branch or ""
+        """The current branch; "" if there is none, or it is private."""
+        refs = self.replica.refs
+        return "" if refs.position.branch in refs.private else refs.position.branch or ""
 
     def may_edit(self, branch: str) -> bool:
         """Return whether the client may edit a branch."""
@@ -77,6 +78,10 @@ class Documents:
         branch = refs.position.branch or ""
         if not self.rights.may_see(NamedRef(BRANCH, branch, Ref())):
             raise Refused("your token may not read this branch")
+        if branch in refs.private:
+            raise Refused(
+                "the current branch is private", hint="`pyvcs branch --share` there shares it"
+            )
         tip = refs.tips.get(branch)
         if tip is None:
             raise RevisionUnknown("there is no commit yet", hint="commit a file first")
@@ -87,8 +92,9 @@ class Documents:
         if not revision:
             return self.tip()
         replica = self.replica
-        oid = resolve_revision(replica, replica.refs, revision)
-        seen = local_commits(replica.store, heads_in(self.rights.seen(named_refs(replica.refs))))
+        offered = offered_refs(replica)
+        oid = resolve_revision(replica, offered, revision)
+        seen = replica.store.commits_of(heads_in(self.rights.seen(named_refs(offered))))
         real = flatten(replica.store, replica.history, [oid])
         if replica.history.missing(wants=real, haves=seen):
             raise RevisionUnknown(f"there is no revision {revision!r}", hint="was it undone?")
@@ -102,7 +108,7 @@ class Documents:
         history = self.replica.history
         real = flatten(self.replica.store, history, [seen])
         for branch in (self.branch, shown):
-            if not history.missing(wants=real, haves=self.replica.refs.branch(branch).oids):
+            if not history.missing(wants=real, haves=self.replica.refs.shared(branch).oids):
                 return branch
         raise RevisionUnknown(
             f"the current branch does not contain {seen.short()}",
@@ -180,7 +186,8 @@ class Documents:
 
     def _entry(self, oid: Oid) -> dict[str, Json]:
         commit = self.replica.store.commit(oid)
-        tips = self.replica.refs.tips.items()
+        refs = self.replica.refs
+        tips = [(name, tip) for name, tip in refs.tips.items() if name not in refs.private]
         return {
             "id": str(oid),
             "parents": [str(parent) for parent in commit.parents],

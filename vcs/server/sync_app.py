@@ -200,7 +200,7 @@ class SyncApp:
         """Respond to one request, in a thread. Errors are sent to the client."""
         try:
             replica = self.open_replica()
-            server = Server(replica, rights=rights, queue=self._queue)
+            server = Server(replica, rights=rights, queue=self._queue, can_read_folder=False)
             for data in in_pieces(server.answer(bodies.incoming())):
                 bodies.push(data)
             event.is_routine = server.was_up_to_date

@@ -131,6 +131,7 @@ def _to_json(tokens: list[Token]) -> dict[str, Any]:
             "hash": token.hash,
             "see": list(token.rights.see),
             "move": list(token.rights.move),
+            "add_only": token.rights.add_only,
             "created": token.created_ms,
             "expires": token.expires_ms,
         }
@@ -145,7 +146,8 @@ def _from_json(document: dict[str, Any]) -> list[Token]:
 
 def _token(name: str, entry: Mapping[str, Any]) -> Token:
     expires = entry["expires"]
-    rights = Rights(tuple(map(str, entry["see"])), tuple(map(str, entry["move"])))
+    see, move = tuple(map(str, entry["see"])), tuple(map(str, entry["move"]))
+    rights = Rights(see, move, bool(entry.get("add_only")))
     when = None if expires is None else int(expires)
     return Token(name, str(entry["hash"]), rights, int(entry["created"]), when)
 
@@ -162,20 +164,20 @@ class Tokens:
         *,
         see: Iterable[str] = EVERYTHING,
         move: Iterable[str] | None = None,
+        add_only: bool = False,
         days: int | None = None,
     ) -> str:
         """Create a token that expires after `days`, or never. Returns its secret, only this once.
 
         `see` are patterns of the branches that it may read, such as `topic/*`, or `tag:NAME` for
         tags. `move` are those that it may change, by default the same; `()` only allows reads.
-        Raises Refused if the name is taken.
+        With `add_only`, it can't remove commits or tags. Raises Refused if the name is taken.
 
         >>> secret = repository.tokens.add("laptop", move=["topic/*"], days=90)
         """
         visible = tuple(check_several("see", see, str))
-        rights = Rights(
-            visible, visible if move is None else tuple(check_several("move", move, str))
-        )
+        movable = visible if move is None else tuple(check_several("move", move, str))
+        rights = Rights(visible, movable, add_only)
         now_ms = self._replica.now_ms()
         expires_ms = None if days is None else now_ms + days * 86_400_000
         store = TokenStore(self._replica.backend)

@@ -20,6 +20,8 @@ SECRETS = ("token", "key")
 
 KNOWN_KEYS = {
     "alias.NAME": "the command that `pyvcs NAME` runs, such as: log --graph --oneline",
+    "branch.protect": "branches and tags that never lose commits: main release/* tag:v*",
+    "branch.share": "true: share new branches at once, instead of keeping them private",
     "color.ui": "auto, always or never: when to use colours by default",
     "commit.template": "a file with text to start each commit message with",
     "commit.verbose": "true: show the changes in the editor, as `commit --verbose` does",

@@ -17,7 +17,6 @@ from dataclasses import dataclass, replace
 from pyvcs.errors import NotARepository, NotFound, ObjectMissing, ObjectsLacking, StaleRefs
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.gc import collect
-from pyvcs.operations.remote_tracking import note_shared
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.sync.report import FetchResult, SyncOptions, moved_branches
@@ -212,7 +211,7 @@ def _push(
             assert parts is not None
         following = _next_index(replica, index, refs, parts)
         if bucket.replace(index, following):
-            note_shared(replica, commits_of(replica.store, refs))
+            replica.shared.add(commits_of(replica.store, refs))
             return following, commits
         bucket.pause(tries)
         index = bucket.read() or bucket.new_index(replica.id)

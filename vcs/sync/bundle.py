@@ -219,10 +219,11 @@ def apply_bundle(
             f"{_path(path)} needs commits that are missing here: {some_of([*map(str, missing)])}",
             hint="apply the earlier bundle first, or ask for one made without `since`",
         )
+    before = replica.refs
     with replica.ref_store.one_command():
         pulled = receive_bundle(replica, path, allow_unrelated=allow_unrelated)
         following = update_worktree(replica, merge=merge)
-    return report_of(replica, _path(path), pulled, FetchResult(), following)
+    return report_of(replica, before, _path(path), pulled, FetchResult(), following)
 
 
 def receive_bundle(

@@ -9,7 +9,6 @@ from pyvcs.errors import ConnectionLost, RemoteProtocolError
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.progress import BYTES
-from pyvcs.operations.remote_tracking import note_shared
 from pyvcs.refs.ref import Position, Refs, branch_updates
 from pyvcs.replica import Replica
 from pyvcs.sync.peer_cache import PeerCache, newest_heads
@@ -48,7 +47,6 @@ from pyvcs.sync.protocol.ref_digest import (
 from pyvcs.sync.protocol.session import Block, Event, Role, Session
 from pyvcs.sync.report import FetchResult, SyncOptions
 from pyvcs.sync.transfer.merge_refs import (
-    local_commits,
     lost_refs,
     merge_known,
     offered_refs,
@@ -118,7 +116,7 @@ class Client:
             self._update_peer_cache(response, after.refs, after.digest.buckets)
         else:
             self._update_peer_cache(response, response.refs, () if peer is None else peer.buckets)
-        pulled = replace(pulled, lost=lost_refs(refs_of(response.refs)))
+        pulled = replace(pulled, lost=lost_refs(refs_of(response.refs)), protected=acks.protected)
         return pulled, replace(self._pushed, lost=tuple(sorted(self._skipped))), theirs
 
     def _local_refs(self, buckets: int = 0) -> _LocalRefs:
@@ -148,7 +146,7 @@ class Client:
 
     def _haves(self, peer: PeerCache | None, ours: _LocalRefs) -> list[Oid]:
         store = self._replica.store
-        heads = local_commits(store, heads_in(ours.refs))
+        heads = store.commits_of(heads_in(ours.refs))
         if peer is None:
             return full_haves(store, self._replica.history, heads)
         return brief_haves(store, peer.heads, heads)
@@ -244,8 +242,8 @@ class Client:
     ) -> None:
         """Cache that the peer now has these refs."""
         replica = self._replica
-        commits = local_commits(replica.store, heads_in(refs))
-        note_shared(replica, commits)
+        commits = replica.store.commits_of(heads_in(refs))
+        replica.shared.add(commits)
         heads = newest_heads(commits, replica.history.graph)
         if response.replica is not None:
             peers_digest = {} if response.peers is None else response.peers.digest

@@ -19,7 +19,7 @@ from pyvcs.objects.arguments import FilePath, path_bytes
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.operations.follow import check_out_tip
 from pyvcs.operations.gc import collect
-from pyvcs.operations.remote_tracking import lost_branches, lost_there, note_remote, note_shared
+from pyvcs.operations.remote_tracking import lost_branches, lost_there, note_remote
 from pyvcs.operations.remotes import DEFAULT_REMOTE, add_remote, is_url, open_remote, url_hint
 from pyvcs.refs.ref import Position, check_ref_name
 from pyvcs.replica import Replica
@@ -29,6 +29,7 @@ from pyvcs.sync.exchange import exchange
 from pyvcs.sync.report import SyncOptions
 from pyvcs.sync.transfer.copy_packs import PackCopier, can_copy_packs
 from pyvcs.sync.transfer.merge_refs import (
+    Offer,
     check_refs,
     commits_of,
     heads_of,
@@ -110,8 +111,8 @@ def _receive(replica: Replica, source: str, token: str | None) -> str:
     notes: list[str] = []
     if not is_url(source) and not is_plain_folder(source):
         _copy_packs(replica, open_remote(replica, DEFAULT_REMOTE))
-    theirs = exchange(replica, source, SyncOptions(push=False), notes, token=token)[2]
-    note_remote(replica, DEFAULT_REMOTE, theirs, notes)
+    pulled, _, theirs = exchange(replica, source, SyncOptions(push=False), notes, token=token)
+    note_remote(replica, DEFAULT_REMOTE, theirs, pulled.protected, notes)
     if lost := lost_branches(replica, DEFAULT_REMOTE):
         notes.append(lost_there(lost))
     if notes and not replica.refs.live_branches():
@@ -122,15 +123,15 @@ def _receive(replica: Replica, source: str, token: str | None) -> str:
 def _copy_packs(replica: Replica, there: Replica) -> None:
     """Copy and check all packs, and copy the refs, which is faster than an exchange.
 
-    Does nothing if the store has too many packs or objects, a gc just replaced them, or an object
-    is lost.
+    Does nothing if the store has private branches, too many packs or objects, a gc just replaced
+    them, or an object is lost.
     """
     there.store.refresh()
     try:
         theirs = offered_refs(there)
     except Corrupt:  # the exchange says in which repository
         return
-    if not can_copy_packs(there.store):
+    if there.refs.private or not can_copy_packs(there.store):
         return
     check_refs(theirs)
     wants = heads_of(theirs)
@@ -145,9 +146,9 @@ def _copy_packs(replica: Replica, there: Replica) -> None:
         except (ObjectMissing, ObjectsLacking):
             return
         replica.history.graph.extend(list(copier.commits), copier.commits)
-        tx.commit(merge_refs(replica, tx.refs, theirs), "clone")
+        tx.record(merge_refs(replica, tx.refs, Offer(theirs)), "clone")
         with suppress(OSError, Corrupt):  # it may be read-only or damaged
-            note_shared(there, commits_of(replica.store, theirs))
+            there.shared.add(commits_of(replica.store, theirs))
     if copier.has_more_than(wants):
         collect(replica, prune=True)
 

@@ -23,7 +23,7 @@ from pyvcs.sync.protocol.peer_list import (
     check_room,
 )
 from pyvcs.sync.protocol.ref_digest import heads_in, named_refs
-from pyvcs.sync.transfer.merge_refs import local_commits
+from pyvcs.sync.transfer.merge_refs import offered_refs
 
 RECORDS_KEY = "peer-records"
 
@@ -214,6 +214,6 @@ def commits_behind(replica: Replica, address: str) -> int | None:
     peer = PeerCache.load(replica.backend, address)
     if peer is None:
         return None
-    ours = local_commits(replica.store, heads_in(named_refs(replica.refs)))
+    ours = replica.store.commits_of(heads_in(named_refs(offered_refs(replica))))
     theirs = [oid for oid in peer.heads if replica.store.has(oid)]
     return len(replica.history.missing(wants=ours, haves=theirs))

@@ -167,7 +167,7 @@ def _rewind_lost_refs(replica: Replica, tx: Transaction) -> list[str]:
         before = next(_newest(replica, commit, store.has), commit)
         at = before if refs.is_behind else new.tips.get(branch or "", before)
         new = replace(new, position=Position(branch, at))
-    tx.commit(new, "fsck --repair")
+    tx.record(new, "fsck --repair")
     return done
 
 

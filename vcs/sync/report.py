@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
-from dataclasses import dataclass
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import dataclass, field
 
 from pyvcs.conflicts.unresolved import sorted_conflicts
 from pyvcs.merge.canonical import ENGINE, canonical_merge
@@ -15,7 +15,10 @@ from pyvcs.objects.store.draft import Draft
 from pyvcs.operations.follow import UP_TO_DATE, WorktreeUpdate
 from pyvcs.operations.remote_tracking import lost_there
 from pyvcs.refs.ref import BranchUpdate, Ref, Refs
+from pyvcs.refs.removals import Removal
+from pyvcs.refs.shared_commits import matches
 from pyvcs.replica import Replica
+from pyvcs.sync.transfer.merge_refs import lost_refs, offered_refs
 from pyvcs.worktree.path_text import some_of
 
 
@@ -36,12 +39,14 @@ class FetchResult:
 
     `lost` are the branches and tags that the sender left out, because it has lost some objects.
     `skipped` are the files of a folder or bucket that are damaged, or have not fully arrived.
+    `protected` are the patterns of those that the sender protects from the receiver.
     """
 
     commits: int = 0
     moved: tuple[BranchUpdate, ...] = ()
     lost: tuple[str, ...] = ()
     skipped: tuple[str, ...] = ()
+    protected: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,6 +57,12 @@ class SyncReport:
     edits, or because heads were not to be merged; `following` has the reason. `conflicts` are those
     in the tips that moved here; `Repository.conflicts` returns their values. `notes` are messages
     about data that was skipped until the next sync.
+
+    `removed` are the commits that the sync took from our branches, and the tags that it moved or
+    deleted. `returned` are commits that had been removed, and are back; `refused` are those of them
+    that the other side protects. `renamed` has the new names of private branches that made room for
+    shared ones. `private` has the number of unshared commits of each private branch that has any,
+    and `held_back` are the tags on such commits.
     """
 
     remote: str
@@ -61,17 +72,31 @@ class SyncReport:
     conflicts: tuple[Conflict, ...]
     following: WorktreeUpdate = UP_TO_DATE
     notes: tuple[str, ...] = ()
+    removed: tuple[Removal, ...] = ()
+    returned: tuple[Removal, ...] = ()
+    refused: tuple[Removal, ...] = ()
+    renamed: Mapping[str, str] = field(default_factory=dict)
+    private: Mapping[str, int] = field(default_factory=dict)
+    held_back: tuple[str, ...] = ()
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether both sides could take all that was to be sent."""
+        return not (self.pulled.lost or self.pulled.skipped or self.pushed.lost or self.refused)
 
 
 def report_of(
     replica: Replica,
+    before: Refs,
     remote: str,
     pulled: FetchResult,
     pushed: FetchResult,
     following: WorktreeUpdate = UP_TO_DATE,
     notes: Collection[str] = (),
 ) -> SyncReport:
-    """Return the report of a finished sync."""
+    """Return the report of a finished sync. `before` are our refs when it began."""
+    after, compare = replica.refs, replica.shared.compare
+    returned = compare.returns(before, after)
     return SyncReport(
         remote=remote,
         pulled=pulled,
@@ -80,6 +105,39 @@ def report_of(
         conflicts=_conflicts(replica, [*(move.after for move in pulled.moved), following.commit]),
         following=following,
         notes=(*notes, *_lost(pulled, pushed), *_other_engines(replica, pulled.moved)),
+        removed=tuple(compare.removals(before, after)),
+        returned=tuple(returned),
+        refused=tuple(each for each in returned if matches(each.name, pulled.protected)),
+        renamed=_renamed(before, after),
+        private=_private(replica, after),
+        held_back=_held_back(replica, after),
+    )
+
+
+def _renamed(before: Refs, after: Refs) -> dict[str, str]:
+    return {
+        old: new
+        for new in sorted(after.private - before.private)
+        for old in before.private - after.private
+        if new.rpartition(".private")[0] == old
+    }
+
+
+def _private(replica: Replica, refs: Refs) -> dict[str, int]:
+    sent, compare = refs.shared_heads(), replica.shared.compare
+    counts = {name: len(compare.only_in([refs.tips[name]], sent)) for name in sorted(refs.private)}
+    return {
+        name: count for name, count in counts.items() if count and not name.startswith("stash/")
+    }
+
+
+def _held_back(replica: Replica, refs: Refs) -> tuple[str, ...]:
+    offered = offered_refs(replica)
+    lost = lost_refs(offered)
+    return tuple(
+        name
+        for name, ref in sorted(refs.tags.items())
+        if offered.tag(name) != ref and name not in lost
     )
 
 

@@ -17,8 +17,8 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BLOCK, MAX_BLOCK_BYTES
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import PartialPacks
-from pyvcs.operations.remote_tracking import note_shared
 from pyvcs.refs.ref import Ref
+from pyvcs.refs.shared_commits import protected_patterns
 from pyvcs.replica import Replica
 from pyvcs.sync.peers import merge_peers, response_peers
 from pyvcs.sync.protocol.blocks import short
@@ -38,7 +38,7 @@ from pyvcs.sync.protocol.messages import (
 )
 from pyvcs.sync.protocol.negotiate import common_commits
 from pyvcs.sync.protocol.peer_list import KnownPeers
-from pyvcs.sync.protocol.permissions import ALL_RIGHTS, Rights
+from pyvcs.sync.protocol.permissions import ALL_RIGHTS, EVERYTHING, Rights
 from pyvcs.sync.protocol.ref_digest import (
     BRANCH,
     NamedRef,
@@ -52,7 +52,7 @@ from pyvcs.sync.protocol.ref_digest import (
 )
 from pyvcs.sync.protocol.session import Block, Event, Role, Session
 from pyvcs.sync.report import FetchResult
-from pyvcs.sync.transfer.merge_refs import local_commits, offered_refs, would_update_refs
+from pyvcs.sync.transfer.merge_refs import offered_refs, would_update_refs
 from pyvcs.sync.transfer.quarantine import ObjectReceiver
 from pyvcs.sync.transfer.receive import PublishQueue, Push, object_receiver
 from pyvcs.sync.transfer.send import hello, objects_and_refs
@@ -86,7 +86,8 @@ class Server:
     """Answers requests for a replica. The rights say which refs a client may see and move.
 
     Servers of one repository in several threads share a `queue`. For `thin`, see
-    `objects_and_refs`.
+    `objects_and_refs`. `can_read_folder`: the client could read private commits anyway, so its
+    requests need not be searched for their ids.
     """
 
     def __init__(
@@ -96,27 +97,33 @@ class Server:
         rights: Rights = ALL_RIGHTS,
         queue: PublishQueue | None = None,
         thin: bool = True,
+        can_read_folder: bool = True,
     ) -> None:
         self._replica = replica
         self._rights = rights
         self._queue = queue or PublishQueue()
         self._thin = thin
+        self._can_read_folder = can_read_folder
         self.session = Session(Role.SERVER)
         self.was_up_to_date = False
         """Whether both sides had the same refs."""
 
     @cached_property
+    def _sees_all(self) -> bool:
+        return self._rights.sees_all and (self._can_read_folder or not self._replica.refs.private)
+
+    @cached_property
     def _store(self) -> ObjectStore:
         """The store, limited to what the client may see."""
         replica = self._replica
-        if self._rights.sees_all:
+        if self._sees_all:
             return replica.store
         heads = heads_in(self._rights.seen(named_refs(offered_refs(replica))))
         return VisibleStore(replica.store, replica.history, heads)
 
     def _receiver(self) -> ObjectReceiver:
         """Return a receiver that uses only visible objects, and no partial packs of others."""
-        if self._rights.sees_all:
+        if self._sees_all:
             return object_receiver(self._replica)
         none = PartialPacks(MemoryBackend())
         return ObjectReceiver(self._store, progress=self._replica.progress, partial=none)
@@ -198,8 +205,9 @@ class Server:
 
     def _receive(self, request: _Request, receiver: ObjectReceiver) -> FetchResult:
         if request.is_push and request.lacking is None:
+            push = Push(receiver, refs_of(request.refs), may_only_add=self._rights.add_only)
             try:
-                return self._queue.publish(self._replica, Push(receiver, refs_of(request.refs)))
+                return self._queue.publish(self._replica, push)
             except ObjectsLacking as error:
                 self._note_missing_objects(request, error)
         return FetchResult()
@@ -245,7 +253,12 @@ class Server:
         if request.lacking is None:
             common += heads_in(request.refs)
         status = self._status(fetch, request.haves, refs, common)
-        yield send(Acknowledgments(status, digest.root, tuple(differing), tuple(had), branch))
+        protected = (
+            EVERYTHING if self._rights.add_only else protected_patterns(self._replica.config)
+        )
+        yield send(
+            Acknowledgments(status, digest.root, tuple(differing), tuple(had), branch, protected)
+        )
         if fetch.push and (partial_heads := self._receiver().partial.heads()):
             yield send(ResumeFrom(tuple(map(short, partial_heads))[:MAX_RESUMED]))
         if status is Status.READY:
@@ -260,9 +273,6 @@ class Server:
             )
             for message in gifts:
                 yield send(message)
-            if fetch.pull and wanted:
-                with suppress(OSError):  # the repository may be read-only, or the disk full
-                    note_shared(self._replica, local_commits(self._replica.store, heads_in(wanted)))
 
     def _status(
         self, fetch: FetchRequest, haves: Haves, refs: list[NamedRef], common: list[Oid]

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from contextlib import suppress
 
 from pyvcs.errors import NotARepository, Usage
+from pyvcs.operations.branch import share_branch
 from pyvcs.operations.follow import UP_TO_DATE, update_worktree
 from pyvcs.operations.heads import reachable_heads
 from pyvcs.operations.remotes import address_of, note_met, remote_name
@@ -24,6 +26,7 @@ def sync(
     allow_unrelated: bool = False,
     merge: bool = True,
     repack: bool = False,
+    share: Collection[str] = (),
     token: str | None = None,
 ) -> SyncReport:
     """Sync with `remote`: a name, a path, a URL, or an open replica.
@@ -36,16 +39,21 @@ def sync(
     Raises Refused if both sides have commits but none in common, unless `allow_unrelated` is set. A
     mistyped path would mix two projects for good.
     """
+    if share and not push:
+        raise Usage("a branch can't be shared by a sync that only receives")
     if repack and not (isinstance(remote, str) and _is_storage(replica, remote)):
         raise Usage("only a plain folder or a bucket can be repacked; elsewhere, run `pyvcs gc`")
     options = SyncOptions(pull=pull, push=push, allow_unrelated=allow_unrelated, repack=repack)
     notes = _restore_missing(replica, remote, token) if pull and _lacks_objects(replica) else []
     with replica.ref_store.one_command():
+        if share:
+            share_branch(replica, *share)
+        before = replica.refs
         pulled, pushed, theirs = exchange(replica, remote, options, notes, token=token)
         if isinstance(remote, str):
-            note_met(replica, remote, theirs)
+            note_met(replica, remote, theirs, pulled.protected)
         following = update_worktree(replica, merge=merge) if pull else UP_TO_DATE
-    return report_of(replica, remote_name(remote), pulled, pushed, following, notes)
+    return report_of(replica, before, remote_name(remote), pulled, pushed, following, notes)
 
 
 def _lacks_objects(replica: Replica) -> bool:

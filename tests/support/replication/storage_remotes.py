@@ -22,8 +22,9 @@ def sync_with(
     replica, notes = repository._replica, list[str]()
     remote = StorageRemote(replica, StorageFiles(storage, key))
     options = SyncOptions(push=push, allow_unrelated=True, repack=repack)
+    before = replica.refs
     pulled, pushed, _ = exchange_with_storage(replica, remote, options, notes)
-    return report_of(replica, storage.name, pulled, pushed, notes=notes)
+    return report_of(replica, before, storage.name, pulled, pushed, notes=notes)
 
 
 def clone_of(storage: Storage, *, key: str | None = None) -> Repository:

@@ -103,6 +103,7 @@ class ExchangeContract:
         commit(here, {"a": "1"})
         create_branch(here._replica, "topic")
         create_branch(here._replica, "old")
+        here.share_branch("topic", "old")
         here.tag("v1")
         here.tag("v2", message="with a word")
         exchange(here, there)

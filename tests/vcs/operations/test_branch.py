@@ -10,7 +10,7 @@ from replicas import Team, assert_whole, settle
 from terminal import Terminal
 
 from pyvcs.errors import Refused, RevisionUnknown, Usage
-from pyvcs.operations.branch import create_branch, delete_branch
+from pyvcs.operations.branch import create_branch
 
 
 def test_a_new_name_reaches_everybody() -> None:
@@ -49,7 +49,7 @@ def test_a_deletion_reaches_a_replica_that_lacks_the_last_commits() -> None:
     assert "topic" in there._replica.refs.tips
     team.commit(0, {"b": b"2"})
     here.switch("main")
-    delete_branch(here._replica, "topic")
+    here.delete_branch("topic", force=True)
     there.sync(here)
     assert there._replica.refs.live_branches() == here._replica.refs.live_branches() == ["main"]
 

@@ -31,7 +31,7 @@ def test_a_tag_names_a_commit_until_it_is_deleted_everywhere() -> None:
     settle(team.replicas)
     assert third.resolve("v1") == oid
     assert [tag.name for tag in third.tags_at(oid)] == ["v1"]
-    assert second.delete_tag("v1") == (oid,)
+    assert second.delete_tag("v1") == {"v1": (oid,)}
     settle(team.replicas)
     assert all(replica.tags() == [] for replica in team.replicas)
     with pytest.raises(RevisionUnknown):

@@ -142,13 +142,13 @@ def test_a_collection_keeps_what_could_be_done_again(tmp_path: Path) -> None:
     assert files_in(tmp_path) == {"a": b"edit"}
 
 
-def test_undoing_is_local_and_what_others_have_comes_back() -> None:
+def test_restoring_an_operation_is_local_and_what_others_have_comes_back() -> None:
     team = Team(2)
     first = team.commit(0, {"a": b"1"})
     shared = team.commit(0, {"a": b"2"})
     settle(team.replicas)
     here, there = team.replicas
-    here.undo()
+    here.restore_operation(1)
     assert list(tips(team.replicas)) == [first, shared]
     mine = team.commit(0, {"b": b"3"})
     settle(team.replicas)

@@ -131,7 +131,7 @@ def test_a_guest_works_as_usual(there: Repository, tmp_path: Path) -> None:
         here.switch("release/x", create=True)
         for files in ({"a": "2\n"}, {"a": "1\n", "docs/b": None, "c/b": "1\n"}, {"a": "2\n"}):
             commit(here, dict(files))
-            here.sync(server.url, token=token)
+            here.sync(server.url, token=token, share=["release/x"])
         assert there.tip("release/x") == here.tip()
         assert there.read("release/x", "c/b") == b"1\n"
     assert "plan" not in files_in(tmp_path / "here")

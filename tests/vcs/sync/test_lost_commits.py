@@ -192,6 +192,7 @@ def test_a_clone_names_the_branch_that_is_lost(tmp_path: Path, later: int) -> No
     source = new_repository(tmp_path / "source")
     commit(source, {"a": "1"})
     create_branch(source._replica, "side")
+    source.share_branch("side")
     packs = {*(tmp_path / "source/.pyvcs/objects").iterdir()}
     switch(source._replica, "side")
     commit(source, {"b": "1"})

@@ -151,7 +151,7 @@ class Acknowledgments:
     """The server's reply to a FetchRequest: which buckets of refs differ, and which haves it has.
 
     Both are given by number. `branch` is the current branch of the server, or "" for none. A clone
-    checks it out.
+    checks it out. `protected` are the patterns of the refs from which the client can't remove.
     """
 
     status: Status
@@ -159,6 +159,7 @@ class Acknowledgments:
     differing: tuple[int, ...]
     known: tuple[int, ...]
     branch: str = ""
+    protected: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -277,6 +278,7 @@ def _write_acknowledgments(acks: Acknowledgments, out: FieldWriter) -> None:
         for number in numbers:
             out.u16(number)
     out.text(acks.branch)
+    out.text(" ".join(acks.protected))
 
 
 def _read_acknowledgments(body: FieldReader) -> Acknowledgments:
@@ -286,7 +288,9 @@ def _read_acknowledgments(body: FieldReader) -> Acknowledgments:
     root = body.raw(ROOT_BYTES)
     differing = tuple(body.u16() for _ in range(body.count(MAX_BUCKETS, 2)))
     known = tuple(body.u16() for _ in range(body.count(MAX_HAVES, 2)))
-    return Acknowledgments(Status(status), root, differing, known, body.text())
+    return Acknowledgments(
+        Status(status), root, differing, known, body.text(), (*body.text().split(),)
+    )
 
 
 def _write_report(report: Report, out: FieldWriter) -> None:

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from fnmatch import fnmatchcase
 
+from pyvcs.refs.ref import TAG_PREFIX
+from pyvcs.refs.shared_commits import matches
 from pyvcs.sync.protocol.ref_digest import TAG, NamedRef
 
 EVERYTHING = ("*",)
@@ -16,7 +17,8 @@ class Rights:
     """Patterns of names: `NAME` for a branch, `tag:NAME` for a tag. `*` also matches slashes.
 
     A client can see everything that it may move. It receives the commits of all refs that it sees,
-    so hiding a branch hides only the commits that no visible ref reaches.
+    so hiding a branch hides only the commits that no visible ref reaches. With `add_only`, what
+    the client removes is restored at once, as on a protected branch.
 
     >>> from pyvcs.refs.ref import Ref
     >>> rights = Rights(see=("main",), move=("topic/*",))
@@ -28,6 +30,7 @@ class Rights:
 
     see: tuple[str, ...] = EVERYTHING
     move: tuple[str, ...] = EVERYTHING
+    add_only: bool = False
 
     @property
     def sees_all(self) -> bool:
@@ -52,7 +55,4 @@ READ_ONLY = Rights(move=())
 
 
 def _matches(named: NamedRef, patterns: Sequence[str]) -> bool:
-    if "*" in patterns:
-        return True
-    name = f"tag:{named.name}" if named.sort == TAG else named.name
-    return any(fnmatchcase(name, pattern) for pattern in patterns)
+    return matches(TAG_PREFIX + named.name if named.sort == TAG else named.name, patterns)

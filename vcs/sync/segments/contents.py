@@ -19,7 +19,6 @@ from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BLOCK, block_lengths
 from pyvcs.objects.progress import BYTES
-from pyvcs.operations.remote_tracking import note_shared
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.sync.segments.files import StorageFiles
@@ -32,7 +31,7 @@ from pyvcs.sync.segments.segment import (
     decode_segment,
     encode_header,
 )
-from pyvcs.sync.transfer.merge_refs import heads_of, local_commits
+from pyvcs.sync.transfer.merge_refs import heads_of
 from pyvcs.sync.transfer.missing_objects import MissingObjects
 from pyvcs.sync.transfer.reachable_objects import checked_record
 from pyvcs.sync.transfer.receive import object_receiver
@@ -51,9 +50,7 @@ MAX_UPLOAD_MS = 24 * 60 * 60 * 1000
 def lacking(replica: Replica, wants: Collection[Oid], known: Collection[Oid]) -> list[Oid]:
     """Return the commits that `wants` reach and `known` don't, and the unknown tags in `wants`."""
     store = replica.store
-    commits = replica.history.missing(
-        wants=local_commits(store, wants), haves=local_commits(store, known)
-    )
+    commits = replica.history.missing(wants=store.commits_of(wants), haves=store.commits_of(known))
     return [*commits, *_without_commits(replica, wants).difference(known)]
 
 
@@ -79,9 +76,9 @@ def write_segment(
     """
     wants = heads_of(refs).union(*(old.header.heads for old in replaces))
     heads, needs = _heads_and_needs(replica, wants, known)
-    common = local_commits(replica.store, needs)
+    common = replica.store.commits_of(needs)
     _check_objects(replica, heads, common)
-    note_shared(replica, local_commits(replica.store, wants))
+    replica.shared.add(replica.store.commits_of(wants))
     started_ms = replica.now_ms()
     blocks = blocks_to_send(
         replica.store, replica.history, wants=heads, common=common, progress=replica.progress
@@ -102,7 +99,7 @@ def _heads_and_needs(
     new = set(lacking(replica, wants, known))
     tags = _without_commits(replica, wants)
     parents = {parent for oid in new - tags for parent in history.graph.parents(oid)}
-    old = history.heads({*parents, *local_commits(replica.store, wants)} - new)
+    old = history.heads({*parents, *replica.store.commits_of(wants)} - new)
     return (*sorted(new - tags - parents), *sorted(tags & new)), (*old, *sorted(tags - new))
 
 

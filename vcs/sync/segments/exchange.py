@@ -13,7 +13,6 @@ from pyvcs.sync.segments.remote import StorageRemote
 from pyvcs.sync.transfer.merge_refs import (
     are_related,
     heads_of,
-    local_commits,
     lost_refs,
     merge_known,
     offered_refs,
@@ -63,7 +62,7 @@ def join_pulled(
     with object_receiver(replica) as nothing_more:
         result = publish(replica, nothing_more, theirs, command=command)
     taken = heads_of(theirs) & heads_of(replica.refs)
-    new = lacking(replica, taken, local_commits(replica.store, heads_of(before)))
+    new = lacking(replica, taken, replica.store.commits_of(heads_of(before)))
     return replace(result, commits=count_commits(replica, new))
 
 

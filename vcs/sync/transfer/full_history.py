@@ -33,7 +33,6 @@ from pyvcs.objects.packs.pack_index import CHUNK_LIST, PackEntry
 from pyvcs.objects.partial_decode import FOLDER, tree_and_conflicts, tree_entries
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.sync.protocol.blocks import Bases, thin_block
-from pyvcs.sync.transfer.merge_refs import local_commits
 
 Given: TypeAlias = tuple[Oid, PackEntry, bytes]
 
@@ -65,7 +64,7 @@ class FullHistory:
         self._sent: set[int | None] = set()
         for pack in store.packs.values():
             self._locate(pack)
-        for oid in history.missing(wants=local_commits(store, wants), haves=()):
+        for oid in history.missing(wants=store.commits_of(wants), haves=()):
             tree, conflicts = tree_and_conflicts(store.record(oid)[1])
             self._visit(tree, Kind.TREE)
             for conflict in conflicts:

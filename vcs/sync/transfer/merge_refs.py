@@ -2,25 +2,37 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import replace
+from itertools import count
+from typing import NamedTuple
 
 from pyvcs.errors import InvalidObject, Refused, Usage
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.operations.heads import merge_branch, with_ref
-from pyvcs.refs.ref import Ref, Refs, check_ref_name
+from pyvcs.operations.heads import merge_branch, renamed, restored, with_ref
+from pyvcs.refs.ref import (
+    MAX_EPOCH,
+    MAX_NAME_BYTES,
+    TAG_PREFIX,
+    Position,
+    Ref,
+    Refs,
+    check_ref_name,
+)
+from pyvcs.refs.removals import changed
+from pyvcs.refs.shared_commits import matches, protected_patterns
 from pyvcs.replica import Replica
 
 
 def offered_refs(replica: Replica) -> Refs:
-    """Return the refs of a replica as it offers them to others: without heads that it has lost.
+    """Return the refs of a replica as it offers them to others: without private or lost heads.
 
-    Such a branch or tag becomes an empty `Ref`, which changes nothing where it is merged. But it
-    differs from the refs of those who have the commits, so they send them back.
+    A branch or tag with a lost head becomes an empty `Ref`, which changes nothing where it is
+    merged. But it differs from the refs of those who have the commits, so they send them back.
     """
-    refs, store = replica.refs, replica.store
+    refs, store = _without_private(replica, replica.refs), replica.store
     while not all(map(store.has, heads_of(refs))):
         if not store.refresh():  # otherwise another process has just written or merged packs
             branches, tags = (
@@ -29,6 +41,24 @@ def offered_refs(replica: Replica) -> Refs:
             )
             return replace(refs, branches=branches, tags=tags)
     return refs
+
+
+def _without_private(replica: Replica, refs: Refs) -> Refs:
+    """Return refs without private branches, and without tags that would send private commits."""
+    tag_heads = (oid for ref in refs.tags.values() for oid in ref.heads)
+    held = replica.shared.held_back(refs, tag_heads) if replica.has_worktree else set()
+    offered = replace(refs, removed={})
+    for name in refs.private:
+        offered = offered.with_branch(name, refs.shared(name), None)
+    for name, ref in refs.tags.items():
+        if not held.isdisjoint(ref.heads):
+            heads = {oid: epoch for oid, epoch in ref.heads.items() if oid not in held}
+            offered = offered.with_tag(name, Ref(heads, ref.deleted))
+    return (
+        replace(offered, position=Position(None))
+        if refs.position.branch in refs.private
+        else offered
+    )
 
 
 def _without_lost_heads(store: ObjectStore, refs: Mapping[str, Ref]) -> dict[str, Ref]:
@@ -42,7 +72,9 @@ def lost_refs(offered: Refs) -> tuple[str, ...]:
 
 
 def check_refs(refs: Refs) -> None:
-    """Raise InvalidObject if refs of another replica have invalid names."""
+    """Raise InvalidObject if refs of another replica have invalid names or epochs."""
+    if any(MAX_EPOCH in ref.deleted.values() for ref in all_refs(refs)):
+        raise InvalidObject("the other side has a deletion that could never be taken back")
     for name in (*refs.branches, *refs.tags):
         try:
             check_ref_name(name)
@@ -52,20 +84,80 @@ def check_refs(refs: Refs) -> None:
             ) from None
 
 
-def merge_refs(replica: Replica, refs: Refs, *theirs: Refs) -> Refs:
-    """Merge `refs` with `theirs`, whose commits are in the receiver's store.
+class Offer(NamedTuple):
+    """The refs of another replica. If it `may_only_add`, all of ours are protected from it."""
+
+    refs: Refs
+    may_only_add: bool = False
+
+
+def merge_refs(replica: Replica, refs: Refs, *offers: Offer) -> Refs:
+    """Merge `refs` with those of other replicas, whose commits are in the receiver's store.
 
     `Ref.join` merges the heads of each branch. Its tip is computed again. A branch with a head that
-    the receiver has lost stays as it is.
+    the receiver has lost stays as it is. A private branch makes room for a shared one of its name.
     """
-    merged = refs
-    for each in theirs:
-        merged = merge_known(replica, merged, each)
+    for offer in offers:
+        refs = _make_room(replica, refs, offer.refs)
+    merged = replace(refs, branches={name: refs.shared(name) for name in refs.branches})
+    for theirs, may_only_add in offers:
+        protected = ("*",) if may_only_add else protected_patterns(replica.config)
+        merged = _outbid(replica, merged, merge_known(replica, merged, theirs), protected)
     result = replace(refs, tags=merged.tags)
     for name, ref in merged.branches.items():
+        if name in refs.private:  # only deletions came
+            ref = replace(refs.branch(name), deleted=ref.deleted)
         if refs.branches.get(name) != ref and all(map(replica.store.has, ref.heads)):
             result = with_ref(replica, result, name, ref)
-    return result
+    return _with_removed(replica, refs, result) if replica.has_worktree else result
+
+
+def _make_room(replica: Replica, refs: Refs, theirs: Refs) -> Refs:
+    """Rename private branches whose names arrive, unless the others have all their commits."""
+    for name in sorted(refs.private & theirs.branches.keys()):
+        arriving = merge_branch(replica, refs.shared(name), theirs.branch(name))
+        if arriving.is_deleted:
+            continue
+        ours = refs.branch(name).oids
+        if replica.shared.compare.only_in(ours, arriving.oids):
+            refs = renamed(replica, refs, name, _unused_name(name, {*refs.tips, *theirs.branches}))
+        else:
+            refs = refs.with_branch(name, refs.shared(name), None)
+    return refs
+
+
+def _unused_name(name: str, used: Collection[str]) -> str:
+    stem = name.encode()[: MAX_NAME_BYTES - 20].decode(errors="ignore").rstrip("./")
+    names = (f"{stem}.private{number if number > 1 else ''}" for number in count(1))
+    return next(each for each in names if each not in used)
+
+
+def _outbid(replica: Replica, before: Refs, joined: Refs, protected: Collection[str]) -> Refs:
+    """Restore what protected branches and tags have lost in a join, in a later epoch.
+
+    Ignoring the tombstone instead would keep replicas apart for good. This ends, because only
+    people write tombstones, and each is outbid once.
+    """
+    for name, old, new in changed(before, joined) if protected else ():
+        if not matches(name, protected) or not replica.shared.compare.lost(name, old.oids, new):
+            continue
+        if name.startswith(TAG_PREFIX):
+            joined = joined.with_tag(
+                name.removeprefix(TAG_PREFIX), new.restored({*old.heads, *new.heads})
+            )
+        else:
+            joined = joined.with_branch(name, restored(replica, new, old.oids), None)
+    return joined
+
+
+def _with_removed(replica: Replica, before: Refs, after: Refs) -> Refs:
+    """Return `after` with the heads of what it has lost, for `status` to warn of them."""
+    removed = dict(after.removed)
+    for removal in replica.shared.compare.removals(before, after):
+        name = removal.name
+        earlier, heads = removed.get(name, ()), before.shared(name).oids
+        removed[name] = tuple({*earlier, *heads} if removal.tag is None else earlier or heads)
+    return replace(after, removed={name: tuple(sorted(heads)) for name, heads in removed.items()})
 
 
 def merge_known(replica: Replica, refs: Refs, theirs: Refs) -> Refs:
@@ -81,10 +173,11 @@ def merge_known(replica: Replica, refs: Refs, theirs: Refs) -> Refs:
 
 def would_update_refs(replica: Replica, theirs: Refs, *, to: Refs) -> bool:
     """Return whether `theirs` would change a head, or delete something that still exists."""
+    to = replace(to, branches={name: to.shared(name) for name in to.branches})
     merged = merge_known(replica, to, theirs)
     return any(
         merged_refs.get(name, Ref()).heads != (ours := known.get(name, Ref())).heads
-        or any(epoch > ours.deleted.get(oid, -1) for oid, epoch in ref.deleted.items())
+        or ref.has_deleted_more_than(ours)
         for known, declared, merged_refs in (
             (to.branches, theirs.branches, merged.branches),
             (to.tags, theirs.tags, merged.tags),
@@ -95,9 +188,7 @@ def would_update_refs(replica: Replica, theirs: Refs, *, to: Refs) -> bool:
 
 def are_related(replica: Replica, theirs: Collection[Oid]) -> bool:
     """Return whether these heads and ours have a commit in common, as far as they are here."""
-    ours, others = (
-        local_commits(replica.store, heads) for heads in (heads_of(replica.refs), theirs)
-    )
+    ours, others = (replica.store.commits_of(heads) for heads in (heads_of(replica.refs), theirs))
     return not (ours and theirs) or bool(others and replica.history.merge_bases(ours, others))
 
 
@@ -128,9 +219,3 @@ def commits_of(store: ObjectStore, refs: Refs) -> set[Oid]:
     """Return the commits that refs point to, directly or through tag objects."""
     found = {store.peeled(oid) for oid in heads_of(refs)}
     return {oid for oid in found if store.kind(oid) is Kind.COMMIT}
-
-
-def local_commits(store: ObjectStore, oids: Iterable[Oid]) -> list[Oid]:
-    """Return the commits that these heads point to, if they are in the store."""
-    found = (store.peeled(oid) for oid in oids if store.has(oid))
-    return [oid for oid in dict.fromkeys(found) if store.kind(oid) is Kind.COMMIT]

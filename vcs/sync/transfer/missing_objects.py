@@ -26,7 +26,6 @@ from pyvcs.objects.packs.pack_index import PackEntry
 from pyvcs.objects.partial_decode import FOLDER, Row, tree_and_conflicts, tree_entries
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.sync.protocol.blocks import ShortOid, short
-from pyvcs.sync.transfer.merge_refs import local_commits
 
 LARGE = 4096
 """Files of at least this many bytes, and folders, are looked up in the common commits."""
@@ -77,7 +76,7 @@ class MissingObjects:
 
     def objects(self, wants: Collection[Oid]) -> _Found:
         """Yield objects that `wants` reach and the receiver lacks."""
-        commits = local_commits(self._store, wants)
+        commits = self._store.commits_of(wants)
         missing = self._history.missing(wants=commits, haves=self._common)
         new = set(missing)
         boundary = {parent for oid in missing for parent in self._parents(oid)} - new

@@ -12,7 +12,6 @@ from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.progress import BYTES
 from pyvcs.replica import Replica
-from pyvcs.sync.transfer.merge_refs import local_commits
 from pyvcs.sync.transfer.receive import object_receiver
 from pyvcs.sync.transfer.send import blocks_to_send
 from pyvcs.transaction import Scope
@@ -21,9 +20,7 @@ from pyvcs.transaction import Scope
 def lacking(replica: Replica, heads: Collection[Oid], known: Collection[Oid]) -> list[Oid]:
     """Return the commits that `heads` reach and these tops don't, and the tags among `heads`."""
     store = replica.store
-    commits = replica.history.missing(
-        wants=local_commits(store, heads), haves=local_commits(store, known)
-    )
+    commits = replica.history.missing(wants=store.commits_of(heads), haves=store.commits_of(known))
     others = {oid for oid in heads if store.kind(oid) is not Kind.COMMIT}
     return [*commits, *others.difference(known)]
 
@@ -33,7 +30,7 @@ def new_part(
 ) -> tuple[tuple[Oid, ...], Iterator[bytes]]:
     """Return the tops and blocks of a part with what `heads` reach and these tops don't."""
     store, history = replica.store, replica.history
-    common = local_commits(store, known)
+    common = store.commits_of(known)
     commits = {oid for oid in heads if store.kind(oid) is Kind.COMMIT}
     new = {*history.heads({*commits, *common})}.difference(common)
     tops = (*sorted(new), *sorted({*heads}.difference(commits, known)))

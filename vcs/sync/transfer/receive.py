@@ -9,14 +9,13 @@ from threading import Lock
 from pyvcs.objects.commit import CommitFacts
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.follow import follow_if_allowed
-from pyvcs.operations.remote_tracking import note_shared
 from pyvcs.refs.ref import BranchUpdate, Refs, branch_updates
 from pyvcs.replica import Replica
 from pyvcs.sync.report import FetchResult
 from pyvcs.sync.transfer.merge_refs import (
+    Offer,
     branch_heads,
     check_refs,
-    commits_of,
     heads_of,
     merge_refs,
 )
@@ -35,9 +34,12 @@ class Push:
     Raises InvalidObject if a ref has an invalid name.
     """
 
-    def __init__(self, receiver: ObjectReceiver, theirs: Refs) -> None:
+    def __init__(
+        self, receiver: ObjectReceiver, theirs: Refs, *, may_only_add: bool = False
+    ) -> None:
         check_refs(theirs)
         self.receiver, self.theirs = receiver, theirs
+        self.offer = Offer(theirs, may_only_add)
         self.commits: Collection[Oid] = ()
         self.outcome: FetchResult | Exception | None = None
 
@@ -118,7 +120,7 @@ def _errors_to(pushes: Sequence[Push]) -> Iterator[None]:
 def _merge_pushes(replica: Replica, tx: Transaction, pushes: Sequence[Push], command: str) -> None:
     """Merge the refs of all pushes together. If that fails, merge them one by one."""
     with _errors_to(pushes):
-        moved = _merge(replica, tx, [push.theirs for push in pushes], command)
+        moved = _merge(replica, tx, [push.offer for push in pushes], command)
         for push in pushes:
             own = tuple(move for move in moved if move.branch in push.theirs.branches)
             push.outcome = FetchResult(_count(push.commits, push.receiver.commits), own)
@@ -134,11 +136,10 @@ def _count(commits: Collection[Oid], facts: Mapping[Oid, CommitFacts]) -> int:
 
 
 def _merge(
-    replica: Replica, tx: Transaction, theirs: Sequence[Refs], command: str
+    replica: Replica, tx: Transaction, offers: Sequence[Offer], command: str
 ) -> tuple[BranchUpdate, ...]:
     """Merge refs whose objects are in the store, and return the branches that changed."""
     refs = tx.refs
-    known = merge_refs(replica, refs, *theirs)
-    tx.commit(known, command)
-    note_shared(replica, {oid for each in theirs for oid in commits_of(replica.store, each)})
+    replica.shared.add(oid for offer in offers for oid in heads_of(offer.refs))
+    known = tx.record(merge_refs(replica, refs, *offers), command)
     return branch_updates(refs, known)

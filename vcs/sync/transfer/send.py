@@ -34,7 +34,7 @@ from pyvcs.sync.protocol.messages import OLDEST, VERSION, Hello, Objects, RefSta
 from pyvcs.sync.protocol.negotiate import common_commits
 from pyvcs.sync.protocol.ref_digest import NamedRef, named_refs, refs_of
 from pyvcs.sync.transfer.full_history import FullHistory
-from pyvcs.sync.transfer.merge_refs import heads_of, local_commits
+from pyvcs.sync.transfer.merge_refs import heads_of
 from pyvcs.sync.transfer.missing_objects import MissingObjects
 from pyvcs.sync.transfer.reachable_objects import reachable_objects, without_lost
 
@@ -75,7 +75,7 @@ def objects_and_refs(
             store,
             replica.history,
             wants=heads_of(refs),
-            common=[*local_commits(store, common), *common_commits(store, resumed).values()],
+            common=[*store.commits_of(common), *common_commits(store, resumed).values()],
             resumed=resumed,
             thin=thin,
             progress=progress,
@@ -85,6 +85,7 @@ def objects_and_refs(
 
     if with_objects:
         wanted = refs_of(refs)
+        replica.shared.add(heads_of(wanted))  # first: the answer may be lost
         try:
             yield from sent(wanted, thin=thin or not common)
         except (NotFound, Corrupt):

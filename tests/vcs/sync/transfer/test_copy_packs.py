@@ -19,7 +19,6 @@ from pyvcs.objects.packs.pack import PackWriter, encode_chunk_list
 from pyvcs.objects.store.pack_list import pack_key
 from pyvcs.objects.tree import Tree, TreeEntry
 from pyvcs.operations.branch import create_branch
-from pyvcs.operations.remote_tracking import is_shared
 from pyvcs.repository import Repository
 from pyvcs.sync.peer_cache import PeerCache
 from pyvcs.sync.peers import PeerStore, add_peer
@@ -69,8 +68,8 @@ def test_both_ends_remember_the_other_as_after_a_sync(tmp_path: Path) -> None:
     assert PeerCache.load(bob._replica.backend, address) == copied
     tip = ada.tip()
     assert tip is not None
-    assert is_shared(ada._replica, tip)
-    assert is_shared(bob._replica, tip)
+    assert ada._replica.shared.among([tip])
+    assert bob._replica.shared.among([tip])
 
 
 def test_what_no_ref_reaches_does_not_stay(tmp_path: Path) -> None:

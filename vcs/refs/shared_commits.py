@@ -1,0 +1,157 @@
+"""SharedCommits: the commits that another replica may have, and the check that guards them.
+
+Idea.        A commit is recorded before it is sent, and when it is received. Like Mercurial's
+             public phase, the record only grows. Only a tombstone removes commits elsewhere, so one
+             check of new tombstones covers every command.
+Not handled. The record can't know of `cp -r` or a restored backup. So a rewrite of a shared branch
+             always leaves a tombstone, and the copy is told when it arrives.
+"""
+
+from __future__ import annotations
+
+import errno
+from collections.abc import Collection, Iterable, Sequence
+from fnmatch import fnmatchcase
+
+from pyvcs.errors import Refused
+from pyvcs.history.commit_history import CommitHistory
+from pyvcs.objects.backends.base import Backend
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.refs.ref import TAG_PREFIX, Refs
+from pyvcs.refs.removals import RefComparison, Removal, changed
+from pyvcs.state.config import Config
+from pyvcs.state.state_file import StateFile
+
+SHARED_KEY = "shared"
+PROTECTED_KEY = "remote-protected"
+PROTECT_SETTING = "branch.protect"
+
+
+class SharedCommits:
+    """The record of shared commits. If it is lost, pyvcs assumes that nothing was synced."""
+
+    def __init__(self, store: ObjectStore, history: CommitHistory) -> None:
+        self._store = store
+        self._history = history
+        self.compare = RefComparison(store, history)
+
+    def heads(self) -> list[Oid]:
+        """Return the heads of the shared commits."""
+        return [*filter(self._store.has, sorted(_SHARED.read(self._store.backend)))]
+
+    def add(self, heads: Iterable[Oid]) -> None:
+        """Record that another replica may have these commits or tags, and all that they reach.
+
+        A repository that can't be written needs no record, because nobody can rewrite it.
+        """
+        commits = self._store.commits_of(heads)
+
+        def added(before: frozenset[Oid]) -> frozenset[Oid]:
+            found = frozenset(self._history.heads({*filter(self._store.has, before), *commits}))
+            return max(before, found)
+
+        try:
+            _SHARED.update(self._store.backend, added)
+        except OSError as error:
+            if error.errno not in (errno.EACCES, errno.EPERM, errno.EROFS):
+                raise
+
+    def among(self, commits: Sequence[Oid]) -> tuple[Oid, ...]:
+        """Return the shared ones of these commits, in their order."""
+        ours = set(self._history.missing(wants=commits, haves=self.heads()))
+        return tuple(oid for oid in commits if oid not in ours)
+
+    def held_back(self, refs: Refs, tag_heads: Iterable[Oid]) -> set[Oid]:
+        """Return the heads of tags that would send a commit which no shared branch sends."""
+        store = self._store
+        targets = {head: oid for head in tag_heads for oid in store.commits_of([head])}
+        if not targets:
+            return set()
+        sent = [*store.commits_of(refs.shared_heads()), *self.heads()]
+        private = set(self._history.missing(wants={*targets.values()}, haves=sent))
+        return {head for head, oid in targets.items() if oid in private}
+
+    def check(self, before: Refs, after: Refs, config: Config, *, force: bool) -> None:
+        """Raise Refused if a change of the refs would remove shared commits on other replicas.
+
+        A branch or tag may be deleted if shared branches have its commits. `force` allows the
+        rest, but not for a protected branch or tag: that would leave both versions.
+        """
+        compare = self.compare
+        for name, old, new in changed(before, after):
+            if not new.has_deleted_more_than(old):
+                continue
+            if not (lost := self.among(compare.lost(name, old.oids, new))):
+                continue
+            self._check_unprotected(name, config)
+            if new.is_deleted:
+                lost = self.among(compare.only_in(old.oids, after.shared_heads()))
+            if lost and not force:
+                raise self._needs_force(Removal(name, lost))
+
+    def _check_unprotected(self, name: str, config: Config) -> None:
+        remotes = _PROTECTED.read(self._store.backend)
+        where = [remote for remote, patterns in sorted(remotes.items()) if matches(name, patterns)]
+        if where or matches(name, protected_patterns(config)):
+            raise Refused(
+                f"{where[0] if where else 'this repository'} protects {_in_words(name)}:"
+                " its shared commits can't be removed",
+                hint=f"`pyvcs revert` takes a change back; or change {PROTECT_SETTING}"
+                + (" there, and sync" if where else ""),
+            )
+
+    def _needs_force(self, removal: Removal) -> Refused:
+        count = len(removal.commits)
+        newest = removal.commits[0]
+        more = f", and {count - 1} more" if count > 1 else ""
+        return Refused(
+            f"this removes {count} shared commit{'' if count == 1 else 's'} from"
+            f" {_in_words(removal.name)}, on every replica:"
+            f" {newest.short()} {self._store.commit(newest).byline}{more}",
+            hint="`pyvcs revert` takes a change back; `force=True` removes commits for everybody",
+        )
+
+
+def _in_words(name: str) -> str:
+    return name.replace(TAG_PREFIX, "the tag ")
+
+
+def matches(name: str, patterns: Collection[str]) -> bool:
+    """Return whether a branch, or `tag:NAME`, matches a pattern. `*` also matches slashes.
+
+    Only `*` itself and patterns that begin with `tag:` match tags.
+
+    >>> matches("release/1", ["release/*"]), matches("tag:v1", ["t*"]), matches("tag:v1", ["*"])
+    (True, False, True)
+    """
+    is_tag = name.startswith(TAG_PREFIX)
+    return "*" in patterns or any(
+        fnmatchcase(name, each) for each in patterns if each.startswith(TAG_PREFIX) == is_tag
+    )
+
+
+def protected_patterns(config: Config) -> tuple[str, ...]:
+    """Return the patterns of the branches and tags that this replica protects."""
+    return tuple(each.rstrip(",") for each in str(config.get(PROTECT_SETTING) or "").split())
+
+
+def note_protected(backend: Backend, remote: str, patterns: Sequence[str]) -> None:
+    """Record the patterns of the branches and tags that a remote protects."""
+    _PROTECTED.update(
+        backend, lambda known: {k: v for k, v in {**known, remote: [*patterns]}.items() if v}
+    )
+
+
+_SHARED = StateFile[frozenset[Oid]](
+    SHARED_KEY,
+    lambda heads: {"heads": sorted(map(str, heads))},
+    lambda document: frozenset(map(Oid.from_hex, document["heads"])),
+    frozenset,
+)
+_PROTECTED = StateFile[dict[str, list[str]]](
+    PROTECTED_KEY,
+    lambda known: {"remotes": known},
+    lambda document: {str(k): [*map(str, v)] for k, v in document["remotes"].items()},
+    dict,
+)
