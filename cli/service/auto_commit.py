@@ -207,7 +207,8 @@ def _doubt(path: bytes, why: str) -> str:
 def _reason(error: PyvcsError | OSError) -> str:
     if isinstance(error, PyvcsError):
         return with_hint(error.message, error.hint)
-    return str(error)
+    path = "" if error.filename is None else f" ({os.fsdecode(error.filename)})"
+    return f"{error.strerror or error}{path}"
 
 
 def _message(changes: list[Change]) -> str:
