@@ -27,11 +27,11 @@ from pyvcs.operations.remotes import (
 )
 from pyvcs.replica import Replica
 from pyvcs.state.atomic_write import replace_file
-from pyvcs.state.location import RepositoryLocation, is_plain_folder, is_same_place
+from pyvcs.state.location import RepositoryLocation, is_bucket, is_plain_folder, is_same_place
 from pyvcs.sync.clone import choose_branch
 from pyvcs.sync.exchange import exchange
 from pyvcs.sync.report import SyncOptions
-from pyvcs.sync.segments.connect import init_folder
+from pyvcs.sync.segments.connect import init_folder, key_for, open_files
 from pyvcs.worktree.ignore import EXCLUDE_KEY
 
 LITTER = b"""\
@@ -102,10 +102,11 @@ def prepare_watch(
 ) -> WatchedFolder:
     """Create what the folder `path` needs to stay in sync with `address`, as `pyvcs watch` does.
 
-    This is a repository, an author, a list of litter to ignore, and a remote. If the address is a
-    new path, a folder to sync through is created there. A remote that is absent is never created
-    again, because its drive may not be mounted. A repository without commits receives those at the
-    address; if there are none, it gets rules that merge notes by words. `token` is for a server.
+    This is a repository, an author, a list of litter to ignore, and a remote. At a new path or
+    bucket, a folder to sync through is created; PYVCS_KEY encrypts it. A remote that is absent is
+    never created again, because its drive may not be mounted. A repository without commits receives
+    those at the address; if there are none, it gets rules that merge notes by words. `token` is for
+    a server.
 
     Raises NotARepository or Refused for an address that can't be used, and the errors of `sync`.
 
@@ -180,9 +181,9 @@ def _account() -> str:
 def _connect(replica: Replica, address: str, token: str | None, notes: list[str]) -> str:
     """Return the name of the remote at an address. Add it, once it is known to work."""
     name = _known_name(replica, address)
-    if name is None and not is_url(address):
-        address = os.path.abspath(address)
-        _prepare_path(replica, Path(address), notes)
+    if name is None:
+        address = address if is_url(address) else os.path.abspath(address)
+        _prepare_storage(replica, address, notes)
     if not replica.refs.tips:
         _receive(replica, name or address, token, notes)
     if name is None:
@@ -201,20 +202,31 @@ def _known_name(replica: Replica, address: str) -> str | None:
     return None
 
 
-def _prepare_path(replica: Replica, path: Path, notes: list[str]) -> None:
-    """Create a folder to sync through, unless there is one, or a repository."""
+def _prepare_storage(replica: Replica, address: str, notes: list[str]) -> None:
+    """Create a folder or a bucket to sync through, or check the key of the one that is there."""
+    key = key_for(replica, address)
+    if not is_url(address):
+        _check_path(replica, Path(address))
+    if is_bucket(address) or is_plain_folder(address):
+        if open_files(address, key).check_format():
+            return
+    elif is_url(address) or _holds_history(Path(address)):
+        return
+    kind = "a folder" if key is None else "an encrypted folder"
+    notes.append(f"Created {kind} to sync through in {init_folder(address, key=key)}")
+
+
+def _check_path(replica: Replica, path: Path) -> None:
+    """Raise an error if a folder to sync through must not be at this path."""
     if path.resolve().is_relative_to(Path(os.fsdecode(replica.worktree.root)).resolve()):
         raise Refused(
             f"{path} is in the watched folder", hint="choose a folder outside, as on a stick"
         )
-    if _holds_history(path):
-        return
-    if not path.parent.is_dir() or _is_unmounted(path.resolve()):
+    if not _holds_history(path) and (not path.parent.is_dir() or _is_unmounted(path.resolve())):
         raise NotARepository(
             f"{path} seems to be on a drive that is not connected",
             hint="connect it, and try again; `init_folder(PATH)` creates the folder anyway",
         )
-    notes.append(f"Created a folder to sync through in {init_folder(path)}")
 
 
 def _holds_history(path: Path) -> bool:

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs import Identity, Repository, prepare_watch
+from pyvcs import Identity, Repository, new_key, prepare_watch
 from pyvcs.errors import NotARepository, Refused
 
 
@@ -18,7 +18,7 @@ def nobody(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     for name in ("HOME", "XDG_CONFIG_HOME", "GIT_CONFIG_GLOBAL", "GIT_CONFIG_SYSTEM"):
         monkeypatch.setenv(name, os.fspath(tmp_path / "nothing"))
-    for name in ("PYVCS_AUTHOR_NAME", "PYVCS_AUTHOR_EMAIL"):
+    for name in ("PYVCS_AUTHOR_NAME", "PYVCS_AUTHOR_EMAIL", "PYVCS_KEY"):
         monkeypatch.delenv(name, raising=False)
 
 
@@ -87,3 +87,16 @@ def test_the_folder_to_sync_through_is_not_made_a_repository() -> None:
     machine("a", {"n.md": ""})
     with pytest.raises(NotARepository, match="a folder to sync through"):
         prepare_watch("stick")
+
+
+def test_with_a_key_the_stick_is_encrypted(monkeypatch: pytest.MonkeyPatch) -> None:
+    key = new_key()
+    monkeypatch.setenv("PYVCS_KEY", key)
+    machine("a", {"n.md": "secret\n"})
+    machine("b", {})
+    assert Path("b/n.md").read_text() == "secret\n"
+    for other, message in (("", "gave no key"), (new_key(), "is wrong")):
+        monkeypatch.setenv("PYVCS_KEY", other)
+        with pytest.raises(Refused, match=message):
+            machine("c", {})
+        assert os.listdir("c") == []
