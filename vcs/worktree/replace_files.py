@@ -7,9 +7,11 @@ tree changes, even if a symlink replaces a directory at the same time. Systems w
 
 from __future__ import annotations
 
+import errno
 import os
 from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
+from functools import partial
 from stat import S_ISDIR
 from typing import NamedTuple, Self
 
@@ -149,7 +151,7 @@ def _look(path: bytes, name: bytes, directory: int | None) -> WorktreeEntry | No
 def _rename(aside: bytes, path: bytes, name: bytes, directory: int | None) -> None:
     """Rename a new file into place. Removes empty directories there."""
     try:
-        os.replace(aside, name, dst_dir_fd=directory)
+        _move(aside, name, directory)
     except (IsADirectoryError, PermissionError):  # the second one on Windows
         if not S_ISDIR(os.stat(name, dir_fd=directory, follow_symlinks=False).st_mode):
             raise
@@ -160,7 +162,37 @@ def _rename(aside: bytes, path: bytes, name: bytes, directory: int | None) -> No
                 f"{in_quotes(path)} is a folder, but a file should be written there",
                 hint="move the folder away, or commit its files first",
             ) from None
+        _move(aside, name, directory)
+
+
+def _move(aside: bytes, name: bytes, directory: int | None) -> None:
+    """Replace a file in one step, also on another drive that is mounted in the working tree."""
+    try:
         os.replace(aside, name, dst_dir_fd=directory)
+        return
+    except OSError as error:
+        if error.errno != errno.EXDEV:
+            raise
+    beside = os.path.join(os.path.dirname(name), b".%s.tmp" % os.path.basename(aside))
+    try:
+        _copy(aside, beside, directory)
+        os.replace(beside, name, src_dir_fd=directory, dst_dir_fd=directory)
+    finally:
+        with suppress(FileNotFoundError):
+            os.unlink(beside, dir_fd=directory)
+    os.unlink(aside)
+
+
+def _copy(source: bytes, name: bytes, directory: int | None) -> None:
+    """Copy a file or symlink to a free name, and flush it."""
+    if os.path.islink(source):
+        os.symlink(os.readlink(source), name, dir_fd=directory)
+        return
+    opener = partial(os.open, mode=os.stat(source).st_mode, dir_fd=directory)
+    with open(source, "rb") as old, open(name, "xb", opener=opener) as new:
+        new.writelines(iter(partial(old.read, 1 << 20), b""))
+        new.flush()
+        os.fsync(new.fileno())
 
 
 def _remove_empty(name: bytes, directory: int | None) -> None:

@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 import os
 import random
+import shutil
+import tempfile
 from pathlib import Path
 
 import pytest
@@ -266,3 +268,21 @@ def test_a_moved_file_does_not_stay_behind_as_a_copy_with_markers(
     assert "would be overwritten: 'a'" in here.run(*command.split(), check=False).err
     assert list(files_in(tmp_path)) == ["b"]
     assert "contents: b" in here.run("conflicts").out
+
+
+def test_files_on_another_drive_than_the_repository_are_updated(tmp_path: Path) -> None:
+    """As in a folder that is mounted in the working tree: no file can be renamed to there."""
+    if not os.access("/dev/shm", os.W_OK) or os.stat("/dev/shm").st_dev == tmp_path.stat().st_dev:
+        pytest.skip("/dev/shm is not another drive")
+    there = Terminal.init(tmp_path / "there")
+    there.commit("first", {"d/a": "1\n"})
+    there.run("clone", ".", "../here")
+    here = there.at(tmp_path / "here")
+    (there.folder / "d/a").chmod(0o755)
+    (there.folder / "d/link").symlink_to("a")
+    there.commit("second", {"d/a": "2\n"})
+    with tempfile.TemporaryDirectory(dir="/dev/shm") as drive:
+        (here.folder / ".pyvcs").symlink_to(shutil.move(here.folder / ".pyvcs", drive))
+        here.run("sync")
+        assert here.run("status", "--short").out == ""
+    assert (here.read("d/link"), sorted(os.listdir(here.folder / "d"))) == ("2\n", ["a", "link"])
