@@ -11,6 +11,7 @@ from functools import partial
 
 from pyvcs.errors import PyvcsError, Refused
 from pyvcs.method import method
+from pyvcs.operations.follow import update_worktree
 from pyvcs.operations.status import WATCHER
 from pyvcs.replica import Replica
 from pyvcs.sync.gossip import EVERY_SECONDS, Gossip, Meeting, patterns_of
@@ -102,7 +103,11 @@ class PeerGroup:
 
         def sync_once(replica: Replica, address: str, token: str | None) -> SyncReport:
             with around_sync(address):
-                return sync(replica, address, token=token, allow_unrelated=allow_unrelated)
+                try:
+                    return sync(replica, address, token=token, allow_unrelated=allow_unrelated)
+                except OSError:  # a stick that is full or read-only still brings commits
+                    update_worktree(replica)
+                    raise
 
         only = () if remote is None else (remote,)
         gossip = Gossip(
