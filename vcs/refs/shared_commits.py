@@ -49,7 +49,7 @@ class SharedCommits:
 
         def added(before: frozenset[Oid]) -> frozenset[Oid]:
             found = frozenset(self._history.heads({*filter(self._store.has, before), *commits}))
-            return max(before, found)
+            return before if found.issubset(before) else found
 
         try:
             _SHARED.update(self._store.backend, added)
