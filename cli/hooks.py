@@ -23,6 +23,8 @@ HOOKS = (
     "post-commit",
     "post-checkout",
     "post-merge",
+    "pre-rebase",
+    "post-rewrite",
     "pre-sync",
     "post-sync",
 )

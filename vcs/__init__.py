@@ -50,7 +50,10 @@ if TYPE_CHECKING:
     from pyvcs.operations.merge import MergeKind, MergeOutcome
     from pyvcs.operations.remote_tracking import AheadBehind
     from pyvcs.operations.remotes import DEFAULT_REMOTE, Remote, is_url
-    from pyvcs.operations.rewrite.cherry_pick import Picked, Picking
+    from pyvcs.operations.rewrite.cherry_pick import Picking
+    from pyvcs.operations.rewrite.pick import Picked
+    from pyvcs.operations.rewrite.rebase import Rewritten
+    from pyvcs.operations.rewrite.stash import Popped, Stash
     from pyvcs.operations.status import Status, Unavailable
     from pyvcs.operations.tag import TagEntry
     from pyvcs.operations.undo import Undone
@@ -140,6 +143,7 @@ __all__ = [
     "PeerStatus",
     "Picked",
     "Picking",
+    "Popped",
     "Position",
     "Progress",
     "PyvcsError",
@@ -156,9 +160,11 @@ __all__ = [
     "Repository",
     "Restored",
     "Revision",
+    "Rewritten",
     "Rights",
     "Setting",
     "Signature",
+    "Stash",
     "Status",
     "SyncReport",
     "Tag",
@@ -227,7 +233,10 @@ _HOMES = {
     "pyvcs.objects.tree": ["TreeEntry"],
     "pyvcs.operations.accept": ["Acceptance"],
     "pyvcs.operations.bisect": ["Bisect", "BisectStatus", "Bisection"],
-    "pyvcs.operations.rewrite.cherry_pick": ["Picked", "Picking"],
+    "pyvcs.operations.rewrite.cherry_pick": ["Picking"],
+    "pyvcs.operations.rewrite.pick": ["Picked"],
+    "pyvcs.operations.rewrite.rebase": ["Rewritten"],
+    "pyvcs.operations.rewrite.stash": ["Popped", "Stash"],
     "pyvcs.operations.commit": ["Contents"],
     "pyvcs.operations.files": ["Restored"],
     "pyvcs.operations.follow": ["WorktreeUpdate"],

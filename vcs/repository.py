@@ -37,6 +37,8 @@ if TYPE_CHECKING:
     import pyvcs.operations.remotes
     import pyvcs.operations.resolve
     import pyvcs.operations.rewrite.cherry_pick
+    import pyvcs.operations.rewrite.rebase
+    import pyvcs.operations.rewrite.stash
     import pyvcs.operations.status
     import pyvcs.operations.tag
     import pyvcs.operations.undo
@@ -328,10 +330,18 @@ class Repository:
     tag = method(lambda: operations.tag.create_tag)
     delete_tag = method(lambda: operations.tag.delete_tag)
 
-    # Merges and conflicts
-    merge = method(lambda: operations.merge.merge)
+    # Commits from other commits
     cherry_pick = method(lambda: rewrite.cherry_pick.cherry_pick)
     revert = method(lambda: rewrite.cherry_pick.revert)
+    rebase = method(lambda: rewrite.rebase.rebase)
+    squash = method(lambda: rewrite.rebase.squash)
+    stash = method(lambda: rewrite.stash.stash)
+    stashes = method(lambda: rewrite.stash.stashes)
+    pop_stash = method(lambda: rewrite.stash.pop_stash)
+    drop_stash = method(lambda: rewrite.stash.drop_stash)
+
+    # Merges and conflicts
+    merge = method(lambda: operations.merge.merge)
     check_merge = method(lambda: conflicts.check_merge.check_merge)
     merged_lock_files = method(lambda: conflicts.check_merge.merged_lock_files)
     conflicts = method(lambda: conflicts.conflict_values.conflict_values)

@@ -16,6 +16,7 @@ from pyvcs.cli.hooks import ask_hook, checked_message, tell_hook
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.dates import parse_time
 from pyvcs.cli.parser.parameters import (
+    force_option,
     git_defaults,
     quiet_option,
 )
@@ -46,6 +47,7 @@ if TYPE_CHECKING:
 )
 @click.option("--amend", is_flag=True, help="Replace the last commit.")
 @click.option("--no-edit", is_flag=True, help="With --amend: keep the message.")
+@force_option
 @click.option("--author", metavar="'NAME <EMAIL>'", help="The author, if not you.")
 @click.option("--date", metavar="TIME", help="The date of the changes, if not now.")
 @click.option("-p", "--patch", is_flag=True, help="Ask about each change: lines, or JSON values.")
@@ -62,6 +64,7 @@ def commit(
     file: str | None,
     amend: bool,
     no_edit: bool,
+    force: bool,
     author: str | None,
     date: str | None,
     patch: bool,
@@ -73,9 +76,8 @@ def commit(
     """Record your changes: all of them, or only those in PATHs.
 
     There is no staging area: a commit records every change, and every new file that is not
-    ignored. Exits with 1 if there is nothing to commit. You can't amend a commit that was
-    synced, because other replicas would keep it. `pyvcs undo` brings back the commit that you
-    amended.
+    ignored. Exits with 1 if there is nothing to commit. To amend a commit that other replicas
+    may have, you need --force. `pyvcs undo` brings back the commit that you amended.
 
     \b
     Example:
@@ -83,6 +85,8 @@ def commit(
     """
     if no_edit and (not amend or messages or file):
         raise Usage("use --no-edit only with --amend, and without another message")
+    if force and not amend:
+        raise Usage("use --force only with --amend")
     repository, inside = session.repository, session.paths(paths)
     person = None if author is None else _person(author)
     given = last_message(repository) if no_edit else given_message(session, messages, file)
@@ -107,6 +111,7 @@ def commit(
         assert text is not None
         return text if no_verify else checked_message(session, text)
 
+    replaced = repository.head().commit if amend else None
     try:
         oid = repository.commit(
             message,
@@ -114,16 +119,20 @@ def commit(
             author=person,
             time=None if date is None else _time(repository, date),
             amend=amend,
+            force=force,
             choose=choose,
         )
     except PyvcsError as error:
         if given is None and text is not None:
-            error.hint = keep_message(repository, text, amend=amend) or error.hint
+            kept = keep_message(repository, text, amend=amend)
+            error.hint = "; ".join(filter(None, (error.hint, kept)))
         raise
     for warning in repository.check_rules():
         info(f"warning: {warning}")
     _print(repository, oid, counts, as_json)
     tell_hook(session, "post-commit", str(oid))
+    if replaced is not None:
+        tell_hook(session, "post-rewrite", str(replaced), str(oid))
 
 
 def _chosen(

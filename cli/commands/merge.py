@@ -1,15 +1,20 @@
-"""`pyvcs merge`, `cherry-pick` and `revert`: apply the changes of other commits."""
+"""`pyvcs merge`, `conflicts` and `resolve`."""
 
 from __future__ import annotations
 
-from collections.abc import Collection
+import os
+import subprocess
+import tempfile
+from collections.abc import Mapping
+from functools import partial
 
 import click
 
-from pyvcs import MergeOutcome, Oid, Picked, Picking, Repository
+from pyvcs import Answer, MergeOutcome, Oid, OpenConflict
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
-from pyvcs.cli.format.json import Shape, conflict_shape, merge_shape, oid_shape
-from pyvcs.cli.format.suggestion import accepted_line
+from pyvcs.cli.format.conflict import advice, open_conflict_shape, side_line, side_lines
+from pyvcs.cli.format.json import conflict_shape, merge_shape
+from pyvcs.cli.format.suggestion import accepted_line, suggestion_line, suggestion_shape
 from pyvcs.cli.format.text import conflict_lines, refresh_hints
 from pyvcs.cli.hooks import telling_of_moves
 from pyvcs.cli.parser.completion import complete
@@ -19,10 +24,12 @@ from pyvcs.cli.parser.parameters import (
     quiet_option,
 )
 from pyvcs.cli.session import Session
-from pyvcs.cli.suggestions import warn_of_checks
+from pyvcs.cli.suggestions import accept_suggested, warn_of_checks
 from pyvcs.cli.terminal.output import info, write, write_json, write_warning
+from pyvcs.errors import Refused, Usage
+from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.suggestions.names import SETTING, accepted_names
-from pyvcs.worktree.path_text import conflict_line
+from pyvcs.worktree.path_text import conflict_line, path_text
 
 _WORDS = {
     "up-to-date": "Already up to date",
@@ -95,113 +102,161 @@ def _tell_lock_files(
             info(line)
 
 
-parent_option = click.option(
-    "-m",
-    "--parent",
-    type=number(1),
-    metavar="N",
-    help="For a merge: compare it with parent N.",
-)
-
-
-@click.command("cherry-pick")
-@click.argument(
-    "revisions", nargs=-1, required=True, metavar="REV...", shell_complete=complete("revisions")
-)
-@parent_option
-@click.option("--json", "as_json", is_flag=True, help="Print the new commits as JSON.")
-@git_defaults("--no-edit")
+@click.command("conflicts")
+@click.argument("paths", nargs=-1, metavar="[PATH]...", shell_complete=complete("conflicted"))
+@click.option("--json", "as_json", is_flag=True, help="Print the conflicts as JSON.")
 @click.pass_obj
-def cherry_pick(
-    session: Session, revisions: tuple[str, ...], parent: int | None, as_json: bool
-) -> int:
-    """Copy commits to the current branch.
+def conflicts(session: Session, paths: tuple[str, ...], as_json: bool) -> None:
+    """List the conflicts in the working tree.
 
-    Each REV becomes a new commit with the same message and author. A range A..B is applied
-    oldest first; commits whose changes are already here are skipped. If there is a conflict, it
-    is recorded in the new commit, the commits after it are not applied, and the exit code is 1.
-    `pyvcs undo` undoes everything.
+    You see the base and all sides, who wrote them, where and when, and how to resolve each
+    conflict. In a document, every value in conflict is listed separately; the document
+    itself shows one side. If pyvcs has a suggestion, `pyvcs resolve --suggested` accepts it.
 
     \b
     Example:
-      pyvcs cherry-pick topic~2 topic
-      pyvcs cherry-pick main..topic
+      pyvcs conflicts package.json
     """
-
-    picking = session.repository.cherry_pick(*revisions, parent=parent)
-    return _report(session, "cherry-pick", picking, as_json)
-
-
-def _report(session: Session, name: str, picking: Picking, as_json: bool) -> int:
-    """Print the new commits of the command `name`, and return the exit code."""
+    repository = session.repository
+    items = repository.open_conflicts(paths=session.paths(paths))
+    suggestions = repository.suggestions(items)
     if as_json:
-        write_json([_picked_shape(each) for each in picking.made])
-    else:
-        _print_picked(session, picking.made)
-    for oid in picking.skipped:
-        subject = session.repository.read_commit(oid).subject
-        info(f"skipped {oid.short()} {subject}: its changes are already here")
-    conflicts = picking.made[-1].conflicts
-    steps = ["resolve the conflicts and commit"] if conflicts else []
-    if picking.left:
-        steps.append(f"continue with `pyvcs {name} {' '.join(map(Oid.short, picking.left))}`")
-    if steps:
-        info(f"hint: {', then '.join(steps)}")
-    return CONFLICTS if conflicts else DONE
+        write_json(
+            [
+                open_conflict_shape(repository, item)
+                | {"suggestion": suggestion_shape(suggestions.get(item.oid))}
+                for item in items
+            ]
+        )
+        return
+    for item in items:
+        write(conflict_line(item.conflict))
+        for line in side_lines(repository, item):
+            write(f"  {line}")
+        to_do = advice(item.conflict.kind)
+        if suggestion := suggestions.get(item.oid):
+            write(f"  suggested: {suggestion_line(suggestion)}")
+            to_do = f"`resolve --suggested`, or {to_do}"
+        write(f"  {'to do:':7} {to_do}")
 
 
-def _print_picked(session: Session, made: tuple[Picked, ...]) -> None:
-    branch = session.repository.head().branch or "detached"
-    for each in made:
-        subject = session.repository.read_commit(each.oid).subject
-        write(f"[{branch} {each.oid.short()}] {subject}")
-        for conflict in each.conflicts:
-            write(f"Conflict: {conflict_line(conflict)}")
-
-
-def _picked_shape(picked: Picked) -> Shape:
-    return {
-        "id": str(picked.oid),
-        "source": oid_shape(picked.source),
-        "conflicts": [conflict_shape(conflict) for conflict in picked.conflicts],
-    }
-
-
-@click.command("revert")
-@click.argument(
-    "revisions", nargs=-1, required=True, metavar="REV...", shell_complete=complete("revisions")
+@click.command("resolve")
+@click.argument("paths", nargs=-1, metavar="PATH...", shell_complete=complete("conflicted"))
+@click.option("--ours", is_flag=True, help="Take our side.")
+@click.option("--theirs", is_flag=True, help="Take their side.")
+@click.option("--side", metavar="N", type=number(1), help="Take side N of three or more.")
+@click.option("--base", is_flag=True, help="Take the base: the state before both changes.")
+@click.option(
+    "--both", is_flag=True, help="Take the lines or list items of both sides, ours first."
 )
-@parent_option
-@click.option("--json", "as_json", is_flag=True, help="Print the new commits as JSON.")
-@git_defaults("--no-edit")
+@click.option("--suggested", is_flag=True, help="Accept the suggestions; also in a merge of git.")
+@click.option("--pointer", metavar="P", help="Only this place in a document, like /version.")
+@click.option("--value", metavar="JSON", help="Set this value at the pointer.")
+@click.option("--tool", metavar="CMD", help="Run a merge tool on $BASE $OURS $THEIRS $MERGED.")
+@click.option("--json", "as_json", is_flag=True, help="Print the resolved conflicts as JSON.")
 @click.pass_obj
-def revert(session: Session, revisions: tuple[str, ...], parent: int | None, as_json: bool) -> int:
-    """Undo the changes of earlier commits, in new commits.
+def resolve(
+    session: Session,
+    paths: tuple[str, ...],
+    ours: bool,
+    theirs: bool,
+    side: int | None,
+    base: bool,
+    both: bool,
+    suggested: bool,
+    pointer: str | None,
+    value: str | None,
+    tool: str | None,
+    as_json: bool,
+) -> int:
+    """Mark conflicts as resolved, or take one side.
 
-    A range A..B is reverted newest first; commits whose changes are already gone are skipped.
-    If there is a conflict, it is recorded in the new commit, the commits after it are not
-    reverted, and the exit code is 1. `pyvcs undo` undoes everything.
+    `pyvcs conflicts` shows all sides. Taking a side changes only the part in conflict, not the
+    rest of the file. In a conflict of order, it only reorders the items. Your next commit records
+    the resolution. The exit code is 1 if a conflict stays open, such as one with three sides after
+    --theirs.
+
+    With --suggested, PATH is optional. This also works while git is in the middle of a merge,
+    rebase or cherry-pick: files without conflicts are staged, and files that you have edited stay
+    as they are.
 
     \b
     Example:
-      pyvcs revert HEAD~1
-      pyvcs revert v1..HEAD
+      pyvcs resolve package.json --pointer /version --theirs
     """
 
-    picking = session.repository.revert(*revisions, parent=parent)
-    code = _report(session, "revert", picking, as_json)
-    sources = [*(each.source for each in picking.made), *picking.skipped, *picking.left]
-    if _is_on_other_branch(session.repository, sources):
-        info(
-            "hint: merging the same branch again won't bring these changes back;"
-            " for that, revert the new commit first"
+    flags: dict[Answer, bool] = {"ours": ours, "theirs": theirs, "base": base, "both": both}
+    sides = [name for name, taken in flags.items() if taken] + ([side] if side else [])
+    if len(sides) + (value is not None) + (tool is not None) + suggested > 1:
+        raise Usage(
+            "use only one of --ours, --theirs, --side, --base, --both, --suggested, --value, --tool"
         )
-    return code
+    if value is not None and pointer is None:
+        raise Usage("--value needs a --pointer", hint="`pyvcs conflicts` shows it, after `at`")
+    if suggested:
+        return accept_suggested(session, paths, pointer, as_json=as_json)
+    if not paths:
+        raise Usage("name a PATH, or `.` for all", hint="`pyvcs conflicts` lists the conflicts")
+    take = sides[0] if sides else None
+    repository, asked = session.repository, session.paths(paths)
+    if tool is None:
+        content = None if value is None else value.encode("utf-8", "surrogateescape")
+        done = repository.resolve_conflicts(*asked, pointer=pointer, take=take, value=content)
+    else:
+        done = repository.resolve_with_tool(*asked, pointer=pointer, tool=partial(_run_tool, tool))
+    _print(session, done, take, as_json=as_json)
+    return DONE if take is None else _tell_open(session, paths, pointer)
 
 
-def _is_on_other_branch(repository: Repository, sources: Collection[Oid]) -> bool:
-    """Return whether a later merge could be expected to bring back a reverted commit."""
-    if any(len(repository.read_commit(oid).parents) > 1 for oid in sources):
-        return True
-    here = repository.head().branch
-    return any(it.name != here for oid in sources for it in repository.list_branches(contains=oid))
+def _tell_open(session: Session, paths: tuple[str, ...], pointer: str | None) -> int:
+    """Name the conflicts that an answer has left open, and return the exit code."""
+    found = session.repository.open_conflicts(paths=session.paths(paths))
+    left = [item.conflict for item in found if pointer in (None, item.conflict.pointer)]
+    for conflict in left:
+        info(f"Still open, with {len(conflict.sides)} sides: {conflict_line(conflict)}")
+    if left:
+        info("hint: `pyvcs conflicts` numbers the sides; take one with `pyvcs resolve --side N`")
+    return CONFLICTS if left else DONE
+
+
+def _run_tool(tool: str, item: OpenConflict, contents: Mapping[str, bytes]) -> bytes:
+    """Run a merge tool on the sides of a conflict, and return the resolved file or value.
+
+    The command runs in a shell. The variables BASE, OURS, THEIRS and MERGED are paths of files; in
+    a document, they contain only the value in conflict. Raises Refused if its exit code is not 0.
+    """
+    name = os.fsdecode(item.conflict.path.rpartition(b"/")[2])
+    suffix = os.path.splitext(name)[1] if item.conflict.pointer is None else ".json"
+    with tempfile.TemporaryDirectory(prefix="pyvcs-") as folder:
+        files = {name: os.path.join(folder, name.lower() + suffix) for name in contents}
+        for side, content in contents.items():
+            with open(files[side], "wb") as file:
+                file.write(content)
+        code = subprocess.run(tool, shell=True, env=os.environ | files, check=False).returncode
+        if code:
+            raise Refused(
+                f"the merge tool exited with {code}: {name} is unchanged",
+                hint="a merge tool must exit with 0 after it resolved MERGED",
+            )
+        with open(files["MERGED"], "rb") as file:
+            return file.read()
+
+
+def _print(
+    session: Session, done: list[OpenConflict], take: Answer | None, *, as_json: bool
+) -> None:
+    if as_json:
+        write_json([{"oid": str(item.oid), **conflict_shape(item.conflict)} for item in done])
+        return
+    repository = session.repository
+    for item in done:
+        write(f"resolved {conflict_line(item.conflict)}")
+        if take is not None and take != "both" and (side := item.side(take)):
+            name = f"side {take}" if isinstance(take, int) else take
+            what = "the order of " * (item.conflict.kind == ConflictKind.ORDER)
+            info(f"  took {what}{name}: {side_line(repository, item, side)}")
+        path = item.conflict.path
+        if any(repository.has_markers(each) for each in done if each.conflict.path == path):
+            info(f"note: {path_text(path)} still contains conflict markers")
+    if done:
+        info("hint: `pyvcs commit` records it")

@@ -147,6 +147,7 @@ def _paths(items: Iterable[Change | Conflict]) -> list[str]:
 _NAMES: dict[str, Callable[[Session, str], Iterable[str]]] = {
     "revisions": _revisions,
     "branches": lambda session, _: session.repository.branches(),
+    "stashes": lambda session, _: [each.name for each in session.repository.stashes()],
     "tags": _tags,
     "remotes": _remotes,
     "changed": lambda session, _: _paths(session.repository.status().changes),

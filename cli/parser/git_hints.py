@@ -8,7 +8,7 @@ _STAGE = (
 _STAGED = "leave it out: there is no staging area, and a commit records what `pyvcs diff` shows"
 _ABORT = "no command stops half-way: use `pyvcs undo` to undo the last one"
 _CONTINUE = "no command stops half-way: use `pyvcs commit` to record what you resolved"
-_NEVER_REWRITTEN = "commits are never rewritten, because other replicas may have them"
+_NO_FILTER = "no command rewrites a whole history; `pyvcs squash --into REV` changes one commit"
 _ONE_FILE = (
     "`pyvcs bundle create FILE BRANCH` writes commits to a file, `pyvcs bundle apply FILE` reads it"
 )
@@ -32,8 +32,8 @@ COMMANDS = {
     "fast-export": "`pyvcs git export FOLDER` writes a git repository",
     "fast-import": "`pyvcs git import SOURCE FOLDER` reads a git repository",
     "fetch": "`pyvcs sync --pull --no-merge` gets new commits, and doesn't change your files",
-    "filter-branch": _NEVER_REWRITTEN,
-    "filter-repo": _NEVER_REWRITTEN,
+    "filter-branch": _NO_FILTER,
+    "filter-repo": _NO_FILTER,
     "for-each-ref": "`pyvcs branch` and `pyvcs tag` list them, with --json for scripts",
     "format-patch": _ONE_FILE,
     "lfs": "not needed: large files are stored in chunks",
@@ -46,8 +46,6 @@ COMMANDS = {
     "prune": "`pyvcs gc --prune` removes unused objects",
     "pull": "`pyvcs sync` pulls and pushes; `pyvcs sync --pull` only pulls",
     "push": "`pyvcs sync` pulls and pushes; `pyvcs sync --push` only pushes",
-    "rebase": "commits are never rewritten: `pyvcs merge main` brings a branch up to date,"
-    " `pyvcs cherry-pick` copies commits",
     "reflog": "`pyvcs op log` lists all operations; `main@{1}` is where main was before",
     "repack": "use `pyvcs gc`",
     "rerere": "a resolution is a commit: sync or merge it, and the conflict is resolved there too",
@@ -58,8 +56,11 @@ COMMANDS = {
     "show-branch": "`pyvcs log --graph --all` draws all branches",
     "show-ref": "`pyvcs branch` and `pyvcs tag` list them, with --json for scripts",
     "sparse-checkout": _WHOLE,
-    "stash": "use a branch: `pyvcs switch -c later`, `pyvcs commit -m wip`, `pyvcs switch -`;"
-    " to get it back, `pyvcs cherry-pick later`",
+    "stash apply": "`pyvcs stash pop` applies and deletes it; `pyvcs undo` brings it back",
+    "stash branch": "`pyvcs switch -c NAME stash/1~1`, then `pyvcs stash pop stash/1`",
+    "stash clear": "`pyvcs stash drop` deletes one at a time",
+    "stash save": "use `pyvcs stash -m MSG`",
+    "stash show": "`pyvcs show stash/1` shows one",
     "submodule": "commits leave out folders that are repositories themselves",
     "subtree": "commits leave out folders that are repositories themselves",
     "git fetch": _USE_GIT.format("fetch"),
@@ -112,9 +113,9 @@ _OPTIONS = (
     ("branch tag", "--format --points-at --sort", _FIELDS),
     ("branch", "-D", "`-d` deletes it; `pyvcs undo` brings it back"),
     ("branch", "-M", "use `-m`; if the new name exists, delete that branch first"),
-    ("cherry-pick merge revert", "--abort --quit --skip", _ABORT),
-    ("cherry-pick merge revert", "--continue", _CONTINUE),
-    ("cherry-pick merge revert", "--strategy --strategy-option -X -s", _SIDES),
+    ("cherry-pick merge rebase revert", "--abort --quit --skip", _ABORT),
+    ("cherry-pick merge rebase revert", "--continue", _CONTINUE),
+    ("cherry-pick merge rebase revert", "--strategy --strategy-option -X -s", _SIDES),
     ("cherry-pick revert", "--edit --no-commit -e -n -x", _AMEND_LATER),
     ("cherry-pick revert", "--mainline", "use `--parent`"),
     ("clone", "--branch -b", "clone first, then `pyvcs switch BRANCH`"),
@@ -124,7 +125,7 @@ _OPTIONS = (
     ("clone", "--recurse-submodules --recursive", _NO_SUBMODULES),
     ("commit", "--allow-empty", "a commit needs a change; `pyvcs tag -m MSG NAME` adds a note"),
     ("commit", "--dry-run --porcelain --short", "`pyvcs status` lists what a commit would record"),
-    ("commit", "--fixup --squash", "use `--amend` to change the last commit, if it wasn't synced"),
+    ("commit", "--fixup --squash", "commit as usual, then `pyvcs squash --into REV`"),
     ("commit", "--include --only -i -o", "leave it out: `pyvcs commit PATH` records only PATH"),
     ("commit", "--interactive", "use `--patch`"),
     ("commit", "--reset-author", "use `--author 'NAME <EMAIL>'`"),
@@ -170,6 +171,8 @@ _OPTIONS = (
     ("merge-file", "--diff3 --zdiff3", "use `--style`"),
     ("mv", "--force -f", "remove the other file first, with `pyvcs rm`"),
     ("mv rm", "--dry-run -n", "`pyvcs undo` brings the files back"),
+    ("rebase", "--autosquash --interactive -i", "use `pyvcs squash` and `pyvcs commit --amend`"),
+    ("rebase", "--onto", "`pyvcs switch -c NAME NEW`, then `pyvcs cherry-pick OLD..BRANCH`"),
     ("restore", "--ours --theirs", "use `pyvcs resolve PATH --ours`"),
     ("restore", "--patch -p", "`pyvcs commit -p` records only some changes; then restore the rest"),
     ("restore", "--staged -S", _STAGED),
@@ -177,6 +180,7 @@ _OPTIONS = (
     ("rev-parse", "--quiet -q", "leave it out: the exit code is 4 if there is none"),
     ("rev-parse", "--short", "use `pyvcs log -n 1 --format %h REV`"),
     ("rm", "--cached", "`pyvcs help ignore` says how to stop tracking a file"),
+    ("stash", "--keep-index --patch --staged -S -k -p", "commit what should stay, then stash"),
     ("status", "--ignored", "`pyvcs help ignore` says which files are ignored"),
     ("status", "--untracked-files -u", "leave it out: a commit records new files, too"),
     ("status", "--verbose -v", "`pyvcs diff` shows the changes"),

@@ -114,6 +114,21 @@ def test_those_after_a_command_are_told_what_it_did(terminal: Terminal) -> None:
     ]
 
 
+def test_rewrites_ask_before_and_tell_afterwards(terminal: Terminal) -> None:
+    terminal.run("branch", "topic")
+    terminal.commit("main", {"b": "1\n"})
+    terminal.run("switch", "topic")
+    for text in "23":
+        terminal.commit(text, {"a": text})
+    set_hook(terminal, "pre-rebase", 'test "$1" != main')
+    set_hook(terminal, "post-rewrite", 'echo "$*" > ../log')
+    assert terminal.run("rebase", "main", check=False).code == 5
+    for words in ("rebase main --no-verify", "squash", "commit --amend -m better"):
+        terminal.run(*words.split())
+        moves = terminal.run("rev-parse", "HEAD@{1}", "HEAD").out.split()
+        assert (terminal.folder.parent / "log").read_text(encoding="utf-8").split() == moves
+
+
 def test_a_hook_that_fails_afterwards_is_a_warning(terminal: Terminal) -> None:
     set_hook(terminal, "post-commit", "exit 3")
     terminal.write("a", "2\n")

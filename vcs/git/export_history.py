@@ -73,10 +73,11 @@ def _check_known(
 def refs_for_git(refs: Refs) -> dict[str, Oid]:
     """Return the tips of branches, and the tags, by full name. A tag with several heads is skipped.
 
-    Call `remove_clashes` with them afterwards.
+    Stashes stay out of git. Call `remove_clashes` with them afterwards.
     """
     tags = {TAGS + name: ref.oids[0] for name, ref in refs.tags.items() if len(ref.heads) == 1}
-    return {HEADS + name: oid for name, oid in refs.tips.items()} | tags
+    stashes = refs.stashes
+    return {HEADS + name: oid for name, oid in refs.tips.items() if name not in stashes} | tags
 
 
 def remove_clashes(wanted: dict[str, Oid], there: Iterable[str]) -> list[str]:

@@ -40,6 +40,7 @@ def commit(
     author: Identity | None = None,
     time: Timestamp | None = None,
     amend: bool = False,
+    force: bool = False,
     choose: Callable[[list[Change], Mapping[bytes, str]], Contents] | None = None,
 ) -> Oid:
     r"""Commit the working tree, or only some `paths`, or `changes`; return the commit.
@@ -51,12 +52,12 @@ def commit(
     to `resolved`, or "" for a conflict of the whole file.
 
     The other options are for the working tree. `time` is when the changes were made. `amend`
-    replaces the last commit. `choose` gets the changes, and the new folders that commits skip,
-    with the reason. It returns what to record, by path: `change.found`, or other content. If
-    `message` is a function, it is called after that.
+    replaces the last commit; a shared one only with `force`. `choose` gets the changes, and the new
+    folders that commits skip, with the reason. It returns what to record, by path: `change.found`,
+    or other content. If `message` is a function, it is called after that.
 
     Raises NothingToCommit if nothing changed, IdentityUnknown without an author, PathUnknown for
-    an unknown path, and Refused if the commit to amend was synced.
+    an unknown path, and Refused if the commit to amend is shared.
 
     >>> _ = Path("tea.txt").write_text("green\n")
     >>> third = repository.commit("add tea")
@@ -85,7 +86,14 @@ def commit(
             "nothing to commit: paths is empty", hint="leave it out to commit everything"
         )
     return commit_worktree(
-        replica, message, selected, author=author, time=time, amend=amend, choose=choose
+        replica,
+        message,
+        selected,
+        author=author,
+        time=time,
+        amend=amend,
+        force=force,
+        choose=choose,
     )
 
 
@@ -97,6 +105,7 @@ def commit_worktree(
     author: Identity | None = None,
     time: Timestamp | None = None,
     amend: bool = False,
+    force: bool = False,
     choose: Callable[[list[Change], Mapping[bytes, str]], Contents] | None = None,
 ) -> Oid:
     """Commit the working tree, or only `paths` and everything below; return the commit.
@@ -112,7 +121,7 @@ def commit_worktree(
     If `message` is a function, it is called after that.
 
     Raises NothingToCommit if nothing changed, PathUnknown if a path exists neither in the commit
-    nor in the working tree, and Refused if the commit to amend was synced.
+    nor in the working tree, and Refused if the commit to amend is shared, without `force`.
     """
     replica.recover_checkout()
     while True:
@@ -128,7 +137,7 @@ def commit_worktree(
             refs = tx.refs
             if refs.position == position:
                 info = _info(replica, refs, message, author, time, amend=amend)
-                return _record(replica, tx, info, snapshot, contents, paths)
+                return _record(replica, tx, info, snapshot, contents, paths, force=force)
 
 
 def changes_to_commit(
@@ -185,8 +194,7 @@ def _info(
 def amendable(replica: Replica, refs: Refs) -> Commit:
     """Return the commit to amend. Raises Refused if it must not be amended.
 
-    It must have an author, be a head of its branch, and not have been synced. Another replica that
-    has the commit would keep it, and the branch would have both versions.
+    It must have an author, and be a head of its branch.
     """
     oid = refs.position.commit
     if oid is None:
@@ -214,6 +222,8 @@ def _record(
     snapshot: WorktreeSnapshot,
     contents: Contents,
     paths: Collection[bytes],
+    *,
+    force: bool,
 ) -> Oid:
     """Write the commit, and update the refs and the stat cache."""
     refs = tx.refs
@@ -222,7 +232,10 @@ def _record(
     position, later = _split_marks(replica, refs.position, paths)
     info = replace(info, conflicts=_open_conflicts(replica, position, snapshot, found))
     oid, files = write_commit(replica, info, contents, snapshot.worktree)
-    _advance(replica, tx, oid, later, replaced=None if parent in info.parents else parent)
+    moved = _advanced(
+        replica, refs, oid, later, replaced=None if parent in info.parents else parent
+    )
+    tx.commit(moved, f"commit {replica.store.commit(oid).subject}", force=force)
     _update_cache(cache, found.values(), contents, files)
     cache.commit = oid
     if not info.conflicts:
@@ -264,17 +277,15 @@ def _split_marks(
     return replace(position, resolved=now), tuple(oid for oid in marks if oid not in now)
 
 
-def _advance(
-    replica: Replica, tx: Transaction, oid: Oid, resolved: tuple[Oid, ...], *, replaced: Oid | None
-) -> None:
-    """Update the current branch and the working tree to a new commit."""
-    refs = moved = tx.refs
+def _advanced(
+    replica: Replica, refs: Refs, oid: Oid, resolved: tuple[Oid, ...], *, replaced: Oid | None
+) -> Refs:
+    """Return the refs with the current branch and the working tree at a new commit."""
     branch = refs.position.branch
     if branch is not None:
-        heads = {*refs.branch(branch).oids, oid} - {replaced}
-        moved = (with_heads if replaced is None else rewritten)(replica, refs, branch, heads)
-    moved = replace(moved, position=Position(branch, oid, resolved), removed={})
-    tx.commit(moved, f"commit {replica.store.commit(oid).subject}")
+        move = with_heads if replaced is None else rewritten
+        refs = move(replica, refs, branch, {*refs.branch(branch).oids, oid} - {replaced})
+    return replace(refs, position=Position(branch, oid, resolved), removed={})
 
 
 def _selected(snapshot: WorktreeSnapshot, paths: Collection[bytes]) -> list[Change]:

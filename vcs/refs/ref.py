@@ -32,6 +32,9 @@ _FORBIDDEN = set(' ~^:?*[\\"\x7f') | {chr(code) for code in range(32)}
 TAG_PREFIX = "tag:"
 """Begins the name of a tag where branches and tags are listed together."""
 
+STASH_PREFIX = "stash/"
+"""Begins the name of a private branch that holds a stash. A number follows."""
+
 MAX_EPOCH = 2**32 - 1
 """Only a head can have this epoch, so that every deletion can be outbid."""
 
@@ -164,6 +167,13 @@ class Refs:
         """Whether another replica has deleted or renamed the branch of the working tree."""
         position = self.position
         return None not in (position.branch, position.commit) and position.branch not in self.tips
+
+    @property
+    def stashes(self) -> list[str]:
+        """The private branches that are named as stashes, the highest number first."""
+        found = (x.removeprefix(STASH_PREFIX) for x in self.private if x.startswith(STASH_PREFIX))
+        numbers = sorted(filter(str.isdecimal, found), key=int, reverse=True)
+        return [STASH_PREFIX + number for number in numbers]
 
     def live_branches(self) -> list[str]:
         """Return the names of the branches that are not deleted, sorted."""

@@ -209,7 +209,7 @@ def would_overwrite(worktree: Worktree, cache: StatCache, paths: Sequence[bytes]
         )
     return WouldOverwrite(
         f"uncommitted changes would be overwritten: {names}",
-        hint="commit them, and try again",
+        hint="commit or stash them, and try again",
     )
 
 

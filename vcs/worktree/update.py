@@ -110,6 +110,16 @@ class WorktreeUpdater:
             writer.publish()
         return FileUpdate(planned, _changes(planned))
 
+    def plan_edits(self, commit: Oid, to: Oid) -> FileUpdate:
+        """Plan to make the changes from `commit` to `to` as edits: `commit` stays checked out.
+
+        Other edits are merged with them. Raises WouldOverwrite if one is in the way.
+        """
+        update = self.plan_checkout(commit, to, merge=True)
+        assert update.checkout is not None
+        self._save_edits(update.checkout)
+        return FileUpdate(update.replacements, _changes(update.replacements))
+
     def plan_moves(
         self, commit: Oid | None, moves: Sequence[tuple[bytes, bytes]], paths: Iterable[bytes]
     ) -> FileUpdate:

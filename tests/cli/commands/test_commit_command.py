@@ -119,15 +119,15 @@ def test_you_stay_the_committer_of_what_others_wrote(terminal: Terminal) -> None
     assert terminal.run(*people).out == "Bob, Ada\n"
 
 
-def test_nobody_writes_a_message_for_what_cannot_be_amended(terminal: Terminal) -> None:
+def test_a_shared_commit_is_amended_only_by_force(terminal: Terminal) -> None:
     terminal.run("commit", "-m", "first")
     terminal.run("clone", ".", f"../{terminal.folder.name}-other")
-    use_editor(terminal, "open(path + '.seen', 'w').close()")
-    terminal.write("a", "2\n")
+    use_editor(terminal, "open(path, 'w').write('better')")
     done = terminal.run("commit", "--amend", check=False)
     assert done.code == 5
-    assert "was already synced" in done.err
-    assert not list(terminal.folder.rglob("*.seen"))
+    assert "--force" in done.err
+    terminal.run(*done.err.split("`")[-2].split()[1:], "--force")  # with the saved message
+    assert message(terminal) == "better\n"
 
 
 def test_paragraphs_files_and_dates(terminal: Terminal) -> None:

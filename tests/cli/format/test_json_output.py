@@ -60,6 +60,8 @@ FIELDS: dict[str, tuple[list[str], set[str]]] = {
     "heads": (["heads"], {"branch", "tip", "heads"}),
     "cherry-pick": (["cherry-pick", "side"], {"id", "source", "conflicts"}),
     "revert": (["revert", "--parent", "1", "HEAD"], {"id", "source", "conflicts"}),
+    "rebase": (["rebase", "HEAD^1", "--force"], {"id", "source", "conflicts"}),
+    "stash list": (["stash", "list"], {"name", "id", "branch", "message", "time"}),
     "op log": (["op", "log", "-n", "1"], {"number", "time", "command", "before", "after"}),
     "sync": (
         ["sync"],
@@ -100,6 +102,8 @@ def replicas(tmp_path_factory: pytest.TempPathFactory) -> Path:
     here.write("side", "1\n")
     here.run("commit", "-m", "side", "side")
     here.run("switch", "main")
+    here.write("edited", "3\n")
+    here.run("stash")
     here.write("edited", "2\n")
     here.run("peers", "add", "https://harbour.example/")
     here.run("token", "add", "boat")
@@ -141,4 +145,4 @@ def test_every_command_with_json_is_in_the_document() -> None:
         for name, command in every_command().items()
         if any("--json" in parameter.opts for parameter in command.params)
     }
-    assert has_json == shown
+    assert has_json == shown | {"squash"}  # it prints as `rebase` does, but refuses a merge

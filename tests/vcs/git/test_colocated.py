@@ -33,6 +33,21 @@ def test_each_sees_the_commits_of_the_other(project: Project) -> None:
     assert project.git("fsck") == ""
 
 
+def test_git_sees_a_rebase_and_no_stash(project: Project) -> None:
+    project.person.run("branch", "topic")
+    project.commit("theirs", "1\n")
+    project.person.run("switch", "topic")
+    project.commit("ours", "1\n")
+    project.person.write("ours", "2\n")
+    project.person.run("stash")
+    assert "stash" not in project.git("for-each-ref")
+    project.person.run("rebase", "main")
+    assert project.git("log", "--format=%s").split() == ["ours", "theirs", "first"]
+    assert project.changes() == ""
+    project.person.run("stash", "pop")
+    assert project.git("status", "--short").split() == ["M", "ours"]
+
+
 def test_git_clean_leaves_the_repository(project: Project) -> None:
     project.person.write("new", "1\n")
     project.git("clean", "--quiet", "-fdx")

@@ -12,7 +12,7 @@ from pyvcs.errors import NothingToCommit, Usage, WouldOverwrite
 from pyvcs.objects.commit import Identity, Timestamp
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.resolve import resolve
-from pyvcs.operations.rewrite.cherry_pick import Picked
+from pyvcs.operations.rewrite.pick import Picked
 from pyvcs.repository import Repository
 
 LINES = "1\n2\n3\n4\n5\n6\n7\n"

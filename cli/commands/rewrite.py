@@ -1,0 +1,309 @@
+"""`pyvcs cherry-pick`, `revert`, `rebase`, `squash` and `stash`: commits from other commits."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+
+import click
+
+from pyvcs import Oid, Picked, Picking, Repository, Rewritten, Stash
+from pyvcs.cli.commit_message import given_message
+from pyvcs.cli.exit_codes import CONFLICTS, DONE
+from pyvcs.cli.format.json import Shape, conflict_shape, oid_shape, time_shape
+from pyvcs.cli.format.text import conflict_lines
+from pyvcs.cli.hooks import ask_hook, checked_message, telling_of_moves
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.groups import Group
+from pyvcs.cli.parser.parameters import F, force_option, git_defaults, number, quiet_option
+from pyvcs.cli.session import Session
+from pyvcs.cli.terminal.output import info, write, write_json, write_warning
+
+_json_option = click.option(
+    "--json", "as_json", is_flag=True, help="Print the new commits as JSON."
+)
+
+
+def _picking_options(command: F) -> F:
+    """Add what `cherry-pick` and `revert` both take."""
+    revisions = click.argument(
+        "revisions", nargs=-1, required=True, metavar="REV...", shell_complete=complete("revisions")
+    )
+    parent = click.option(
+        "-m", "--parent", type=number(1), metavar="N", help="For a merge: compare it with parent N."
+    )
+    return revisions(parent(_json_option(git_defaults("--no-edit")(command))))
+
+
+@click.command("cherry-pick")
+@_picking_options
+@click.pass_obj
+def cherry_pick(
+    session: Session, revisions: tuple[str, ...], parent: int | None, as_json: bool
+) -> int:
+    """Copy commits to the current branch.
+
+    Each REV becomes a new commit with the same message and author. A range A..B is applied
+    oldest first; commits whose changes are already here are skipped. If there is a conflict, it
+    is recorded in the new commit, the commits after it are not applied, and the exit code is 1.
+    `pyvcs undo` undoes everything.
+
+    \b
+    Example:
+      pyvcs cherry-pick topic~2 topic
+      pyvcs cherry-pick main..topic
+    """
+    picking = session.repository.cherry_pick(*revisions, parent=parent)
+    return _report(session, "cherry-pick", picking, as_json)
+
+
+def _report(session: Session, name: str, picking: Picking, as_json: bool) -> int:
+    """Print the new commits of the command `name`, and return the exit code."""
+    _print_picked(session, picking.made, picking.skipped, as_json)
+    conflicts = picking.made[-1].conflicts
+    steps = ["resolve the conflicts and commit"] if conflicts else []
+    if picking.left:
+        steps.append(f"continue with `pyvcs {name} {' '.join(map(Oid.short, picking.left))}`")
+    if steps:
+        info(f"hint: {', then '.join(steps)}")
+    return CONFLICTS if conflicts else DONE
+
+
+def _print_picked(
+    session: Session, made: Iterable[Picked], skipped: Iterable[Oid], as_json: bool
+) -> None:
+    repository = session.repository
+    if as_json:
+        write_json([_picked_shape(each) for each in made])
+    else:
+        branch = repository.head().branch or "detached"
+        for each in made:
+            write(f"[{branch} {each.oid.short()}] {repository.read_commit(each.oid).subject}")
+            for line in conflict_lines(each.conflicts):
+                write_warning(f"Conflict: {line}")
+    for oid in skipped:
+        subject = repository.read_commit(oid).subject
+        info(f"skipped {oid.short()} {subject}: its changes are already here")
+
+
+def _picked_shape(picked: Picked) -> Shape:
+    return {
+        "id": str(picked.oid),
+        "source": oid_shape(picked.source),
+        "conflicts": [conflict_shape(conflict) for conflict in picked.conflicts],
+    }
+
+
+@click.command("revert")
+@_picking_options
+@click.pass_obj
+def revert(session: Session, revisions: tuple[str, ...], parent: int | None, as_json: bool) -> int:
+    """Undo the changes of earlier commits, in new commits.
+
+    A range A..B is reverted newest first; commits whose changes are already gone are skipped.
+    If there is a conflict, it is recorded in the new commit, the commits after it are not
+    reverted, and the exit code is 1. `pyvcs undo` undoes everything.
+
+    \b
+    Example:
+      pyvcs revert HEAD~1
+      pyvcs revert v1..HEAD
+    """
+    picking = session.repository.revert(*revisions, parent=parent)
+    code = _report(session, "revert", picking, as_json)
+    sources = [*(each.source for each in picking.made), *picking.skipped, *picking.left]
+    if _is_on_other_branch(session.repository, sources):
+        info(
+            "hint: merging the same branch again won't bring these changes back;"
+            " for that, revert the new commit first"
+        )
+    return code
+
+
+def _is_on_other_branch(repository: Repository, sources: Collection[Oid]) -> bool:
+    """Return whether a later merge could be expected to bring back a reverted commit."""
+    if any(len(repository.read_commit(oid).parents) > 1 for oid in sources):
+        return True
+    here = repository.head().branch
+    return any(it.name != here for oid in sources for it in repository.list_branches(contains=oid))
+
+
+@click.command("rebase")
+@click.argument("onto", shell_complete=complete("revisions"))
+@force_option
+@click.option("--no-verify", is_flag=True, help="Skip the pre-rebase hook.")
+@quiet_option
+@_json_option
+@git_defaults("--autostash", "--rebase-merges", "-r")
+@click.pass_obj
+def rebase(session: Session, onto: str, force: bool, no_verify: bool, as_json: bool) -> int:
+    """Move the commits of the current branch on top of ONTO.
+
+    Commits keep their messages and authors; those that become empty are skipped. Your
+    uncommitted edits stay. A conflict doesn't stop the rebase: it is recorded in its commit,
+    and the exit code is 1. `pyvcs undo` undoes everything.
+
+    \b
+    Example:
+      pyvcs rebase main
+    """
+    if not no_verify:
+        ask_hook(session, "pre-rebase", onto)
+    with telling_of_moves(session, "post-rewrite"):
+        done = session.repository.rebase(onto, force=force)
+    code = _report_rewritten(session, done, as_json)
+    if not (done.made or as_json):
+        write(f"{'Already up to date' if done.tip == done.before else 'Now at'} {done.tip.short()}")
+    return code
+
+
+@click.command("squash")
+@click.option(
+    "--into",
+    default="HEAD~1",
+    metavar="REV",
+    help="The earlier commit (by default the one before the last).",
+    shell_complete=complete("revisions"),
+)
+@click.option("-m", "--message", "messages", multiple=True, metavar="MSG", help="Its new message.")
+@force_option
+@click.option("-n", "--no-verify", is_flag=True, help="Skip the commit-msg hook.")
+@quiet_option
+@_json_option
+@click.pass_obj
+def squash(
+    session: Session,
+    into: str,
+    messages: tuple[str, ...],
+    force: bool,
+    no_verify: bool,
+    as_json: bool,
+) -> int:
+    """Move the changes of the last commit into an earlier one.
+
+    The earlier commit keeps its author and message, and the commits in between are rebased.
+    Your files don't change. If the changes depend on a commit in between, the earlier commit
+    gets a conflict, and the exit code is 1. `pyvcs undo` undoes everything.
+
+    \b
+    Example:
+      pyvcs commit -m "fix a typo" && pyvcs squash --into HEAD~3
+    """
+    message = given_message(session, messages, None)
+    if message is not None and not no_verify:
+        message = checked_message(session, message)
+    with telling_of_moves(session, "post-rewrite"):
+        done = session.repository.squash(into=into, message=message, force=force)
+    code = _report_rewritten(session, done, as_json)
+    if not (done.made or as_json):
+        write(f"Now at {done.tip.short()}")
+    return code
+
+
+def _report_rewritten(session: Session, done: Rewritten, as_json: bool) -> int:
+    """Print the new commits of a rebase or squash, and return the exit code."""
+    _print_picked(session, done.made, done.skipped, as_json)
+    first = next((each.oid for each in done.made if each.conflicts), None)
+    if done.conflicts:
+        info("hint: edit the files or use `pyvcs resolve`, then `pyvcs commit`")
+        if first is not None:
+            info(f"hint: then `pyvcs squash --into {first.short()}` resolves it where it began")
+    elif first is not None:
+        info("hint: a later commit resolves this, so your files are fine; `pyvcs undo` goes back")
+    return CONFLICTS if first or done.conflicts else DONE
+
+
+_message_option = click.option("-m", "--message", metavar="MSG", help="Say what the changes are.")
+_stash_argument = click.argument(
+    "name", metavar="[STASH]", required=False, shell_complete=complete("stashes")
+)
+
+
+@click.group("stash", cls=Group, invoke_without_command=True)
+@_message_option
+@quiet_option
+@git_defaults("--include-untracked", "-u")
+@click.pass_context
+def stash(context: click.Context, message: str | None) -> None:
+    """Put your uncommitted changes aside, or bring them back.
+
+    Without a command, this is `pyvcs stash push`. A stash is a commit on a private branch, such
+    as stash/1: no sync sends it, and `pyvcs show stash/1` shows it.
+
+    \b
+    Example:
+      pyvcs stash -m "half a menu"
+      pyvcs stash pop
+    """
+    if context.invoked_subcommand is None:
+        context.invoke(stash_push, message=message)
+    elif message is not None:
+        raise click.UsageError("write -m after `push`, or without a command")
+
+
+@stash.command("push")
+@_message_option
+@quiet_option
+@git_defaults("--include-untracked", "-u")
+@click.pass_obj
+def stash_push(session: Session, message: str | None) -> None:
+    """Put all changes aside, including new files."""
+    write(f"Saved {_stash_line(session.repository.stash(message))}")
+
+
+@stash.command("list")
+@click.option("--json", "as_json", is_flag=True, help="Print the stashes as JSON.")
+@click.pass_obj
+def stash_list(session: Session, as_json: bool) -> None:
+    """List the stashes, newest first."""
+    found = session.repository.stashes()
+    if as_json:
+        write_json([_stash_shape(each) for each in found])
+        return
+    for each in found:
+        write(_stash_line(each))
+
+
+@stash.command("pop")
+@_stash_argument
+@quiet_option
+@click.pass_obj
+def stash_pop(session: Session, name: str | None) -> int:
+    """Apply a stash (by default the newest), and delete it.
+
+    Only a commit can hold a conflict. So if the changes conflict with your last commit, they
+    are committed with the conflict, and the exit code is 1. `pyvcs undo` undoes this.
+    """
+    popped = session.repository.pop_stash(name)
+    write(f"Popped {_stash_line(popped.stash)}")
+    if popped.commit is None:
+        return DONE
+    _print_picked(session, [popped.commit], (), as_json=False)
+    info("note: the changes are committed, because only a commit can hold a conflict")
+    info("hint: edit the files or use `pyvcs resolve`, then `pyvcs commit --amend`")
+    return CONFLICTS
+
+
+@stash.command("drop")
+@_stash_argument
+@quiet_option
+@click.pass_obj
+def stash_drop(session: Session, name: str | None) -> None:
+    """Delete a stash (by default the newest)."""
+    dropped = session.repository.drop_stash(name)
+    write(f"Dropped {_stash_line(dropped)}")
+    info(f"hint: it was {dropped.oid.short()}; `pyvcs undo` brings it back")
+
+
+def _stash_line(stash: Stash) -> str:
+    subject = stash.message.partition("\n")[0]
+    return f"{stash.name} (on {stash.branch or 'no branch'}): {subject}"
+
+
+def _stash_shape(stash: Stash) -> Shape:
+    return {
+        "name": stash.name,
+        "id": str(stash.oid),
+        "branch": stash.branch,
+        "message": stash.message,
+        "time": time_shape(stash.time),
+    }

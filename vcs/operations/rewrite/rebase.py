@@ -1,0 +1,242 @@
+"""Replace commits of the current branch: rebase them, or squash the last one into an earlier one.
+
+Idea.        Go through the commits, parents first, and pick each onto the new versions of its
+             parents. A conflict doesn't stop this: it is recorded in its commit, and the later
+             picks carry it along, change it or resolve it. If a later commit takes the cause back,
+             only a merge of all changes up to it can see that; so no commit gets more conflicts
+             than this merge has.
+Merges.      Lines of work that were side by side stay so. An automatic merge is computed again. A
+             person's merge keeps what it changed beyond the merge of its parents. If one new parent
+             contains the others, it becomes an ordinary commit, which is usually empty.
+Invariant.   Every change is in a new commit, in a conflict, or in `onto` already. The branch and
+             the working tree change once, at the end.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import dataclass, replace
+
+from pyvcs.conflicts.unresolved import sorted_conflicts
+from pyvcs.errors import Refused
+from pyvcs.merge.canonical import canonical_merge
+from pyvcs.merge.tree.merge_trees import MergedTree
+from pyvcs.objects.arguments import check_type
+from pyvcs.objects.conflict import Conflict
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.draft import Draft
+from pyvcs.operations.heads import publish, rewritten
+from pyvcs.operations.rewrite.pick import Pick, Picked, commit_pick, content_of, patch_of, pick
+from pyvcs.queries.revision import Revision, resolve_revision, revision_text
+from pyvcs.refs.ref import Position, Refs
+from pyvcs.replica import Replica
+from pyvcs.transaction import Transaction
+
+
+@dataclass(frozen=True, slots=True)
+class Rewritten:
+    """The result of a rebase or squash: the checked out commit `before` it, and the new `tip`.
+
+    `made` are the new commits, parents first. `skipped` are old commits that would change nothing
+    now. `conflicts` are those of the tip.
+    """
+
+    before: Oid
+    tip: Oid
+    made: tuple[Picked, ...]
+    skipped: tuple[Oid, ...]
+    conflicts: tuple[Conflict, ...]
+
+
+def rebase(replica: Replica, onto: Revision, *, force: bool = False) -> Rewritten:
+    """Move the commits of the current branch that `onto` doesn't have on top of `onto`.
+
+    Each keeps its message, author and time. Conflicts are recorded in the new commits, and commits
+    that become empty are skipped. Uncommitted edits are merged with the new tip. Other branches and
+    tags stay with the old commits.
+
+    Returns the new commits and the tip. Raises Refused if this replaces shared commits, unless
+    `force` is set, and WouldOverwrite if an edit is in the way; then nothing has changed.
+
+    >>> _ = repository.switch("topic", create=True, start=first)
+    >>> _ = Path("tea.txt").write_text("green")
+    >>> _ = repository.commit("add tea")
+    >>> repository.read_commit(repository.rebase("main").tip).parents == (second,)
+    True
+    """
+    name = revision_text("onto", onto)
+    with replica.transaction("rebase") as tx:
+        base = resolve_revision(replica, tx.refs, name)
+        heads = _heads(replica, tx.refs)
+        replay = _Replay(replica, base)
+        replay.all(replica.history.missing(wants=heads, haves=[base]))
+        return _finish(replica, tx, replay, replay.new_of(heads), f"rebase {name}", force=force)
+
+
+def squash(
+    replica: Replica, *, into: Revision = "HEAD~1", message: str | None = None, force: bool = False
+) -> Rewritten:
+    """Move the changes of the last commit `into` an earlier one, and rebase those in between.
+
+    The earlier commit keeps its author and time, and by default its message. The tip has the same
+    files as before, so the working tree doesn't change. If the changes depend on commits in
+    between, the earlier commit gets a conflict.
+
+    Returns the new commits and the tip. Raises Refused if the last commit is a merge, if `into` is
+    an automatic merge or not before it, and if this replaces shared commits without `force`.
+
+    >>> tip = repository.squash(message="opening day, at the right price").tip
+    >>> repository.read_commit(tip).parents
+    ()
+    """
+    name = revision_text("into", into)
+    check_type("message", message, str, type(None))
+    with replica.transaction("squash") as tx:
+        last, target = (resolve_revision(replica, tx.refs, each) for each in ("HEAD", name))
+        others = set(_heads(replica, tx.refs)) - {last}
+        _check_squash(replica, last, target, others)
+        replay = _Replay(replica)
+        tip = _squashed(replica, replay, last, target, message)
+        command = f"squash {last.short()} into {target.short()}"
+        return _finish(replica, tx, replay, {tip, *others}, command, force=force)
+
+
+class _Replay:
+    """The new versions of commits so far. One without a new version goes to `base`, or stays."""
+
+    def __init__(self, replica: Replica, base: Oid | None = None) -> None:
+        self._replica, self._base = replica, base
+        self._new: dict[Oid, Oid] = {}
+        self.made: list[Picked] = []
+        self.skipped: list[Oid] = []
+
+    def new_of(self, commits: Iterable[Oid]) -> tuple[Oid, ...]:
+        """Return the new versions of commits, in order, without those that others contain."""
+        new = dict.fromkeys(self._new.get(oid, self._base or oid) for oid in commits)
+        heads = self._replica.history.heads(new)
+        return tuple(oid for oid in new if oid in heads)
+
+    def all(self, commits: Sequence[Oid]) -> None:
+        """Make new versions of commits, which come parents first."""
+        for number, oid in enumerate(commits):
+            self._replica.progress("applying commits", number, len(commits))
+            self._one(oid)
+
+    def _one(self, oid: Oid) -> None:
+        replica, commit = self._replica, self._replica.store.commit(oid)
+        if self._stays(commit.parents):
+            self._new[oid] = oid
+            return
+        parents = self.new_of(commit.parents or [oid])  # a first commit goes to `base`
+        if commit.is_automatic:
+            draft = Draft(replica.store)
+            self._new[oid] = canonical_merge(draft, replica.history, parents)
+            publish(replica, draft, self._new[oid])
+        else:
+            self.add(self._pick(oid, parents), parents)
+
+    def _pick(self, oid: Oid, parents: tuple[Oid, ...]) -> Pick:
+        """Pick a commit; or all changes up to it at once, if fewer conflicts stay open then."""
+        replica, patch = self._replica, patch_of(self._replica, oid)
+        picked = pick(replica, patch, onto=parents)
+        if self._base is None or picked.content.is_clean:
+            return picked
+        whole = replace(patch, before=replica.history.merge_bases([self._base], [oid]))
+        merged = pick(replica, whole, onto=(self._base,))
+        return min(picked, merged, key=lambda each: len(each.content.conflicts))
+
+    def _stays(self, parents: Sequence[Oid]) -> bool:
+        """Return whether a commit with these parents is where it belongs."""
+        if not parents:
+            return self._base is None
+        return all(self.new_of([oid]) == (oid,) for oid in parents)
+
+    def add(self, picked: Pick, parents: tuple[Oid, ...]) -> None:
+        """Commit a pick as the new version of its source, unless that has become empty."""
+        replica, source = self._replica, picked.patch.source
+        was_empty = _is_empty(
+            replica, content_of(replica, source), replica.store.commit(source).parents
+        )
+        if _is_empty(replica, picked.content, parents) and not was_empty:
+            self._new[source] = parents[0]
+            self.skipped.append(source)
+        else:
+            self.made.append(commit_pick(replica, picked, parents))
+            self._new[source] = self.made[-1].oid
+
+
+def _is_empty(replica: Replica, content: MergedTree, parents: Sequence[Oid]) -> bool:
+    """Return whether a commit would be no merge, and change nothing."""
+    return len(parents) == 1 and content == content_of(replica, parents[0])
+
+
+def _heads(replica: Replica, refs: Refs) -> tuple[Oid, ...]:
+    """Return the heads of the current branch, or else the checked out commit."""
+    heads = refs.branch(refs.position.branch or "").oids
+    return heads or (resolve_revision(replica, refs, "HEAD"),)
+
+
+def _check_squash(replica: Replica, last: Oid, target: Oid, others: Collection[Oid]) -> None:
+    """Raise Refused unless `last` can go into `target`. `others` are the branch's other heads."""
+    history = replica.history
+    if len(replica.store.commit(last).parents) > 1:
+        raise Refused(
+            f"{last.short()} is a merge, so it can't be squashed",
+            hint="`pyvcs rebase HEAD^2` puts your commits on top of what it merged",
+        )
+    if target == last or not history.is_ancestor(target, last):
+        raise Refused(
+            f"{target.short()} is not before the last commit, {last.short()}",
+            hint="`pyvcs log` lists the commits to squash it into",
+        )
+    if history.graph.is_automatic(target):
+        raise Refused(
+            f"{target.short()} is an automatic merge, which can't hold changes",
+            hint="keep the commit, or squash it into a commit before the merge",
+        )
+    if any(history.is_ancestor(target, head) for head in others):
+        raise Refused(
+            f"other commits of this branch build on {target.short()}",
+            hint="keep the commit; `pyvcs merge` updates your files to the others",
+        )
+
+
+def _squashed(
+    replica: Replica, replay: _Replay, last: Oid, target: Oid, message: str | None
+) -> Oid:
+    """Make the commits of a squash, and return the new tip. It has the content of `last`."""
+    old, patch = replica.store.commit(target), patch_of(replica, last)
+    into = replace(patch, source=target, message=message or old.message, by=old)
+    replay.add(pick(replica, into, onto=(target,)), old.parents)
+    replay.all(replica.history.missing(wants=patch.before, haves=[target]))
+    [tip], content = replay.new_of(patch.before), content_of(replica, last)
+    if content_of(replica, tip) == content:
+        return tip
+    parents: tuple[Oid, ...] = (tip,)
+    if replay.made and replay.made[-1].oid == tip:  # else it takes a commit more
+        patch = replace(patch_of(replica, tip), source=replay.made.pop().source)
+        parents = patch.before
+    replay.made.append(commit_pick(replica, Pick(patch, content, Draft(replica.store)), parents))
+    return replay.made[-1].oid
+
+
+def _finish(
+    replica: Replica,
+    tx: Transaction,
+    replay: _Replay,
+    heads: Collection[Oid],
+    command: str,
+    *,
+    force: bool,
+) -> Rewritten:
+    """Give the current branch new heads, and update the working tree."""
+    refs = moved = tx.refs
+    before, branch = resolve_revision(replica, refs, "HEAD"), refs.position.branch
+    if branch is None:
+        [tip] = heads
+    else:
+        moved = rewritten(replica, refs, branch, heads)
+        tip = moved.tips[branch]
+    tx.move_head(moved, Position(branch, tip), command, merge=True, force=force)
+    conflicts = sorted_conflicts(replica.store, replica.store.commit(tip).conflicts)
+    return Rewritten(before, tip, tuple(replay.made), tuple(replay.skipped), conflicts)
