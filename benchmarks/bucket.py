@@ -1,7 +1,8 @@
-"""Syncs through object storage: requests, bytes and times, by the length of the history.
+"""Syncs through object storage: requests, bytes and times, by the length of the history; and
+pushes a second, by the number of writers.
 
 It needs a service, whose address is in PYVCS_TEST_STORAGE. The README in this folder says how to
-start one. `up` and `down` are KiB.
+start one. `up` and `down` are KiB of files, without listings.
 """
 
 from __future__ import annotations
@@ -10,10 +11,12 @@ import os
 import random
 import tempfile
 from collections.abc import Callable
+from concurrent.futures import ProcessPoolExecutor
 from functools import partial
+from multiprocessing import get_context
 from pathlib import Path
-from statistics import median
-from threading import Lock
+from statistics import mean, median
+from threading import Barrier, Lock
 from time import perf_counter
 from typing import Any
 
@@ -21,9 +24,8 @@ import obstore
 from histories import ADA, Edits, History, path_of
 from timing import QUICK
 
-from pyvcs.objects.backends.open_storage import open_storage
+from pyvcs.objects.backends.bucket_address import connect
 from pyvcs.repository import Repository
-from pyvcs.sync.bucket_sync import prepare_bucket
 
 OLD = (
     (100,)
@@ -36,6 +38,7 @@ NEW = {1: 3, 10: 2} if QUICK else {1: 30, 10: 10, 1000: 3}
 AT_A_TIME = 5_000
 FILES = 200
 FILE_MIB = 1 if QUICK else 8
+SECONDS = 1 if QUICK else 10
 
 
 class Counter:
@@ -44,7 +47,7 @@ class Counter:
     def __init__(self) -> None:
         self.requests = self.up = self.down = 0
         self._lock = Lock()
-        for name in ("get", "get_range", "put", "head", "list", "delete"):
+        for name in ("get", "put", "list_with_delimiter", "delete"):
             setattr(obstore, name, self._counted(name, getattr(obstore, name)))
 
     def _counted(self, name: str, call: Callable[..., Any]) -> Callable[..., Any]:
@@ -55,7 +58,6 @@ class Counter:
             result = call(*arguments, **options)
             with self._lock:
                 self.down += result.meta["size"] if name == "get" else 0
-                self.down += len(result) if name == "get_range" else 0
             return result
 
         return counted
@@ -83,11 +85,11 @@ class Row:
         self._runs.append((requests, up, down, seconds))
 
     def print(self) -> None:
-        """Print the most requests, the median of the bytes, and the times."""
+        """Print the mean of the requests, the median of the bytes, and the times."""
         requests, up, down, seconds = zip(*self._runs, strict=True)
         slow = sorted(seconds)[int(0.99 * len(seconds))]
         print(
-            f"{self._name} {len(seconds):4} {max(requests):8} {median(up) / 1024:10,.1f}"
+            f"{self._name} {len(seconds):4} {mean(requests):8.1f} {median(up) / 1024:10,.1f}"
             f" {median(down) / 1024:10,.1f} {median(seconds) * 1000:9,.0f} {slow * 1000:9,.0f}",
             flush=True,
         )
@@ -99,7 +101,6 @@ def measure(counter: Counter, root: Path, old: int, address: str) -> None:
     for done in range(0, old, AT_A_TIME):
         history.grow(min(AT_A_TIME, old - done))
     ours = history.ours
-    prepare_bucket(ours._replica, address)
     first = Row(counter, old, "first push")
     first.run(lambda: ours.sync(address))
     first.print()
@@ -135,7 +136,6 @@ def read_one_file(counter: Counter, root: Path, old: int, address: str, path: st
 def measure_files(counter: Counter, root: Path, address: str) -> None:
     """Compare a sync of new large files with a plain upload of as many bytes."""
     ours = Repository.init(os.fspath(root / "files"), bare=True)
-    prepare_bucket(ours._replica, address)
     rng = random.Random(1)
     sync, plain = (Row(counter, 0, f"{way} {FILE_MIB * 4} MiB") for way in ("push", "upload"))
     for run in range(5):
@@ -145,10 +145,35 @@ def measure_files(counter: Counter, root: Path, address: str) -> None:
         ours.commit("new files", changes=files, author=ADA)
         sync.run(lambda: ours.sync(address))
         content = rng.randbytes(FILE_MIB << 22)
-        plain.run(partial(obstore.put, open_storage(address)[0], f"plain/{run}", content))
+        plain.run(partial(obstore.put, connect(address)[0], f"plain/{run}", content))
     sync.print()
     plain.print()
     read_one_file(counter, root, 0, address, "0/0")
+
+
+def push_for_a_while(address: str, start: Barrier, writer: int) -> float:
+    """Commit and sync on the one branch again and again; return the pushes a second."""
+    ours = Repository.in_memory()
+    ours.sync(address)
+    start.wait()
+    started, pushes = perf_counter(), 0
+    while perf_counter() < started + SECONDS:
+        pushes += 1
+        ours.commit("edit", changes={str(writer): b"%d" % pushes}, author=ADA)
+        ours.sync(address)
+    return pushes / (perf_counter() - started)
+
+
+def measure_writers(address: str, writers: int) -> None:
+    """Measure how many pushes a second some processes make together."""
+    first = Repository.in_memory()
+    first.commit("first", changes={"first": b""}, author=ADA)
+    first.sync(address)
+    context = get_context("spawn")  # the threads of obstore don't survive a fork
+    with context.Manager() as manager, ProcessPoolExecutor(writers, context) as pool:
+        work = partial(push_for_a_while, address, manager.Barrier(writers))
+        rate = sum(pool.map(work, range(writers)))
+    print(f"{writers:8}  {'at once, on one branch':22} {rate:6.1f} pushes a second", flush=True)
 
 
 def main() -> None:
@@ -166,6 +191,8 @@ def main() -> None:
             measure(counter, Path(name), old, address)
     with tempfile.TemporaryDirectory(prefix="pyvcs-bench-") as name:
         measure_files(counter, Path(name), f"{place}/{os.path.basename(name)}?{query}")
+    for writers in (1, 8):
+        measure_writers(f"{place}/{os.urandom(8).hex()}?{query}", writers)
 
 
 if __name__ == "__main__":

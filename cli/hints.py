@@ -28,7 +28,6 @@ TRANSLATIONS = {
     "`switch('{}', detach=True)`": "`pyvcs switch --detach {}`",
     "`switch(NAME, create=True, start='{}')`": "`pyvcs switch --create NAME {}`",
     "`sync(push=False)`": "`pyvcs sync --pull`",
-    "`sync(repack=True)`": "`pyvcs sync --repack`",
     "`tag('{}', COMMIT, force=True)`": "`pyvcs tag --force {} COMMIT`",
     "`take='ours'`": "--ours",
     "`take='theirs'`": "--theirs",

@@ -510,16 +510,15 @@ class Remotes:
     def add(self, name: str, url: str) -> pyvcs.Remote:
         """Add a remote, and return it. A relative path starts at this repository.
 
-        For object storage, first check that the service is safe for several writers. Raises
-        Refused if the name is taken, and Usage if the URL contains a secret.
+        Raises Refused if the name is taken, and Usage if the URL is invalid or contains a secret.
 
         >>> repository.remotes.add("origin", "https://example.org/").name
         'origin'
         """
         if is_bucket(url):
-            from pyvcs.sync.bucket_sync import prepare_bucket
+            from pyvcs.objects.backends.bucket_storage import BucketStorage
 
-            prepare_bucket(self._replica, url)
+            BucketStorage(url)  # checks the address
         return operations.remotes.add_remote(self._replica, name, url)
 
     remove = method(lambda: operations.remotes.remove_remote)

@@ -46,8 +46,8 @@ def remote(session: Session, as_json: bool) -> None:
 def remote_add(session: Session, name: str, url: str) -> None:
     """Add a remote.
 
-    A relative path starts at the root of this repository. For object storage (s3://BUCKET/PREFIX,
-    gs:// or az://), pyvcs first checks that the service is safe for several writers.
+    A relative path starts at the root of this repository. For object storage, use
+    s3://BUCKET/PREFIX, gs:// or az://.
 
     \b
     Example:

@@ -15,8 +15,8 @@ except ModuleNotFoundError:
     ) from None
 
 from pyvcs.objects.backends.base import check_key
-from pyvcs.objects.backends.object_storage_errors import clear_errors, is_missing_key
-from pyvcs.objects.backends.open_storage import MAX_RETRIES, MAX_SECONDS, open_storage
+from pyvcs.objects.backends.bucket_address import MAX_RETRIES, MAX_SECONDS, connect
+from pyvcs.objects.backends.bucket_errors import clear_errors, is_missing_key
 from pyvcs.objects.backends.storage import FileInfo, check_size
 
 
@@ -30,7 +30,7 @@ class BucketStorage:
     def __init__(self, url: str, *, retries: int = MAX_RETRIES, seconds: int = MAX_SECONDS) -> None:
         self.name = url.partition("?")[0]
         self.delete_delay = 0.0
-        endpoints = open_storage(url, retries=retries, seconds=seconds)
+        endpoints = connect(url, retries=retries, seconds=seconds)
         self._bucket = random.choice(endpoints)  # to spread the load
 
     def get(self, name: str, *, limit: int) -> bytes | None:

@@ -24,7 +24,6 @@ FOOTER = struct.Struct("<8sIIQ32s")
 """Magic, number of objects, order, offset of the index, BLAKE3 of everything from the index on."""
 
 _DIGEST_BYTES = 32
-_PACK_MAGIC_BYTES = 8
 
 MAGIC = b"pyvcsIX\x01"
 _ENTRY = struct.Struct("<QIII")
@@ -79,10 +78,7 @@ def pack_name(index: bytes) -> str:
 
 
 class PackIndex:
-    """The index of one pack. It reads from a view of the pack's bytes.
-
-    The view may lack the blocks, if they are in object storage.
-    """
+    """The index of one pack. It reads from a view of the pack's bytes."""
 
     def __init__(self, view: View, name: str) -> None:
         """Check the footer; `verify` checks the rest. Raises Corrupt if it is damaged."""
@@ -97,7 +93,7 @@ class PackIndex:
         """The end of the blocks in the whole pack."""
         length = _FANOUT.size + count * (OID_BYTES + _ENTRY.size) + FOOTER.size
         self._start = len(view) - length
-        if magic != MAGIC or self._start not in (offset, _PACK_MAGIC_BYTES):
+        if magic != MAGIC or self._start != offset:
             raise Corrupt(f"the pack {name} has no index at its end")
         self._oids = self._start + _FANOUT.size
         self._entries = self._oids + self._count * OID_BYTES

@@ -108,8 +108,7 @@ class ObjectStore(PackList):
         return chunks
 
     def _chunks(self, chunk_list: bytes) -> Iterator[bytes]:
-        oid, length, chunks = decode_chunk_list(chunk_list)
-        digest = codec.BlobHash(length) if self.has_storage else None
+        oid, _, chunks = decode_chunk_list(chunk_list)
         for size, chunk in chunks:
             place, record = self.record(chunk)
             if place.chunked:
@@ -120,11 +119,7 @@ class ObjectStore(PackList):
                     f"a chunk of the blob {oid} is a {kind.value} of {len(content)} bytes,"
                     f" not a blob of {size}"
                 )
-            if digest is not None:  # nobody has read all its chunks yet
-                digest.update(content)
             yield content
-        if digest is not None and digest.oid() != oid:
-            raise Corrupt(f"the chunks of the blob {oid} are those of another one")
 
     def value(self, oid: Oid) -> Tree | Commit | Tag | Conflict:
         """Return a tree, commit, tag or conflict, decoded."""

@@ -20,8 +20,6 @@ from pyvcs.objects.packs.pack import PackReader, Record, decode_chunk_list
 from pyvcs.objects.packs.pack_index import PackEntry
 
 PACK_PREFIX, PACK_SUFFIX = "objects/", ".pack"
-STORAGE_PREFIX = "storage/"
-"""For the indexes of packs in object storage. The backend downloads a pack when it is read."""
 
 PARTIAL_PREFIX = "partial/"
 """For the packs of interrupted syncs; see `PartialPacks`."""
@@ -49,7 +47,7 @@ class PackList:
 
     def __init__(self, backend: Backend, *prefixes: str) -> None:
         self.backend = backend
-        self._prefixes = prefixes or (PACK_PREFIX, STORAGE_PREFIX)
+        self._prefixes = prefixes or (PACK_PREFIX,)
         self._listed: dict[str, PackReader] | None = None
         self.damaged: dict[str, Corrupt] = {}
         """Damaged packs by key. All other packs can still be read."""
@@ -59,16 +57,11 @@ class PackList:
         self._listing = Lock()  # so that no thread replaces a newer list by an older one
 
     @property
-    def _packs(self) -> dict[str, PackReader]:
+    def packs(self) -> dict[str, PackReader]:
+        """The packs by key."""
         if self._listed is None:
             self.refresh()
         return self._listed or {}
-
-    @property
-    def packs(self) -> dict[str, PackReader]:
-        """The packs by key, without those in object storage."""
-        found = self._packs.items()
-        return {key: pack for key, pack in found if not key.startswith(STORAGE_PREFIX)}
 
     def refresh(self) -> bool:
         """List the packs again, because other processes may have added or merged some.
@@ -96,21 +89,11 @@ class PackList:
         recent = self._recent  # another thread may replace it
         if recent is not None and (place := recent.index.find(oid)) is not None:
             return recent, place
-        for pack in self._packs.values():
+        for pack in self.packs.values():
             if pack is not recent and (place := pack.index.find(oid)) is not None:
                 self._recent = pack
                 return pack, place
         return None
-
-    @property
-    def has_storage(self) -> bool:
-        """Whether some packs are in object storage."""
-        return any(key.startswith(STORAGE_PREFIX) for key in self._packs)
-
-    def is_in_storage(self, oid: Oid) -> bool:
-        """Return whether reading an object may need a download."""
-        found = self._find(oid) if self.has_storage else None
-        return found is not None and found[0].key.startswith(STORAGE_PREFIX)
 
     def _locate(self, oid: Oid) -> tuple[PackReader, PackEntry]:
         found = self._find(oid)
@@ -164,7 +147,7 @@ class PackList:
 
     def oids(self) -> Iterator[tuple[Oid, Kind]]:
         """Yield all objects. Those in several packs are repeated."""
-        for pack in self._packs.values():
+        for pack in self.packs.values():
             for oid, place in pack.index.items():
                 yield oid, place.kind
 
@@ -188,7 +171,7 @@ class PackList:
         return found.pop() if len(found) == 1 else None
 
     def _between(self, low: Oid, high: Oid) -> set[Oid]:
-        return {oid for pack in self._packs.values() for oid in pack.index.with_prefix(low, high)}
+        return {oid for pack in self.packs.values() for oid in pack.index.with_prefix(low, high)}
 
     def one_by_prefix(self, prefix: str) -> Oid | None:
         """Return the oid that starts with these digits, or None. Raises Ambiguous for several."""

@@ -1,26 +1,26 @@
-"""Processes sync through real object storage while parts of it are killed: no commit is lost."""
+"""Writers and parts of a real object storage service are killed: no confirmed commit is lost."""
 
 from __future__ import annotations
 
 import os
+import signal
 import subprocess
 import sys
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
-from queue import Queue
-from threading import Thread
 
 import bucket_process
 import pytest
 from ceph import GATEWAY, Ceph, running_ceph
-from replicas import Team
-from storage_server import KEYS
-from storage_services import WITH_PARENT
+from replicas import Team, assert_whole
+from storage_services import KEYS, PATIENCE_SECONDS, WITH_PARENT
 from waiting import wait_until
+
+from pyvcs.repository import Repository
 
 WRITERS = 8
 ROUNDS = int(os.environ.get("PYVCS_ROUNDS", "500"))
-"""The syncs of all writers together."""
+"""At least so many commits are confirmed. A writer is killed after every eight."""
 
 
 @pytest.fixture
@@ -53,48 +53,70 @@ def faults(ceph: Ceph) -> Sequence[Callable[[], None]]:
     ]
 
 
+class Writers:
+    """Processes that write to a bucket. Every other one does so as a server, with a cache."""
+
+    def __init__(self, address: str, folder: Path) -> None:
+        self._address = address
+        self._folder = folder
+        self._confirmed = folder / "confirmed"
+        self._running = [self._start(at) for at in range(WRITERS)]
+
+    def _start(self, at: int) -> subprocess.Popen[bytes]:
+        arguments = (self._address, os.urandom(4).hex(), "server" if at % 2 else "replica")
+        with self._confirmed.open("ab") as out:
+            return subprocess.Popen(
+                [*WITH_PARENT, sys.executable, bucket_process.__file__, *arguments],
+                env={**os.environ, "XDG_CACHE_HOME": os.fspath(self._folder / f"cache{at}")},
+                stdout=out,
+            )
+
+    def confirmed(self) -> set[str]:
+        """Return the files that were confirmed so far."""
+        return set(self._confirmed.read_text().split())
+
+    def wait_for(self, more: int) -> None:
+        """Wait until so many more files are confirmed."""
+        goal = len(self.confirmed()) + more
+        wait_until(lambda: len(self.confirmed()) >= goal, "commits", patience=PATIENCE_SECONDS)
+
+    def restart(self, at: int) -> None:
+        """Kill a writer, wherever it is, and start another one."""
+        self._running[at].kill()
+        assert self._running[at].wait() == -signal.SIGKILL, "it had failed before"
+        self._running[at] = self._start(at)
+
+    def kill(self) -> set[int]:
+        """Kill all writers, and return their exit codes."""
+        for writer in self._running:
+            writer.kill()
+        return {writer.wait() for writer in self._running}
+
+
 @pytest.mark.storage
 @pytest.mark.skipif(
     not os.environ.get("PYVCS_TEST_STORAGE", "").startswith("s3:"), reason="see `make test-s3`"
 )
-def test_every_commit_arrives_while_daemons_die(ceph: Ceph, tmp_path: Path) -> None:
+def test_no_confirmed_commit_is_lost_while_writers_and_daemons_die(
+    ceph: Ceph, tmp_path: Path
+) -> None:
     team = Team(1)
     team.commit(0, {"root": b"1"})
     team.replicas[0].sync(ceph.address)
-    rounds = ROUNDS // WRITERS
-    command = (sys.executable, bucket_process.__file__, ceph.address)
-    writers = [
-        subprocess.Popen(
-            [*WITH_PARENT, *command, f"w{number}", str(rounds)],
-            stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE,
-            stderr=(tmp_path / f"w{number}").open("wb"),
-            text=True,
-        )
-        for number in range(WRITERS)
-    ]
-    said: Queue[str] = Queue()
-
-    def listen(writer: subprocess.Popen[str]) -> None:
-        assert writer.stdout is not None
-        for line in writer.stdout:
-            said.put(line)
-
-    for writer in writers:
-        Thread(target=listen, args=(writer,), daemon=True).start()
-    coming = faults(ceph)
-    total = rounds * WRITERS
-    due = [total * (number + 1) // (len(coming) + 1) for number in range(len(coming))]
-    for done in range(1, total + 1):
-        assert said.get(timeout=300).startswith("round")
-        for number, fault in enumerate(coming):
-            if due[number] == done:
-                fault()
-    for writer in writers:
-        assert writer.stdin is not None
-        writer.stdin.write("\n")
-        writer.stdin.close()
-    ends = {said.get(timeout=300) for _ in writers}
-    assert [writer.wait(60) for writer in writers] == [0] * WRITERS
-    assert len(ends) == 1
-    assert ends.pop().split()[1:] == [str(1 + total), "0"]
+    writers, coming = Writers(ceph.address, tmp_path), faults(ceph)
+    kills = max(ROUNDS // WRITERS, len(coming))
+    due = {kills * number // len(coming): fault for number, fault in enumerate(coming)}
+    try:
+        for number in range(kills):
+            writers.wait_for(WRITERS)
+            writers.restart(number % WRITERS)
+            if number in due:
+                due[number]()
+        writers.wait_for(WRITERS)
+    finally:
+        codes = writers.kill()
+    assert codes == {-signal.SIGKILL}
+    clone = Repository.in_memory()
+    assert clone.sync(ceph.address, push=False).pulled.skipped == ()
+    assert writers.confirmed() <= set(clone.files())
+    assert_whole([clone])

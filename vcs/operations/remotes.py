@@ -86,12 +86,6 @@ def note_met(replica: Replica, name_or_url: str, theirs: Refs, protected: Sequen
             note_remote(replica, remote.name, theirs, protected)
 
 
-def has_met(replica: Replica, url: str) -> bool:
-    """Return whether there was a sync with a remote that has this URL."""
-    known = remembered(replica.backend)
-    return any(remote.url == url and remote.name in known for remote in remotes(replica))
-
-
 def address_of(replica: Replica, name_or_address: str) -> str:
     """Return the URL or path of a remote. Its relative path starts at our repository.
 

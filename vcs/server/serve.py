@@ -15,6 +15,7 @@ from pyvcs.server.limits import Limits
 from pyvcs.server.page_files import PageFiles
 from pyvcs.server.sync_app import SyncApp
 from pyvcs.server.tokens import has_tokens
+from pyvcs.state.location import is_bucket
 from pyvcs.sync.gossip import EVERY_SECONDS, Gossip, Meeting, patterns_of
 from pyvcs.sync.open_replica import open_replica
 from pyvcs.sync.peer_group import in_background
@@ -76,6 +77,8 @@ class HttpServer:
             raise Refused(f"the HTTP server needs {error.name}", hint=hint) from None
         self._folder = folder = os.fsdecode(path_bytes("path", path))
         replica = open_replica(folder)
+        if is_bucket(folder):
+            replica.ref_store.read()  # fills the cache, before many requests try to at once
         self._gossip = _gossip(folder, peers, advertise, every=every, token=token)
         tls = None if tls_cert is None else run.Tls(tls_cert, tls_key)
         names = [host.lower() for host in hosts]

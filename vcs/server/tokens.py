@@ -6,20 +6,24 @@ not a password that someone could guess.
 
 from __future__ import annotations
 
+import logging
+import re
 import secrets
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from hmac import compare_digest
+from itertools import chain
 from typing import Any
 
 from blake3 import blake3
 
-from pyvcs.errors import NotFound, Refused, Usage
+from pyvcs.errors import Corrupt, NotFound, Refused, UnsupportedFormat, Usage
 from pyvcs.objects.arguments import check_several
 from pyvcs.objects.backends.base import Backend
 from pyvcs.replica import Replica
 from pyvcs.state.location import TOKENS_KEY
 from pyvcs.state.state_file import StateFile
+from pyvcs.sync.bucket_repository import BucketReplica
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS, EVERYTHING, Rights
 from pyvcs.sync.transports.open_url import GROUP_SECRET_KEY
 
@@ -29,6 +33,9 @@ _MAX_NAME = 64
 _MIN_SECRET = 20
 """The shortest secret that a person may choose, in characters."""
 _CONTEXT = "pyvcs 2026-11 tokens of a server"
+_TOKEN_FILE = re.compile(TOKENS_KEY + "/([0-9a-f]{64})")
+
+_log = logging.getLogger(__name__)
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,8 +68,7 @@ class TokenStore:
 
     def find(self, secret: str, now_ms: int) -> Token | None:
         """Return the token with this secret, or None if there is none or it has expired."""
-        wanted = hash_of(secret)
-        found = (token for token in self.all() if token.hash == wanted)
+        found = self._with_hash(hash_of(secret))
         return next((token for token in found if not token.is_expired(now_ms)), None)
 
     def add(
@@ -75,31 +81,82 @@ class TokenStore:
             )
         secret = PREFIX + secrets.token_urlsafe(_SECRET_BYTES)
         token = Token(name, hash_of(secret), rights, now_ms, expires_ms)
-
-        def added(tokens: list[Token]) -> list[Token]:
-            if any(known.name == name for known in tokens):
-                raise Refused(
-                    f"the token {name!r} already exists", hint=f"`pyvcs token revoke {name}`"
-                )
-            return [*tokens, token]
-
-        _TOKENS.update(self._backend, added)
+        self._insert(token)
         return token, secret
 
     def revoke(self, name: str) -> Token:
         """Revoke a token. Raises NotFound if it does not exist. Running requests may finish."""
-        gone = next((token for token in self.all() if token.name == name), None)
-        if gone is None:
+        gone = [token for token in self.all() if token.name == name]
+        if not gone:
             raise NotFound(f"there is no token {name!r}", hint="`pyvcs token` lists them")
-        _TOKENS.update(
-            self._backend, lambda tokens: [token for token in tokens if token.name != name]
+        self._remove(gone)
+        return gone[0]
+
+    def _with_hash(self, wanted: str) -> list[Token]:
+        return [token for token in self.all() if token.hash == wanted]
+
+    def _insert(self, token: Token) -> None:
+        _TOKENS.update(self._backend, lambda tokens: [*tokens, _if_new(token, tokens)])
+
+    def _remove(self, gone: list[Token]) -> None:
+        _TOKENS.update(self._backend, lambda tokens: [each for each in tokens if each not in gone])
+
+
+class _BucketTokens(TokenStore):
+    """The tokens that all servers of a bucket share: one file each, so that no lock is needed.
+
+    Two tokens that are added at the same time may get one name. `revoke` then revokes both.
+    """
+
+    def __init__(self, replica: BucketReplica) -> None:
+        self._replica = replica
+        self._files = replica.files
+
+    def all(self) -> list[Token]:
+        listed = self._files.storage.list(TOKENS_KEY)
+        hashes = [match[1] for match in map(_TOKEN_FILE.fullmatch, listed) if match]
+        found = chain.from_iterable(self._files.map(self._with_hash, hashes))
+        return sorted(found, key=lambda token: token.name)
+
+    def _with_hash(self, wanted: str) -> list[Token]:
+        name = _file_name(wanted)
+        try:
+            tokens = _TOKENS.decode(self._files.read(name))
+        except (Corrupt, UnsupportedFormat):  # it must not keep you from revoking others
+            _log.warning("%s in %s is not a valid token: delete it", name, self._files.name)
+            return []
+        return [token for token in tokens if token.hash == wanted]
+
+    def _insert(self, token: Token) -> None:
+        self._replica.check_exists()
+        self._files.write(_file_name(token.hash), _TOKENS.encode([_if_new(token, self.all())]))
+
+    def _remove(self, gone: list[Token]) -> None:
+        self._files.storage.delete([_file_name(token.hash) for token in gone])
+
+
+def _file_name(token_hash: str) -> str:
+    return f"{TOKENS_KEY}/{token_hash}"
+
+
+def _if_new(token: Token, known: list[Token]) -> Token:
+    """Return the token. Raises Refused if its name is taken."""
+    if any(each.name == token.name for each in known):
+        raise Refused(
+            f"the token {token.name!r} already exists", hint=f"`pyvcs token revoke {token.name}`"
         )
-        return gone
+    return token
+
+
+def _tokens_of(replica: Replica) -> TokenStore:
+    if isinstance(replica, BucketReplica):
+        return _BucketTokens(replica)
+    return TokenStore(replica.backend)
 
 
 def has_tokens(replica: Replica) -> bool:
     """Return whether any client could have a secret for this repository."""
-    return bool(_group_secret(replica) or TokenStore(replica.backend).all())
+    return bool(_group_secret(replica) or _tokens_of(replica).all())
 
 
 def find_client(replica: Replica, secret: str) -> Token | None:
@@ -111,7 +168,7 @@ def find_client(replica: Replica, secret: str) -> Token | None:
     group = _group_secret(replica)
     if group is not None and compare_digest(secret.encode(), group.encode()):
         return Token("peer", hash_of(secret), ALL_RIGHTS, 0)
-    return TokenStore(replica.backend).find(secret, replica.now_ms())
+    return _tokens_of(replica).find(secret, replica.now_ms())
 
 
 def _group_secret(replica: Replica) -> str | None:
@@ -180,7 +237,7 @@ class Tokens:
         rights = Rights(visible, movable, add_only)
         now_ms = self._replica.now_ms()
         expires_ms = None if days is None else now_ms + days * 86_400_000
-        store = TokenStore(self._replica.backend)
+        store = _tokens_of(self._replica)
         return store.add(name, rights, now_ms=now_ms, expires_ms=expires_ms)[1]
 
     def all(self) -> list[Token]:
@@ -190,7 +247,7 @@ class Tokens:
         >>> [(token.name, token.rights.move) for token in repository.tokens.all()]
         [('reader', ())]
         """
-        return TokenStore(self._replica.backend).all()
+        return _tokens_of(self._replica).all()
 
     def revoke(self, name: str) -> None:
         """Revoke a token: new requests with it are refused. Raises NotFound.
@@ -198,7 +255,7 @@ class Tokens:
         >>> secret = repository.tokens.add("laptop")
         >>> repository.tokens.revoke("laptop")
         """
-        TokenStore(self._replica.backend).revoke(name)
+        _tokens_of(self._replica).revoke(name)
 
 
 _TOKENS = StateFile[list[Token]](

@@ -349,7 +349,7 @@ def is_plain_folder(path: str) -> bool:
 def is_bucket(remote: str) -> bool:
     """Return whether a remote is in object storage, where nothing runs.
 
-    Typos like `S3:/bucket` mean it too. `open_storage` refuses them, so nobody syncs with a folder
+    Typos like `S3:/bucket` mean it too. `BucketStorage` refuses them, so nobody syncs with a folder
     of this name.
 
     >>> is_bucket("s3://bucket/notes"), is_bucket("../notes")

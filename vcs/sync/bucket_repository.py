@@ -1,129 +1,152 @@
 """Open a repository in object storage, for programs and servers without a disk of their own.
 
-Idea.        A cache folder has an ordinary repository, which receives what is new in the bucket
-             before its refs are read. A change of the refs goes to the bucket first.
+Idea.        A cache folder has an ordinary repository, which pulls from the bucket before its refs
+             are read. A change of the refs goes to the bucket first, as a segment.
 Invariant.   When a command ends, the bucket has its changes. So any machine can die, and the cache
              can be deleted at any time.
-Cost.        One request to read, three to commit. The first time, the history is downloaded,
-             without the contents of large parts: see bucket_cache.py.
+Cost.        One listing to read, and one more request to commit. The first time, the whole history
+             is downloaded.
 """
 
 from __future__ import annotations
 
+import logging
 import os
-from contextlib import AbstractContextManager, nullcontext, suppress
-from functools import cache
-from hashlib import sha256
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from functools import lru_cache
+from math import inf
 from pathlib import Path
+from threading import RLock
 from typing import Any
 
-from pyvcs.errors import Locked, NotARepository, Refused
+from blake3 import blake3
+
+from pyvcs.errors import NotARepository, Refused
 from pyvcs.objects.backends.directory import DirectoryBackend
-from pyvcs.objects.store.pack_list import STORAGE_PREFIX
 from pyvcs.refs.ref import Refs
 from pyvcs.refs.ref_store import RefStore
+from pyvcs.refs.removals import changed
+from pyvcs.refs.shared_commits import protected_patterns
 from pyvcs.replica import Replica
-from pyvcs.state.location import TOKENS_KEY, RepositoryLocation
-from pyvcs.state.lock import lock
-from pyvcs.sync.bucket_cache import CachedBucket
-from pyvcs.sync.bucket_sync import exchange_with_bucket, nothing_there, push_refs
+from pyvcs.state.location import RepositoryLocation, is_repository
 from pyvcs.sync.clone import choose_branch
 from pyvcs.sync.report import SyncOptions
-from pyvcs.sync.transports.bucket import Bucket
+from pyvcs.sync.segments.connect import key_for, open_files
+from pyvcs.sync.segments.exchange import join_pulled, pull_notes
+from pyvcs.sync.segments.files import StorageFiles, nothing_there
+from pyvcs.sync.segments.remote import StorageRemote
+from pyvcs.sync.transfer.merge_refs import merge_known
+from pyvcs.transaction import Scope
+
+FRESH_SECONDS = 0.5
+"""An open repository shows the changes of others after at most this time."""
 
 _PULL = SyncOptions(push=False, allow_unrelated=True)
 
 
+class BucketReplica(Replica):
+    """The repository at an address in object storage. `files` are those of the bucket.
+
+    The first read of its refs shows all that was confirmed anywhere before. Raises NotARepository,
+    and Refused if PYVCS_KEY is wrong or missing.
+    """
+
+    def __init__(self, address: str) -> None:
+        self.files = open_files(address, key_for(None, address))
+        folder = _cache_folder(address, self.files)
+        location = RepositoryLocation.bare(folder)
+        if not is_repository(location.folder):
+            self.check_exists()
+            os.makedirs(folder, mode=0o700, exist_ok=True)  # the cache is never encrypted
+            with suppress(NotARepository):  # another process has just created it
+                Replica.init(folder, bare=True)
+        super().__init__(DirectoryBackend(folder), location)
+        cache = Replica(self.backend, location)
+        cache.store, cache.history = self.store, self.history
+        self.ref_store = _BucketRefs(cache, StorageRemote(cache, self.files))
+
+    def check_exists(self) -> None:
+        """Raise NotARepository if the bucket has no repository, and Refused for a wrong key."""
+        if not self.files.check_format():
+            raise nothing_there(self.files.name)
+
+    @contextmanager
+    def _lock(self, command: str) -> Iterator[None]:
+        if not isinstance(self.ref_store, _BucketRefs):
+            raise Refused("the repository is closed", hint="open it again with `Repository.open`")
+        with self.ref_store.without_pulls(), super()._lock(command):
+            yield
+
+
 def open_bucket(address: str) -> Replica:
-    """Open the repository at an address in object storage. Raises NotARepository."""
-    try:
-        return _open(address, _identity_at(address))
-    except NotARepository:  # there may be another one since we asked for its id
-        _identity_at.cache_clear()
-        return _open(address, _identity_at(address))
-
-
-def _open(address: str, identity: str) -> Replica:
-    folder = cache_folder(identity, address)
-    bucket = CachedBucket(address, identity, DirectoryBackend(folder))
-    with suppress(NotARepository):  # it is there, or another process creates it right now
-        Replica.init(folder, bare=True)
-    location = RepositoryLocation.bare(folder)
-    replica = Replica(_Backend(folder, bucket), location)
-    replica.ref_store = _RefStore(replica, folder, bucket)
-    choose_branch(replica, "")
+    """Open the repository at an address in object storage, and pull what is new."""
+    replica = BucketReplica(address)
+    replica.ref_store.read()
     return replica
 
 
-@cache
-def _identity_at(address: str) -> str:
-    """Return the id of the repository at an address. A server opens it again and again."""
-    bucket = Bucket(address)
-    index = bucket.read()
-    if index is None:
-        raise nothing_there(bucket)
-    return index.id
-
-
-def cache_folder(identity: str, address: str) -> str:
-    """Return the folder for the cache of a repository, in the user's folder for caches.
-
-    A copy of a bucket has the same identity, so each address has a cache of its own.
-    """
+def _cache_folder(address: str, files: StorageFiles) -> str:
+    """Return the folder for an address and a key, in the user's folder for caches."""
     home = os.environ.get("XDG_CACHE_HOME") or Path("~/.cache").expanduser()
-    place = sha256(os.fsencode(address)).hexdigest()[:16]
-    return os.path.join(home, "pyvcs", f"{identity}-{place}")
+    name = blake3(files.format_line + os.fsencode(address)).hexdigest(16)
+    return os.path.join(home, "pyvcs", name)
 
 
-class _Backend(DirectoryBackend):
-    """The cache folder. Large files stay in the bucket, as do the tokens that all servers share."""
+class _BucketRefs(RefStore):
+    """The refs in the cache. `cache` is the same repository, but changes only the folder."""
 
-    def __init__(self, folder: str, bucket: CachedBucket) -> None:
-        super().__init__(folder)
-        self._bucket = bucket
-
-    def read(self, key: str) -> bytes | None:
-        return self._bucket.settings().read(key) if key == TOKENS_KEY else super().read(key)
-
-    def read_range(self, key: str, start: int, length: int) -> bytes:
-        if key.startswith(STORAGE_PREFIX):
-            key, start = self._bucket.copy_of(key, start)
-        return super().read_range(key, start, length)
-
-    def swap(self, key: str, *, expected: bytes | None, new: bytes) -> bool:
-        if key == TOKENS_KEY:
-            return self._bucket.settings().swap(key, expected=expected, new=new)
-        return super().swap(key, expected=expected, new=new)
-
-
-class _Cache(Replica):
-    """The repository in the cache folder, while somebody else holds its lock."""
-
-    def _lock(self, command: str) -> AbstractContextManager[object]:  # noqa: ARG002
-        return nullcontext()
-
-
-class _RefStore(RefStore):
-    """The refs in the cache. They are exchanged with the bucket."""
-
-    def __init__(self, replica: Replica, folder: str, bucket: Bucket) -> None:
-        super().__init__(replica.backend)
-        self._folder = folder
-        self._replica = replica
-        self._bucket = bucket
-        self._cache = _Cache(replica.backend, replica.location)
+    def __init__(self, cache: Replica, remote: StorageRemote) -> None:
+        super().__init__(cache.backend)
+        self._cache = cache
+        self._remote = remote
+        self._remote_lock = RLock()
+        self._may_pull = True
+        self._pulled_at = -inf
 
     def read(self) -> Refs:
         """Return the refs, with what others did until now."""
-        if not self._bucket.is_fresh:
-            with suppress(Locked), lock(self._folder, command="sync", timeout=0):
-                exchange_with_bucket(self._cache, self._bucket, _PULL)
+        self._refresh()
         return super().read()
+
+    @contextmanager
+    def without_pulls(self) -> Iterator[None]:
+        """Pull now, but not during the block: a pull would wait for the lock of a transaction."""
+        with self._remote_lock:
+            self._refresh()
+            before, self._may_pull = self._may_pull, False
+            try:
+                yield
+            finally:
+                self._may_pull = before
+
+    def _refresh(self) -> None:
+        with self._remote_lock:
+            if self._may_pull and time.monotonic() >= self._pulled_at + FRESH_SECONDS:
+                self._pull()
+                self._pulled_at = time.monotonic()
+
+    def _pull(self) -> None:
+        cache, remote = self._cache, self._remote
+        theirs = remote.pull()
+        if remote.is_set_back:  # or it has another repository now, which must get nothing of ours
+            with cache.transaction("sync", Scope.REFS) as tx:
+                tx.record(Refs(tx.refs.position), "follow the bucket back")
+        if not (remote.exists or theirs.branches):
+            raise nothing_there(remote.files.name)
+        before = cache.refs
+        join_pulled(cache, theirs, _PULL, before=before)
+        if _may_have_restored(cache, before, theirs):
+            remote.push(cache.refs)
+        choose_branch(cache, "")
+        for note in pull_notes(remote):
+            _warn_once(note)
 
     def swap(self, old: Refs, new: Refs, **details: Any) -> Refs:
         """Replace the refs, first in the bucket."""
         if super().read() == old:  # otherwise, the change fails
-            push_refs(self._replica, self._bucket, new)
+            self._remote.push(new)
         return super().swap(old, new, **details)
 
     def state_after(self, number: int) -> Refs:  # noqa: ARG002
@@ -132,3 +155,16 @@ class _RefStore(RefStore):
             "changes in object storage are shared at once, so they can't be undone",
             hint="`pyvcs revert` reverses a commit for everyone",
         )
+
+
+def _may_have_restored(cache: Replica, before: Refs, theirs: Refs) -> bool:
+    """Return whether a join may have restored a protected ref that a writer removed directly."""
+    if not protected_patterns(cache.config):
+        return False
+    changes = changed(before, merge_known(cache, before, theirs))
+    return any(old.deleted != new.deleted for _, old, new in changes)
+
+
+@lru_cache(maxsize=100)  # a server pulls for every request
+def _warn_once(text: str) -> None:
+    logging.getLogger(__name__).warning("%s", text)

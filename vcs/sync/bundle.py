@@ -155,13 +155,8 @@ def commits_since(replica: Replica, names: Collection[str]) -> set[Oid]:
 
 
 def _heads_of_remote(replica: Replica, remote: Remote) -> Collection[Oid]:
-    if is_bucket(remote.url):
-        from pyvcs.sync.transports.bucket import Bucket
-
-        index = Bucket(remote.url).read()
-        return () if index is None else heads_of(index.refs)
     path = address_of(replica, remote.name)
-    if is_plain_folder(path):
+    if is_plain_folder(path) or is_bucket(path):
         return heads_of(open_storage_remote(replica, path).pull())
     with suppress(NotARepository):
         return heads_of(open_remote(replica, remote.name).refs)

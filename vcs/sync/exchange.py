@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 
 from pyvcs.errors import ConnectionLost, PyvcsError
-from pyvcs.operations.remotes import address_of, has_met, is_url, open_remote
+from pyvcs.operations.remotes import address_of, is_url, open_remote
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.state.location import is_bucket, is_plain_folder
@@ -32,31 +32,13 @@ def exchange(
     """
     if isinstance(remote, str):
         url = address_of(replica, remote)
-        if is_plain_folder(url):
+        if is_plain_folder(url) or is_bucket(url):
             return exchange_with_storage(replica, open_storage_remote(replica, url), options, notes)
-        if is_bucket(url):
-            return _exchange_with_bucket(replica, url, options, notes)
         if is_url(url):
             with open_transport(replica, url, token=token) as transport:
                 return Client(replica, transport, options).run()
         remote = open_remote(replica, remote)
     return Client(replica, LocalTransport(remote), options, thin=False).run()
-
-
-def _exchange_with_bucket(
-    replica: Replica, url: str, options: SyncOptions, notes: list[str]
-) -> tuple[FetchResult, FetchResult, Refs]:
-    from pyvcs.sync.bucket_sync import exchange_with_bucket
-    from pyvcs.sync.transports.bucket import Bucket
-
-    bucket = Bucket(url)
-    result = exchange_with_bucket(replica, bucket, options)
-    if bucket.is_new and has_met(replica, url):
-        notes.append(
-            f"the index of {bucket.name} was missing, and is there again: sync from every"
-            " replica, so that it has all commits"
-        )
-    return result
 
 
 class LocalTransport:

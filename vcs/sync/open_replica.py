@@ -19,9 +19,9 @@ def open_replica(place: str) -> Replica:
     """Open the repository in a folder, or at an address in object storage."""
     if not is_bucket(place):
         return Replica.open(place, search=False)
-    from pyvcs.sync.bucket_repository import open_bucket
+    from pyvcs.sync.bucket_repository import BucketReplica
 
-    return open_bucket(place)
+    return BucketReplica(place)
 
 
 def serve_stdio(path: FilePath, incoming: int, outgoing: int, *, read_only: bool = False) -> None:

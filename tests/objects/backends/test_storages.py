@@ -29,7 +29,7 @@ from pyvcs.objects.backends.storage import MemoryStorage, Storage
 from pyvcs.objects.backends.zip_storage import read_zip, write_zip
 
 SERVICE = pytest.param("service", marks=[pytest.mark.storage, needs_service])
-CHANGEABLE = ["memory", "directory", "moto", SERVICE]
+CHANGEABLE = ["memory", "directory", "s3", "gs", SERVICE]
 can_delete = pytest.mark.parametrize("storage", CHANGEABLE, indirect=True)
 
 
@@ -42,8 +42,10 @@ def storage(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Storage]
         yield MemoryStorage()
     elif request.param == "directory":
         yield DirectoryStorage(tmp_path)
-    else:
-        yield BucketStorage(moto_bucket().address() if request.param == "moto" else new_prefix())
+    elif request.param == "service":
+        yield BucketStorage(new_prefix())
+    else:  # Google's XML API is that of S3, so moto understands the client for Google, too
+        yield BucketStorage(moto_bucket().address(scheme=request.param))
 
 
 def sizes(storage: Storage, folder: str) -> dict[str, int]:

@@ -1,47 +1,52 @@
-"""A replica as a process of its own, which commits and syncs with a bucket again and again.
+"""A writer as a process of its own, which adds files to a bucket until it is killed.
 
-Usage: python bucket_process.py ADDRESS NAME ROUNDS. It prints a line for each round. Then it waits
-for a line of input, syncs once more, and prints its tip, its number of files, and what fsck found.
+Usage: python bucket_process.py ADDRESS NAME KIND. The kind `replica` commits and syncs; `server`
+opens the repository in the bucket. It prints the path of each file that the bucket has confirmed.
 """
 
 from __future__ import annotations
 
+import os
 import sys
+from collections.abc import Callable
+from functools import partial
+from itertools import count
+from typing import TypeVar
 
-from pyvcs.errors import ConnectionLost, StaleRefs
+from pyvcs.errors import ConnectionLost
 from pyvcs.objects.commit import Identity
-from pyvcs.operations.fsck import check
 from pyvcs.repository import Repository
 
-
-def tell(*words: object) -> None:
-    sys.stdout.write(" ".join(map(str, words)) + "\n")
-    sys.stdout.flush()
+T = TypeVar("T")
 
 
-def sync(replica: Repository, address: str) -> None:
-    """Sync, and try again as often as the error says so."""
+def retried(work: Callable[[], T]) -> T:
+    """Try again as often as the error says so."""
     while True:
         try:
-            replica.sync(address)
-        except (ConnectionLost, StaleRefs) as error:
+            return work()
+        except ConnectionLost as error:
             sys.stderr.write(f"{error.message}\n")
-        else:
-            return
 
 
-def main(address: str, name: str, rounds: int) -> None:
-    replica = Repository.in_memory()
-    sync(replica, address)
-    for number in range(rounds):
-        author = Identity(name, f"{name}@example.org")
-        replica.commit(f"{name} {number}", changes={f"{name}/{number}": b"1"}, author=author)
-        sync(replica, address)
-        tell("round", number)
-    sys.stdin.readline()
-    sync(replica, address)
-    tell(replica.tip(), len(replica.files()), len(check(replica._replica).problems))
+def main(address: str, name: str, kind: str) -> None:
+    is_server = kind == "server"
+    writer = retried(partial(Repository.open, address)) if is_server else Repository.in_memory()
+    sync: Callable[[], object] = (lambda: None) if is_server else partial(writer.sync, address)
+    retried(sync)
+    paths = (f"{name}/{number}" for number in count())
+
+    def commit() -> str:
+        path = next(paths)  # a new one for each attempt, because a failed one may have arrived
+        content = os.urandom(100_000 if path.endswith("2") else 10)  # some need a pack
+        writer.commit(path, changes={path: content}, author=Identity(name, ""))
+        return path
+
+    while True:
+        path = retried(commit)
+        retried(sync)
+        os.write(sys.stdout.fileno(), f"{path}\n".encode())
 
 
 if __name__ == "__main__":
-    main(sys.argv[1], sys.argv[2], int(sys.argv[3]))
+    main(*sys.argv[1:])

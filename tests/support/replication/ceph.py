@@ -22,8 +22,7 @@ import httpx
 import obstore
 from obstore.store import S3Store
 from ports import reserved_ports
-from storage_server import KEYS
-from storage_services import PATIENCE_SECONDS, run_beside, start_daemon
+from storage_services import KEYS, PATIENCE_SECONDS, run_beside, start_daemon
 from waiting import wait_until
 
 PACKAGES = ("radosgw", "ceph-osd", "ceph-mon", "ceph-mgr", "ceph-common")
@@ -103,7 +102,7 @@ class Ceph:
         self.begin("mgr.x")
         wait_until(self._has_storage_daemons, "three OSDs", patience=PATIENCE_SECONDS)
         self.begin(GATEWAY)
-        access, secret, _ = KEYS.values()
+        access, secret = KEYS.values()
         keys = ("--access-key", access, "--secret-key", secret)
         self._run("radosgw-admin", "user", "create", "--uid=t", "--display-name=t", *keys)
         wait_until(self._has_bucket, "a bucket", patience=PATIENCE_SECONDS)
@@ -145,7 +144,7 @@ class Ceph:
 
     def _has_bucket(self) -> bool:
         """Create the bucket, and return whether it exists."""
-        access, secret, _ = KEYS.values()
+        access, secret = KEYS.values()
         bucket = S3Store(
             "pyvcs",
             endpoint=self.endpoint,

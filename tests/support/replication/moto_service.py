@@ -21,6 +21,8 @@ if TYPE_CHECKING:
 Fault = Callable[[str], tuple[int, str] | None]
 """Takes the method of a request. Returns the status and the code of an error, or None."""
 
+_NO_ACCOUNT = '{"disable_oauth": true, "client_email": "", "private_key": "", "private_key_id": ""}'
+
 
 class MotoBucket:
     """The bucket `notes`. `requests` has the method and the path of each request."""
@@ -40,10 +42,10 @@ class MotoBucket:
         self.endpoint = f"http://127.0.0.1:{server.port}"
         httpx.put(f"{self.endpoint}/notes", timeout=None, trust_env=False).raise_for_status()
 
-    def address(self, prefix: str | None = None) -> str:
+    def address(self, prefix: str | None = None, *, scheme: str = "s3") -> str:
         """Return the address of a prefix; by default, of a new one."""
         prefix = os.urandom(8).hex() if prefix is None else prefix
-        return f"s3://notes/{prefix}?endpoint={self.endpoint}"
+        return f"{scheme}://notes/{prefix}?endpoint={self.endpoint}"
 
     def _answer(self, environ: WSGIEnvironment, respond: StartResponse) -> Iterable[bytes]:
         self.requests.append((environ["REQUEST_METHOD"], environ["PATH_INFO"]))
@@ -51,6 +53,7 @@ class MotoBucket:
         if error:
             respond(f"{error[0]} Error", [])
             return [f"<Error><Code>{error[1]}</Code></Error>".encode()]
+        environ.setdefault("HTTP_AUTHORIZATION", "Bearer none")  # moto only wants to see one
         with self._lock:
             return self._moto(environ, respond)
 
@@ -60,7 +63,7 @@ _started = cache(MotoBucket)
 
 def moto_bucket() -> MotoBucket:
     """Return the bucket of this process, without faults or requests, and set its credentials."""
-    for name, value in KEYS.items():
+    for name, value in {**KEYS, "GOOGLE_SERVICE_ACCOUNT_KEY": _NO_ACCOUNT}.items():
         os.environ.setdefault(name, value)
     bucket = _started()
     bucket.fault = None

@@ -4,41 +4,32 @@ from __future__ import annotations
 
 import os
 import shutil
-from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
+from moto_service import MotoBucket, moto_bucket
 from people import ADA
 from replicas import Team, assert_whole
 from servers import Server
-from storage_server import KEYS, StorageServer, serving_storage
+from waiting import wait_until
 
 import pyvcs
 from pyvcs.cli.main import run
 from pyvcs.errors import NotARepository, PyvcsError, Refused
-from pyvcs.server.tokens import TokenStore
-from pyvcs.sync.protocol.permissions import ALL_RIGHTS
-
-
-@pytest.fixture
-def server(monkeypatch: pytest.MonkeyPatch) -> Iterator[StorageServer]:
-    for name, value in KEYS.items():
-        monkeypatch.setenv(name, value)
-    with serving_storage() as server:
-        team = Team(1)
-        team.commit(0, {"a": b"1"})
-        team.replicas[0].sync(server.address())
-        yield server
+from pyvcs.objects.backends.bucket_storage import BucketStorage
+from pyvcs.server.tokens import find_client, hash_of
+from pyvcs.sync.open_replica import open_replica
 
 
 class Machines:
-    """Machines with a cache each, for programs that run in this process."""
+    """Machines with a cache each, for programs that run in this process, and their bucket."""
 
     def __init__(self, folder: Path, monkeypatch: pytest.MonkeyPatch, address: str) -> None:
         self._folder = folder
         self._monkeypatch = monkeypatch
-        self._address = address
+        self.address = address
+        self.storage = BucketStorage(address)
 
     def use(self, name: str) -> None:
         """From now on, run on this machine."""
@@ -46,15 +37,40 @@ class Machines:
 
     def open(self, name: str) -> pyvcs.Repository:
         self.use(name)
-        return pyvcs.Repository.open(self._address)
+        return pyvcs.Repository.open(self.address)
 
     def wipe(self, name: str) -> None:
         shutil.rmtree(self._folder / name)
 
+    def push_history(self, path: str) -> None:
+        """Push a new history with one file."""
+        team = Team(1)
+        team.commit(0, {path: b"1"})
+        team.replicas[0].sync(self.address)
+
+    def stored(self) -> dict[str, bytes]:
+        """Return all files in the bucket."""
+        folders = ("", "segments", "packs", "tokens")
+        names = [name for folder in folders for name in self.storage.list(folder)]
+        return {name: self.storage.get(name, limit=10**6) or b"" for name in names}
+
+    def client(self, name: str, secret: str) -> str | None:
+        """Return who has a secret, as a server on this machine finds out."""
+        self.use(name)
+        token = find_client(open_replica(self.address), secret)
+        return None if token is None else token.name
+
 
 @pytest.fixture
-def machines(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, server: StorageServer) -> Machines:
-    return Machines(tmp_path, monkeypatch, server.address())
+def bucket() -> MotoBucket:
+    return moto_bucket()
+
+
+@pytest.fixture
+def machines(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, bucket: MotoBucket) -> Machines:
+    machines = Machines(tmp_path, monkeypatch, bucket.address())
+    machines.push_history("a")
+    return machines
 
 
 def test_programs_on_two_machines_share_it(machines: Machines) -> None:
@@ -67,13 +83,27 @@ def test_programs_on_two_machines_share_it(machines: Machines) -> None:
     assert_whole([one, two])
 
 
-def test_a_commit_takes_three_requests(machines: Machines, server: StorageServer) -> None:
-    one = machines.open("one")
-    before = len(server.requests)
-    one.commit("one", changes={"b": b"1"}, author=ADA)
-    made = [(method, key.split("/")[1]) for method, key in server.requests[before:]]
-    assert made[-3:] == [("GET", "index"), ("PUT", "parts"), ("PUT", "index")]
-    assert len(made) <= 4  # one more if the refs were not read just before
+def test_a_commit_lists_and_writes_one_file(machines: Machines, bucket: MotoBucket) -> None:
+    machines.open("one")
+    bucket.requests.clear()
+    open_one = pyvcs.Repository(open_replica(machines.address))
+    open_one.commit("one", changes={"b": b"1"}, author=ADA)
+    *listings, (method, path) = bucket.requests
+    assert set(listings) == {("GET", "/notes")}  # on a slow machine, it lists again
+    assert (method, path.split("/")[3]) == ("PUT", "segments")
+
+
+def test_a_read_shows_what_was_confirmed_while_the_cache_is_locked(
+    machines: Machines, bucket: MotoBucket
+) -> None:
+    one, two = machines.open("one"), machines.open("two")
+    with ThreadPoolExecutor() as pool:
+        with one._replica.transaction("commit"):
+            tip = two.commit("two", changes={"b": b"1"}, author=ADA)
+            bucket.requests.clear()
+            reading = pool.submit(lambda: machines.open("one").tip())
+            wait_until(lambda: reading.done() or len(bucket.requests) > 1, "a pull")
+        assert reading.result() == tip
 
 
 def test_threads_on_two_machines_write_at_once(machines: Machines) -> None:
@@ -94,49 +124,46 @@ def test_its_cache_can_be_deleted_at_any_time(machines: Machines) -> None:
     assert machines.open("one").tip() == tip
 
 
-def test_repositories_with_one_name_have_their_own_caches(
-    machines: Machines, server: StorageServer
+def test_a_new_repository_at_the_address_gets_nothing_of_the_old_one(machines: Machines) -> None:
+    machines.open("one"), machines.open("two")
+    machines.storage.delete(machines.stored())
+    with pytest.raises(NotARepository, match="no repository at s3://notes/"):
+        machines.open("one")
+    machines.push_history("other")
+    for name in ("one", "two"):
+        machines.open(name).commit("edit", changes={name: b"1"}, author=ADA)
+    assert machines.open("three").files() == ["one", "other", "two"]
+
+
+def test_a_bucket_that_was_set_back_gets_a_push_again(
+    machines: Machines, caplog: pytest.LogCaptureFixture
 ) -> None:
-    """At two services, or one after the other at the same address."""
-    first = machines.open("one")
-    with serving_storage() as other:
-        team = Team(1)
-        team.commit(0, {"other": b"1"})
-        team.replicas[0].sync(other.address())
-        assert pyvcs.Repository.open(other.address()).files() == ["other"]
-        server.objects.clear()
-        server.objects.update(other.objects)
-    with pytest.raises(NotARepository, match="s3://notes/team has another repository now"):
-        first.commit("edit", changes={"a": b"2"}, author=ADA)
-    assert machines.open("one").files() == ["other"]
+    """Otherwise a server would confirm a commit that only its cache has."""
+    team, before = Team(1), machines.stored()
+    team.replicas[0].sync(machines.address)
+    team.commit(0, {"b": b"1"})
+    team.replicas[0].sync(machines.open("one"))
+    machines.storage.delete(machines.stored().keys() - before.keys())
+    team.replicas[0].sync(machines.open("one"))
+    assert "was set back" in caplog.text
+    assert machines.open("two").files() == ["a", "b"]
 
 
-def test_a_copy_of_a_bucket_gets_nothing_of_the_original(
-    machines: Machines, server: StorageServer
-) -> None:
-    copied = {key.replace("team", "copy"): found for key, found in server.objects.items()}
-    server.objects.update(copied)
-    machines.open("one").commit("edit", changes={"b": b"1"}, author=ADA)
-    assert pyvcs.Repository.open(server.address("copy")).files() == ["a"]
-
-
-def test_a_commit_that_did_not_arrive_is_not_there(
-    machines: Machines, server: StorageServer
-) -> None:
+def test_a_commit_that_did_not_arrive_is_not_there(machines: Machines, bucket: MotoBucket) -> None:
     one = machines.open("one")
-    server.fault = lambda request: request.command == "PUT" and request.fail(403, "AccessDenied")
+    bucket.fault = lambda method: (403, "AccessDenied") if method == "PUT" else None
     with pytest.raises(PyvcsError, match="denies access"):
         one.commit("one", changes={"b": b"1"}, author=ADA)
-    server.fault = None
+    bucket.fault = None
     assert one.files() == ["a"]
     one.commit("again", changes={"b": b"1"}, author=ADA)
     assert machines.open("two").files() == ["a", "b"]
 
 
-def test_nothing_is_opened_where_nobody_synced(machines: Machines, server: StorageServer) -> None:
+def test_nothing_is_opened_where_nobody_synced(machines: Machines, bucket: MotoBucket) -> None:
     machines.use("one")
     with pytest.raises(NotARepository, match="no repository at s3://notes/other"):
-        pyvcs.Repository.open(server.address("other"))
+        pyvcs.Repository.open(bucket.address("other"))
 
 
 def test_an_undo_is_refused_because_everybody_has_the_change(machines: Machines) -> None:
@@ -149,41 +176,101 @@ def test_an_undo_is_refused_because_everybody_has_the_change(machines: Machines)
 
 
 def test_paths_of_a_command_there_start_here(
-    machines: Machines, server: StorageServer, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    machines: Machines, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     machines.use("one")
     monkeypatch.chdir(tmp_path)
-    assert run(["-C", server.address(), "bundle", "create", "notes.bundle"]) == 0
+    assert run(["-C", machines.address, "bundle", "create", "notes.bundle"]) == 0
     assert run(["clone", "notes.bundle", "here"]) == 0
-    before = {*server.objects}
-    assert run(["-C", server.address(), "sync", "nowhere"]) != 0
-    assert {*server.objects} == before
+    before = machines.stored()
+    assert run(["-C", machines.address, "sync", "nowhere"]) != 0
+    assert machines.stored() == before
     assert (tmp_path / "here" / "a").read_bytes() == b"1"
 
 
-def test_of_two_servers_any_can_die(machines: Machines, server: StorageServer) -> None:
-    tokens = TokenStore(machines.open("one")._replica.backend)
-    token = tokens.add("ada", ALL_RIGHTS, now_ms=0)[1]
+def test_a_server_restores_a_protected_branch_in_the_bucket(machines: Machines) -> None:
+    one = machines.open("one")
+    one.config.set("branch.protect", "release")
+    one.create_branch("release")
+    writer = pyvcs.Repository.in_memory()
+    writer.sync(machines.address)
+    writer.delete_branch("release", force=True)
+    writer.sync(machines.address)
+    assert machines.open("one").branches() == ["main", "release"]
+    assert machines.open("two").branches() == ["main", "release"]
+
+
+def test_all_machines_share_the_tokens(machines: Machines, bucket: MotoBucket) -> None:
+    opened = {name: machines.open(name) for name in ("ada", "bob", "eve")}
+    with ThreadPoolExecutor() as pool:
+        ada, bob, _ = pool.map(lambda name: opened[name].tokens.add(name, add_only=True), opened)
+    assert [token.name for token in opened["ada"].tokens.all()] == ["ada", "bob", "eve"]
+    assert all(token.rights.add_only for token in opened["bob"].tokens.all())
+    with pytest.raises(Refused, match="'bob' already exists"):
+        opened["ada"].tokens.add("bob")
+    opened["ada"].tokens.revoke("bob")
+    bucket.requests.clear()
+    assert [machines.client("eve", secret) for secret in (ada, bob)] == ["ada", None]
+    assert len(bucket.requests) == 2
+
+
+def test_a_damaged_token_allows_nothing_and_stops_nobody_else(
+    machines: Machines, caplog: pytest.LogCaptureFixture
+) -> None:
+    one = machines.open("one")
+    ada = one.tokens.add("ada")
+    machines.storage.put(f"tokens/{hash_of('damaged')}", b"{")
+    machines.storage.put(f"tokens/{hash_of('copy')}", machines.stored()[f"tokens/{hash_of(ada)}"])
+    assert [machines.client("one", each) for each in (ada, "damaged", "copy")] == [
+        "ada",
+        None,
+        None,
+    ]
+    one.tokens.revoke("ada")
+    assert one.tokens.all() == []
+    assert f"tokens/{hash_of('damaged')} in s3://notes/" in caplog.text
+
+
+def test_an_encrypted_bucket_shows_no_names_and_needs_its_key(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, bucket: MotoBucket
+) -> None:
+    key = pyvcs.new_key()
+    machines = Machines(tmp_path, monkeypatch, pyvcs.init_folder(bucket.address(), key=key))
+    monkeypatch.setenv("PYVCS_KEY", key)
+    machines.open("one").commit("a secret plan", changes={"a": b"1"}, author=ADA)
+    secret = machines.open("one").tokens.add("a secret name")
+    assert machines.client("two", secret) == "a secret name"
+    assert machines.open("two").files() == ["a"]
+    stored = machines.stored()
+    assert not any(b"a secret" in content or b"main" in content for content in stored.values())
+    assert {path.stat().st_mode & 0o777 for path in tmp_path.glob("*/pyvcs/*")} == {0o700}
+    for wrong, why in (("", "you gave no key"), (pyvcs.new_key(), "is wrong")):
+        monkeypatch.setenv("PYVCS_KEY", wrong)
+        with pytest.raises(Refused, match=why):
+            machines.open("one")
+    assert machines.stored() == stored
+
+
+def test_of_two_servers_any_can_die_and_they_survive_a_failing_bucket(
+    machines: Machines, bucket: MotoBucket
+) -> None:
+    token = machines.open("one").tokens.add("ada")
     team = Team(2)
-    with Server(server.address()) as first:
+    ada, bob = team.replicas
+    with Server(machines.address) as first:
         machines.use("two")
-        with Server(server.address()) as second:
-            team.replicas[0].sync(first.url, token=token)
+        with Server(machines.address) as second:
+            ada.sync(first.url, token=token)
             team.commit(0, {"b": b"1"})
-            team.replicas[0].sync(first.url, token=token)
+            bucket.fault = lambda _method: (403, "AccessDenied")
+            with pytest.raises(PyvcsError, match="the repository cannot be read"):
+                ada.sync(first.url, token=token)
+            bucket.fault = lambda method: (403, "AccessDenied") if method == "PUT" else None
+            with pytest.raises(PyvcsError, match="denies access"):
+                ada.sync(first.url, token=token)
+            bucket.fault = None
+            ada.sync(first.url, token=token)
             first.kill()
-            team.replicas[1].sync(second.url, token=token)
-            assert team.replicas[1].files() == ["a", "b"]
+            bob.sync(second.url, token=token)
+            assert bob.files() == ["a", "b"]
             assert second.stop() == 0
-
-
-def test_a_server_without_its_storage_says_so(machines: Machines, server: StorageServer) -> None:
-    token = TokenStore(machines.open("one")._replica.backend).add("ada", ALL_RIGHTS, now_ms=0)[1]
-    team = Team(1)
-    with Server(server.address()) as serving:
-        server.fault = lambda request: request.fail(403, "AccessDenied")
-        with pytest.raises(PyvcsError, match="the repository cannot be read"):
-            team.replicas[0].sync(serving.url, token=token)
-        server.fault = None
-        team.replicas[0].sync(serving.url, token=token)
-        assert team.replicas[0].files() == ["a"]

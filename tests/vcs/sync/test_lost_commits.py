@@ -10,7 +10,6 @@ from pathlib import Path
 import pytest
 from people import ADA, commit, new_repository
 from replicas import START_MS
-from storage_server import KEYS, serving_storage
 from terminal import Terminal
 from wires import Wire
 
@@ -211,13 +210,8 @@ def test_a_clone_names_the_branch_that_is_lost(tmp_path: Path, later: int) -> No
 
 
 @pytest.mark.parametrize("lost", ["tip", "parent", "blob"])
-@pytest.mark.parametrize("is_bucket", [False, True])
 def test_a_replica_that_lost_objects_syncs_where_nothing_runs(
-    there: Repository,
-    tmp_path: Path,
-    monkeypatch: pytest.MonkeyPatch,
-    is_bucket: bool,
-    lost: str,
+    there: Repository, tmp_path: Path, lost: str
 ) -> None:
     edit(there, "side", b"2")
     edit(there, "side", b"3")
@@ -231,17 +225,12 @@ def test_a_replica_that_lost_objects_syncs_where_nothing_runs(
     full.sync(there)
     damaged = without(there, oids[lost])
     edit(damaged, "main", b"theirs")
-    for name, value in KEYS.items():
-        monkeypatch.setenv(name, value)
-    with serving_storage() as server:
-        stick = os.fspath(tmp_path / "stick")
-        init_folder(stick)
-        place = server.address() if is_bucket else stick
-        assert damaged.sync(place).pushed.lost == ("side",)
-        here.sync(place)
-        assert here._replica.refs.tips == {"main": damaged._replica.refs.tips["main"]}
-        for replica in (full, damaged, here):
-            replica.sync(place)
+    place = init_folder(tmp_path / "stick")
+    assert damaged.sync(place).pushed.lost == ("side",)
+    here.sync(place)
+    assert here._replica.refs.tips == {"main": damaged._replica.refs.tips["main"]}
+    for replica in (full, damaged, here):
+        replica.sync(place)
     assert here._replica.refs.tips == full._replica.refs.tips == damaged._replica.refs.tips
     assert check(here._replica).is_clean
     assert check(damaged._replica).is_clean == (lost == "tip")

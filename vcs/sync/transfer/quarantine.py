@@ -34,7 +34,7 @@ from pyvcs.objects.commit import CommitFacts
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import StoredBlock, encode_block, open_block
-from pyvcs.objects.packs.pack import PackWriter, Record, decode_chunk_list
+from pyvcs.objects.packs.pack import PackWriter, Record
 from pyvcs.objects.progress import Progress
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import PARTIAL_PREFIX, PartialPacks, pack_key
@@ -115,10 +115,6 @@ class ObjectReceiver:
         self.count += len(unpacked.records)
         self._progress("receiving objects", self.count, max(total, self.count) if total else None)
 
-    def leave_out(self, blobs: Collection[Oid]) -> None:
-        """Count a block of blobs, which stays in object storage. The store knows them already."""
-        self._numbered += blobs
-
     def _add_unchanged(
         self, stored: StoredBlock, bases: Bases, objects: Mapping[Oid, Record]
     ) -> bool:
@@ -138,7 +134,7 @@ class ObjectReceiver:
         for start, end, kind, is_chunk_list in records(unpacked.content):
             record = unpacked.content[start:end]
             if is_chunk_list:
-                oid, chunks = self._join(unpacked, record)
+                oid, chunks = join_chunks(record, partial(self._chunk, unpacked))
                 unpacked.links.append((oid, Kind.BLOB, chunks))
             elif len(record) > MAX_OBJECT_BYTES:
                 raise InvalidObject(f"a {kind.value} of {len(record)} bytes; the limit is 64 MiB")
@@ -150,14 +146,6 @@ class ObjectReceiver:
                 raise RemoteProtocolError(f"the other side sent the object {oid} twice in a block")
             unpacked.records[oid] = (start, end - start, kind, is_chunk_list)
         return unpacked
-
-    def _join(self, unpacked: _Unpacked, chunk_list: bytes) -> tuple[Oid, list[Oid]]:
-        """Check a chunk list, unless its chunks stay in object storage: then readers check it."""
-        with _as_received():
-            oid, _, parts = decode_chunk_list(chunk_list)
-        if any(self._store.is_in_storage(chunk) for _, chunk in parts):
-            return oid, [chunk for _, chunk in parts]
-        return join_chunks(chunk_list, partial(self._chunk, unpacked))
 
     def _check(self, unpacked: _Unpacked) -> None:
         """Raise an error if an object refers to an unknown one."""

@@ -41,16 +41,11 @@ def is_missing_key(error: FileNotFoundError) -> bool:
 
 
 @contextmanager
-def clear_errors(name: str, *, unless: tuple[type[Exception], ...] = ()) -> Iterator[None]:
-    """Replace errors of obstore, except those in `unless`, by a PyvcsError.
-
-    It calls the storage `name`.
-    """
+def clear_errors(name: str) -> Iterator[None]:
+    """Replace errors of obstore by a PyvcsError that calls the storage `name`."""
     try:
         yield
     except (exceptions.BaseError, FileNotFoundError) as error:
-        if isinstance(error, unless):
-            raise
         raise _explained(name, error) from None
 
 
@@ -78,20 +73,11 @@ def _explained(name: str, error: Exception) -> PyvcsError:
     status = _STATUS.search(text)
     if status is None:
         why = f"can't be reached: {_cause(text)}"
-    elif status[1].startswith("4") and not status[1].startswith(("409", "412")):
+    elif status[1].startswith("4") and not status[1].startswith("409"):
         return Refused(f"{name} answered {status[1].strip()}", hint="check address and endpoint")
     else:
         why = f"answered {status[1].strip()}"
     return ConnectionLost(f"{name} {why}", hint="try again; nothing was lost")
-
-
-def is_final(error: Exception) -> bool:
-    """Return whether the service answered with an error, and trying again has not helped.
-
-    This is not so after a lost race (412), or if the request was cut off.
-    """
-    status = _STATUS.search(str(error))
-    return status is not None and not status[1].startswith("412")
 
 
 def _cause(text: str) -> str:

@@ -21,11 +21,10 @@ from obstore.exceptions import BaseError
 from obstore.store import from_url
 
 from pyvcs.errors import InvalidConfig, Usage
-from pyvcs.objects.backends.object_storage_errors import credentials_hint, without_prefix
+from pyvcs.objects.backends.bucket_errors import credentials_hint, without_prefix
 
 if TYPE_CHECKING:
-    from obstore.store import ClientConfig, RetryConfig
-    from obstore.store import ObjectStore as Storage
+    from obstore.store import ClientConfig, ObjectStore, RetryConfig
 
 MAX_RETRIES = 10
 """For each request. The pauses between them grow, to some 15 seconds together."""
@@ -48,9 +47,9 @@ _FROM_PROFILE = {
 
 
 @cache  # a server opens its repository for each request
-def open_storage(
+def connect(
     url: str, *, retries: int = MAX_RETRIES, seconds: int = MAX_SECONDS
-) -> tuple[Storage, ...]:
+) -> tuple[ObjectStore, ...]:
     """Return a connection through each endpoint of a URL.
 
     `?endpoint=https://HOST` names the service, and may be repeated if it has several addresses.
@@ -62,10 +61,10 @@ def open_storage(
     if not _PLACE.fullmatch(place) or options:
         shown = place.rpartition("@")[2]  # without a password
         raise Usage(f"{shown} is not an address of object storage", hint=_USE)
-    return tuple(_connect(place, endpoint, retries, seconds) for endpoint in endpoints or [""])
+    return tuple(_through(place, endpoint, retries, seconds) for endpoint in endpoints or [""])
 
 
-def _connect(place: str, endpoint: str, retries: int, seconds: int) -> Storage:
+def _through(place: str, endpoint: str, retries: int, seconds: int) -> ObjectStore:
     config: dict[str, Any] = _aws_profile(os.environ) if place.startswith("s3:") else {}
     endpoint = endpoint or config.pop("endpoint_url", "")
     if endpoint:
