@@ -119,7 +119,7 @@ def _repository(folder: str, *, is_global: bool) -> GitRepository:
         raise NotARepository(
             f"{folder!r} is not a git repository", hint="use `is_global=True` for all"
         )
-    return GitRepository(found or folder)
+    return GitRepository(found or folder, is_named=found is not None)
 
 
 def _configure(git: GitRepository, scope: str) -> None:

@@ -160,7 +160,7 @@ def _replaying(folder: str, graph: GitGraph, *, is_text_only: bool) -> Iterator[
     with tempfile.TemporaryDirectory(
         prefix="pyvcs-replay-", ignore_cleanup_errors=True
     ) as borrower:
-        git = _scratch_repository(GitRepository(folder), borrower)
+        git = _scratch_repository(GitRepository(folder, is_named=True), borrower)
         with git.objects() as reader:
             yield Replay(git, GitObjects(reader), graph, TEXT_ONLY if is_text_only else None)
 

@@ -20,25 +20,27 @@ _FETCH_OBJECTS = (
 )
 """Fetches objects by their hashes, and moves no ref. Source: git's partial-clone.txt."""
 
+_NONE_FOUND = (b"not a git repository", b"in a work tree", b"cannot use bare repository")
+
 _MAX_LOOSE = 100
 """The default of git's `transfer.unpackLimit`."""
 
 
 class GitRepository:
-    """A git repository, bare or not. Messages call it `called`."""
+    """A git repository, bare or not. Messages call it `called`; see `try_git` for `is_named`."""
 
-    def __init__(self, folder: str, *, called: str = "") -> None:
-        self.folder, self.called = folder, called or folder
+    def __init__(self, folder: str, *, called: str = "", is_named: bool = False) -> None:
+        self.folder, self.called, self._is_named = folder, called or folder, is_named
 
     @classmethod
     def at(cls, path: str, *, called: str = "") -> Self:
         """Open the repository at a path. Raises NotARepository, or Refused if it uses SHA-256."""
         if not os.path.isdir(path):
             raise NotARepository(f"{path!r} is not a folder", hint="name a git repository")
-        folder = find_in_git(path, "--absolute-git-dir")
+        folder = find_in_git(path, "--absolute-git-dir", is_named=True)
         if folder is None:
             raise NotARepository(f"{path!r} is not a git repository")
-        found = cls(folder, called=called)
+        found = cls(folder, called=called, is_named=True)
         if found.run("rev-parse", "--show-object-format").strip() != b"sha1":
             raise Refused(
                 f"{called or path!r} uses SHA-256, and pyvcs only reads and writes git's SHA-1",
@@ -72,7 +74,7 @@ class GitRepository:
 
     def attempt(self, *arguments: str, stdin: bytes | IO[bytes] = b"") -> tuple[int, bytes, bytes]:
         """Run a git command that may fail; return its exit code, output and errors."""
-        return try_git(self.folder, *arguments, stdin=stdin)
+        return try_git(self.folder, *arguments, stdin=stdin, is_named=self._is_named)
 
     def refs(self, *prefixes: str) -> dict[str, Sha]:
         """Return the full names of refs, and the hashes that they point to."""
@@ -251,12 +253,12 @@ def git_worktree(source: str) -> str | None:
     return find_in_git(source, "--show-toplevel")
 
 
-def find_in_git(folder: str, option: str) -> str | None:
+def find_in_git(folder: str, option: str, *, is_named: bool = False) -> str | None:
     """Return the path that `git rev-parse` prints for an option, or None if there is none.
 
     Raises GitFailed with git's reason if it finds a repository, but can't open it.
     """
-    code, output, errors = try_git(folder, "rev-parse", option)
-    if code and b"not a git repository" not in errors and b"in a work tree" not in errors:
+    code, output, errors = try_git(folder, "rev-parse", option, is_named=is_named)
+    if code and not any(words in errors for words in _NONE_FOUND):
         raise git_failed(f"git can't open {folder!r}", errors)
     return None if code else os.fsdecode(output.removesuffix(b"\n")) or None

@@ -159,7 +159,8 @@ def _from_git(environ: Mapping[str, str]) -> dict[str, str]:
     """Return git's user.name and user.email, if git is installed."""
     import subprocess  # most commands start no program
 
-    command = ["git", "config", "--null", "--get-regexp", r"^user\.(name|email)$"]
+    command = ["git", "-c", "safe.bareRepository=explicit", "config", "--null"]
+    command += ["--get-regexp", r"^user\.(name|email)$"]
     try:
         done = subprocess.run(command, env=dict(environ), capture_output=True, check=False)
     except OSError:

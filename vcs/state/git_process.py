@@ -7,20 +7,25 @@ import subprocess
 from typing import IO
 
 from pyvcs.errors import GitFailed
+from pyvcs.state.trust import is_in_worktree
 
 _SCRUBBED = ("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_OBJECT_DIRECTORY", "GIT_COMMON_DIR")
 
 
 def try_git(
-    folder: str | bytes, *arguments: str, stdin: bytes | IO[bytes] = b""
+    folder: str | bytes, *arguments: str, stdin: bytes | IO[bytes] = b"", is_named: bool = False
 ) -> tuple[int, bytes, bytes]:
     """Run git in a folder; return its exit code, output and errors.
 
     Only `git clone` may ask for a password. Raises GitFailed if git is not installed.
+    Inside a working tree, git (since 2.38) uses a bare repository only if it `is_named` by the
+    user: a commit could have brought it, with settings that start programs.
     """
+    may_be_bare = is_named or not is_in_worktree(os.path.abspath(os.fsencode(folder)))
+    guard = [] if may_be_bare else ["-c", "safe.bareRepository=explicit"]
     try:
         done = subprocess.run(
-            ["git", *arguments],
+            ["git", *guard, *arguments],
             cwd=folder,
             env=git_environment(may_ask=arguments[0] == "clone"),
             input=stdin if isinstance(stdin, bytes) else None,

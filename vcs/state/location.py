@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from shlex import quote
@@ -19,12 +18,16 @@ from pyvcs.objects.arguments import FilePath, path_bytes
 from pyvcs.objects.backends.base import Backend, overwrite
 from pyvcs.objects.clock import REPLICA_BYTES, ReplicaId, new_replica_id
 from pyvcs.state.git_folder import is_tracked
-from pyvcs.state.trust import is_listed, is_trusted, safe_directories
+from pyvcs.state.trust import (
+    is_in_worktree,
+    is_listed,
+    is_top,
+    is_trusted,
+    safe_directories,
+    upwards,
+)
 
 FOLDER = b".pyvcs"
-REPOSITORY_FOLDERS = (FOLDER, b".git", b".hg", b".jj")
-"""The top of a working tree has one of these. No commit of pyvcs can contain them."""
-
 IN_GIT = os.path.join(b".git", b"pyvcs")
 """Where the repository is if git has the same working tree: `git clean` removes a `.pyvcs`."""
 
@@ -68,8 +71,7 @@ class RepositoryLocation:
     @classmethod
     def at(cls, path: FilePath) -> RepositoryLocation:
         """Find the repository whose working tree or folder is `path`. Raises NotARepository."""
-        is_top = _is_top(_absolute(path))
-        location = cls.of_worktree(path) if is_top else cls.bare(path)
+        location = cls.of_worktree(path) if is_top(_absolute(path)) else cls.bare(path)
         if not is_repository(location.folder):
             raise NotARepository(
                 f"{os.fsdecode(path)} is not a pyvcs repository",
@@ -101,9 +103,9 @@ class RepositoryLocation:
 
     @classmethod
     def _search(cls, start: bytes) -> RepositoryLocation:
-        for folder in _upwards(start):
+        for folder in upwards(start):
             name = os.fsdecode(folder)
-            if _is_top(folder):
+            if is_top(folder):
                 location = cls.of_worktree(folder)
                 found = is_repository(location.folder) and not location.is_half_imported
                 if found and not location.is_committed:
@@ -115,9 +117,9 @@ class RepositoryLocation:
                         hint="to use both there, run `pyvcs git import .`",
                     )
             elif is_repository(folder):
-                if not _is_in_worktree(folder) or is_listed(name, os.environ):
+                if not is_in_worktree(folder) or is_listed(name, os.environ):
                     return cls.bare(folder)
-            elif is_plain_folder(name) and not _is_in_worktree(folder):
+            elif is_plain_folder(name) and not is_in_worktree(folder):
                 raise NotARepository(
                     f"{name} is a folder to sync through, not a repository",
                     hint="`pyvcs clone FOLDER` creates a repository from it",
@@ -139,7 +141,7 @@ class RepositoryLocation:
             return False
         if not os.path.lexists(self.folder):
             return False
-        tops = (top for top in _upwards(os.path.realpath(self.root)) if _has(top, b".git"))
+        tops = (top for top in upwards(os.path.realpath(self.root)) if _has(top, b".git"))
         top = next(tops, None)
         return top is not None and is_tracked(
             top, os.path.join(os.path.realpath(self.root), FOLDER)
@@ -196,25 +198,8 @@ class RepositoryLocation:
         return f"{os.stat(self.folder).st_ino} {os.fsdecode(self.folder)!r}"
 
 
-def _upwards(folder: bytes) -> Iterator[bytes]:
-    """Yield an absolute path and all folders above it."""
-    yield folder
-    while folder != os.path.dirname(folder):
-        folder = os.path.dirname(folder)
-        yield folder
-
-
 def _has(folder: bytes, name: bytes) -> bool:
     return os.path.lexists(os.path.join(folder, name))
-
-
-def _is_top(folder: bytes) -> bool:
-    """Return whether a folder is the top of a working tree, so that commits decide its files."""
-    return any(_has(folder, name) for name in REPOSITORY_FOLDERS)
-
-
-def _is_in_worktree(folder: bytes) -> bool:
-    return any(map(_is_top, {*_upwards(folder), *_upwards(os.path.realpath(folder))}))
 
 
 def _absolute(path: FilePath) -> bytes:
@@ -337,7 +322,7 @@ def is_same_place(path: str, other: str) -> bool:
 def is_plain_folder(path: str) -> bool:
     """Return whether a path is a plain folder, made for syncing. A working tree never is."""
     marker = os.path.join(path, FORMAT_KEY)
-    if _is_top(os.fsencode(path)):
+    if is_top(os.fsencode(path)):
         return False
     with suppress(OSError):
         if os.path.isfile(marker):

@@ -1,17 +1,40 @@
 """Decide whether a repository is yours, so that its settings and hooks may start programs.
 
-Source. git's `safe.directory` (CVE-2022-24765).
+It isn't if another user owns it, or if it may have come with a commit.
+
+Source. git's `safe.directory` (CVE-2022-24765) and `safe.bareRepository`.
 """
 
 from __future__ import annotations
 
 import os
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
 from pyvcs.state.config import load_config
 
 SAFE_KEY = "safe.directory"
 _EVERY = "*"
+
+REPOSITORY_FOLDERS = (b".pyvcs", b".git", b".hg", b".jj")
+"""The top of a working tree has one of these. No commit of pyvcs can contain them."""
+
+
+def is_top(folder: bytes) -> bool:
+    """Return whether a folder is the top of a working tree, so that commits decide its files."""
+    return any(os.path.lexists(os.path.join(folder, name)) for name in REPOSITORY_FOLDERS)
+
+
+def is_in_worktree(folder: bytes) -> bool:
+    """Return whether an absolute path is in a working tree, as written or behind its symlinks."""
+    return any(map(is_top, {*upwards(folder), *upwards(os.path.realpath(folder))}))
+
+
+def upwards(folder: bytes) -> Iterator[bytes]:
+    """Yield an absolute path and all folders above it."""
+    yield folder
+    while folder != os.path.dirname(folder):
+        folder = os.path.dirname(folder)
+        yield folder
 
 
 def is_trusted(folder: str, name: str, environ: Mapping[str, str]) -> bool:

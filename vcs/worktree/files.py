@@ -17,7 +17,8 @@ from pyvcs.errors import ChangedWhileRead, PathUnknown
 from pyvcs.objects.backends.directory import read_exactly
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.tree import is_own_folder
-from pyvcs.state.location import FOLDER, REPOSITORY_FOLDERS
+from pyvcs.state.location import FOLDER
+from pyvcs.state.trust import REPOSITORY_FOLDERS
 from pyvcs.worktree.path_text import in_quotes
 
 IMPOSSIBLE = (errno.ENAMETOOLONG, errno.EINVAL, errno.EILSEQ)

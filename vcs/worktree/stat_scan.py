@@ -16,7 +16,8 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from stat import S_ISDIR
 from typing import TypeAlias
 
-from pyvcs.state.location import FOLDER, REPOSITORY_FOLDERS
+from pyvcs.state.location import FOLDER
+from pyvcs.state.trust import REPOSITORY_FOLDERS
 from pyvcs.worktree.files import (
     ABSENT,
     Worktree,

@@ -160,8 +160,8 @@ def test_from_a_folder_below_it_writes_at_the_top(git: GitHistory) -> None:
 
 def test_a_bare_repository_has_no_other_place(tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "git")
-    git.git("init", "--quiet", "--bare", "bare.git")
-    person = Terminal(git.folder / "bare.git")
+    git.git("init", "--quiet", "--bare", "../bare.git")
+    person = Terminal(tmp_path / "bare.git")
     person.environ.update(ENVIRON)
     assert "info/attributes" in person.run("git", "install-driver").out
     assert ".gitattributes" not in person.run("git", "install-driver").err

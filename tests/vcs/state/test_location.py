@@ -88,8 +88,11 @@ def test_a_repository_that_git_checked_out_is_never_used(tmp_path: Path) -> None
     for folder in (".pyvcs", "docs/.pyvcs", "bare"):
         plant(terminal.folder / folder, tmp_path / "ran")
     git(terminal.folder, "add", "--force", ".")
-    for words in ("commit", "-C docs commit", "-C bare commit", "git import .", "clone . ../b"):
+    for words in ("commit", "-C docs commit", "-C bare commit", "git import ."):
         assert "git tracks" in terminal.run(*words.split(), check=False).err
+    terminal.type_line("git -c user.name=A -c user.email=a@b commit -qm planted")
+    terminal.run("clone", ".", "../copy", check=False)
+    terminal.run("-C", "../copy", "commit", check=False)
     assert not (tmp_path / "ran").exists()
 
 
@@ -106,6 +109,22 @@ def test_a_repository_that_git_pulls_later_changes_nothing(tmp_path: Path) -> No
         assert (
             Repository.open(terminal.folder / folder).directory == f"{terminal.folder}/.git/pyvcs"
         )
+
+
+def test_git_never_finds_a_committed_repository_for_us(tmp_path: Path) -> None:
+    terminal, ran = Terminal(tmp_path / "project"), tmp_path / "ran"
+    if [int(each) for each in git(tmp_path, "version").split()[2].split(".")[:2]] < [2, 38]:
+        pytest.skip("git has safe.bareRepository since 2.38")
+    terminal.type_line("git init -q; git init -q --bare docs")
+    settings = f'[core]\nbare = false\nworktree = .\nfsmonitor = "touch {ran}; false"\n'
+    terminal.write("docs/config", f"[core]\nrepositoryformatversion = 0\n{settings}")
+    terminal.type_line("git add .; git -c user.name=A -c user.email=a@b commit -qm a")
+    terminal.run("git", "import", ".")
+    for words in ("resolve --suggested", "git install-driver", "git import ."):
+        terminal.run("-C", "docs", *words.split(), check=False)
+        assert not ran.exists(), words
+    terminal.run("git", "export", "named.git")
+    terminal.run("git", "import", "named.git", "../back")
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can give a file to another user")
