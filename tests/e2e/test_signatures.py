@@ -57,6 +57,10 @@ def test_every_commit_of_a_person_is_signed_but_no_automatic_merge(ada: Terminal
         "merge merged -m m",
     ):
         ada.run(*words.split())
+    ada.run("switch", "joined")
+    ada.commit("fix", {"joined": "y\n"})
+    for words in ("rebase main~1", "squash", "switch main"):
+        ada.run(*words.split())
     assert set(statuses(ada, "--all")) == {"good"}
     ada.run("merge", "joined")
     assert "an automatic merge" in ada.run("show", "--show-signature").out
