@@ -156,16 +156,14 @@ def _go_to(
 
 
 def _with_tombstones(replica: Replica, old: Refs, new: Refs) -> Refs:
-    """Return `new`, so that the shared commits which its branches lack are removed everywhere."""
-    for removal in replica.shared.compare.removals(old, new):
-        name = removal.name
-        if (
-            removal.tag is None
-            and name not in new.private
-            and replica.shared.among(removal.commits)
-        ):
+    """Return `new`, so that shared commits which no shared branch keeps are removed everywhere."""
+    shared, kept = replica.shared, new.shared_heads()
+    for name, ref in old.branches.items():
+        if name in old.private | new.private or ref == new.branch(name):
+            continue
+        if shared.among(shared.compare.only_in(ref.oids, kept)):
             heads = new.branch(name).oids
-            new = new.with_branch(name, old.branch(name), old.tips[name])
+            new = new.with_branch(name, ref, old.tips[name])
             new = (
                 rewritten(replica, new, name, heads)
                 if heads
