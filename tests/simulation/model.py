@@ -37,6 +37,12 @@ class Model:
     """For a branch and a commit on it: the replicas that synced it, and did not go back."""
     rewound: set[str] = field(default_factory=set)
     """Branches that were deleted, renamed or reset. They may lose commits."""
+    offered: set[Oid] = field(default_factory=set)
+    """Commits that were on a shared branch during an exchange. No others may travel."""
+    known: dict[str, set[Oid]] = field(default_factory=dict)
+    """For each replica and backup: the commits that it has sent or received."""
+    dropped: set[Oid] = field(default_factory=set)
+    """Commits that a person took from a shared branch."""
 
     def note_edit(self, path: str, old: str, new: str) -> None:
         """Note that somebody changed the text of a file."""

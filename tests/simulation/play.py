@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from random import Random
 
 from simulation.checks.end import check_end
+from simulation.checks.sharing import on_shared_branches
 from simulation.faults import Fault
 from simulation.machine import new_machine
 from simulation.profiles import ALWAYS, EVERYDAY, PROFILES
@@ -107,3 +108,4 @@ def _set_up(world: World, seed: int) -> None:
     world.start = world.state(first).refs.position.commit
     for name in others:
         world.shell.pyvcs(".", "clone", first, name)
+    world.model.known = {name: on_shared_branches(world, world.state(name)) for name in world.names}

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from simulation.steps import files, git, history, live, sync
+from simulation.steps import files, git, history, live, sharing, sync
 from simulation.steps.resolve import resolve
 from simulation.world import Action, Profile, World
 
@@ -28,6 +28,7 @@ _WORK: dict[Action, float] = {
     history.branch: 2,
     history.delete_branch: 1,
     history.rename_branch: 0.5,
+    sharing.share: 1,
     history.tag: 1,
     history.switch: 5,
     history.merge: 5,
@@ -79,6 +80,15 @@ _GIT: dict[Action, float] = {
     git.git_ref: 1,
     git.git_fsck: 0.5,
 }
+_SHARING: dict[Action, float] = {
+    history.branch: 5,
+    history.delete_branch: 3,
+    history.switch: 8,
+    history.tag: 3,
+    sharing.reset: 5,
+    sharing.restore: 4,
+    sync.sync: 22,
+}
 _MODES: dict[Action, float] = {files.chmod: 6, files.change_type: 3}
 
 EVERYDAY = Profile("everyday", _MIXED, _EVERYDAY)
@@ -92,7 +102,8 @@ PROFILES = (
     Profile("live", ("c.json",), ALWAYS | _LIVE | {files.mv: 1, files.rm: 0.3}, focus=0.3),
     Profile("server", ("n.txt", "d/c.json"), _EVERYDAY | _SERVER, setup=(sync.start_server,)),
     Profile("kills", _MIXED, _EVERYDAY | {killed: 20}),
-    *(EVERYDAY, HOT, DEEP),
+    Profile("sharing", _MIXED, _EVERYDAY | _SHARING, setup=(sharing.protect_main,)),
+    *(HOT, DEEP),
     Profile("git", _MIXED, _WORK | _GIT, setup=(git.share_with_git,)),
 )
 """Seed n has the profile n modulo their number."""

@@ -84,6 +84,7 @@ class State(Version):
         pairs = {path: (self.files.get(path), other.files.get(path)) for path in paths}
         parts = {
             "the branches": (self.refs.tips, other.refs.tips),
+            "the private branches": (self.refs.private, other.refs.private),
             "the tags": (self.tags, other.tags),
             "HEAD": (self.refs.position, other.refs.position),
         }
@@ -95,6 +96,8 @@ class Versions:
 
     def __init__(self) -> None:
         self.commits: dict[Oid, Commit] = {}
+        self.tagged: dict[Oid, Oid] = {}
+        """The commit of each head of a tag."""
         self._versions: dict[Oid, Version] = {}
         self._conflicts: dict[Oid, tuple[Conflict, tuple[Tokens, ...]]] = {}
         self._files: dict[tuple[Mode, Oid], Files] = {}

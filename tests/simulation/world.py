@@ -60,6 +60,8 @@ class World:
     """For each replica, the path and the live document that a program has open there."""
     pages: dict[str, tuple[str, Oid]] = field(default_factory=dict)
     """For each person, the path and the commit that a page of the server shows."""
+    protector: str | None = None
+    """The replica that protects main."""
     kill_at: int | None = None
     """The write at which the next checked command is killed."""
 
@@ -81,6 +83,8 @@ class World:
         with Repository.open(name, search=False) as repository:
             refs = repository._replica.refs
             new = self.versions.read(repository, [refs.position.commit, *refs.tips.values()])
+            heads = (oid for ref in refs.tags.values() for oid in ref.heads)
+            self.versions.tagged |= {oid: repository._replica.store.peeled(oid) for oid in heads}
         self.unchecked += [(name, oid) for oid in new]
         return self.versions.state(name, refs, has_worktree=name != HUB)
 

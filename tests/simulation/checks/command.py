@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from pyvcs.cli.exit_codes import CONFLICTS
 from simulation.checks.files import check_worktree
 from simulation.checks.history import check_new_commits
+from simulation.checks.sharing import check_removals
 from simulation.shell import KILLED, Done
 from simulation.versions import State
 from simulation.world import World
@@ -19,6 +20,7 @@ _UNDONE = 0.15
 class Outcome:
     """What a command said, and the state of its replica before and after."""
 
+    words: tuple[str, ...]
     done: Done
     before: State
     after: State
@@ -54,7 +56,7 @@ def checked(
     if before.is_clean and not after.is_clean and words[0] not in ("mv", "rm", "resolve"):
         world.fault("dirty", f"after {words[0]}")
     if outcome.is_logged and world.chance(_UNDONE):
-        _check_undo(world, name, words[0], outcome)
+        _check_undo(world, name, outcome)
     return outcome
 
 
@@ -68,12 +70,13 @@ def run(world: World, name: str, *words: str) -> Outcome:
     if done.code == KILLED:
         world.shell.pyvcs(name, "status")  # the next command restores the files
         world.shell.look(name, "fsck")
-    outcome = Outcome(done, before, world.state(name))
+    outcome = Outcome(words, done, before, world.state(name))
     changed = set() if outcome.has_run else set(before.differences(outcome.after))
     if words[0] == "sync":
-        changed -= {"the branches", "the tags"}
+        changed -= {"the branches", "the private branches", "the tags"}
     if changed and not (done.code == KILLED and outcome.is_logged):
         world.fault("half-done", f"{words[0]} changed {sorted(changed)}: {done.err}")
+    check_removals(world, name, words, done, before, outcome.after)
     return outcome
 
 
@@ -88,8 +91,12 @@ def check_survivors(
         world.fault("lost-in-merge", f"{what}: {sorted(gone)}")
 
 
-def _check_undo(world: World, name: str, what: str, outcome: Outcome) -> None:
+def _check_undo(world: World, name: str, outcome: Outcome) -> None:
+    what, is_forced = (
+        outcome.words[0],
+        bool({"--force", "-D", "-f", "--restore"} & {*outcome.words}),
+    )
     for command, expected in (("undo", outcome.before), ("redo", outcome.after)):
-        done = world.shell.pyvcs(name, command)
+        done = world.shell.pyvcs(name, command, *["--force"] * is_forced)
         if (differences := world.state(name).differences(expected)) or done.code:
             world.fault(command, f"of {what}: {differences} {done.err}")

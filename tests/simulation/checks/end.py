@@ -24,11 +24,22 @@ def check_end(world: World) -> None:
     check_new_commits(world)
     agreed = rounds[-1][0]
     for name, state in zip(names * 2, rounds[-2] + rounds[-1], strict=True):
-        if (state.refs.tips, state.tags) != (agreed.refs.tips, agreed.tags):
+        if _shared(world, state) != _shared(world, agreed):
             world.fault("diverged", f"{name} and {first}")
     for name in names:
         world.shell.look(name, "fsck")
     _check_synced_commits(world, agreed)
+
+
+def _shared(world: World, state: State) -> dict[str, object]:
+    """Return the tips of the shared branches, and the tags of their commits."""
+    tips = {name: tip for name, tip in state.refs.tips.items() if name not in state.refs.private}
+    reached = ancestors(world.versions, tips.values())
+    tags = {
+        name: {oid for oid in heads if world.versions.tagged[oid] in reached}
+        for name, heads in state.tags.items()
+    }
+    return {**tips, **{f"tag:{name}": heads for name, heads in tags.items() if heads}}
 
 
 def _check_synced_commits(world: World, state: State) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from simulation.checks.command import check_survivors
 from simulation.checks.files import check_worktree
 from simulation.checks.history import check_new_commits
+from simulation.checks.sharing import note_dropped
 from simulation.steps.files import edit, note_decisions
 from simulation.steps.history import BRANCHES, TOPICS
 from simulation.world import World
@@ -77,6 +78,7 @@ def _git(world: World, *commands: str, leaves: bool = False) -> None:
         world.shell.git(name, *command.split())
     _compare(world, name)
     after = world.state(name)
+    note_dropped(world, before, after)
     check_survivors(world, f"git {commands[-1]}", before, after, leaves=leaves)
     check_new_commits(world)
     check_worktree(world, name, after)

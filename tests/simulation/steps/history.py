@@ -13,12 +13,14 @@ BRANCHES = ("main", "main", *TOPICS)
 
 def branch(world: World, name: str) -> None:
     words = world.random.choice([["branch"], ["switch", "-c"]])
-    checked(world, name, *words, world.random.choice(TOPICS))
+    topic = world.random.choice(TOPICS)
+    if checked(world, name, *words, topic).is_logged and world.chance(0.5):
+        checked(world, name, "branch", "--share", topic)
 
 
 def delete_branch(world: World, name: str) -> None:
     topic = world.random.choice(TOPICS)
-    if checked(world, name, "branch", "-d", topic).is_logged:
+    if checked(world, name, "branch", world.random.choice(["-d", "-D"]), topic).is_logged:
         world.model.rewound.add(topic)
 
 
@@ -72,20 +74,26 @@ def _pick(world: World, name: str, command: str, start: str, back: int) -> None:
 
 def undo(world: World, name: str) -> None:
     """Go back for good. What is gone now may be committed as removed, or come back with a sync."""
-    outcome, model = run(world, name, "undo"), world.model
+    outcome, model = run(world, name, "undo", *["--force"] * world.chance(0.3)), world.model
     if world.start not in ancestors(world.versions, outcome.after.refs.tips.values()):
-        world.shell.pyvcs(name, "redo")  # or the next commit would begin another project
+        world.shell.pyvcs(name, "redo", "--force")  # or the next commit would begin another project
         return
     model.removed |= outcome.before.shown - outcome.after.shown
     model.copied |= outcome.after.shown
     model.rewound |= outcome.before.refs.tips.keys() ^ outcome.after.refs.tips.keys()
+    if "--force" in outcome.words:
+        model.rewound |= {
+            each
+            for each, tip in outcome.before.refs.tips.items()
+            if outcome.after.refs.tips.get(each) != tip
+        }
     model.note_going_back(name)
 
 
 def undo_and_redo(world: World, name: str) -> None:
     before, times = world.state(name), world.random.choice([1, 1, 2, 3])
     undone = sum(world.shell.pyvcs(name, "undo").code == 0 for _ in range(times))
-    said = [world.shell.pyvcs(name, "redo").err for _ in range(undone)]
+    said = [world.shell.pyvcs(name, "redo", "--force").err for _ in range(undone)]
     if differences := world.state(name).differences(before):
         world.fault("redo", f"{undone} times: {differences} {said}")
 

@@ -6,8 +6,11 @@ import os
 
 from pyvcs.cli.exit_codes import CONFLICTS
 from simulation.checks.command import checked
-from simulation.checks.history import check_new_commits
+from simulation.checks.history import ancestors, check_new_commits
+from simulation.checks.sharing import exchanging, note_received, on_shared_branches
 from simulation.server import HUB, Server
+from simulation.steps.history import TOPICS
+from simulation.versions import State
 from simulation.world import World
 
 _FOLDER = "drop"
@@ -34,38 +37,60 @@ def restart_server(world: World, _name: str) -> None:
 
 
 def _sync_with(world: World, name: str, other: str, address: str) -> None:
-    theirs = world.state(other).files
+    theirs, private = world.state(other), sorted(world.state(name).refs.private & {*TOPICS})
     way = world.random.choice([[], [], [], ["--pull"], ["--push"]])
-    outcome = checked(world, name, "sync", *way, address)
-    if world.state(other).files != theirs and other != HUB:
+    share = ["-b", private[0]] if private and not way and world.chance(0.3) else []
+    if share:
+        world.model.offered |= ancestors(world.versions, [world.state(name).refs.tips[private[0]]])
+    with exchanging(world, name, other):
+        outcome = checked(world, name, "sync", *way, *share, address)
+        note_received(world, other, theirs, world.state(other))
+    if world.state(other).files != theirs.files and other != HUB:
         world.fault("lost-edit", "sync changed the files of the other side")
     check_new_commits(world)
     if outcome.has_run and not way:
-        for branch_and_tip in outcome.before.refs.tips.items():
-            world.model.synced.setdefault(branch_and_tip, set()).update((name, other))
+        _note_sent(world, name, outcome.after)
+        for branch, tip in outcome.before.refs.tips.items():
+            if branch not in outcome.before.refs.private:
+                world.model.synced.setdefault((branch, tip), set()).update((name, other))
+
+
+def _note_sent(world: World, name: str, state: State) -> None:
+    world.model.known.setdefault(name, set()).update(on_shared_branches(world, state))
 
 
 def sync_with_folder(world: World, name: str) -> None:
     if not os.path.isdir(_FOLDER):
         world.shell.pyvcs(".", "init", "--folder", _FOLDER)
-    checked(world, name, "sync", *["--repack"] * world.chance(0.2), f"../{_FOLDER}")
+    with exchanging(world, name):
+        outcome = checked(world, name, "sync", *["--repack"] * world.chance(0.2), f"../{_FOLDER}")
+    if outcome.has_run:
+        _note_sent(world, name, outcome.after)
 
 
 def apply_bundle(world: World, name: str) -> None:
-    if world.shell.pyvcs(world.other(name), "bundle", "create", "../x.bundle").code == 0:
-        checked(world, name, "bundle", "apply", "../x.bundle")
+    other = world.other(name)
+    with exchanging(world, name, other):
+        if world.shell.pyvcs(other, "bundle", "create", "../x.bundle").code == 0:
+            _note_sent(world, other, world.state(other))
+            checked(world, name, "bundle", "apply", "../x.bundle")
 
 
 def clone_again(world: World, name: str) -> None:
     """Lose a replica, and clone another one."""
     _lose(world, name)
-    done = world.shell.pyvcs(".", "clone", world.other(name), name)
-    if done.code > CONFLICTS:
-        world.fault("bad-exit", f"clone: {done.err}")
+    other = world.other(name)
+    with exchanging(world, other, new=name):
+        done = world.shell.pyvcs(".", "clone", other, name)
+        if done.code > CONFLICTS:
+            world.fault("bad-exit", f"clone: {done.err}")
+    for each in (name, other):
+        _note_sent(world, each, world.state(other))
 
 
 def back_up(world: World, name: str) -> None:
     world.shell.copy(name, f"{name}.backup")
+    world.model.known[f"{name}.backup"] = set(world.model.known.get(name, ()))
 
 
 def restore_backup(world: World, name: str) -> None:
@@ -74,10 +99,13 @@ def restore_backup(world: World, name: str) -> None:
     if os.path.isdir(backup):
         _lose(world, name)
         world.shell.copy(backup, name)
+        world.model.known[name] = set(world.model.known[backup])
 
 
 def _lose(world: World, name: str) -> None:
     check_new_commits(world)
     world.documents.pop(name, None)
     world.model.note_going_back(name)
+    world.model.known.pop(name, None)
+    world.protector = None if world.protector == name else world.protector
     world.shell.remove(name)
