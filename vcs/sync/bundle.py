@@ -99,7 +99,7 @@ def create_bundle(
     The file appears when it is complete. Raises RevisionUnknown for an unknown name.
     """
     target = os.path.abspath(_path(path))
-    refs = Refs(Position(None), *_chosen(offered_refs(replica), names))
+    refs = Refs(Position(None), *_chosen(replica, names))
     if lost := lost_refs(refs):
         raise Corrupt(f"{some_of(lost)} can't be bundled, because commits are lost here")
     _check_replaceable(target)
@@ -170,14 +170,22 @@ def _heads_of_remote(replica: Replica, remote: Remote) -> Collection[Oid]:
     )
 
 
-def _chosen(refs: Refs, names: Collection[str]) -> tuple[Mapping[str, Ref], Mapping[str, Ref]]:
+def _chosen(
+    replica: Replica, names: Collection[str]
+) -> tuple[Mapping[str, Ref], Mapping[str, Ref]]:
     """Return the named branches and tags; without names all of them, also deleted ones."""
+    own, refs = replica.refs, offered_refs(replica)
     if not names:
         return refs.branches, refs.tags
     branches = {name: refs.branches[name] for name in names if name in refs.tips}
     tags = {name: refs.tags[name] for name in names if not refs.tag(name).is_deleted}
     for name in names:
         if name not in branches and name not in tags:
+            if name in own.private or own.tag(name).heads:
+                raise Refused(
+                    f"{name!r} is private, or a tag of a private commit",
+                    hint="`pyvcs branch --share NAME` shares a branch",
+                )
             raise RevisionUnknown(
                 f"there is no branch or tag {name!r}",
                 hint="to include a commit, give it a name first: `pyvcs branch NAME COMMIT`",

@@ -1,0 +1,237 @@
+"""Removing shared commits needs force, is reported, and can be taken back or refused."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+from people import ADA, commit, new_repository
+from replicas import Team, pull_from
+from servers import Server as HttpServer
+from terminal import Terminal
+
+from pyvcs import Repository
+from pyvcs.errors import ConnectionLost, InvalidObject, Refused
+from pyvcs.refs.ref import MAX_EPOCH, Position, Ref, Refs
+from pyvcs.sync.client import Client
+from pyvcs.sync.exchange import LocalTransport
+from pyvcs.sync.report import SyncOptions
+from pyvcs.sync.transfer.merge_refs import check_refs
+
+RESET = ("switch", "-C", "main", "HEAD~1")
+
+
+@dataclass(frozen=True)
+class People:
+    """Ann and Ben sync through a hub. All have Ben's commit "Add the invoice"."""
+
+    ann: Terminal
+    ben: Terminal
+    hub: Terminal
+
+
+@pytest.fixture
+def people(tmp_path: Path) -> People:
+    ann = Terminal.init(tmp_path / "ann")
+    ann.commit("first", {"a": "1"})
+    ann.run("clone", "--bare", ".", "../hub")
+    ann.run("remote", "add", "origin", "../hub")
+    ann.run("clone", "../hub", "../ben")
+    ben = ann.at(tmp_path / "ben")
+    ben.commit("Add the invoice", {"invoice": "1"})
+    ben.run("sync")
+    ann.run("sync")
+    return People(ann, ben, ann.at(tmp_path / "hub"))
+
+
+def has_invoice(person: Terminal) -> bool:
+    return (person.folder / "invoice").exists()
+
+
+@pytest.mark.parametrize("words", [RESET, ("commit", "--amend", "-m", "other"), ("undo",)])
+def test_removing_a_shared_commit_needs_force(people: People, words: tuple[str, ...]) -> None:
+    ann, ben = people.ann, people.ben
+    refused = ben.run(*words, check=False)
+    assert refused.code == 5
+    assert "removes 1 shared commit from main, on every replica" in refused.err
+    assert "Add the invoice" in refused.err
+    assert "--force" in refused.err
+    ben.run(*words, "--force")
+    ben.run("sync")
+    assert "origin removed 1 commit from main" in ann.run("sync", "-q").err
+    assert "Add the invoice" not in ann.run("log").out
+
+
+def test_status_warns_until_the_next_commit_and_one_command_restores(people: People) -> None:
+    ann, ben = people.ann, people.ben
+    ann.run(*RESET, "--force")
+    ann.run("sync", "../ben")
+    assert "pyvcs branch --restore main" in ben.run("status").err
+    ben.run("merge")
+    ben.commit("later", {"b": "1"})
+    ben.run("commit", "--amend", "-m", "later, and better")
+    assert ben.run("status").err == ""
+    ben.run("branch", "--restore", "main")
+    ben.run("sync")
+    assert "main: 1 removed commit is back" in ann.run("sync").err
+    assert has_invoice(ann)
+    assert has_invoice(ben)
+    assert ann.run("log", "--oneline").out.count("later") == 1
+
+
+def test_a_concurrent_commit_brings_it_back_and_the_one_who_forced_is_told(people: People) -> None:
+    people.ann.run(*RESET, "--force")
+    people.ben.commit("more", {"b": "1"})
+    people.ben.run("sync")
+    assert "1 removed commit is back" in people.ann.run("sync").err
+
+
+def test_undoing_a_sync_needs_no_force_and_removes_nothing(people: People) -> None:
+    people.ann.run("undo")
+    assert not has_invoice(people.ann)
+    assert people.ann.run("sync").err == ""
+    assert has_invoice(people.ann)
+
+
+def test_branches_are_deleted_together_and_freely_if_merged(people: People) -> None:
+    ann, ben = people.ann, people.ben
+    for name in ("one", "two"):
+        ann.run("switch", "-c", name)
+    ann.commit("only here", {"b": "1"})
+    ann.run("sync", "-b", "one", "-b", "two")
+    ben.run("sync")
+    ann.run("switch", "main")
+    assert ann.run("branch", "-d", "one", "two", check=False).code == 5
+    ann.run("branch", "-D", "one", "two")
+    ann.run("undo")
+    ann.run("branch", "-d", "one")
+    ann.run("sync")
+    assert ben.run("sync").err == ""
+    ann.run("branch", "-D", "two")
+    ann.run("sync")
+    assert "removed 1 commit from two" in ben.run("sync").err
+    ben.run("branch", "--restore", "two")
+    assert ben.run("cat", "two:b").out == "1"
+
+
+@pytest.mark.parametrize(("option", "verb"), [("--force", "moved"), ("--delete", "deleted")])
+def test_a_changed_tag_is_reported_and_can_be_set_back(
+    people: People, option: str, verb: str
+) -> None:
+    ann, ben = people.ann, people.ben
+    ben.run("tag", "v1", "HEAD~1", "-m", "release")
+    tags = ben.run("tag", "--json").out
+    ben.run("sync", "../ann")
+    ann.run("tag", option, "v1")
+    assert f"{verb} the tag v1" in ben.run("sync", "../ann").err
+    ben.run("tag", "--restore", "v1")
+    ben.run("sync", "../ann")
+    assert ann.run("tag", "--json").out == tags
+
+
+def test_a_protected_branch_gets_its_commit_back_at_once(people: People) -> None:
+    ann = people.ann
+    people.hub.run("config", "branch.protect", "release/* main")
+    ann.run(*RESET, "--force")
+    done = ann.run("sync", check=False)
+    assert done.code == 1
+    assert "origin protects main: 1 removed commit is back" in done.err
+    assert has_invoice(ann)
+    assert people.ben.run("sync").err == ""
+    for person in (ann, people.ben):
+        assert "origin protects main" in person.run(*RESET, "--force", check=False).err
+    people.hub.run("config", "--unset", "branch.protect")
+    ann.run("sync")
+    ann.run(*RESET, "--force")
+
+
+def test_unshared_commits_of_a_protected_branch_may_be_rewritten(people: People) -> None:
+    ann = people.ann
+    for person in (ann, people.hub):
+        person.run("config", "branch.protect", "*")
+    ann.commit("mine", {"b": "1"})
+    ann.run("commit", "--amend", "-m", "better")
+    assert ann.run("sync").err == ""
+    assert ann.run(*RESET, "--force", check=False).code == 5
+
+
+def test_an_add_only_token_removes_neither_commits_nor_tags(tmp_path: Path) -> None:
+    hub = new_repository(tmp_path / "hub")
+    first, second = commit(hub, {"a": "1"}), commit(hub, {"a": "2"})
+    hub.tag("v1")
+    token = hub.tokens.add("ben", add_only=True)
+    ben = Repository.clone(tmp_path / "hub", tmp_path / "ben")
+    ben.switch("main", reset=True, start=first, force=True)
+    ben.delete_tag("v1", force=True)
+    with HttpServer(tmp_path / "hub") as server:
+        report = ben.sync(server.url, token=token)
+        assert [each.name for each in report.refused] == ["main", "tag:v1"]
+        third = ben.commit("more", changes={"b": b"1"}, author=ADA)
+        assert ben.sync(server.url, token=token).is_complete
+    assert (hub.tip(), hub.resolve("v1")) == (third, second)
+
+
+def test_an_amend_after_a_copy_replaces_the_commit_there_too(tmp_path: Path) -> None:
+    here = new_repository(tmp_path / "here")
+    commit(here, {"a": "1"})
+    old = commit(here, {"a": "2"})
+    copy = Repository.open(shutil.copytree(tmp_path / "here", tmp_path / "copy"))
+    (tmp_path / "here" / "a").write_text("3")
+    new = here.commit("better", amend=True)
+    assert copy.sync(here).removed[0].commits == (old,)
+    assert copy.heads() == here.heads() == (new,)
+
+
+def test_a_commit_is_shared_also_if_the_answer_is_lost(tmp_path: Path) -> None:
+    class LosesTheSecondAnswer(LocalTransport):
+        def exchange(self, request: Iterable[bytes]) -> Iterator[bytes]:
+            answer = list(super().exchange(request))
+            yield from () if there.branches() else answer
+
+    here, there = new_repository(tmp_path / "here"), Repository.in_memory()
+    commit(here, {"a": "1"})
+    with pytest.raises(ConnectionLost):
+        Client(here._replica, LosesTheSecondAnswer(there._replica), SyncOptions()).run()
+    with pytest.raises(Refused, match="shared commit"):
+        here.commit("better", amend=True)
+
+
+def test_a_deletion_that_could_not_be_outbid_is_neither_written_nor_taken() -> None:
+    oid = Team(1).commit(0, {"a": b"1"})
+    last = Ref({oid: MAX_EPOCH})
+    assert last.moved([], deleted=[oid]).join(last).oids == (oid,)
+    with pytest.raises(InvalidObject):
+        check_refs(Refs(Position(None), {"main": Ref({}, {oid: MAX_EPOCH})}))
+
+
+@settings(max_examples=30)
+@given(st.lists(st.tuples(st.sampled_from("crss"), *[st.integers(0, 3)] * 2), max_size=25))
+def test_replicas_agree_and_keep_all_that_a_protecting_one_had(
+    steps: list[tuple[str, int, int]],
+) -> None:
+    team = Team(4)
+    replicas = [each._replica for each in team.replicas]
+    for replica in replicas[:2]:
+        replica.config._settings["repository"] = {"branch.protect": "main"}
+    protected = {team.commit(0, {"a": b"0"})}
+    for replica in replicas:
+        pull_from(replica, replicas[0])
+    for number, (step, one, other) in enumerate(steps):
+        person = team.replicas[one]
+        if step == "c":
+            team.commit(one, {f"f{number}": b"1"})
+        elif step == "r" and one > 1 and person.read_commit().parents:
+            person.switch("main", reset=True, start="main~1", force=True)
+        elif step == "s":
+            pull_from(replicas[one], replicas[other])
+        protected.update(*(each.heads() for each in team.replicas[:2]))
+    for _ in range(7):
+        for index, replica in enumerate(replicas):
+            pull_from(replica, replicas[index - 1])
+    assert all(each.refs.branches == replicas[0].refs.branches for each in replicas)
+    assert all(team.replicas[3].is_ancestor(oid, "main") for oid in protected)
