@@ -43,6 +43,7 @@ nav:
   - Start: README.md
   - Learn:
       - Tutorial: docs/tutorial.md
+      - A week of two people: docs/week.md
       - For git users: docs/for-git-users.md
       - Glossary: docs/glossary.md
   - Use:

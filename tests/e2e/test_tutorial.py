@@ -39,3 +39,8 @@ def newcomer(folder: Path) -> Terminal:
 def test_the_tutorial_runs_as_it_is_shown(tmp_path: Path) -> None:
     check(TUTORIAL, newcomer(tmp_path))
     assert (tmp_path / "attic" / "notes" / ".pyvcs").is_dir()
+
+
+@pytest.mark.skipif(shutil.which("ssh-keygen") is None, reason="the week ends with a signature")
+def test_the_week_of_two_people_runs_as_it_is_shown(tmp_path: Path) -> None:
+    check((ROOT / "docs" / "week.md").read_text(encoding="utf-8"), newcomer(tmp_path))
