@@ -5,10 +5,13 @@ from __future__ import annotations
 import logging
 import signal
 import time
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import replace
 
 import pyvcs
 from pyvcs import Meeting, Repository, SyncReport
-from pyvcs.cli.format.status import attention_lines
+from pyvcs.cli.format.status import attention_lines, news_lines
 from pyvcs.cli.format.text import counted
 from pyvcs.cli.hints import with_options
 from pyvcs.cli.terminal.output import flush, info, write
@@ -58,16 +61,17 @@ class AttentionLog:
         """Log what has changed since the last call."""
         try:
             repository = Repository.open(self._folder, search=False)
-            refs: object = repository.head(), repository.list_branches()
+            refs: object = repository.head(), repository.list_branches(), repository.removed()
             lines = self._seen if refs == self._refs else attention_lines(repository)
         except (PyvcsError, OSError) as error:
             refs, lines = None, [str(error)]
         over = [line for line in self._logged if line not in lines]
         new = [line for line in lines if line in self._seen and line not in self._logged]
         for line in over:
-            _log.info(f"settled: {line}")
+            if not line.startswith("hint: "):
+                _log.info(f"settled: {line.removeprefix('warning: ')}")
         for line in new:
-            _log.warning(line)
+            _log.warning(line.removeprefix("warning: "))
         self._logged = [line for line in self._logged if line not in over] + new
         self._refs, self._seen = refs, lines
 
@@ -81,7 +85,8 @@ class PeerLog:
     def __init__(self, folder: str) -> None:
         self.failures: dict[str, str] = {}
         """Why the last sync failed, by address."""
-        self._notes: dict[str, tuple[str, ...]] = {}
+        self._notes: dict[str, list[str]] = {}
+        self._folder = folder
         self._attention = AttentionLog(folder)
 
     def write(self, meetings: list[Meeting]) -> None:
@@ -112,10 +117,21 @@ class PeerLog:
                 f"{address}: pulled {counted(pulled.commits, 'commit')},"
                 f" pushed {counted(pushed.commits, 'commit')}"
             )
-        for note in report.notes:
+        notes = [*self._warnings(report)]
+        for note in notes:
             if note not in self._notes.get(address, ()):
-                _log.warning(f"{address}: {with_options(note)}")
-        self._notes[address] = report.notes
+                _log.warning(f"{address}: {with_options(note).removeprefix('warning: ')}")
+        self._notes[address] = notes
+
+    def _warnings(self, report: SyncReport) -> Iterator[str]:
+        """Yield what `pyvcs sync` would say. `AttentionLog` has the removed commits."""
+        yield from report.notes
+        for name in report.private:
+            yield f"{name} is private, and stays here; `pyvcs branch --share {name}` shares it"
+        if report.returned or report.renamed:
+            with suppress(PyvcsError, OSError):  # the next round says why it can't be opened
+                repository = Repository.open(self._folder, search=False)
+                yield from news_lines(repository, replace(report, removed=()))
 
 
 def with_hint(message: str, hint: str) -> str:

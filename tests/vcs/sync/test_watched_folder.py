@@ -7,6 +7,7 @@ import platform
 from pathlib import Path
 
 import pytest
+from moto_service import moto_bucket
 
 from pyvcs import Identity, Repository, new_key, prepare_watch
 from pyvcs.errors import NotARepository, Refused
@@ -100,3 +101,9 @@ def test_with_a_key_the_stick_is_encrypted(monkeypatch: pytest.MonkeyPatch) -> N
         with pytest.raises(Refused, match=message):
             machine("c", {})
         assert os.listdir("c") == []
+
+
+def test_an_empty_bucket_is_set_up() -> None:
+    address = moto_bucket().address()
+    machine("a", {"n.md": "1\n"}, address)
+    assert machine("b", {}, address).files() == [".pyvcs.toml", "n.md"]
