@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import suppress
-from functools import partial
 from itertools import chain
 
 from pyvcs.errors import (
@@ -41,7 +40,8 @@ from pyvcs.transaction import Scope
 BAD_OBJECTS = (ObjectMissing, Corrupt, InvalidObject, RemoteProtocolError)
 """What receiving a damaged or hostile segment raises."""
 
-PACK_BYTES = 8 * 1024 * 1024
+PACK_BYTES = 4 * 1024 * 1024
+"""The size of a pack. A transfer holds about twenty times as much in memory."""
 
 MAX_UPLOAD_MS = 24 * 60 * 60 * 1000
 """A writer gives up after this time, long before a repack takes its packs for abandoned."""
@@ -120,7 +120,7 @@ def _write_packs(files: StorageFiles, blocks: Iterable[bytes]) -> tuple[dict[str
     first = next(pieces, b"")
     if len(first) <= MAX_INLINE_BYTES:
         return {}, first
-    return dict(files.map(partial(files.put, f"{PACKS}/"), chain([first], pieces))), b""
+    return files.put_all(f"{PACKS}/", chain([first], pieces)), b""
 
 
 def _cut(blocks: Iterable[bytes]) -> Iterator[bytes]:
@@ -129,10 +129,17 @@ def _cut(blocks: Iterable[bytes]) -> Iterator[bytes]:
     for block in blocks:
         rest += block
         while len(rest) >= PACK_BYTES:
-            yield bytes(rest[:PACK_BYTES])
-            del rest[:PACK_BYTES]
+            yield _take(rest, PACK_BYTES)
     if rest:
         yield bytes(rest)
+
+
+def _take(buffer: bytearray, count: int) -> bytes:
+    """Remove the first bytes of a buffer, and return them."""
+    with memoryview(buffer) as view:  # saves a copy
+        taken = bytes(view[:count])
+    del buffer[:count]
+    return taken
 
 
 def read_segment(files: StorageFiles, name: str, size: int) -> tuple[Segment, bytes] | None:
@@ -177,8 +184,7 @@ def _split(pieces: Iterable[bytes], name: str) -> Iterator[bytes]:
             end = BLOCK.size + block_lengths(bytes(rest[: BLOCK.size]), name)[1]
             if len(rest) < end:
                 break
-            yield bytes(rest[:end])
-            del rest[:end]
+            yield _take(rest, end)
     if rest:
         raise Corrupt(f"the last block of {name} is truncated", hint="")
 

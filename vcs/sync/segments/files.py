@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Callable, Iterable, Iterator
+from functools import partial
 from typing import TYPE_CHECKING, TypeVar
 
 from blake3 import blake3
@@ -115,7 +116,14 @@ class StorageFiles:
         The salt makes the name unique. Otherwise a repack could write a pack again under its old
         name, and then delete it.
         """
-        stored = self._encode(prefix, content)
+        return self._store(prefix, self._encode(prefix, content))
+
+    def put_all(self, prefix: str, contents: Iterable[bytes]) -> dict[str, int]:
+        """Write several files as `put` does, and return their sizes by name, in order."""
+        encoded = map(partial(self._encode, prefix), contents)  # here: threads would hold copies
+        return dict(self.map(partial(self._store, prefix), encoded))
+
+    def _store(self, prefix: str, stored: bytes) -> tuple[str, int]:
         name = prefix + _hash(stored)
         self.storage.put(name, stored)
         return name, len(stored)

@@ -25,6 +25,7 @@ from pyvcs.errors import (
     Corrupt,
     NotFound,
     PyvcsError,
+    Refused,
 )
 from pyvcs.objects.backends.storage import FileInfo
 from pyvcs.objects.kind import Kind
@@ -77,6 +78,7 @@ class StorageRemote:
         self._listing: dict[str, FileInfo] = {}
         self._segments: dict[str, Segment] = {}  # those whose header we know
         self._whole: set[str] = set()  # those whose files are all there
+        self._replaced: dict[str, float] = {}  # with the time of the replacement
         self._inline: dict[str, bytes] = {}  # blocks that came with a header
         self.exists = True
         """False if the place has no file `format`. The next push writes it."""
@@ -102,6 +104,7 @@ class StorageRemote:
             self._replica.store.refresh()
             self._read_headers()
             self._receive()
+            self._replaced = self._find_replaced()
             if not self.skipped():
                 break
             before = self._listing
@@ -111,8 +114,8 @@ class StorageRemote:
 
     def skipped(self) -> list[str]:
         """Return the segments whose commits or refs we could not take."""
-        taken = {each.name for each in self._segments.values() if self._is_here(each)}
-        return sorted(self._listing.keys() - taken - self._replaced().keys())
+        taken = {each.name for each in self._live()}
+        return sorted(self._listing.keys() - taken - self._replaced.keys())
 
     def _read_headers(self) -> None:
         """Download the segments that we don't know yet, and find out which are whole."""
@@ -204,8 +207,7 @@ class StorageRemote:
 
     def _live(self) -> list[Segment]:
         """Return the segments whose commits we have and that are not replaced, by level."""
-        replaced = self._replaced()
-        found = (each for name, each in self._segments.items() if name not in replaced)
+        found = (each for name, each in self._segments.items() if name not in self._replaced)
         return by_level(filter(self._is_here, found))
 
     def _usable(self) -> list[Segment]:
@@ -222,7 +224,7 @@ class StorageRemote:
             ]
         return usable
 
-    def _replaced(self) -> dict[str, float]:
+    def _find_replaced(self) -> dict[str, float]:
         """Return the segments that a whole one replaces, each with the time of that one."""
         replaced = {}
         for new in by_level(self._segments[name] for name in self._whole):
@@ -282,7 +284,7 @@ class StorageRemote:
         replaces = [each for each in self._live() if each not in usable]
         replaces += run if len(run) >= random.randint(*COMPACT_AT) else []
         if replaces:
-            with suppress(NotFound, Corrupt):  # they may have objects that are lost here
+            with suppress(NotFound, Corrupt, Refused):  # objects lost here, or too many refs
                 self._write(refs, usable, replaces=replaces)
                 return
         self._write(refs, usable, replaces=())
@@ -303,11 +305,12 @@ class StorageRemote:
         self._segments[segment.name] = segment
         self._listing[segment.name] = FileInfo(segment.size, self._now())
         self._whole.add(segment.name)
+        self._replaced |= dict.fromkeys(segment.header.replaces, self._now())
 
     def _delete_replaced(self) -> None:
         """Delete the replaced segments and their packs, also those that killed writers left."""
         delay, now = self.files.storage.delete_delay, self._now()
-        names = {name for name, at in self._replaced().items() if not delay or at + delay < now}
+        names = {name for name, at in self._replaced.items() if not delay or at + delay < now}
         if names:
             rest = {name: each for name, each in self._segments.items() if name not in names}
             packs = _packs(self._segments.values()) - _packs(rest.values())
@@ -315,6 +318,7 @@ class StorageRemote:
             self._segments = rest
             self._listing = {name: self._listing[name] for name in self._listing.keys() - names}
             self._whole -= names
+            self._replaced = {name: self._replaced[name] for name in self._replaced.keys() - names}
 
     def _delete_abandoned(self) -> None:
         """Delete old files: segments without a readable header, and packs that none names."""
