@@ -16,6 +16,7 @@ from storage_remotes import clone_of, sync_with
 from pyvcs import Oid, Repository
 from pyvcs.objects.backends.storage import FileInfo, MemoryStorage
 from pyvcs.sync.segments import contents, remote
+from pyvcs.sync.segments.files import StorageFiles
 from pyvcs.sync.transfer.merge_refs import heads_of
 
 Change = tuple[str, bytes | None]
@@ -95,6 +96,13 @@ def copy_of(storage: MemoryStorage) -> MemoryStorage:
     return copy
 
 
+def assert_built_on_lower_levels(storage: MemoryStorage) -> None:
+    """Check the rule that keeps two compactions from deleting what the other builds on."""
+    view = remote.StorageRemote(Repository.in_memory()._replica, StorageFiles(storage))
+    view.pull()
+    assert view._usable() == [each for each in view._live() if each.name in view._whole]
+
+
 @pytest.mark.parametrize("seed", range(2))
 def test_no_confirmed_commit_is_lost_when_writers_race_and_are_killed(seed: int) -> None:
     random.seed(seed)
@@ -130,7 +138,9 @@ def test_no_confirmed_commit_is_lost_when_writers_race_and_are_killed(seed: int)
                 chosen.switch()
         if confirmed and random.random() < 0.02:
             assert confirmed <= commits_of(clone_of(copy_of(storage)))
+            assert_built_on_lower_levels(copy_of(storage))
     assert confirmed <= commits_of(clone_of(copy_of(storage)))
+    assert_built_on_lower_levels(copy_of(storage))
     assert seen["kills"]
     assert any(content is None for _, content in storage.log)
 
@@ -153,12 +163,12 @@ class Copy:
                 self._deleted.add(name)
             elif name in self._deleted:
                 if random.random() < 0.1:  # it comes back
-                    self.storage.files[name] = content, 0
+                    self.storage.put(name, content)
             elif name != "format" and random.random() < truncated:
-                self.storage.files[name] = content[: random.randrange(len(content))], 0
+                self.storage.put(name, content[: random.randrange(len(content))])
                 self.coming.append((name, content))
             else:
-                self.storage.files[name] = content, 0
+                self.storage.put(name, content)
 
 
 @pytest.mark.parametrize("seed", range(2))
