@@ -40,6 +40,7 @@ def ada(tmp_path: Path) -> Repository:
     made.tag("v1")
     commit(made, {"a": "2\n"}, "second")
     create_branch(made._replica, "topic")
+    made.share_branch("topic")
     commit(made, {"d/b": "3\n"}, "third")
     return made
 

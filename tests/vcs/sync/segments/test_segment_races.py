@@ -81,7 +81,7 @@ def work(repository: Repository, name: str) -> Oid:
         repository.switch("main")
     others = [each for each in repository._replica.refs.live_branches() if each != "main"]
     if others and random.random() < 0.2:
-        repository.delete_branch(random.choice(others))
+        repository.delete_branch(random.choice(others), force=True)
     return oid
 
 

@@ -144,13 +144,28 @@ def test_a_sync_after_a_prune_gets_what_the_storage_builds_on(
     edit(ada, "topic")
     sync_with(ada, storage)
     ada.switch("main")
-    ada.delete_branch("topic")
+    ada.delete_branch("topic", force=True)
     sync_with(ada, storage)
     ada.gc(prune=True)
     tip = edit(ada, "second")
     report = sync_with(ada, storage, repack=True)
     assert (report.notes, report.pulled.commits, report.pushed.commits) == ((), 0, 1)
     assert clone_of(storage)._replica.refs.tips == {"main": tip}
+
+
+def test_a_private_branch_stays_here_even_in_a_repack(
+    tmp_path: Path, storage: MemoryStorage
+) -> None:
+    commit(ada := new_repository(tmp_path / "ada"), {"a": "1"})
+    ada.switch("draft", create=True)
+    private = commit(ada, {"draft": (secret := os.urandom(500))})
+    ada.switch("main")
+    commit(ada, {"a": "2"})
+    ada.gc()  # so that both share a block
+    for repack in (False, True):
+        assert sync_with(ada, storage, repack=repack).is_complete
+        assert not any(secret[:16] in content for content, _ in storage.files.values())
+        assert not clone_of(storage)._replica.store.has(private)
 
 
 # -- hostile files ---------------------------------------------------------------------------------
