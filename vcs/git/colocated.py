@@ -19,7 +19,7 @@ from pyvcs.git.export_history import refs_for_git, remove_clashes
 from pyvcs.git.git_commits import sha_of
 from pyvcs.git.git_objects import Sha
 from pyvcs.git.import_commits import importing
-from pyvcs.git.import_history import with_ref
+from pyvcs.git.import_history import with_changes_of_git
 from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
@@ -66,10 +66,11 @@ def _exchange_refs(
     notes: Sequence[str] = ()
     there = folder.refs()
     if there != agreed.git:
-        oids = _import_refs(replica, tx, git, agreed, there, action=folder.last_action())
-        agreed = AgreedRefs(agreed.operation, there, oids)
+        oids, notes = _import_refs(replica, tx, git, agreed, there, action=folder.last_action())
+        agreed = AgreedRefs(NOTHING.operation, there, oids)  # git gets back what pyvcs has kept
     if replica.refs.operation != agreed.operation and folder.unfinished() is None:
-        agreed, notes = _export_refs(replica, git, agreed, folder.branches_elsewhere())
+        agreed, skipped = _export_refs(replica, git, agreed, folder.branches_elsewhere())
+        notes = [*notes, *skipped]
     return agreed, notes
 
 
@@ -81,8 +82,8 @@ def _import_refs(
     there: GitRefs,
     *,
     action: str,
-) -> Mapping[str, Oid]:
-    """Import git's changes since both last agreed; return the oid for each of git's refs.
+) -> tuple[Mapping[str, Oid], list[str]]:
+    """Import git's changes since both last agreed; return the oid of each ref, and notes.
 
     `action` is the last action that moved git's HEAD. Refs that can't exist here are skipped: tags
     of files, and invalid names. Raises Usage if HEAD points to a branch with an invalid name.
@@ -93,16 +94,13 @@ def _import_refs(
     stayed = (there.branch, there.ids.get(HEAD)) == (agreed.git.branch, agreed.git.ids.get(HEAD))
     if stayed:
         tx.recover_checkout()
-    old = new = tx.refs
-    for name in sorted({*agreed.oids, *oids}, key=lambda name: (name not in oids, name)):
-        before, after = agreed.oids.get(name), oids.get(name)
-        if before != after:
-            new = with_ref(replica, new, name, before, after)
+    old = tx.refs
+    new, notes = with_changes_of_git(replica, old, agreed.oids, oids)
     at = old.position
     if stayed:
         # The action is an older one, and pyvcs may have commits that git doesn't have yet.
         tx.record(new, "git tag" if new.tips == old.tips else "git branch")
-        return oids
+        return oids, notes
     if at.branch == agreed.git.branch != there.branch:
         # The commits on the previous branch are a separate operation, so `undo` works for each.
         left = Position(at.branch, oids.get(f"{HEADS}{at.branch}", at.commit))
@@ -111,12 +109,12 @@ def _import_refs(
         new = tx.record(tx.with_head(new, left), command)
     elif there.branch == agreed.git.branch != at.branch:
         tx.record(new, f"git {action}")  # pyvcs has switched, but git has not
-        return oids
+        return oids, notes
     position = Position(there.branch, oids.get(HEAD))
     is_commit = action.startswith(COMMIT) and there.branch == agreed.git.branch
     command = _commit(replica, position.commit) if is_commit else f"git {action}"
     tx.record(tx.with_head(new, position), command)
-    return oids
+    return oids, notes
 
 
 def _import_objects(

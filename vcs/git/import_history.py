@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
 
-from pyvcs.errors import NotFound
+from pyvcs.errors import NotFound, Refused
 from pyvcs.git.git_objects import Sha
 from pyvcs.git.import_commits import importing
 from pyvcs.git.run_git import GitRepository
@@ -52,7 +52,7 @@ def import_git(
     order = source.commits(refs.values())
     with replica.transaction("git import", Scope.MAINTENANCE) as tx:
         tx.recover_checkout()
-        old = new = tx.refs
+        old = tx.refs
         known = known_commits(replica)
         with importing(replica, source, known) as run:
             run.all(order)
@@ -63,8 +63,7 @@ def import_git(
             or _has_our_commits(source, replica, known)
         ):
             raise unrelated()
-        for name, oid in sorted(found.items()):
-            new = with_ref(replica, new, name, None, oid)
+        new, kept = with_changes_of_git(replica, old, {}, found)
         tx.record(_follow_head(old, new, source), "git import")
         # Git may have tags on no branch. They are shared, like all that comes from there.
         replica.shared.add(
@@ -75,7 +74,7 @@ def import_git(
         tuple(sorted(name.removeprefix(kind) for name in found if name.startswith(kind)))
         for kind in (HEADS, TAGS)
     )
-    return Imported(run.count, heads, tags, (*notes, *_remote_branches(source, known)))
+    return Imported(run.count, heads, tags, (*notes, *kept, *_remote_branches(source, known)))
 
 
 def _has_our_commits(source: GitRepository, replica: Replica, known: Mapping[Sha, Oid]) -> bool:
@@ -107,7 +106,50 @@ def _wanted(source: GitRepository, branches: Collection[str]) -> dict[str, Sha]:
     return {name: sha for name, sha in there.items() if name in wanted}
 
 
-def with_ref(
+def with_changes_of_git(
+    replica: Replica, refs: Refs, before: Mapping[str, Oid], after: Mapping[str, Oid]
+) -> tuple[Refs, list[str]]:
+    """Return `refs` after git has changed its branches and tags, and notes for the user.
+
+    Git asks for no `force` when it resets, amends, rebases or deletes. So commits that other
+    replicas may have stay where a command of pyvcs would be refused, and a note names them.
+    """
+    notes = []
+    # Deletions come last, because a branch may have been renamed.
+    for name in sorted({*before, *after}, key=lambda name: (name not in after, name)):
+        old, new = before.get(name), after.get(name)
+        if old != new:
+            changed = _with_ref(replica, refs, name, old, new)
+            try:
+                replica.shared.check(refs, changed, replica.config, force=False)
+            except Refused:
+                changed, note = _with_shared_commits(replica, refs, changed, name, new)
+                notes.append(note)
+            refs = changed
+    return refs, notes
+
+
+def _with_shared_commits(
+    replica: Replica, refs: Refs, changed: Refs, full_name: str, target: Oid | None
+) -> tuple[Refs, str]:
+    """Return the part of git's change that removes no shared commit, and a note about the rest."""
+    name = full_name.removeprefix(TAGS if full_name.startswith(TAGS) else HEADS)
+    to = "" if target is None else f" {replica.store.commits_of([target])[0].short()}"
+    if full_name.startswith(TAGS):
+        what, result = f"{'moved' if to else 'deleted'} the shared tag {name}", refs
+        command = f"tag --force {'' if to else '-d '}{name}{to}"
+    else:
+        heads = changed.branch(name).oids
+        lost = replica.shared.among(replica.shared.compare.only_in(refs.branch(name).oids, heads))
+        newest = f"{lost[0].short()} {replica.store.commit(lost[0]).byline}"
+        more = f", and {len(lost) - 1} more" if lost[1:] else ""
+        what = f"removed shared commits from {name} ({newest}{more})"
+        result = rewritten(replica, refs, name, [*heads, *lost])
+        command = f"switch --force -C {name}{to}" if to else f"branch -D {name}"
+    return result, f"git {what}, but pyvcs does not; `pyvcs {command}` does it for everybody"
+
+
+def _with_ref(
     replica: Replica, refs: Refs, full_name: str, before: Oid | None, after: Oid | None
 ) -> Refs:
     """Return `refs` after git has moved a branch or tag from `before`, or created it."""

@@ -141,19 +141,6 @@ def test_rewritten_commits_replace_the_old_ones(project: Project) -> None:
     assert project.changes() == ""
 
 
-def test_replicas_follow_a_commit_that_git_rewrote(project: Project, tmp_path: Path) -> None:
-    project.commit("one", "1\n")
-    project.pyvcs("clone", ".", "../replica")
-    replica = project.person.at(tmp_path / "replica")
-    project.git("commit", "--quiet", "--amend", "-m", "better")
-    project.pyvcs("sync", "../replica")
-    assert replica.run("log", "--format", "%s").out == "better\nfirst\n"
-    project.git("reset", "--quiet", "--hard", "HEAD~1")
-    project.pyvcs("sync", "../replica")
-    assert replica.run("log", "--format", "%s").out == "first\n"
-    assert project.log() == "first"
-
-
 def test_replicas_get_what_git_has_now(project: Project, tmp_path: Path) -> None:
     project.history.commit({"one": b"1\n"}, "one")
     project.person.at(tmp_path).run("clone", "project", "replica")
