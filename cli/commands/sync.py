@@ -144,8 +144,10 @@ def _place(session: Session, remote: str | None) -> str:
     if remote is None:
         if session.repository.remotes.get(DEFAULT_REMOTE) is None:
             named = [f"`pyvcs sync {each.name}`" for each in session.repository.remotes.all()]
+            of_git = "; for git's remotes, use `git pull` and `git push`"
             raise NotARepository(
-                f"there is no remote {DEFAULT_REMOTE!r} to sync with",
+                f"there is no remote {DEFAULT_REMOTE!r} to sync with"
+                + of_git * session.repository.is_colocated,
                 hint=f"run {' or '.join(named)}"
                 if named
                 else f"name one, or run `pyvcs remote add {DEFAULT_REMOTE} PATH`",

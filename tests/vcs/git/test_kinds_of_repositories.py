@@ -45,6 +45,7 @@ def test_a_clone_of_git_is_a_shared_folder_in_which_git_pushes(tmp_path: Path, s
     assert "`git push`" in person_in(tmp_path).run("clone", source.format(tmp_path)).err
     person = person_in(tmp_path / "soup")
     person.commit("mine", {"b": "b\n"})
+    assert "`git push`" in person.run("sync", check=False).err
     for command in ("pull", "push"):
         assert f"use `git {command}`" in person.run("git", command, "x", check=False).err
     assert sh(person, "git push -q && git -C ../soup.git log --format=%s") == "mine\n1\n0"
