@@ -52,6 +52,7 @@ nav:
       - In a git project: docs/git-project.md
       - Teams that use git: docs/teams.md
       - Replay your git merges: docs/replay.md
+      - Private and shared branches: docs/branches.md
       - A folder that syncs itself: docs/watch.md
       - Library: docs/library.md
       - Live documents: docs/live.md

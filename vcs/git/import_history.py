@@ -66,9 +66,8 @@ def import_git(
         new, kept = with_changes_of_git(replica, old, {}, found)
         tx.record(_follow_head(old, new, source), "git import")
         # Git may have tags on no branch. They are shared, like all that comes from there.
-        replica.shared.add(
-            replica.shared.held_back(replace(new, private=frozenset()), found.values())
-        )
+        theirs = {name: ref for name, ref in new.tags.items() if TAGS + name in found}
+        replica.shared.add(replica.shared.held_back(replace(new, tags=theirs, private=frozenset())))
         merge_packs(replica.store, packs_out_of_order(replica.store), progress=replica.progress)
     heads, tags = (
         tuple(sorted(name.removeprefix(kind) for name in found if name.startswith(kind)))

@@ -132,7 +132,7 @@ def restore_branch(replica: Replica, name: str) -> Removal:
         if name in refs.private:
             raise Refused(
                 f"your private branch {name!r} has the name of the deleted one",
-                hint=f"rename it first: `pyvcs branch --move {name} NEW`",
+                hint=f"rename it first: `rename_branch('{name}', NEW)`",
             )
         moved = with_ref(replica, refs, name, restored(replica, refs.branch(name), heads))
         tx.commit(moved, f"branch --restore {name}")

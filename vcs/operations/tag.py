@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from pyvcs.errors import Refused, RevisionUnknown
 from pyvcs.objects.arguments import check_type
@@ -164,7 +164,8 @@ def delete_tag(replica: Replica, *names: str, force: bool = False) -> dict[str, 
 def _with_tag(replica: Replica, refs: Refs, name: str, heads: list[Oid]) -> Refs:
     """Return `refs` with new heads for a tag. Heads that were held back leave no trace."""
     ref = refs.tag(name)
-    deleted = ref.heads.keys() - replica.shared.held_back(refs, ref.heads)
+    held = replica.shared.held_back(replace(refs, tags={name: ref})) if replica.has_worktree else ()
+    deleted = ref.heads.keys() - held
     return refs.with_tag(name, ref.moved(heads, deleted=deleted))
 
 

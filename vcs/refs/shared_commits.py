@@ -62,10 +62,10 @@ class SharedCommits:
         ours = set(self._history.missing(wants=commits, haves=self.heads()))
         return tuple(oid for oid in commits if oid not in ours)
 
-    def held_back(self, refs: Refs, tag_heads: Iterable[Oid]) -> set[Oid]:
+    def held_back(self, refs: Refs) -> set[Oid]:
         """Return the heads of tags that would send a commit which no shared branch sends."""
-        store = self._store
-        targets = {head: oid for head in tag_heads for oid in store.commits_of([head])}
+        store, heads = self._store, (oid for ref in refs.tags.values() for oid in ref.heads)
+        targets = {head: oid for head in heads for oid in store.commits_of([head])}
         if not targets:
             return set()
         sent = [*store.commits_of(refs.shared_heads()), *self.heads()]

@@ -80,7 +80,8 @@ class Documents:
             raise Refused("your token may not read this branch")
         if branch in refs.private:
             raise Refused(
-                "the current branch is private", hint="`pyvcs branch --share` there shares it"
+                "the current branch is private",
+                hint="its owner can share it with `share_branch(NAME)`",
             )
         tip = refs.tips.get(branch)
         if tip is None:

@@ -184,7 +184,7 @@ def _chosen(
             if name in own.private or own.tag(name).heads:
                 raise Refused(
                     f"{name!r} is private, or a tag of a private commit",
-                    hint="`pyvcs branch --share NAME` shares a branch",
+                    hint="`share_branch(NAME)` shares a branch",
                 )
             raise RevisionUnknown(
                 f"there is no branch or tag {name!r}",

@@ -18,7 +18,6 @@ from pyvcs.refs.ref import BranchUpdate, Ref, Refs
 from pyvcs.refs.removals import Removal
 from pyvcs.refs.shared_commits import matches
 from pyvcs.replica import Replica
-from pyvcs.sync.transfer.merge_refs import lost_refs, offered_refs
 from pyvcs.worktree.path_text import some_of
 
 
@@ -132,13 +131,8 @@ def _private(replica: Replica, refs: Refs) -> dict[str, int]:
 
 
 def _held_back(replica: Replica, refs: Refs) -> tuple[str, ...]:
-    offered = offered_refs(replica)
-    lost = lost_refs(offered)
-    return tuple(
-        name
-        for name, ref in sorted(refs.tags.items())
-        if offered.tag(name) != ref and name not in lost
-    )
+    held = replica.shared.held_back(refs) if replica.has_worktree else set()
+    return tuple(name for name, ref in sorted(refs.tags.items()) if held & ref.heads.keys())
 
 
 def _lost(pulled: FetchResult, pushed: FetchResult) -> Iterator[str]:

@@ -8,12 +8,14 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
+from house import ROOT
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from people import ADA, commit, new_repository
 from replicas import Team, pull_from
 from servers import Server as HttpServer
 from terminal import Terminal
+from transcripts import check
 
 from pyvcs import Repository
 from pyvcs.errors import ConnectionLost, InvalidObject, Refused
@@ -235,3 +237,8 @@ def test_replicas_agree_and_keep_all_that_a_protecting_one_had(
             pull_from(replica, replicas[index - 1])
     assert all(each.refs.branches == replicas[0].refs.branches for each in replicas)
     assert all(team.replicas[3].is_ancestor(oid, "main") for oid in protected)
+
+
+def test_the_guide_runs_as_it_is_shown(tmp_path: Path) -> None:
+    check((ROOT / "docs" / "branches.md").read_text(encoding="utf-8"), Terminal(tmp_path / "all"))
+    assert (tmp_path / "all" / "ben" / "invoice").exists()

@@ -45,8 +45,7 @@ def offered_refs(replica: Replica) -> Refs:
 
 def _without_private(replica: Replica, refs: Refs) -> Refs:
     """Return refs without private branches, and without tags that would send private commits."""
-    tag_heads = (oid for ref in refs.tags.values() for oid in ref.heads)
-    held = replica.shared.held_back(refs, tag_heads) if replica.has_worktree else set()
+    held = replica.shared.held_back(refs) if replica.has_worktree else set()
     offered = replace(refs, removed={})
     for name in refs.private:
         offered = offered.with_branch(name, refs.shared(name), None)
