@@ -9,7 +9,7 @@ if sys.platform == "win32":
     import os
     import time
 
-    _FAR_BEYOND = 1 << 60  # locked bytes can't be read or written, so lock one that doesn't exist
+    _FAR_BEYOND = 1 << 40  # locked bytes can't be read or written, so lock one that doesn't exist
 
     def lock(descriptor: int) -> None:
         """Wait for the lock on the file. Closing the file releases it."""
