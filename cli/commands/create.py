@@ -48,9 +48,11 @@ def init(
     """
     if encrypt and not folder:
         raise Usage("--encrypt needs --folder", hint="run `pyvcs init --folder --encrypt ADDRESS`")
-    path = os.path.normpath(session.resolve_path(directory or os.curdir))
+    path = directory or os.curdir
+    if not (folder and pyvcs.is_bucket(path)):
+        path = os.path.normpath(session.resolve_path(path))
     if folder:
-        _init_folder(directory if directory and is_url(directory) else path, encrypt=encrypt)
+        _init_folder(path, encrypt=encrypt)
         return
     branch = initial_branch or str(user_config().get("init.branch") or "main")
     repository = Repository.init(path, branch=branch, bare=bare)

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from moto_service import moto_bucket
 from people import commit, new_repository
 from storage_remotes import clone_of, sync_with
 from terminal import Terminal
@@ -316,22 +317,27 @@ def test_a_host_can_neither_forge_files_nor_turn_encryption_off(
         clone_of(storage, key=key)
 
 
-def test_the_key_is_printed_once_and_comes_from_a_variable_or_the_remote(tmp_path: Path) -> None:
+@pytest.mark.parametrize("place", ["folder", "bucket"])
+def test_the_key_is_printed_once_and_comes_from_a_variable_or_the_remote(
+    tmp_path: Path, place: str
+) -> None:
+    address = moto_bucket().address() if place == "bucket" else str(tmp_path / "stick")
     top, ada = Terminal(tmp_path), Terminal(tmp_path / "ada")
-    key = top.run("init", "--quiet", "--folder", "--encrypt", "stick").out.removesuffix("\n")
+    key = top.run("init", "--quiet", "--folder", "--encrypt", address).out.removesuffix("\n")
+    assert top.run("init", "--folder", "--encrypt", address, check=False).code == 3
     ada.run("init")
     ada.commit("first", {"a": "1"})
-    ada.run("remote", "add", "origin", "../stick")
+    ada.run("remote", "add", "origin", address)
     refused = ada.run("sync", check=False)
     assert (refused.code, "PYVCS_KEY" in refused.err) == (5, True)
     ada.run("config", "remote.origin.key", key)
-    ada.run("sync", "../stick")
+    ada.run("sync", address)
     assert key not in ada.run("config").out + ada.run("config", "--json").out
     assert (tmp_path / "ada/.pyvcs/config").stat().st_mode & 0o077 == 0
     for pack in (tmp_path / "ada/.pyvcs/objects").iterdir():
         pack.unlink()
     ada.run("fsck", "--repair", "--from", "origin")
-    assert top.run("clone", "stick", "bob", check=False).code == 5
+    assert top.run("clone", address, "bob", check=False).code == 5
     top.environ["PYVCS_KEY"] = key
-    top.run("clone", "stick", "bob")
+    top.run("clone", address, "bob")
     assert Repository.open(tmp_path / "bob").tip() == Repository.open(tmp_path / "ada").tip()
