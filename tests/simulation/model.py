@@ -43,6 +43,8 @@ class Model:
     """For each replica and backup: the commits that it has sent or received."""
     dropped: set[Oid] = field(default_factory=set)
     """Commits that a person took from a shared branch."""
+    replaced: set[tuple[str, Oid]] = field(default_factory=set)
+    """A branch, and a commit that somebody has replaced on it. Only that commit may be lost."""
 
     def note_edit(self, path: str, old: str, new: str) -> None:
         """Note that somebody changed the text of a file."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from simulation.steps import files, git, history, live, sharing, sync
+from simulation.steps import files, git, history, live, rewrite, sharing, sync
 from simulation.steps.resolve import resolve
 from simulation.world import Action, Profile, World
 
@@ -20,7 +20,6 @@ ALWAYS: dict[Action, float] = {
 _WORK: dict[Action, float] = {
     **ALWAYS,
     files.commit_path: 2,
-    files.amend: 2,
     files.mv: 2.5,
     files.rm: 1,
     files.restore: 1,
@@ -34,6 +33,11 @@ _WORK: dict[Action, float] = {
     history.merge: 5,
     history.cherry_pick: 1.5,
     history.revert: 1.5,
+    rewrite.stash: 2,
+    rewrite.stash_pop: 3,
+    rewrite.amend: 2,
+    rewrite.rebase: 3,
+    rewrite.squash: 2,
     history.undo: 2,
     history.undo_and_redo: 2,
     history.gc: 1,
@@ -53,6 +57,10 @@ _LONG_CONFLICTS: dict[Action, float] = {
     history.revert: 4,
     history.merge: 3,
     history.cherry_pick: 2,
+    rewrite.stash: 1,
+    rewrite.stash_pop: 2,
+    rewrite.rebase: 2,
+    rewrite.squash: 2,
     history.switch: 1,
     history.branch: 1,
 }

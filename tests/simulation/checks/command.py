@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pyvcs.cli.exit_codes import CONFLICTS
 from simulation.checks.files import check_worktree
 from simulation.checks.history import check_new_commits
-from simulation.checks.sharing import check_removals
+from simulation.checks.sharing import check_removals, on_shared_branches
 from simulation.shell import KILLED, Done
 from simulation.versions import State
 from simulation.world import World
@@ -53,7 +53,8 @@ def checked(
     check_survivors(world, words[0], before, after, leaves=leaves)
     check_new_commits(world)
     check_worktree(world, name, after)
-    if before.is_clean and not after.is_clean and words[0] not in ("mv", "rm", "resolve"):
+    edits = words[0] in ("mv", "rm", "resolve") or words[:2] == ("stash", "pop")
+    if before.is_clean and not after.is_clean and not edits:
         world.fault("dirty", f"after {words[0]}")
     if outcome.is_logged and world.chance(_UNDONE):
         _check_undo(world, name, outcome)
@@ -85,6 +86,8 @@ def check_survivors(
 ) -> None:
     """Check that a working tree holds all tokens that it held, unless somebody removed them."""
     gone = before.held - after.held - world.model.removed
+    for name in set(after.refs.stashes).difference(before.refs.stashes):
+        gone -= world.versions[after.refs.tips[name]].held
     if lost := gone & before.uncommitted:
         world.fault("lost-edit", f"{what}: {sorted(lost)}")
     if gone and not leaves and before.refs.position.branch not in world.model.rewound:
@@ -92,10 +95,10 @@ def check_survivors(
 
 
 def _check_undo(world: World, name: str, outcome: Outcome) -> None:
-    what, is_forced = (
-        outcome.words[0],
-        bool({"--force", "-D", "-f", "--restore"} & {*outcome.words}),
-    )
+    """Undo and redo a command. Only removing commits, or bringing them back, may take force."""
+    what, had = outcome.words[0], on_shared_branches(world, outcome.before)
+    back = (on_shared_branches(world, outcome.after) - had) & world.model.dropped
+    is_forced = bool(back or {"--force", "-D", "-f", "--restore"} & {*outcome.words})
     for command, expected in (("undo", outcome.before), ("redo", outcome.after)):
         done = world.shell.pyvcs(name, command, *["--force"] * is_forced)
         if (differences := world.state(name).differences(expected)) or done.code:

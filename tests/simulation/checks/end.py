@@ -46,8 +46,8 @@ def _check_synced_commits(world: World, state: State) -> None:
     versions = world.versions
     reached = {branch: ancestors(versions, [tip]) for branch, tip in state.refs.tips.items()}
     for (branch, tip), names in world.model.synced.items():
-        commit = versions.commits[tip]
-        heads = commit.parents if commit.is_canonical else [tip]
-        is_due = names and branch not in world.model.rewound
-        if is_due and not reached.get(branch, set()).issuperset(heads):
-            world.fault("lost-commit", f"{branch}: {tip.short()}")
+        if not names or branch in world.model.rewound:
+            continue
+        for oid in ancestors(versions, [tip]) - reached.get(branch, set()):
+            if not (versions.commits[oid].is_canonical or (branch, oid) in world.model.replaced):
+                world.fault("lost-commit", f"{branch}: {oid.short()}")

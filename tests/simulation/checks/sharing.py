@@ -62,7 +62,8 @@ def note_received(world: World, name: str, before: State, after: State) -> None:
         world.fault("unprotected", name)
     known |= has - had
     for branch in before.refs.tips:
-        if on_branch(world, before, branch) - on_branch(world, after, branch):
+        lost = on_branch(world, before, branch) - on_branch(world, after, branch)
+        if any((branch, oid) not in world.model.replaced for oid in lost):
             world.model.rewound.add(branch)
 
 

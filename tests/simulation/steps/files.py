@@ -94,16 +94,8 @@ def count(world: World, name: str) -> None:
 
 
 def commit(world: World, name: str) -> None:
-    _commit(world, name, "-m", "work")
-
-
-def amend(world: World, name: str) -> None:
-    _commit(world, name, "--amend", "-m", "amended")
-
-
-def _commit(world: World, name: str, *options: str) -> None:
     note_decisions(world, name)
-    outcome = checked(world, name, "commit", *options)
+    outcome = checked(world, name, "commit", "-m", "work")
     if outcome.has_run and not outcome.after.is_clean:
         world.fault("dirty", "after commit")
 

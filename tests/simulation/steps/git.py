@@ -95,9 +95,10 @@ def _compare(world: World, name: str) -> None:
     paths = {*state.files, *state.committed.files}
     changed = {path for path in paths if state.files.get(path) != state.committed.files.get(path)}
     head, *rows = git("status --porcelain --branch --no-renames --untracked-files=all")
+    branches = state.refs.tips.keys() - state.refs.stashes
     pairs = {
         "HEAD": (state.refs.position.branch, head.split()[-1]),
-        "branches": (set(state.refs.tips), set(git("branch --format=%(refname:short)"))),
+        "branches": (branches, set(git("branch --format=%(refname:short)"))),
         "changes": (changed, {row[3:].strip('"') for row in rows}),
     }
     for what, (ours, theirs) in pairs.items():

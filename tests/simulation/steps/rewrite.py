@@ -1,0 +1,71 @@
+"""Stash changes, and replace commits: amend, rebase and squash."""
+
+from __future__ import annotations
+
+from simulation.checks.command import Outcome, checked
+from simulation.checks.history import ancestors
+from simulation.steps.files import edit, note_decisions
+from simulation.world import World
+
+
+def stash(world: World, name: str) -> None:
+    """The stash must have exactly the files that were there."""
+    edit(world, name)
+    note_decisions(world, name)
+    outcome = checked(world, name, "stash")
+    if outcome.is_logged:
+        refs = outcome.after.refs
+        if world.versions[refs.tips[refs.stashes[0]]].files != outcome.before.files:
+            world.fault("lost-edit", "the stash has other files")
+        if not outcome.after.is_clean:
+            world.fault("dirty", "after stash")
+
+
+def stash_pop(world: World, name: str) -> None:
+    """All that a stash adds must come back. On another line of work, it asks for a cherry-pick."""
+    refs, versions, model = world.state(name).refs, world.versions, world.model
+    if not refs.stashes or refs.position.commit is None:
+        return
+    chosen = world.random.choice(refs.stashes)
+    oid = refs.tips[chosen]
+    [parent] = versions.commits[oid].parents
+    if parent not in ancestors(versions, [refs.position.commit]):
+        model.copied |= versions[oid].held
+    outcome = checked(world, name, "stash", "pop", chosen)
+    lost = versions[oid].held - versions[parent].held - outcome.after.held - model.removed
+    if outcome.is_logged and lost:
+        world.fault("lost-edit", f"stash pop: {sorted(lost)}")
+
+
+def amend(world: World, name: str) -> None:
+    note_decisions(world, name)
+    outcome = _rewrite(world, name, "commit", "--amend", "-m", "amended")
+    if outcome.has_run and not outcome.after.is_clean:
+        world.fault("dirty", "after commit")
+
+
+def rebase(world: World, name: str) -> None:
+    """Rebase onto a branch, or onto one side of a merge."""
+    refs = world.state(name).refs
+    _rewrite(world, name, "rebase", world.random.choice([*sorted(refs.tips), "HEAD^1", "HEAD^2"]))
+
+
+def squash(world: World, name: str) -> None:
+    """The tip must keep its files and conflicts."""
+    outcome = _rewrite(world, name, "squash", "--into", f"HEAD~{world.random.randint(1, 3)}")
+    before, after = outcome.before, outcome.after
+    if not before.refs.is_behind and before.committed != after.committed:
+        world.fault("lost-in-merge", "squash changed the tip")
+
+
+def _rewrite(world: World, name: str, *words: str) -> Outcome:
+    """Run a command that replaces commits. Those may leave their branch, but no token may."""
+    outcome = checked(world, name, *words, *["--force"] * world.chance(0.3))
+    branch = outcome.before.refs.position.branch
+    if outcome.is_logged and branch is not None:
+        old, new = (
+            ancestors(world.versions, state.refs.branch(branch).oids)
+            for state in (outcome.before, outcome.after)
+        )
+        world.model.replaced |= {(branch, oid) for oid in old - new}
+    return outcome
