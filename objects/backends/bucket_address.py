@@ -30,7 +30,7 @@ MAX_RETRIES = 10
 """For each request. The pauses between them grow, to some 15 seconds together."""
 
 MAX_SECONDS = 600
-"""For each request. This is enough for 8 MiB over a slow line."""
+"""For each request. This is enough for 16 MiB over a slow line."""
 
 _USE = "use s3://BUCKET/PREFIX; set credentials in the environment, not in the address"
 _PLACE = re.compile(r"(s3|gs|az)://[^/@:#\s]+(/[^/#]+)*/?")
