@@ -87,8 +87,12 @@ def _check_counter(world: World, merge: Oid) -> None:
     def parents(oid: Oid) -> tuple[Oid, ...]:
         return versions.commits[oid].parents
 
-    if COUNTER not in versions[merge].files:
-        return
+    def creates(oid: Oid) -> bool:
+        has = [COUNTER in versions[each].files for each in (oid, *parents(oid))]
+        return has[0] and not any(has[1:])
+
+    if COUNTER not in versions[merge].files or sum(map(creates, ancestors(versions, [merge]))) > 1:
+        return  # both versions of a rewritten commit may create it; then it has no base
     for oid in sorted(ancestors(versions, [merge]), key=lambda oid: versions.commits[oid].clock):
         if not versions.commits[oid].is_automatic:
             before = count(*parents(oid)) if len(parents(oid)) == 1 else expected(oid)
