@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager
 from functools import cached_property
 from threading import Lock
-from typing import Any, NoReturn, Self
+from typing import TYPE_CHECKING, Any, NoReturn, Self
 
 from pyvcs.errors import NotARepository, Refused
 from pyvcs.history.commit_history import CommitHistory
@@ -49,6 +49,9 @@ from pyvcs.transaction import Scope, Transaction
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.update import WorktreeUpdater
+
+if TYPE_CHECKING:
+    from pyvcs.worktree.git_settings import GitSettings
 
 DEFAULT_BRANCH = "main"
 
@@ -155,7 +158,7 @@ class Replica:
 
     def close(self) -> None:
         """Close the files of the repository. Later calls raise Refused."""
-        for cached in ("store", "history", "config", "git", "id"):
+        for cached in ("store", "history", "config", "git", "_git_settings", "id"):
             self.__dict__.pop(cached, None)
         closed: Any = _Closed()
         self.backend, self.ref_store = closed, RefStore(closed)
@@ -220,11 +223,26 @@ class Replica:
                 "this repository has no working tree",
                 hint="clone it to get one; in Python, `commit` also takes `changes`",
             )
-        return Worktree(self.location.root, self.location.folder)
+        root, folder = self.location.root, self.location.folder
+        if self.git is None:
+            return Worktree(root, folder)
+        from pyvcs.worktree.git_worktree import GitWorktree
+
+        return GitWorktree(root, folder, self._git_settings, self.store, self.ref_store)
+
+    @cached_property
+    def _git_settings(self) -> GitSettings:
+        from pyvcs.worktree.git_settings import GitSettings
+
+        assert self.git is not None
+        assert self.location is not None
+        assert self.location.root is not None
+        return GitSettings(self.location.root, self.git)
 
     def stat_cache(self, commit: Oid | None) -> StatCache:
         """Return the stat cache of the working tree for a commit."""
-        return StatCache.for_commit(self.store, commit)
+        cache = StatCache.for_commit(self.store, commit)
+        return cache if self.git is None else cache.under(self._git_settings.fingerprint())
 
     @property
     def has_worktree(self) -> bool:
@@ -243,9 +261,10 @@ class Replica:
     @cached_property
     def git(self) -> GitFolder | None:
         """The folder of git, if git and pyvcs share this working tree and are kept in sync."""
-        if not self.has_worktree or self.backend.size(GIT_REFS_KEY) is None:
+        root = None if self.location is None else self.location.root
+        if root is None or self.backend.size(GIT_REFS_KEY) is None:
             return None
-        return GitFolder.of(self.worktree.root) if self.is_trusted else None
+        return GitFolder.of(root) if self.is_trusted else None
 
     @property
     def refs(self) -> Refs:

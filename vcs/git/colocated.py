@@ -31,12 +31,10 @@ from pyvcs.refs.ref import Position, Refs, check_ref_name
 from pyvcs.refs.ref_store import LOG_KEY
 from pyvcs.replica import Replica
 from pyvcs.state.atomic_write import replace_file
-from pyvcs.state.git_folder import HEAD, HEADS, TAGS, GitFolder, GitRefs
+from pyvcs.state.git_folder import EMPTY_TREE, HEAD, HEADS, TAGS, GitFolder, GitRefs
 from pyvcs.state.location import FOLDER, IN_GIT, RepositoryLocation, is_repository
 from pyvcs.transaction import Scope, Transaction
 from pyvcs.worktree.path_text import some_of
-
-_EMPTY_TREE = "4b825dc642cb6eb9a060e54bf8d69288fbee4904"
 
 _HOOKS = ("pre-commit", "prepare-commit-msg", "commit-msg", "post-commit")
 
@@ -179,7 +177,19 @@ def _export_refs(
     there = GitRefs(branch, ids)
     if there != before:
         _update_git(git, before, there, _message(replica, refs, before))
+    _forget_sizes(git)
     return AgreedRefs(refs.operation, there, oids), notes
+
+
+def _forget_sizes(git: GitRepository) -> None:
+    """Make git compare touched files by content: pyvcs may have written other line endings."""
+    rows = git.attempt("diff-files", "-z", "--diff-filter=M", "--ignore-submodules")[1].split(b"\0")
+    staged = [
+        b"%s %s\t%s\0" % (*facts[1:].split()[0:3:2], path)
+        for facts, path in zip(rows[0::2], rows[1::2], strict=False)
+    ]
+    if staged:  # if git is busy, it only shows a change that is none
+        git.attempt("update-index", "-z", "--index-info", stdin=b"".join(staged))
 
 
 def _wanted(refs: Refs) -> dict[str, Oid]:
@@ -241,7 +251,7 @@ def _update_git(git: GitRepository, before: GitRefs, after: GitRefs, message: st
 
     Raises GitFailed if a ref has moved in the meantime.
     """
-    old, new = (refs.ids.get(HEAD, _EMPTY_TREE) for refs in (before, after))
+    old, new = (refs.ids.get(HEAD, EMPTY_TREE) for refs in (before, after))
     if old != new:
         _update_index(git, old, new)
     names = {*before.ids, *after.ids} - {HEAD}
@@ -338,10 +348,15 @@ def _check_same_changes(replica: Replica, git: GitRepository) -> None:
         return
     rows = git.run("status", "--porcelain", "-z", "--untracked-files=all", "--no-renames")
     seen = {row[3:] for row in rows.split(b"\0")}
-    if odd := [path for path in ours if path not in seen]:
+    odd = [path for path in ours if path not in seen]
+    hint = "import into a separate folder: `pyvcs git import . ../NAME`"
+    for found in filter(None, (ours[path].found for path in odd)):
+        try:
+            replica.worktree.check_commit(found)
+        except Refused as error:
+            raise Refused(error.message, hint=hint) from None
+    if odd:
         raise Refused(
-            f"git changes files when it writes them to the disk, but pyvcs does not:"
-            f" {some_of(list(map(display, odd)))}",
-            hint="the reason is line endings, filters such as LFS, or a sparse checkout;"
-            " import into a separate folder: `pyvcs git import . ../NAME`",
+            f"git ignores changes that pyvcs would commit: {some_of(list(map(display, odd)))}",
+            hint=f"the reason may be a sparse checkout, or `git update-index`; {hint}",
         )

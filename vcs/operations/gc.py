@@ -10,6 +10,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.pack_list import PARTIAL_PREFIX
 from pyvcs.objects.store.repack import merge_packs, packs_out_of_order
 from pyvcs.operations.heads import reachable_heads
+from pyvcs.refs.operation_log import blobs_of
 from pyvcs.replica import Replica
 from pyvcs.transaction import Scope
 from pyvcs.worktree.update import replaced_oids
@@ -102,6 +103,7 @@ def _logged(replica: Replica) -> list[Oid]:
                     found.update((ref or {}).get("heads", {}))
             found.update(tip for tip in state.get("tips", {}).values() if tip)
             found.add(state.get("head", {}).get("commit") or "")
-            found.update(file["oid"] for file in state.get("files", {}).values() if file)
+        for before in (True, False):
+            found.update(map(str, blobs_of(operation.files(before=before).values())))
     oids = (Oid.from_hex(text) for text in found if text)
     return [oid for oid in oids if replica.store.has(oid)]

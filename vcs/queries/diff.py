@@ -255,7 +255,7 @@ def diff_of_change(replica: Replica, change: Change) -> FileDiff:
     worktree, found = replica.worktree, change.found
     after = None if found is None else (found.mode, oid_of_file(worktree, found))
     was = 0 if change.before is None else replica.store.blob_size(change.before[1])
-    size = 0 if found is None else found.stat.size
+    size = 0 if found is None else worktree.stream(found).size
     new = _nothing if found is None else partial(worktree.content, found)
     old = _content(replica.store, change.before)
     return FileDiff(change.path, change.before, after, old, new, was, size)

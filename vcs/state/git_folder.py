@@ -15,6 +15,7 @@ from typing import NamedTuple
 from pyvcs.errors import Corrupt
 
 HEAD, HEADS, TAGS = "HEAD", "refs/heads/", "refs/tags/"
+EMPTY_TREE = "4b825dc642cb6eb9a060e54bf8d69288fbee4904"
 
 _UNFINISHED = {
     b"MERGE_HEAD": "merge",
@@ -198,12 +199,21 @@ def _head(folder: bytes, shared: bytes) -> tuple[str | None, str | None]:
 
 def _ask_git(folder: bytes, *arguments: str, may_be_missing: bool = False) -> str:
     """Return what a git command prints. Raises GitFailed: a failure must not look like no refs."""
+    what = f"git can't read the refs in {os.fsdecode(folder)}"
+    output = run_git(folder, what, *arguments, may_be_missing=may_be_missing)
+    return os.fsdecode(output.removesuffix(b"\n"))
+
+
+def run_git(
+    folder: bytes, what: str, *arguments: str, stdin: bytes = b"", may_be_missing: bool = False
+) -> bytes:
+    """Run git; return its output. Raises GitFailed with `what`, unless a value `may_be_missing`."""
     from pyvcs.state.git_process import git_failed, try_git
 
-    code, output, errors = try_git(folder, *arguments)
+    code, output, errors = try_git(folder, *arguments, stdin=stdin)
     if code and not (may_be_missing and code == 1):
-        raise git_failed(f"git can't read the refs in {os.fsdecode(folder)}", errors)
-    return os.fsdecode(output.removesuffix(b"\n"))
+        raise git_failed(what, errors)
+    return output
 
 
 def _files(folder: bytes) -> Iterator[bytes]:

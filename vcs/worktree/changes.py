@@ -8,16 +8,17 @@ from functools import partial
 from operator import attrgetter
 
 from pyvcs.errors import ChangedWhileRead
-from pyvcs.objects.codec import BlobHash, encode, oid_of
+from pyvcs.objects.codec import encode, oid_of
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.objects.store.tree_files import File
+from pyvcs.refs.operation_log import SavedFile
+from pyvcs.worktree.content import PIECE, Content
 from pyvcs.worktree.files import Worktree, WorktreeEntry, changed_while_read
 from pyvcs.worktree.ignore import Ignore, local_excludes
 from pyvcs.worktree.stat_cache import UNKNOWN, Cached, StatCache
 from pyvcs.worktree.stat_scan import compare
-
-_PIECE = 64 * 1024
 
 
 class ChangeKind(Enum):
@@ -50,7 +51,7 @@ def changes(worktree: Worktree, cache: StatCache) -> list[Change]:
     Files that this file system can't store don't count as deleted: they are in `worktree.refused`.
     Reads only files whose stat changed, and updates the stats of unchanged files in `cache`.
     """
-    ignore = Ignore(worktree.read, partial(local_excludes, worktree.aside))
+    ignore = Ignore(worktree.read_raw, partial(local_excludes, worktree.aside))
     found_changes: list[Change] = []
     packed = cache.packed()
 
@@ -59,7 +60,9 @@ def changes(worktree: Worktree, cache: StatCache) -> list[Change]:
             return True
         return not ignore.is_ignored(folder, is_dir=True) or cache.holds_folder(folder)
 
-    for path, row, found in compare(worktree, enter, packed):
+    suspects = list(compare(worktree, enter, packed))
+    worktree.expect(path for path, _, found in suspects if found is not None)
+    for path, row, found in suspects:
         if row is None:
             if not ignore.is_ignored(path, is_dir=False):
                 found_changes.append(Change(path, ChangeKind.ADDED, None, found))
@@ -80,7 +83,7 @@ def _compare(
     if cached.stat == found.stat and cached.mode is found.mode:
         return None
     same_sort = (cached.mode is Mode.SYMLINK) == (found.mode is Mode.SYMLINK)
-    same_size = cached.stat.size in (found.stat.size, UNKNOWN.size)
+    same_size = worktree.converts or cached.stat.size in (found.stat.size, UNKNOWN.size)
     if not same_sort or not same_size or not _has_content(worktree, found, cached.oid):
         return ChangeKind.MODIFIED
     if cached.mode is not found.mode:
@@ -98,25 +101,37 @@ def _has_content(worktree: Worktree, found: WorktreeEntry, oid: Oid) -> bool:
 
 def oid_of_file(worktree: Worktree, found: WorktreeEntry) -> Oid:
     """Return the oid of a file's content."""
-    size = found.stat.size
-    if size < _PIECE:
+    if found.stat.size < PIECE:
         return oid_of(encode(worktree.content(found)))
-    digest = BlobHash(size)
-    with worktree.open(found) as file:
-        while piece := file.read(_PIECE):
-            digest.update(piece)
-            size -= len(piece)
-    if size:
-        raise changed_while_read(found)
-    return digest.oid()
+    return worktree.stream(found).oid()
+
+
+def version_of(worktree: Worktree, found: WorktreeEntry, *expected: File | None) -> File:
+    """Return mode and oid of a file: one of the `expected` versions, if it was written as that."""
+    for file in expected:
+        if file is not None and worktree.has_version(found, file):
+            return file
+    return found.mode, oid_of_file(worktree, found)
 
 
 def store_file(worktree: Worktree, writer: StoreWriter, found: WorktreeEntry) -> Oid:
     """Write a file or symlink of the working tree to the store, and return its oid."""
-    if found.stat.size < _PIECE:
+    if found.stat.size < PIECE:
         return writer.put(worktree.content(found))
+    return _store_stream(writer, found, worktree.stream(found))
+
+
+def save_file(worktree: Worktree, writer: StoreWriter, found: WorktreeEntry) -> File:
+    """Store a file that will be replaced, so that `undo` can restore every byte of it."""
+    file = found.mode, store_file(worktree, writer, found)
+    if not worktree.converts or not found.mode.is_file:
+        return file
+    return SavedFile.of(file, _store_stream(writer, found, worktree.raw_stream(found)))
+
+
+def _store_stream(writer: StoreWriter, found: WorktreeEntry, content: Content) -> Oid:
     try:
-        with worktree.open(found) as file:
-            return writer.put_stream(file, found.stat.size)
+        with content.open() as file:
+            return writer.put_stream(file, content.size)
     except ChangedWhileRead as error:  # the stream doesn't know the path
         raise changed_while_read(found) from error

@@ -8,7 +8,8 @@ from __future__ import annotations
 import errno
 import os
 import stat
-from collections.abc import Collection
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from functools import partial
 from io import FileIO
 from operator import attrgetter
 from typing import NamedTuple
@@ -16,9 +17,12 @@ from typing import NamedTuple
 from pyvcs.errors import ChangedWhileRead, PathUnknown
 from pyvcs.objects.backends.directory import read_exactly
 from pyvcs.objects.kind import Mode
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.tree_files import File
 from pyvcs.objects.tree import is_own_folder
 from pyvcs.state.location import FOLDER
 from pyvcs.state.trust import REPOSITORY_FOLDERS
+from pyvcs.worktree.content import PIECE, Content
 from pyvcs.worktree.path_text import in_quotes
 
 IMPOSSIBLE = (errno.ENAMETOOLONG, errno.EINVAL, errno.EILSEQ)
@@ -54,6 +58,9 @@ class WorktreeEntry(NamedTuple):
 
 class Worktree:
     """The files below one directory. `aside` is a folder for files on their way into it."""
+
+    converts = False
+    """Whether files may have other bytes than in commits, see `GitWorktree`."""
 
     def __init__(self, root: bytes, aside: bytes) -> None:
         self.root = root
@@ -157,9 +164,18 @@ class Worktree:
         """Return the full path."""
         return self._prefix + path
 
-    def open(self, found: WorktreeEntry) -> FileIO:
-        """Open a large file, to read it in pieces."""
-        return FileIO(self._open(found))
+    def raw_stream(self, found: WorktreeEntry) -> Content:
+        """Return the bytes of a large file, in pieces. They raise ChangedWhileRead."""
+        return Content(found.stat.size, partial(self._pieces, found))
+
+    def _pieces(self, found: WorktreeEntry) -> Iterator[bytes]:
+        left = found.stat.size
+        with FileIO(self._open(found)) as file:
+            while left >= 0 and (piece := file.read(PIECE)):
+                left -= len(piece)
+                yield piece
+        if left:
+            raise changed_while_read(found)
 
     def _open(self, found: WorktreeEntry) -> int:
         try:
@@ -169,8 +185,8 @@ class Worktree:
                 f"{in_quotes(found.path)} was removed in the meantime", hint="try again"
             ) from None
 
-    def content(self, found: WorktreeEntry) -> bytes:
-        """Return the content of a file, or the path that a symlink points to.
+    def raw_content(self, found: WorktreeEntry) -> bytes:
+        """Return the bytes of a file, or the path that a symlink points to.
 
         Raises ChangedWhileRead if the file has another size now.
         """
@@ -191,6 +207,39 @@ class Worktree:
         """Return the content of a file, or None if there is no regular file at `path`."""
         found = self.look(path)
         return self.content(found) if found is not None and found.mode.is_file else None
+
+    def read_raw(self, path: bytes) -> bytes | None:
+        """As `read`, without a conversion: for files with settings."""
+        found = self.look(path)
+        return self.raw_content(found) if found is not None and found.mode.is_file else None
+
+    # -- conversions: none, unless the working tree is shared with git -------------------------
+
+    def content(self, found: WorktreeEntry) -> bytes:
+        """Return the content of a file or symlink, as a commit would have it."""
+        return self.raw_content(found)
+
+    def stream(self, found: WorktreeEntry) -> Content:
+        """Return the content of a large file, as a commit would have it."""
+        return self.raw_stream(found)
+
+    def expect(self, paths: Iterable[bytes]) -> None:
+        """Announce the files that a command may read next."""
+
+    def has_version(self, found: WorktreeEntry, file: File) -> bool:  # noqa: ARG002
+        """Return whether a file is known to be this version, whatever its `content` is now."""
+        return False
+
+    def check_commit(self, found: WorktreeEntry) -> None:
+        """Raise Refused if a file can't be committed, because it needs another conversion."""
+
+    def checked_out(
+        self,
+        store: ObjectStore,
+        files: Mapping[bytes, File | None],  # noqa: ARG002
+    ) -> Callable[[bytes, File], Iterable[bytes]]:
+        """Return a function that yields the bytes to write for one of the new `files`."""
+        return lambda _, file: store.blob_stream(file[1])
 
     def _is_inside(self, path: bytes) -> bool:
         """Return whether no directory above `path` is a symlink, which may leave the tree."""

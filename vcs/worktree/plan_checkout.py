@@ -13,8 +13,8 @@ from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
 from pyvcs.objects.store.tree_files import Difference, File, entry_at
 from pyvcs.objects.tree import TreeEntry
-from pyvcs.refs.operation_log import NO_FILES, FileChanges
-from pyvcs.worktree.changes import changes, oid_of_file
+from pyvcs.refs.operation_log import NO_FILES, FileChanges, SavedFile
+from pyvcs.worktree.changes import changes, oid_of_file, version_of
 from pyvcs.worktree.files import Worktree, WorktreeEntry, is_below
 from pyvcs.worktree.ignore import Ignore
 from pyvcs.worktree.path_text import in_quotes, some_of
@@ -75,6 +75,7 @@ def plan_checkout(
     """
     objects = Draft(store)
     found, left_out = checkout_differences(objects, cache.commit, to, cache.left_out)
+    worktree.expect(difference.path for difference in found)
     leaving = {difference.path for difference in found if difference.after is None}
     is_ignored = _ignore_rules(objects, to)
     conflicted = functools.cache(lambda: _conflicted_paths(objects, cache.commit))
@@ -91,7 +92,7 @@ def plan_checkout(
             steps.append(Step(Replacement(path, None, None, theirs), theirs))  # nothing is there
             continue
         step = _plan_step(worktree, cache, difference, leaving, is_ignored)
-        edit = _known_edit(worktree, cache, difference.path, leaving, known)
+        edit = _known_edit(worktree, difference.path, leaving, known)
         if step is not None and _is_deleted(worktree, difference, step):
             # If both delete it, it may only have moved here, and would lose its conflicts.
             is_fine = difference.after is None and difference.path not in conflicted()
@@ -123,13 +124,13 @@ def _conflicted_paths(objects: ObjectReader, commit: Oid | None) -> set[bytes]:
 
 
 def _known_edit(
-    worktree: Worktree, cache: StatCache, path: bytes, leaving: set[bytes], known: FileChanges
+    worktree: Worktree, path: bytes, leaving: set[bytes], known: FileChanges
 ) -> Replacement | None:
     """Return how an earlier checkout replaced a file, if the file is as it was then."""
     if path not in known:
         return None
     found, (old, new) = worktree.look(path), known[path]
-    current = None if found is None else _file_of(worktree, cache, found)
+    current = None if found is None else version_of(worktree, found, old)
     is_blocked = found is None and new is not None and worktree.is_blocked(path, leaving)
     return Replacement(path, found, old, new) if current == old and not is_blocked else None
 
@@ -224,6 +225,8 @@ def merge_edit(
     from pyvcs.merge.tree.merge_entries import EntryVersions, merge_entries
 
     ours = found.mode, draft.put(worktree.content(found))
+    if worktree.converts and found.mode.is_file:
+        ours = SavedFile.of(ours, draft.put(worktree.raw_content(found)))
     name = found.path.rpartition(b"/")[2]
     old = None if base is None else TreeEntry(name, *base)
     versions = EntryVersions(

@@ -66,6 +66,7 @@ class FileWriter:
 
     def __init__(self, store: ObjectStore, worktree: Worktree) -> None:
         self._store = store
+        self._worktree = worktree
         self._root = worktree.root
         self._folders = OpenFolders(worktree.root)
         self._aside = os.path.join(worktree.aside, b"tmp-" + os.urandom(8).hex().encode())
@@ -86,12 +87,13 @@ class FileWriter:
         progress: Progress = quiet,
     ) -> None:
         """Write the new files to their temporary place, and flush them to disk."""
+        files = {path: after for path, _, before, after in replacements if after != before}
+        pieces = self._worktree.checked_out(self._store, files)
         for number, (path, _, before, after) in enumerate(replacements):
             progress("writing files", number, len(replacements))
             if after is not None and after != before:
-                mode, oid = after
                 self._staged[path] = aside = b"%s-%d" % (self._aside, number)
-                _make(aside, mode, self._store.blob_stream(oid))
+                _make(aside, after[0], pieces(path, after))
         flush_files(self._staged.values())
 
     def put_all(self, replacements: Sequence[Replacement]) -> None:

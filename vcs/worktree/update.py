@@ -23,20 +23,20 @@ from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File
-from pyvcs.refs.operation_log import NO_FILES, FileChanges
+from pyvcs.refs.operation_log import NO_FILES, FileChanges, SavedFile, blobs_of
 from pyvcs.state.cache_file import checked, with_checksum
 from pyvcs.state.location import REPLACED_KEY
-from pyvcs.worktree.changes import oid_of_file, store_file
+from pyvcs.worktree.changes import save_file, version_of
 from pyvcs.worktree.files import Worktree, WorktreeEntry, is_below
 from pyvcs.worktree.path_text import in_quotes
 from pyvcs.worktree.plan_checkout import CheckoutPlan, merge_edit, plan_checkout, would_overwrite
 from pyvcs.worktree.replace_files import FileWriter, Replacement, rename_paths
 from pyvcs.worktree.stat_cache import StatCache
 
-_Plain: TypeAlias = tuple[str, bytes]
+_Plain: TypeAlias = tuple[str, bytes, bytes | None]
 _Row: TypeAlias = tuple[bytes, _Plain | None, _Plain | None]
 
-_MAGIC = b"pyvcsRF\x01"
+_MAGIC = b"pyvcsRF\x02"
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,6 +97,7 @@ class WorktreeUpdater:
         `commit` is checked out.
         """
         cache = StatCache.for_commit(self._store, commit)
+        self._worktree.expect(files)
         planned = []
         with StoreWriter(self._store) as writer:
             for path, after in files.items():
@@ -105,7 +106,7 @@ class WorktreeUpdater:
                 if found is not None and cached is not None and cached.stat == found.stat:
                     before = cached.mode, cached.oid
                 elif found is not None:
-                    before = found.mode, store_file(self._worktree, writer, found)
+                    before = save_file(self._worktree, writer, found)
                 planned.append(Replacement(path, found, before, after))
             writer.publish()
         return FileUpdate(planned, _changes(planned))
@@ -135,9 +136,10 @@ class WorktreeUpdater:
 
         Raises WouldOverwrite if a file has other content.
         """
+        self._worktree.expect(files)
         planned = []
         for path, (before, after) in files.items():
-            found, current = self._current(path)
+            found, current = self._current(path, before, after)
             if current not in (None, before, after):
                 raise WouldOverwrite(
                     f"{in_quotes(path)} was changed since, and this edit would be lost",
@@ -175,7 +177,7 @@ class WorktreeUpdater:
 
     def _save(self, objects: ObjectReader, files: Iterable[File | None]) -> None:
         with StoreWriter(self._store) as writer:
-            for _, oid in filter(None, files):
+            for oid in blobs_of(files):
                 writer.put(objects.blob(oid))
             writer.publish()
 
@@ -191,6 +193,7 @@ class WorktreeUpdater:
             writer.stage(update.replacements, self._progress)
             _write_journal(self._store, update.replacements, operation)
             writer.put_all(update.replacements)
+        self._worktree.expect(each.path for each in update.replacements)
 
     def _save_stat_cache(self, plan: CheckoutPlan) -> None:
         cache = plan.cache
@@ -227,7 +230,7 @@ class WorktreeUpdater:
         back: dict[bytes, Replacement] = {}
         for path, *files in rows:
             old, new = map(_file, files)
-            found, current = self._current(path)
+            found, current = self._current(path, new, old)
             if current == new:
                 back[path] = Replacement(path, found, new, old)
             elif current != old:
@@ -237,7 +240,7 @@ class WorktreeUpdater:
                     edited[path] = merged.before, merged.after
         leaving = {path for path, each in back.items() if each.after is None}
         for path, found, new, old in [*back.values()]:
-            is_lost = old is not None and not self._store.has(old[1])
+            is_lost = not all(map(self._store.has, blobs_of([old])))
             if is_lost or (found is None and self._worktree.is_blocked(path, leaving)):
                 del back[path]
                 edited[path] = old, new
@@ -246,9 +249,11 @@ class WorktreeUpdater:
             writer.put_all([*back.values()])
         return edited
 
-    def _current(self, path: bytes) -> tuple[WorktreeEntry | None, File | None]:
+    def _current(
+        self, path: bytes, *expected: File | None
+    ) -> tuple[WorktreeEntry | None, File | None]:
         found = self._worktree.look(path)
-        return found, None if found is None else (found.mode, oid_of_file(self._worktree, found))
+        return found, None if found is None else version_of(self._worktree, found, *expected)
 
     def _merge(self, found: WorktreeEntry, *, base: File, theirs: File) -> Replacement | None:
         """Merge an edited file, and save it and the result; return None if there is a conflict."""
@@ -267,9 +272,7 @@ def _changes(replacements: Iterable[Replacement]) -> FileChanges:
 
 def replaced_oids(store: ObjectStore) -> list[Oid]:
     """Return the old and new files of a command that was killed. `gc` keeps them."""
-    return [
-        Oid(file[1]) for _, *files in _read_journal(store)[1] for file in files if file is not None
-    ]
+    return blobs_of(_file(file) for _, *files in _read_journal(store)[1] for file in files)
 
 
 def _write_journal(store: ObjectStore, replacements: Sequence[Replacement], operation: int) -> None:
@@ -282,8 +285,14 @@ def _read_journal(store: ObjectStore) -> tuple[int | None, Sequence[_Row]]:
 
 
 def _plain(file: File | None) -> _Plain | None:
-    return None if file is None else (file[0].value, bytes(file[1]))
+    if file is None:
+        return None
+    exact = SavedFile.exact_of(file)
+    return file[0].value, bytes(file[1]), exact and bytes(exact)
 
 
 def _file(row: _Plain | None) -> File | None:
-    return None if row is None else (Mode(row[0]), Oid(row[1]))
+    if row is None:
+        return None
+    mode, oid, exact = row
+    return SavedFile.of((Mode(mode), Oid(oid)), Oid(exact) if exact else None)

@@ -253,18 +253,6 @@ def test_linked_working_trees_share_the_branches(project: Project, tmp_path: Pat
     assert second.run("log", "--format", "%s").out == "new\nfirst\n"
 
 
-def test_a_project_in_which_git_changes_files_is_left_alone(tmp_path: Path) -> None:
-    git = GitHistory(tmp_path / "project")
-    git.commit({".gitattributes": b"*.txt text eol=crlf\n", "a.txt": b"one\n"})
-    (git.folder / "a.txt").unlink()
-    git.git("checkout", "--quiet", ".")
-    person = Terminal(git.folder)
-    done = person.run("git", "import", ".", check=False)
-    assert done.code == 5
-    assert "a.txt" in done.err
-    assert not (git.folder / ".git/pyvcs").exists()
-
-
 def test_hooks_that_only_git_runs_are_named(tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "project")
     git.commit({"a.txt": b"one\n"})

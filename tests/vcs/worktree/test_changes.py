@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-from io import FileIO
 from pathlib import Path
 
 import pytest
@@ -14,6 +13,7 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.repository import Repository
 from pyvcs.worktree.changes import ChangeKind, changes
+from pyvcs.worktree.content import Content
 from pyvcs.worktree.files import FileStat, Worktree, WorktreeEntry
 from pyvcs.worktree.stat_cache import KEY, MAGIC, StatCache
 
@@ -27,9 +27,9 @@ class CountingWorktree(Worktree):
         super().__init__(root, root)
         self.opened: list[bytes] = []
 
-    def open(self, found: WorktreeEntry) -> FileIO:
+    def stream(self, found: WorktreeEntry) -> Content:
         self.opened.append(found.path)
-        return super().open(found)
+        return super().stream(found)
 
     def content(self, found: WorktreeEntry) -> bytes:
         self.opened.append(found.path)
