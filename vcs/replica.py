@@ -242,7 +242,7 @@ class Replica:
     def stat_cache(self, commit: Oid | None) -> StatCache:
         """Return the stat cache of the working tree for a commit."""
         cache = StatCache.for_commit(self.store, commit)
-        return cache if self.git is None else cache.under(self._git_settings.fingerprint())
+        return cache if self.git is None else cache.under(self._git_settings.fingerprint(cache))
 
     @property
     def has_worktree(self) -> bool:

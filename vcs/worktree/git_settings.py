@@ -11,8 +11,11 @@ from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
 from typing import TypeAlias
 
+from blake3 import blake3
+
 from pyvcs.state.git_folder import EMPTY_TREE, HEAD, GitFolder, run_git
 from pyvcs.worktree.line_endings import EndingRule
+from pyvcs.worktree.stat_cache import StatCache
 
 ATTRIBUTES = b".gitattributes"
 
@@ -42,16 +45,19 @@ class GitSettings:
         """Name files to include if git is asked for attributes."""
         self._expected += paths
 
-    def fingerprint(self) -> bytes:
+    def fingerprint(self, cache: StatCache) -> bytes:
         """Return bytes that change with the usual places for these settings, without running git.
 
-        They are the configuration of the repository and the user, and the attributes at the top.
+        They are the configuration of the repository and the user, and the attributes at the top and
+        in those folders in which the cache's commit has them.
         """
         shared = self._folder.shared
         own = os.environ.get("GIT_CONFIG_GLOBAL") or os.path.expanduser("~/.gitconfig")
         configs = _read(os.path.join(shared, b"config")), _read(os.fsencode(own))
-        files = os.path.join(shared, b"info/attributes"), os.path.join(self._root, ATTRIBUTES)
-        return b"\0".join([*_CONFIG_LINES.findall(b"\n".join(configs)), *map(_read, files)])
+        folders = sorted({b"", *(x for x, names in cache.packed().items() if ATTRIBUTES in names)})
+        files = [os.path.join(self._root, folder, ATTRIBUTES) for folder in folders]
+        rules = map(_read, [os.path.join(shared, b"info/attributes"), *files])
+        return blake3(b"\0".join([*_CONFIG_LINES.findall(b"\n".join(configs)), *rules])).digest()
 
     def is_on(self, key: str) -> bool:
         """Return a setting that is true by default, such as `core.filemode`."""

@@ -234,10 +234,9 @@ def test_a_checkout_follows_the_attributes_that_it_brings(tmp_path: Path) -> Non
     assert (it.read("d/a.txt"), it.read("d/:a.bat"), it.changes()) == (LINES, crlf(LINES), "")
 
 
-@pytest.mark.parametrize("place", ["config", ".gitattributes", ".git/info/attributes"])
+@pytest.mark.parametrize("place", ["config", "d/.gitattributes", ".git/info/attributes"])
 def test_changed_settings_outdate_the_stat_cache(windows: Checkout, place: str) -> None:
-    windows.write("new.txt", crlf(LINES))
-    windows.pyvcs("commit", "-m", "new")
+    windows.person.commit("new", {"d/new.txt": crlf(LINES), "d/.gitattributes": ""})
     windows.settle()
     if place == "config":
         windows.git("config", "core.autocrlf", "false")
