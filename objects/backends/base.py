@@ -94,7 +94,7 @@ class Backend(Protocol):
         """Remove temporary files of killed processes, and return their number."""
 
     def delete(self, key: str) -> None:
-        """Remove `key`, if it exists."""
+        """Remove `key`, if it exists. On Windows, raises EBUSY if another program has it open."""
 
 
 def overwrite(backend: Backend, key: str, new: bytes) -> None:

@@ -8,15 +8,20 @@ removes them.
 
 from __future__ import annotations
 
+import math
 import os
 import stat
 from collections.abc import Iterator
-from contextlib import AbstractContextManager, contextmanager, suppress
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
+from io import FileIO
 from mmap import ACCESS_READ, mmap
+from typing import IO
 
 from pyvcs.errors import ObjectMissing
 from pyvcs.objects.backends.base import BackendWriter, View, check_key, is_key
-from pyvcs.objects.backends.file_lock import lock, try_lock
+from pyvcs.objects.backends.file_lock import NoLocks, locked, try_lock
+from pyvcs.objects.backends.files_in_use import CAN_MAP, patiently, unless_in_use
+from pyvcs.objects.backends.flush import flush_file, flush_folder, flush_paths
 
 _ABSENT = (FileNotFoundError, IsADirectoryError, NotADirectoryError)
 _BINARY = getattr(os, "O_BINARY", 0)  # only Windows has a text mode
@@ -39,7 +44,7 @@ class DirectoryBackend:
     def read(self, key: str) -> bytes | None:
         """Return all bytes under `key`, or None."""
         try:
-            with open(self._path(key), "rb", buffering=0) as file:
+            with self._open(key) as file:
                 return file.readall()
         except _ABSENT:
             return None
@@ -47,16 +52,18 @@ class DirectoryBackend:
     def read_range(self, key: str, start: int, length: int) -> bytes:
         """Return `length` bytes from `start`, fewer at the end."""
         try:
-            with open(self._path(key), "rb", buffering=0) as file:
+            with self._open(key) as file:
                 file.seek(start)
                 return read_exactly(file.fileno(), length)
         except _ABSENT:
             raise ObjectMissing(f"the key {key} does not exist") from None
 
     def view(self, key: str) -> View | None:
-        """Return all bytes under `key`, memory-mapped, or None."""
+        """Return all bytes under `key`, memory-mapped if possible, or None."""
+        if not CAN_MAP:
+            return self.read(key)
         try:
-            with open(self._path(key), "rb", buffering=0) as file:
+            with self._open(key) as file:
                 if os.fstat(file.fileno()).st_size == 0:
                     return b""  # empty files can't be mapped
                 return mmap(file.fileno(), 0, access=ACCESS_READ)
@@ -146,20 +153,21 @@ class DirectoryBackend:
         """Remove `key` if it exists."""
         path = self._path(key)
         with suppress(*_ABSENT):
-            os.unlink(path)
+            patiently(os.unlink, path)
         with suppress(*_ABSENT):
             self.flush_folder(os.path.dirname(path))
 
     def sweep(self) -> int:
         """Remove temporary files of killed processes, and return their number.
 
-        Files that a process is still writing are locked, and stay.
+        Files that a process is still writing are locked, and stay. On a disk without locks, all do.
         """
         removed = 0
         with suppress(*_ABSENT):
             for name in os.listdir(self.root):
                 if name.startswith("tmp-"):
-                    removed += _removed_if_left_behind(os.path.join(self.root, name))
+                    with suppress(NoLocks), unless_in_use():
+                        removed += _removed_if_left_behind(os.path.join(self.root, name))
         return removed
 
     def new_file(self) -> tuple[str, int]:
@@ -169,26 +177,25 @@ class DirectoryBackend:
             path = os.path.join(self.root, f"tmp-{os.urandom(8).hex()}")
             descriptor = os.open(path, _NEW_FILE, 0o666)
             # Between these two lines, `sweep` may remove the file, because it is not locked yet.
-            if try_lock(descriptor) and os.fstat(descriptor).st_nlink:
-                return path, descriptor
-            os.close(descriptor)
+            with suppress(NoLocks):
+                if not (try_lock(descriptor) and os.fstat(descriptor).st_nlink):
+                    os.close(descriptor)
+                    continue
+            return path, descriptor
 
     def publish_file(self, file: str, key: str) -> None:
         """Give a flushed file its key. If the key exists, its file may be damaged: replace it."""
         path = self._path(key)
         folder = os.path.dirname(path)
         self._make_folder(folder)
-        try:
-            os.replace(file, path)
-        except PermissionError:  # on Windows, a file that is read can't be replaced
-            if not os.path.exists(path):
-                raise
+        with unless_in_use() if os.path.exists(path) else nullcontext():
+            patiently(os.replace, file, path)
         self.flush_folder(folder)
 
     def flush(self, descriptor: int) -> None:
         """Flush an open file to disk."""
         if self.durable:
-            os.fsync(descriptor)
+            flush_file(descriptor)
 
     def flush_folder(self, folder: str | os.PathLike[str]) -> None:
         """Flush the names in a folder to disk."""
@@ -197,22 +204,21 @@ class DirectoryBackend:
 
     def flush_all(self) -> None:
         """Flush all files to disk, also those that other programs wrote."""
-        for folder, _, names in os.walk(self.root):
-            for name in names:
-                path = os.path.join(folder, name)
-                if os.path.getsize(path):  # lock files are empty
-                    with open(path, "rb+", buffering=0) as file:
-                        os.fsync(file.fileno())
-            flush_folder(folder)
+        for folder, _, names in os.walk(os.fsencode(self.root)):
+            paths = (os.path.join(folder, name) for name in names)
+            flush_paths([*filter(os.path.getsize, paths), folder])  # lock files are empty
+
+    def _open(self, key: str) -> FileIO:
+        return patiently(FileIO, self._path(key))
 
     def _path(self, key: str) -> str:
         return os.path.join(self.root, check_key(key))
 
-    def _write_lock(self, path: str) -> AbstractContextManager[None]:
+    def _write_lock(self, path: str) -> AbstractContextManager[int]:
         """Lock the file at a path against other writers."""
         folder, name = os.path.split(path)
         self._make_folder(folder)
-        return _locked(os.path.join(folder, f"lock-{name}"))
+        return locked(os.path.join(folder, f"lock-{name}"), timeout=math.inf)
 
     def _make_folder(self, folder: str) -> None:
         if os.path.isdir(folder or os.curdir):
@@ -263,15 +269,15 @@ class _DirectoryWriter:
     def replace(self, path: str) -> None:
         """Flush the stream, and replace a file by it atomically."""
         self._finish()
-        os.replace(self._path, path)
+        patiently(os.replace, self._path, path)
         self._backend.flush_folder(os.path.dirname(path))
 
     def close(self) -> None:
         """Close the file, and remove it if it wasn't published."""
         with suppress(OSError):  # errors while writing don't matter any more
             self._file.close()
-        with suppress(FileNotFoundError):
-            os.unlink(self._path)
+        with suppress(FileNotFoundError), unless_in_use():
+            patiently(os.unlink, self._path)
 
     def _finish(self) -> None:
         try:
@@ -279,8 +285,7 @@ class _DirectoryWriter:
             self._backend.flush(self._file.fileno())
         except OSError as error:
             raise _at(self._path, error) from None
-        if os.name == "nt":
-            self._file.close()  # Windows can't rename open files
+        _close_for_windows(self._file)
 
 
 def _at(path: str, error: OSError) -> OSError:
@@ -304,29 +309,16 @@ def _removed_if_left_behind(path: str) -> bool:
         return True
     with suppress(FileNotFoundError), open(path, "rb") as file:
         if try_lock(file.fileno()):
-            os.unlink(path)
+            _close_for_windows(file)
+            patiently(os.unlink, path)
             return True
     return False
 
 
-@contextmanager
-def _locked(path: str) -> Iterator[None]:
-    descriptor = os.open(path, _OPEN_OR_NEW, 0o666)
-    try:
-        lock(descriptor)
-        yield
-    finally:
-        os.close(descriptor)
-
-
-def flush_folder(folder: str | os.PathLike[str]) -> None:
-    """Flush the names in a folder to disk. Windows has no call for this."""
-    if os.name != "nt":
-        descriptor = os.open(folder, os.O_RDONLY)
-        try:
-            os.fsync(descriptor)
-        finally:
-            os.close(descriptor)
+def _close_for_windows(file: IO[bytes]) -> None:
+    """Close a file that is about to be renamed or removed. Other systems can keep its lock."""
+    if os.name == "nt":
+        file.close()
 
 
 def read_exactly(descriptor: int, length: int) -> bytes:

@@ -15,7 +15,8 @@ from contextlib import contextmanager, suppress
 
 from pyvcs.errors import NotFound
 from pyvcs.objects.backends.base import check_key
-from pyvcs.objects.backends.directory import flush_folder
+from pyvcs.objects.backends.files_in_use import patiently
+from pyvcs.objects.backends.flush import flush_file, flush_folder
 from pyvcs.objects.backends.storage import FileInfo, check_size, folder_of
 
 DAY = 24 * 3600.0
@@ -81,7 +82,7 @@ class DirectoryStorage:
                 paths = [self._path(name) for name in names if folder_of(name) == folder]
                 for path in [*paths, *self._abandoned(folder)]:
                     with suppress(*_ABSENT):
-                        os.unlink(path)
+                        patiently(os.unlink, path)
                 with suppress(*_ABSENT):
                     _flush(os.path.join(self.name, folder))
 
@@ -138,8 +139,8 @@ def _write(path: str, content: bytes) -> None:
         with open(temporary, "xb") as file:
             file.write(content)
             file.flush()
-            os.fsync(file.fileno())
-        os.replace(temporary, path)
+            flush_file(file.fileno())
+        patiently(os.replace, temporary, path)
     except BaseException:
         with suppress(OSError):
             os.unlink(temporary)

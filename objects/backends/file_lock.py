@@ -1,43 +1,105 @@
-"""Lock an open file. The lock ends with the process, both on POSIX systems and on Windows."""
+"""Lock a file against other processes and threads.
+
+The lock is one of the operating system, which releases it when its process ends. Some network disks
+have no such locks. There, the lock is a folder next to the file, which a killed process leaves
+behind, like git's lock files.
+"""
 
 from __future__ import annotations
 
+import errno
+import os
 import sys
+import time
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager, suppress
+from functools import partial
+
+from pyvcs.errors import Locked
 
 if sys.platform == "win32":
     import msvcrt
-    import os
-    import time
-
-    _FAR_BEYOND = 1 << 40  # locked bytes can't be read or written, so lock one that doesn't exist
-
-    def lock(descriptor: int) -> None:
-        """Wait for the lock on the file. Closing the file releases it."""
-        while not try_lock(descriptor):
-            time.sleep(0.005)
-
-    def try_lock(descriptor: int) -> bool:
-        """Take the lock if it is free, and return whether we have it now."""
-        os.lseek(descriptor, _FAR_BEYOND, os.SEEK_SET)
-        try:
-            msvcrt.locking(descriptor, msvcrt.LK_NBLCK, 1)
-        except OSError:
-            return False
-        finally:
-            os.lseek(descriptor, 0, os.SEEK_SET)
-        return True
-
 else:
     import fcntl
 
-    def lock(descriptor: int) -> None:
-        """Wait for the lock on the file. Closing the file releases it."""
-        fcntl.flock(descriptor, fcntl.LOCK_EX)
+WAIT_SECONDS = 10.0
+"""Seconds to wait for another process."""
 
-    def try_lock(descriptor: int) -> bool:
-        """Take the lock if it is free, and return whether we have it now."""
+_FIRST_PAUSE, _MAX_PAUSE = 0.001, 0.1
+_FAR_BEYOND = 1 << 40  # Windows can't read or write locked bytes, so lock one that doesn't exist
+_UNSUPPORTED = (errno.ENOLCK, errno.ENOSYS, errno.ENOTSUP, errno.EOPNOTSUPP, errno.EINVAL)
+
+
+class NoLocks(Exception):
+    """The disk of a file has no locks."""
+
+
+@contextmanager
+def locked(path: str, *, timeout: float) -> Iterator[int]:
+    """Hold the lock on a file, which is created if necessary, and yield its descriptor.
+
+    Raises Locked after `timeout` seconds. The error quotes the file, where the holder may say who
+    it is. A lock that may be stale gets no more than WAIT_SECONDS.
+    """
+    with ExitStack() as stack:
+        descriptor = os.open(path, os.O_RDWR | os.O_CREAT | getattr(os, "O_BINARY", 0), 0o666)
+        stack.callback(os.close, descriptor)
         try:
+            _wait(partial(try_lock, descriptor), path, timeout, "wait until it is done")
+        except NoLocks:
+            held = f"{path}.held"
+            advice = f"wait until it is done; if it was killed, remove the folder {held}"
+            _wait(partial(_try_create, held), path, min(timeout, WAIT_SECONDS), advice)
+            stack.callback(os.rmdir, held)
+        yield descriptor
+
+
+def try_lock(descriptor: int) -> bool:
+    """Take the lock on an open file if it is free, and return whether we have it now.
+
+    Closing the file releases it. Raises NoLocks.
+    """
+    try:
+        if sys.platform == "win32":
+            os.lseek(descriptor, _FAR_BEYOND, os.SEEK_SET)
+            try:
+                msvcrt.locking(descriptor, msvcrt.LK_NBLCK, 1)
+            finally:
+                os.lseek(descriptor, 0, os.SEEK_SET)
+        else:
             fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            return False
+    except (BlockingIOError, PermissionError):
+        return False
+    except OSError as error:
+        if error.errno in _UNSUPPORTED:
+            raise NoLocks from error
+        raise
+    return True
+
+
+def _try_create(folder: str) -> bool:
+    with suppress(FileExistsError):
+        os.mkdir(folder)
         return True
+    return False
+
+
+def _wait(attempt: Callable[[], bool], path: str, timeout: float, advice: str) -> None:
+    end = time.monotonic() + timeout
+    pause = _FIRST_PAUSE
+    while not attempt():
+        if time.monotonic() >= end:
+            raise Locked(
+                f"the repository is in use by {_holder(path)}", hint=f"{advice}, and try again"
+            )
+        time.sleep(pause)
+        pause = min(2 * pause, _MAX_PAUSE)
+
+
+def _holder(path: str) -> str:
+    """Return who holds the lock, according to the file."""
+    with suppress(OSError), open(path, encoding="utf-8", errors="replace") as file:
+        words = file.read(500).strip()
+        if words:
+            return words
+    return "another process"

@@ -13,8 +13,9 @@ from contextlib import suppress
 from threading import Thread
 from typing import Self
 
-from pyvcs.errors import Corrupt, InvalidObject
+from pyvcs.errors import Corrupt, InvalidObject, ObjectMissing
 from pyvcs.objects.backends.base import Backend, BackendWriter, View
+from pyvcs.objects.backends.files_in_use import CAN_MAP
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.objects.packs.block import (
@@ -33,10 +34,12 @@ from pyvcs.objects.packs.block import (
 )
 from pyvcs.objects.packs.pack_index import (
     CHUNKED,
+    FOOTER,
     KINDS,
     PackEntry,
     PackIndex,
     encode_index,
+    index_length,
     pack_name,
 )
 
@@ -283,19 +286,37 @@ def encode_chunk_list(oid: Oid, length: int, chunks: list[tuple[int, Oid]]) -> b
 class PackReader:
     """One pack of a backend."""
 
-    def __init__(self, backend: Backend, key: str, view: View) -> None:
+    def __init__(self, backend: Backend, key: str, *, start: View, end: View, size: int) -> None:
+        """Check the `start` of a pack of `size` bytes, and take the index from its `end`."""
         self.key = key
-        self.size = len(view)
-        if view[: len(MAGIC)] != MAGIC:
+        self.size = size
+        if start[: len(MAGIC)] != MAGIC:
             raise Corrupt(f"{key} has a pack format that this version of pyvcs doesn't support")
-        self.index = PackIndex(view, key)
+        self.index = PackIndex(end, key, skipped=size - len(end))
         self._backend = backend
 
     @classmethod
-    def open(cls, backend: Backend, key: str) -> Self | None:
-        """Open the pack under `key`, or return None if it was removed."""
-        view = backend.view(key)
-        return None if view is None else cls(backend, key, view)
+    def open(cls, backend: Backend, key: str, *, mapped: bool = CAN_MAP) -> Self | None:
+        """Open the pack under `key`, or return None if it was removed.
+
+        Unless it is `mapped`, its index is read into memory, so that others can remove the file.
+        """
+        if mapped:
+            view = backend.view(key)
+            return None if view is None else cls(backend, key, start=view, end=view, size=len(view))
+        size = backend.size(key) or 0
+
+        def last(length: int) -> bytes:
+            return backend.read_range(key, max(size - length, 0), min(length, size))
+
+        try:
+            start, end = (
+                backend.read_range(key, 0, len(MAGIC)),
+                last(index_length(last(FOOTER.size))),
+            )
+        except ObjectMissing:
+            return None
+        return cls(backend, key, start=start, end=end, size=size)
 
     def record(self, entry: PackEntry, cache: BlockCache) -> bytes:
         """Return the canonical bytes of the object at `entry`, or its chunk list."""

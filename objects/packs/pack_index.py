@@ -77,11 +77,20 @@ def pack_name(index: bytes) -> str:
     return index[-_DIGEST_BYTES:].hex()[:32]
 
 
+def index_length(end: View) -> int:
+    """Return the length of index and footer, from the last bytes of a pack."""
+    count: int = FOOTER.unpack(end[-FOOTER.size :])[1] if len(end) >= FOOTER.size else 0
+    return _FANOUT.size + count * (OID_BYTES + _ENTRY.size) + FOOTER.size
+
+
 class PackIndex:
     """The index of one pack. It reads from a view of the pack's bytes."""
 
-    def __init__(self, view: View, name: str) -> None:
-        """Check the footer; `verify` checks the rest. Raises Corrupt if it is damaged."""
+    def __init__(self, view: View, name: str, *, skipped: int = 0) -> None:
+        """Check the footer; `verify` checks the rest. Raises Corrupt if it is damaged.
+
+        The view may lack the first `skipped` bytes of the pack.
+        """
         self._view = view
         if len(view) < FOOTER.size:
             raise Corrupt(f"the pack {name} is truncated: it has {len(view)} bytes")
@@ -91,9 +100,8 @@ class PackIndex:
         self._count: int = count
         self.offset: int = offset
         """The end of the blocks in the whole pack."""
-        length = _FANOUT.size + count * (OID_BYTES + _ENTRY.size) + FOOTER.size
-        self._start = len(view) - length
-        if magic != MAGIC or self._start != offset:
+        self._start = len(view) - index_length(view)
+        if magic != MAGIC or self._start < 0 or skipped + self._start != offset:
             raise Corrupt(f"the pack {name} has no index at its end")
         self._oids = self._start + _FANOUT.size
         self._entries = self._oids + self._count * OID_BYTES

@@ -12,6 +12,7 @@ from threading import Lock
 from pyvcs.errors import REPAIR, Ambiguous, Corrupt, ObjectMissing
 from pyvcs.objects import codec
 from pyvcs.objects.backends.base import Backend
+from pyvcs.objects.backends.files_in_use import unless_in_use
 from pyvcs.objects.codec import references
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import OID_BYTES, Oid
@@ -214,5 +215,6 @@ class PartialPacks(PackList):
 
     def remove(self) -> None:
         """Remove these packs, after their objects were added to the store."""
-        for key in self.packs:
-            self.backend.delete(key)
+        with unless_in_use():
+            for key in self.packs:
+                self.backend.delete(key)

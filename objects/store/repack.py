@@ -9,6 +9,7 @@ from typing import TypeAlias, TypeVar
 from blake3 import blake3
 
 from pyvcs.errors import Corrupt
+from pyvcs.objects.backends.files_in_use import unless_in_use
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BLOCK_BYTES, BlockCache
@@ -99,12 +100,27 @@ def merge_packs(
         except _Damaged as damage:
             del packs[damage.key]
             continue
-        for key in packs:
-            if key != name:
-                store.backend.delete(key)
+        is_done = _remove(
+            store, [pack for pack in packs.values() if pack.key != name], in_order=keep is not None
+        )
         store.refresh()
-        return merge.left_out
+        return merge.left_out if is_done else 0
     return 0
+
+
+def _remove(store: ObjectStore, packs: Collection[PackReader], *, in_order: bool) -> bool:
+    """Remove packs, except those that another program has open. Return whether all are gone.
+
+    With `in_order`, larger ones stay, too: what is left may need objects that only they have.
+    """
+    left = set(packs)
+    for pack in sorted(packs, key=lambda pack: len(pack.index)):
+        with unless_in_use():
+            store.backend.delete(pack.key)
+            left.remove(pack)
+        if in_order and pack in left:
+            break
+    return not left
 
 
 class _Damaged(Exception):

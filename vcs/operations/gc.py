@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from pyvcs.objects.backends.files_in_use import unless_in_use
 from pyvcs.objects.codec import references
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
@@ -44,8 +45,9 @@ def collect(replica: Replica, *, prune: bool = False) -> Collected:
     with replica.transaction("gc", Scope.MAINTENANCE):
         store = replica.store
         replica.backend.sweep()
-        for key in replica.backend.keys(PARTIAL_PREFIX):
-            replica.backend.delete(key)
+        with unless_in_use():
+            for key in replica.backend.keys(PARTIAL_PREFIX):
+                replica.backend.delete(key)
         store.refresh()
         before = {key: pack.size for key, pack in store.packs.items()}
         pruned = _merge(replica, prune=prune)

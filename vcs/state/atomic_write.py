@@ -4,27 +4,16 @@ from __future__ import annotations
 
 import os
 import stat
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
+from io import BufferedWriter, FileIO, UnsupportedOperation
 from typing import IO
 
-MAX_SINGLE = 16
-"""Up to this many files are flushed one by one. For more, flushing everything is faster."""
+from pyvcs.objects.backends.files_in_use import patiently
+from pyvcs.objects.backends.flush import flush_file
 
-
-def flush_files(paths: Collection[bytes]) -> None:
-    """Flush new files and changed directories to disk. Symlinks are skipped."""
-    if len(paths) > MAX_SINGLE and hasattr(os, "sync"):
-        os.sync()
-        return
-    for path in paths:
-        if os.path.islink(path) or (os.name == "nt" and os.path.isdir(path)):
-            continue
-        file = os.open(path, os.O_RDWR if os.name == "nt" else os.O_RDONLY)
-        try:
-            os.fsync(file)
-        finally:
-            os.close(file)
+STDOUT = "/dev/stdout"
+"""This path means the standard output on every system, also on Windows."""
 
 
 def replace_file(path: str, content: bytes, *, is_private: bool = False) -> None:
@@ -45,7 +34,11 @@ def replacing_file(path: str, *, is_private: bool = False) -> Iterator[IO[bytes]
     target = os.path.realpath(path)
     aside = os.path.join(os.path.dirname(target), f".pyvcs-{os.getpid()}.tmp")
     try:
-        mode = _mode(path)  # /dev/stdout can be opened, but a pipe behind it has no path
+        if path == STDOUT:
+            with BufferedWriter(_Stream(1, "w", closefd=False)) as stream:
+                yield stream
+            return
+        mode = _mode(path)
         if mode is not None and not stat.S_ISREG(mode):
             with open(path, "wb") as file:
                 yield file
@@ -53,15 +46,25 @@ def replacing_file(path: str, *, is_private: bool = False) -> Iterator[IO[bytes]
         with open(aside, "xb", opener=_open_private if is_private else None) as file:
             yield file
             file.flush()
-            os.fsync(file.fileno())
+            flush_file(file.fileno())
         if mode is not None and not is_private:
             os.chmod(aside, stat.S_IMODE(mode))
-        os.replace(aside, target)
+        patiently(os.replace, aside, target)
     except OSError as error:
         raise OSError(error.errno, error.strerror, path) from None
     finally:
         if os.path.exists(aside):
             os.unlink(aside)
+
+
+class _Stream(FileIO):
+    """A file that is only appended to. On Windows, seeking in a pipe would seem to work."""
+
+    def seekable(self) -> bool:
+        return False
+
+    def tell(self) -> int:
+        raise UnsupportedOperation("a stream has no position")
 
 
 def _open_private(path: str, flags: int) -> int:

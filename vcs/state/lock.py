@@ -13,14 +13,9 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
-from pyvcs.errors import Locked
-from pyvcs.objects.backends.file_lock import try_lock
+from pyvcs.objects.backends.file_lock import WAIT_SECONDS, locked
 
 LOCK_FILE = "lock"
-WAIT_SECONDS = 10.0
-"""Seconds to wait for another process."""
-
-_FIRST_PAUSE, _MAX_PAUSE = 0.002, 0.1
 
 
 @contextmanager
@@ -30,37 +25,10 @@ def lock(folder: str, *, command: str, timeout: float = WAIT_SECONDS) -> Iterato
     Waits up to `timeout` seconds for another process, then raises Locked, which says who holds the
     lock, and since when. The lock is not re-entrant: taking it twice raises Locked.
     """
-    path = os.path.join(folder, LOCK_FILE)
-    descriptor = os.open(path, os.O_RDWR | os.O_CREAT | getattr(os, "O_BINARY", 0), 0o666)
-    try:
-        _wait(descriptor, path, timeout)
+    with locked(os.path.join(folder, LOCK_FILE), timeout=timeout) as descriptor:
         _write(descriptor, f"process {os.getpid()} on {_host()}, {command}, since {_now()}\n")
         yield
         _write(descriptor, "")
-    finally:
-        os.close(descriptor)
-
-
-def _wait(descriptor: int, path: str, timeout: float) -> None:
-    end = time.monotonic() + timeout
-    pause = _FIRST_PAUSE
-    while not try_lock(descriptor):
-        if time.monotonic() >= end:
-            raise Locked(
-                f"the repository is in use by {_holder(path)}",
-                hint="wait until it is done, and try again",
-            )
-        time.sleep(pause)
-        pause = min(2 * pause, _MAX_PAUSE)
-
-
-def _holder(path: str) -> str:
-    """Return who holds the lock, according to the file."""
-    with suppress(OSError), open(path, encoding="utf-8", errors="replace") as file:
-        words = file.read(500).strip()
-        if words:
-            return words
-    return "another process"
 
 
 def _write(descriptor: int, text: str) -> None:

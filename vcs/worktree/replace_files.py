@@ -17,11 +17,12 @@ from typing import NamedTuple, Self
 
 from pyvcs.errors import ChangedWhileRead, WouldOverwrite
 from pyvcs.objects.backends.directory import write_all
+from pyvcs.objects.backends.files_in_use import patiently
+from pyvcs.objects.backends.flush import flush_file, flush_paths
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import File
-from pyvcs.state.atomic_write import flush_files
 from pyvcs.worktree.files import IMPOSSIBLE, Worktree, WorktreeEntry, entry_of_stat
 from pyvcs.worktree.path_text import in_quotes
 
@@ -54,7 +55,7 @@ def rename_paths(worktree: Worktree, moves: Sequence[tuple[bytes, bytes]]) -> No
             to_name, to_folder = new.place(target, create=True)
             if not worktree.is_free(target):
                 raise WouldOverwrite(f"{in_quotes(target)} already exists")
-            os.rename(from_name, to_name, src_dir_fd=from_folder, dst_dir_fd=to_folder)
+            patiently(os.rename, from_name, to_name, src_dir_fd=from_folder, dst_dir_fd=to_folder)
             old.remove_empty(source.rpartition(b"/")[0])
     finally:
         old.close()
@@ -94,7 +95,7 @@ class FileWriter:
             if after is not None and after != before:
                 self._staged[path] = aside = b"%s-%d" % (self._aside, number)
                 _make(aside, after[0], pieces(path, after))
-        flush_files(self._staged.values())
+        flush_paths(self._staged.values())
 
     def put_all(self, replacements: Sequence[Replacement]) -> None:
         """Remove the old files, then move the new ones: a file may replace a folder."""
@@ -109,7 +110,7 @@ class FileWriter:
             if each.after is not None:
                 self._put(each)
         changed = {each.path.rpartition(b"/")[0] for each in replacements}
-        flush_files(set(map(self._nearest, changed)))
+        flush_paths(set(map(self._nearest, changed)))
 
     def _nearest(self, path: bytes) -> bytes:
         """Return a directory, or the nearest parent directory that still exists."""
@@ -128,7 +129,7 @@ class FileWriter:
             if _look(path, name, directory) != found:
                 raise FileNotFoundError
             if after is None:
-                os.unlink(name, dir_fd=directory)
+                patiently(os.unlink, name, dir_fd=directory)
             else:
                 _rename(self._staged[path], path, name, directory)
                 del self._staged[path]
@@ -170,7 +171,7 @@ def _rename(aside: bytes, path: bytes, name: bytes, directory: int | None) -> No
 def _move(aside: bytes, name: bytes, directory: int | None) -> None:
     """Replace a file in one step, also on another drive that is mounted in the working tree."""
     try:
-        os.replace(aside, name, dst_dir_fd=directory)
+        patiently(os.replace, aside, name, dst_dir_fd=directory)
         return
     except OSError as error:
         if error.errno != errno.EXDEV:
@@ -194,7 +195,7 @@ def _copy(source: bytes, name: bytes, directory: int | None) -> None:
     with open(source, "rb") as old, open(name, "xb", opener=opener) as new:
         new.writelines(iter(partial(old.read, 1 << 20), b""))
         new.flush()
-        os.fsync(new.fileno())
+        flush_file(new.fileno())
 
 
 def _remove_empty(name: bytes, directory: int | None) -> None:

@@ -1,0 +1,62 @@
+"""Files that are open elsewhere. Windows can't remove, replace or sometimes even read them.
+
+pyvcs keeps no file open or mapped there, except while it reads it. Virus scanners do the same. So
+waiting for a moment is usually enough.
+"""
+
+from __future__ import annotations
+
+import errno
+import os
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from typing import ParamSpec, TypeVar
+
+_P = ParamSpec("_P")
+_T = TypeVar("_T")
+
+CAN_MAP = os.name != "nt"
+"""Whether a file can be removed or replaced while a process has mapped it."""
+
+_PAUSES = (0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.3, 0.3)
+_SHARING_VIOLATION = 32
+
+
+def patiently(call: Callable[_P, _T], *arguments: _P.args, **options: _P.kwargs) -> _T:
+    """Open, rename or remove a file, and retry for a second while it is open elsewhere.
+
+    After that, raises an OSError with EBUSY and the path of that file.
+    """
+    pauses = iter(_PAUSES)
+    while True:
+        try:
+            return call(*arguments, **options)
+        except PermissionError as error:
+            paths = [path for path in (error.filename2, error.filename) if path is not None]
+            if os.name != "nt" or any(map(os.path.isdir, paths[:1])):
+                raise
+            if (pause := next(pauses, None)) is None:
+                for path in filter(_is_open, paths):
+                    raise OSError(errno.EBUSY, "another program has this file open", path) from None
+                raise
+        time.sleep(pause)
+
+
+@contextmanager
+def unless_in_use() -> Iterator[None]:
+    """End the block quietly if it meets a file that is open elsewhere: a later run removes it."""
+    try:
+        yield
+    except OSError as error:
+        if error.errno != errno.EBUSY:
+            raise
+
+
+def _is_open(path: str | bytes) -> bool:
+    """Ask by renaming a file to itself. Other calls say "access denied" for any reason."""
+    try:
+        os.rename(path, path)
+    except OSError as error:
+        return getattr(error, "winerror", None) == _SHARING_VIOLATION
+    return False
