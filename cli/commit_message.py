@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import os
+import subprocess
 import sys
+import tempfile
 from collections.abc import Collection
 from typing import TYPE_CHECKING
-
-import click
 
 from pyvcs.cli.format.colour import Paint
 from pyvcs.cli.session import Session
 from pyvcs.errors import Usage
+from pyvcs.state.programs import find_program, shell_command
 from pyvcs.worktree.path_text import path_text
 
 if TYPE_CHECKING:
@@ -58,11 +59,7 @@ def written_message(
     if verbose or repository.config.get("commit.verbose") is True:
         notes += ["", *_difference(repository, changes)]
     comments = "".join(f"# {note}".rstrip() + "\n" for note in notes)
-    try:
-        written = click.edit(f"{start}\n\n{comments}", editor=editor, extension=".txt")
-    except click.ClickException as error:
-        raise Usage(error.message, hint="give a message with -m, or set EDITOR") from None
-    message = without_comments(start if written is None else written)
+    message = without_comments(_edited(f"{start}\n\n{comments}", editor or _usual_editor()))
     if not message.strip() or (not amend and message == without_comments(start)):
         raise Usage("the message is empty: nothing was committed")
     return message
@@ -83,6 +80,26 @@ def without_comments(text: str) -> str:
     """Return a message without comment lines, and without empty lines at the start and the end."""
     lines = [line.rstrip() for line in text.splitlines() if not line.startswith("#")]
     return "\n".join(lines).strip("\n") + "\n"
+
+
+def _edited(text: str, editor: str) -> str:
+    """Return a text after an editor has changed it. Raises Usage if the editor fails."""
+    with tempfile.TemporaryDirectory(prefix="pyvcs-") as folder:
+        path = os.path.join(folder, "message.txt")
+        with open(path, "w", encoding="utf-8", errors="surrogateescape") as file:
+            file.write(text)
+        code = subprocess.run(shell_command(editor, path), check=False).returncode
+        if code:
+            raise Usage(
+                f"the editor {editor!r} exited with {code}",
+                hint="give a message with -m, or set EDITOR",
+            )
+        with open(path, encoding="utf-8-sig", errors="surrogateescape") as file:
+            return file.read()
+
+
+def _usual_editor() -> str:
+    return next(filter(find_program, ("notepad", "sensible-editor", "vim", "nano")), "vi")
 
 
 def _editor(repository: Repository) -> str | None:

@@ -16,6 +16,7 @@ from contextlib import contextmanager
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info
 from pyvcs.errors import Refused
+from pyvcs.state.programs import command_line
 
 HOOKS = (
     "pre-commit",
@@ -57,7 +58,7 @@ def checked_message(session: Session, message: str) -> str:
         return message
     with tempfile.TemporaryDirectory(prefix="pyvcs-") as folder:
         path = os.path.join(folder, "message.txt")
-        with open(path, "w", encoding="utf-8", errors="surrogateescape") as file:
+        with open(path, "w", encoding="utf-8", errors="surrogateescape", newline="") as file:
             file.write(message.rstrip("\n") + "\n")
         ask_hook(session, "commit-msg", path)
         with open(path, encoding="utf-8", errors="surrogateescape") as file:
@@ -127,7 +128,9 @@ def _why_not(path: str, own: str, root: str | None) -> str:
 
 
 def _is_in(path: str, folder: str) -> bool:
-    return os.path.commonpath([path, folder]) == folder
+    return os.path.normcase(os.path.join(path, "")).startswith(
+        os.path.normcase(os.path.join(folder, ""))
+    )
 
 
 def _run(session: Session, name: str, arguments: Sequence[str]) -> int:
@@ -145,7 +148,7 @@ def _run(session: Session, name: str, arguments: Sequence[str]) -> int:
     environ = {**os.environ, _INSIDE: name, "PYVCS_DIR": own}
     try:
         done = subprocess.run(
-            [path, *arguments],
+            command_line([path, *arguments]),
             cwd=session.repository.root or own,
             env=environ,
             stdin=subprocess.DEVNULL,

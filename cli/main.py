@@ -34,7 +34,7 @@ def _run(words: Sequence[str]) -> int:
     from pyvcs.cli import exit_codes
     from pyvcs.cli.hints import with_options
     from pyvcs.cli.root import invoke
-    from pyvcs.cli.terminal.output import discard, flush, prepare
+    from pyvcs.cli.terminal.output import discard, flush, is_broken_pipe, prepare
     from pyvcs.errors import PyvcsError
 
     try:
@@ -44,16 +44,18 @@ def _run(words: Sequence[str]) -> int:
         return code
     except PyvcsError as error:
         return _fail(error.message, with_options(error.hint), exit_codes.code_of(error))
-    except BrokenPipeError:
-        discard()  # to avoid a second error at exit
-        return exit_codes.BROKEN_PIPE
     except OSError as error:
+        if is_broken_pipe(error):
+            discard()  # to avoid a second error at exit
+            return exit_codes.BROKEN_PIPE
         path = "" if error.filename is None else f"{os.fsdecode(error.filename)}: "
         hint = "check this path, and try again" if path else "try again"
         if error.errno in (errno.ENOSPC, errno.EDQUOT):
             hint = "free some space on this disk, and try again"
         elif error.errno == errno.ENOMEM:
             hint = _MEMORY
+        elif error.errno == errno.EBUSY:
+            hint = "close it there, and try again"
         elif error.errno == errno.EROFS:
             hint = "`pyvcs clone` can copy the repository to a disk that you can write to"
         elif isinstance(error, PermissionError):

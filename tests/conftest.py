@@ -1,13 +1,12 @@
-"""Profiles of hypothesis, and the rule that skips tests which need git if it is not installed."""
+"""Profiles of hypothesis, and the rule that skips tests which need what this system lacks."""
 
 from __future__ import annotations
 
-import re
-import shutil
 from collections.abc import Generator
 
 import pytest
 from hypothesis import HealthCheck, settings
+from lacking import note_posix_calls, what_is_lacking
 
 # On a busy machine any example may take long.
 settings.register_profile("usual", deadline=None, suppress_health_check=[HealthCheck.too_slow])
@@ -22,21 +21,30 @@ settings.register_profile(
     suppress_health_check=[HealthCheck.too_slow],
 )
 
-_NO_GIT = re.compile(
-    r"No such file or directory: b?'git'|git: (command )?not found|git is not inst"
-)
-"""What Python, a shell and pyvcs say if they can't start git."""
+note_posix_calls()
 
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport(
     item: pytest.Item, call: pytest.CallInfo[None]
 ) -> Generator[None, pytest.TestReport, pytest.TestReport]:
-    """Skip a test that failed because git is not installed, so that no test needs a marker."""
+    """Skip a test that failed because the system lacks something: no test needs a marker."""
     report = yield
-    if not report.failed or call.excinfo is None or shutil.which("git"):
-        return report
-    if _NO_GIT.search(f"{call.excinfo.value} {call.excinfo.value!r}"):
+    if report.failed and call.excinfo and (reason := what_is_lacking(call.excinfo.value)):
         path, line, _ = item.location
-        report.outcome, report.longrepr = "skipped", (path, line or 0, "git is not installed")
+        report.outcome, report.longrepr = "skipped", (path, line or 0, reason)
+    return report
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_make_collect_report(
+    collector: pytest.Collector,
+) -> Generator[None, pytest.CollectReport, pytest.CollectReport]:
+    """Skip a file that can't be imported for such a reason."""
+    report = yield
+    failure = getattr(getattr(report, "call", None), "excinfo", None)
+    if report.failed and failure:
+        reason = what_is_lacking(failure.value.__cause__ or failure.value)
+        if reason:
+            report.outcome, report.longrepr = "skipped", (str(collector.path), 0, reason)
     return report

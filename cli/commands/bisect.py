@@ -16,6 +16,7 @@ from pyvcs.cli.parser.groups import Group
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import flush, info, write, write_json
 from pyvcs.errors import Refused
+from pyvcs.state.programs import command_line
 
 _SKIP = 125
 _CANNOT_RUN = (126, 127)
@@ -126,7 +127,7 @@ def run(session: Session, words: tuple[str, ...]) -> int:
 def _verdict(folder: str, words: tuple[str, ...]) -> Literal["good", "bad", "skip"]:
     """Run the command, and return what its exit code says about the current commit."""
     flush()
-    code = subprocess.run(words, cwd=folder, check=False).returncode
+    code = subprocess.run(command_line(words), cwd=folder, check=False).returncode
     if code == _SKIP:
         return "skip"
     if code < 0 or code in _CANNOT_RUN or code > _CANNOT_RUN[-1]:

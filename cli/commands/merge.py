@@ -29,6 +29,7 @@ from pyvcs.cli.terminal.output import info, write, write_json, write_warning
 from pyvcs.errors import Refused, Usage
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.suggestions.names import SETTING, accepted_names
+from pyvcs.state.programs import shell_command
 from pyvcs.worktree.path_text import conflict_line, path_text
 
 _WORDS = {
@@ -227,12 +228,15 @@ def _run_tool(tool: str, item: OpenConflict, contents: Mapping[str, bytes]) -> b
     """
     name = os.fsdecode(item.conflict.path.rpartition(b"/")[2])
     suffix = os.path.splitext(name)[1] if item.conflict.pointer is None else ".json"
+    suffix = suffix if suffix[1:].isalnum() else ""  # a batch file would run what follows `&`
     with tempfile.TemporaryDirectory(prefix="pyvcs-") as folder:
         files = {name: os.path.join(folder, name.lower() + suffix) for name in contents}
         for side, content in contents.items():
             with open(files[side], "wb") as file:
                 file.write(content)
-        code = subprocess.run(tool, shell=True, env=os.environ | files, check=False).returncode
+        environ = os.environ | files
+        command = shell_command(tool, environ=environ)
+        code = subprocess.run(command, env=environ, check=False).returncode
         if code:
             raise Refused(
                 f"the merge tool exited with {code}: {name} is unchanged",

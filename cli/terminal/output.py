@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import json
 import os
 import sys
@@ -95,6 +96,12 @@ def flush() -> None:
     """Write out all buffers. Raises BrokenPipeError if the reader is gone."""
     sys.stdout.flush()
     sys.stdout.buffer.flush()
+
+
+def is_broken_pipe(error: OSError) -> bool:
+    """Return whether an error means that the reader of our output is gone."""
+    is_so_on_windows = error.errno == errno.EINVAL and error.filename in (None, "/dev/stdout")
+    return isinstance(error, BrokenPipeError) or (os.name == "nt" and is_so_on_windows)
 
 
 def discard() -> None:

@@ -7,12 +7,12 @@ import signal
 import subprocess
 import sys
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
-from shlex import split
-from shutil import which
+from contextlib import contextmanager, redirect_stdout, suppress
+from io import TextIOWrapper
 
 from pyvcs.cli.session import Session
-from pyvcs.cli.terminal.output import discard, flush
+from pyvcs.cli.terminal.output import is_broken_pipe
+from pyvcs.state.programs import find_program, shell_command, split_words
 
 
 @contextmanager
@@ -28,21 +28,20 @@ def pager(session: Session) -> Iterator[None]:
     # As in git. F: exit if the output fits on one screen; R: colours; X: leave it on the screen.
     environ = {"LESS": "FRX", "LV": "-c", **os.environ}
     sys.stdout.flush()
-    terminal = os.dup(1)
+    process = subprocess.Popen(shell_command(command), stdin=subprocess.PIPE, env=environ)
+    assert process.stdin is not None
     # Ctrl-C is for the pager. We end when it stops reading.
     before = signal.signal(signal.SIGINT, lambda *_: None)
-    process = subprocess.Popen(command, shell=True, stdin=subprocess.PIPE, env=environ)
-    assert process.stdin is not None
-    os.dup2(process.stdin.fileno(), 1)
-    process.stdin.close()
+    pipe = TextIOWrapper(process.stdin, "utf-8", "surrogateescape", "\n", line_buffering=True)
     try:
-        yield
-        flush()
-    except BrokenPipeError:
-        discard()
+        with redirect_stdout(pipe):
+            yield
+    except OSError as error:
+        if not is_broken_pipe(error):
+            raise
     finally:
-        os.dup2(terminal, 1)  # closes our end of the pipe, so that the pager sees the end
-        os.close(terminal)
+        with suppress(OSError):
+            pipe.close()  # so that the pager sees the end
         process.wait()
         signal.signal(signal.SIGINT, before)
 
@@ -59,7 +58,5 @@ def _command(session: Session) -> str | None:
     command = next((str(each).strip() for each in known if each is not None), "less")
     if command in ("", "cat"):
         return None
-    with suppress(ValueError):  # an open quotation
-        program = next((word for word in split(command) if "=" not in word), "")  # LESS=R less
-        return command if which(os.path.expanduser(program)) else None
-    return None
+    program = next((word for word in split_words(command) if "=" not in word), "")  # LESS=R less
+    return command if find_program(os.path.expanduser(program)) else None

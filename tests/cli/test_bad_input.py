@@ -253,7 +253,10 @@ def test_streams_that_are_closed_lead_nowhere(terminal: Terminal, words: str, cl
     assert terminal.run("fsck").code == exit_codes.DONE
 
 
-@pytest.mark.skipif(os.geteuid() == 0, reason="root may write everywhere: nothing is read-only")
+@pytest.mark.skipif(
+    os.name == "nt" or os.geteuid() == 0,
+    reason="root and Windows may write everywhere: nothing is read-only",
+)
 def test_a_folder_that_cannot_be_written_is_a_sentence(tmp_path: Path) -> None:
     tmp_path.chmod(0o555)
     done = Terminal(tmp_path).run("init", check=False)

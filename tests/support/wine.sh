@@ -9,7 +9,8 @@
 #
 # wine is like Windows in what matters most: open and mapped files can't be removed, names ignore
 # case, and Python has no fork, fcntl or dir_fd. But it has no console, no virus scanner and no
-# limit on paths, and os.symlink succeeds without making a link.
+# limit on paths, and os.symlink succeeds without making a link. The shell of Git for Windows can't
+# start other programs there, so it is not in PATH, and there is no git.
 set -euo pipefail
 
 checkout=$(realpath "$(dirname "$(realpath "$0")")/../..")
@@ -37,8 +38,8 @@ start_wine() {
 install_python() {
   rm -rf "$python"
   micromamba create --yes --quiet --platform win-64 --prefix "$python" --channel conda-forge \
-    "python=$version"
-  rm -r "${python:?}/lib" # packages for all systems went there, and it would hide `Lib`
+    "python=$version" m2-bash
+  rm -rf "${python:?}/lib" # packages for all systems went there, and it would hide `Lib`
   # Libraries written in Rust ask for random bytes by a name that wine 8 doesn't know.
   printf 'LIBRARY bcryptprimitives.dll\nEXPORTS\nProcessPrng = advapi32.SystemFunction036\n' \
     >"$home/random.def"

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import shutil
 import subprocess
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import contextmanager, suppress
@@ -13,6 +12,7 @@ from pyvcs.errors import GitFailed, InvalidObject, NotARepository, ObjectMissing
 from pyvcs.git.git_objects import Sha
 from pyvcs.git.git_pack import PackStream
 from pyvcs.state.git_process import git_environment, git_failed, try_git
+from pyvcs.state.programs import command_line, find_program
 
 _FETCH_OBJECTS = (
     *("-c", "fetch.negotiationAlgorithm=noop", "fetch", "--stdin", "--filter=blob:none"),
@@ -151,7 +151,7 @@ class GitRepository:
     def objects(self) -> Iterator[GitReader]:
         """Yield a reader of objects. Its `git cat-file --batch` process ends with the block."""
         process = subprocess.Popen(
-            ["git", "cat-file", "--batch"],
+            command_line(["git", "cat-file", "--batch"]),
             cwd=self.folder,
             env=git_environment(),
             stdin=subprocess.PIPE,
@@ -248,7 +248,7 @@ def git_worktree(source: str) -> str | None:
     >>> print(pyvcs.git_worktree("."))
     None
     """
-    if not os.path.isdir(source) or not shutil.which("git"):
+    if not os.path.isdir(source) or not find_program("git"):
         return None
     return find_in_git(source, "--show-toplevel")
 

@@ -159,9 +159,12 @@ def _from_git(environ: Mapping[str, str]) -> dict[str, str]:
     """Return git's user.name and user.email, if git is installed."""
     import subprocess  # most commands start no program
 
+    from pyvcs.state.programs import command_line
+
     command = ["git", "-c", "safe.bareRepository=explicit", "config", "--null"]
     command += ["--get-regexp", r"^user\.(name|email)$"]
     try:
+        command = command_line(command, environ)
         done = subprocess.run(command, env=dict(environ), capture_output=True, check=False)
     except OSError:
         return {}

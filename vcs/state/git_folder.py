@@ -175,10 +175,13 @@ def is_tracked(top: bytes, path: bytes) -> bool:
     """Return whether the git working tree at `top` tracks a file at or below an absolute path."""
     import subprocess  # most commands start no program
 
+    from pyvcs.state.programs import command_line
+
     wanted = b":(literal,icase)" + os.path.relpath(path, top)
     environ = {key: value for key, value in os.environ.items() if not _REDIRECTS.fullmatch(key)}
-    command = [b"git", b"-c", b"core.fsmonitor=", b"ls-files", b"--", wanted]
+    command = ["git", "-c", "core.fsmonitor=", "ls-files", "--", os.fsdecode(wanted)]
     try:
+        command = command_line(command)
         done = subprocess.run(command, cwd=top, env=environ, capture_output=True, check=False)
     except OSError:  # without git, nothing was checked out here
         return False

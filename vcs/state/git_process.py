@@ -7,6 +7,7 @@ import subprocess
 from typing import IO
 
 from pyvcs.errors import GitFailed
+from pyvcs.state.programs import command_line
 from pyvcs.state.trust import is_in_worktree
 
 _SCRUBBED = ("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_OBJECT_DIRECTORY", "GIT_COMMON_DIR")
@@ -25,7 +26,7 @@ def try_git(
     guard = [] if may_be_bare else ["-c", "safe.bareRepository=explicit"]
     try:
         done = subprocess.run(
-            ["git", *guard, *arguments],
+            command_line(["git", *guard, *arguments]),
             cwd=folder,
             env=git_environment(may_ask=arguments[0] == "clone"),
             input=stdin if isinstance(stdin, bytes) else None,

@@ -14,6 +14,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from pyvcs.errors import Refused
+from pyvcs.state.programs import command_line
 
 NAMESPACE = "pyvcs"
 """The purpose of our signatures. One for another purpose, such as `git`, is not valid here."""
@@ -118,7 +119,7 @@ def _run(action: str, *options: str, stdin: bytes = b"") -> subprocess.Completed
     command = ["ssh-keygen", "-Y", action, "-n", NAMESPACE, *options]
     given = None if not stdin and os.isatty(0) else stdin
     try:
-        return subprocess.run(command, input=given, capture_output=True, check=False)
+        return subprocess.run(command_line(command), input=given, capture_output=True, check=False)
     except OSError as error:
         raise Refused(
             f"ssh-keygen can't be run: {error.strerror}",

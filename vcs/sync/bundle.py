@@ -26,7 +26,7 @@ from pyvcs.operations.remotes import Remote, address_of, open_remote, remote_cal
 from pyvcs.queries.revision import resolve_revision
 from pyvcs.refs.ref import Position, Ref, Refs
 from pyvcs.replica import Replica
-from pyvcs.state.atomic_write import replacing_file
+from pyvcs.state.atomic_write import STDOUT, replacing_file
 from pyvcs.state.location import STORAGE_FORMAT, RepositoryLocation, is_bucket, is_plain_folder
 from pyvcs.sync.peer_cache import PeerCache
 from pyvcs.sync.report import FetchResult, SyncOptions, SyncReport, report_of
@@ -98,7 +98,7 @@ def create_bundle(
 
     The file appears when it is complete. Raises RevisionUnknown for an unknown name.
     """
-    target = os.path.abspath(_path(path))
+    target = STDOUT if path == STDOUT else os.path.abspath(_path(path))
     refs = Refs(Position(None), *_chosen(replica, names))
     if lost := lost_refs(refs):
         raise Corrupt(f"{some_of(lost)} can't be bundled, because commits are lost here")

@@ -46,7 +46,7 @@ def from_here(path: bytes) -> bytes:
     if _below is None:
         return path
     root, here = _below
-    return os.path.relpath(os.path.join(root, path), here)
+    return os.path.relpath(os.path.join(root, path), here).replace(os.sep.encode(), b"/")
 
 
 def path_text(path: bytes) -> str:

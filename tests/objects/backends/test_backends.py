@@ -1,6 +1,5 @@
 from __future__ import annotations
 
-import resource
 import signal
 import stat
 from collections.abc import Iterator
@@ -99,6 +98,7 @@ def test_a_damaged_key_is_repaired_by_writing_it_again(is_on_disk: bool, tmp_pat
 @pytest.fixture
 def small_files() -> Iterator[None]:
     """No file of this process may grow over 64 KiB: a full disk that needs no disk."""
+    resource = pytest.importorskip("resource")
     before = resource.getrlimit(resource.RLIMIT_FSIZE)
     handler = signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
     resource.setrlimit(resource.RLIMIT_FSIZE, (1 << 16, before[1]))

@@ -127,7 +127,9 @@ def test_git_never_finds_a_committed_repository_for_us(tmp_path: Path) -> None:
     terminal.run("git", "import", "named.git", "../back")
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="only root can give a file to another user")
+@pytest.mark.skipif(
+    os.name == "nt" or os.geteuid() != 0, reason="only root can give a file to another user"
+)
 @pytest.mark.parametrize("given", [".pyvcs", ".pyvcs/config"])
 def test_a_repository_of_another_user_starts_nothing(tmp_path: Path, given: str) -> None:
     terminal, ran = Terminal(tmp_path / "theirs"), tmp_path / "ran"

@@ -16,6 +16,7 @@ from typing import Self
 from pyvcs.errors import ConnectionLost, Usage
 from pyvcs.objects.backends.directory import write_all
 from pyvcs.replica import Replica
+from pyvcs.state.programs import command_line, split_words
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS, Rights
 from pyvcs.sync.protocol.session import State
 from pyvcs.sync.server import Server
@@ -57,7 +58,11 @@ class PipeTransport:
         self._seconds = seconds
         try:
             self._process = subprocess.Popen(
-                command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0, env=environ
+                command_line(command, environ or os.environ),
+                stdin=subprocess.PIPE,
+                stdout=subprocess.PIPE,
+                bufsize=0,
+                env=environ,
             )
         except OSError as error:
             raise ConnectionLost(
@@ -70,7 +75,7 @@ class PipeTransport:
         assert self._process.stdout is not None
         output = self._process.stdout.fileno()
         # If it has exited, it may have written an error before, which we can still read.
-        with suppress(BrokenPipeError):
+        with suppress(BrokenPipeError if _CAN_WAIT else OSError):  # Windows says EINVAL
             for data in request:
                 self._write(self._process.stdin.fileno(), data)
         data = self._read(output)
@@ -174,7 +179,9 @@ class SshUrl:
 
     def command(self, environ: Mapping[str, str]) -> list[str]:
         """Return the command that runs `pyvcs serve --stdio` there."""
-        program = shlex.split(environ.get(SSH_VARIABLE, "")) or ["ssh"]
+        program = split_words(environ.get(SSH_VARIABLE, "")) or [
+            environ.get(SSH_VARIABLE, "").strip() or "ssh"
+        ]
         port = [] if self.port is None else ["-p", str(self.port)]
         target = self.host if self.user is None else f"{self.user}@{self.host}"
         path = self.path.removeprefix("/~/")
