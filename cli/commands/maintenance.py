@@ -68,7 +68,7 @@ def config(
     elif value is not None:
         config.set(key, _parsed(value), "user" if is_global else "repository")
         if not _is_known(key):
-            info(f"note: pyvcs doesn't use {key}; `pyvcs help config` lists its settings")
+            info(f"note: pyvcs doesn't use {key}; {_instead_of(key)}")
     else:
         found = config.get(key)
         if as_json:
@@ -81,6 +81,14 @@ def config(
 
 def _is_known(key: str) -> bool:
     return any(fnmatchcase(key, known.replace("NAME", "*")) for known in KNOWN_KEYS)
+
+
+def _instead_of(key: str) -> str:
+    """Return what to do about an unknown key. git ignores the case of keys, but pyvcs doesn't."""
+    for known in KNOWN_KEYS:
+        if known.lower() == key.lower():
+            return f"write {known}, because case matters"
+    return "`pyvcs help config` lists its settings"
 
 
 def _config(session: Session, is_global: bool) -> Config:

@@ -23,7 +23,8 @@ COMMANDS = {
     "am": _ONE_FILE,
     "apply": "use `git apply` or `patch -p1`; `pyvcs diff --text A B` prints a patch",
     "cat-file": "use `pyvcs cat OID` or `pyvcs cat REV:PATH`",
-    "checkout": "use `pyvcs switch BRANCH` for branches, `pyvcs restore PATH` for files",
+    "checkout": "use `pyvcs switch BRANCH` for branches (`pyvcs switch -c NAME` for a new one),"
+    " `pyvcs restore PATH` for files",
     "check-ignore": "`pyvcs help ignore` says which files are ignored",
     "cherry": "`pyvcs log main..topic` lists commits that are not in main",
     "clean": "`pyvcs status` lists new files, and `pyvcs restore PATH` removes those that you name",
@@ -44,13 +45,15 @@ COMMANDS = {
     "mergetool": "`pyvcs resolve PATH --tool CMD` runs a merge tool",
     "notes": "write it into a file, or into the message of the next commit",
     "prune": "`pyvcs gc --prune` removes unused objects",
-    "pull": "`pyvcs sync` pulls and pushes; `pyvcs sync --pull` only pulls",
-    "push": "`pyvcs sync` pulls and pushes; `pyvcs sync --push` only pushes",
+    "pull": "`pyvcs sync` pulls and pushes; `pyvcs sync --pull` only pulls."
+    " For a remote of git, use `git pull`",
+    "push": "`pyvcs sync` pulls and pushes; `pyvcs sync --push` only pushes."
+    " For a remote of git, use `git push`",
     "reflog": "`pyvcs op log` lists all operations; `main@{1}` is where main was before",
     "repack": "use `pyvcs gc`",
     "rerere": "a resolution is a commit: sync or merge it, and the conflict is resolved there too",
     "reset": "`pyvcs undo` undoes the last commit or other command,"
-    " `pyvcs restore PATH` restores files",
+    " `pyvcs restore PATH` restores files, `pyvcs switch -C BRANCH REV` moves a branch",
     "rev-list": "`pyvcs log --json` lists commits for scripts",
     "shortlog": "`pyvcs log --json` lists commits for scripts",
     "show-branch": "`pyvcs log --graph --all` draws all branches",
@@ -83,7 +86,7 @@ COMMANDS = {
 }
 """Git commands that pyvcs doesn't have, and what to type instead."""
 
-_NO_UPSTREAM = "a branch needs no upstream: a sync includes all branches"
+_NO_UPSTREAM = "a branch needs no upstream: after `pyvcs sync -b NAME`, every sync includes it"
 _SIDES = "merge first, then take a side with `pyvcs resolve PATH --ours`"
 _AMEND_LATER = "change the new commit afterwards, with `pyvcs commit --amend`"
 _SAVE_FIRST = "`pyvcs restore .` first: it saves your edits, and tells you where"
@@ -167,7 +170,7 @@ _OPTIONS = (
     ("merge", "--file -F", "use `--message`"),
     ("merge", "--no-commit", "a merge is always recorded; `pyvcs undo` undoes it"),
     ("merge", "--no-ff", "use `-m MSG` to create a merge commit"),
-    ("merge", "--squash", "`pyvcs cherry-pick main..topic` copies the commits instead"),
+    ("merge", "--squash", "on the branch, join its commits with `pyvcs squash`; then merge it"),
     ("merge-file", "--diff3 --zdiff3", "use `--style`"),
     ("mv", "--force -f", "remove the other file first, with `pyvcs rm`"),
     ("mv rm", "--dry-run -n", "`pyvcs undo` brings the files back"),
@@ -194,6 +197,7 @@ _OPTIONS = (
     ("sync", "--set-upstream -u", _NO_UPSTREAM),
     ("tag", "--local-user -u", _SIGNING_KEY),
     ("tag", "-n", "use `pyvcs tag --json` to see the messages"),
+    ("watch", "--encrypt", "create the folder first: `pyvcs init --folder --encrypt ADDRESS`"),
 )
 
 OPTIONS = {

@@ -33,6 +33,8 @@ def ranges_and_paths(
             ranges.append(session.repository.resolve_range(rest[0]))
         except RevisionUnknown as error:
             if after is not None or not is_path(session, ranges, rest[0]):
+                if "origin/" in rest[0]:  # its hint explains remote branches
+                    raise
                 raise RevisionUnknown(
                     error.message,
                     hint="there is no such path either; put deleted paths after `--`",

@@ -174,14 +174,19 @@ def _named(replica: Replica, refs: Refs, name: str) -> Oid:
     if oid is None:
         oid = commit_by_git_id(replica, name)
     if oid is None:
-        remote = replica.git is not None and "/" in name
         raise RevisionUnknown(
             f"there is no branch, tag or commit {name!r}",
-            hint=f"remote branches belong to git: `git merge {name}`, or `git branch NAME {name}`"
-            if remote
-            else "`pyvcs branch`, `pyvcs tag` and `pyvcs log` list them",
+            hint=_unknown_name_hint(replica, name),
         )
     return oid
+
+
+def _unknown_name_hint(replica: Replica, name: str) -> str:
+    if replica.git is not None and "/" in name:
+        return f"remote branches belong to git: `git merge {name}`, or `git branch NAME {name}`"
+    if name.startswith("origin/"):
+        return "leave out origin/: there are no remote branches, a sync updates your own"
+    return "`pyvcs branch`, `pyvcs tag` and `pyvcs log` list them"
 
 
 def previous_branch(replica: Replica) -> str:

@@ -27,7 +27,7 @@ MAX_FILE_BYTES = 16 * 1024 * 1024
 """No file is larger. Readers skip larger ones without reading them."""
 
 HASH = "[0-9a-f]{32}"
-KEY_HINT = "set PYVCS_KEY, or run `pyvcs config remote.NAME.key KEY`"
+KEY_HINT = "set PYVCS_KEY; in a repository, `pyvcs config remote.NAME.key KEY` stores the key"
 OLD_FORMAT = "has the format of pyvcs 0.1.0, which this version can't read"
 
 _PLAIN, _ENCRYPTED = b"pyvcs 2 plain\n", b"pyvcs 2 encrypted\n"
