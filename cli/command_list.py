@@ -5,7 +5,7 @@ from __future__ import annotations
 SECTIONS = {
     "Every day": {
         "init": "Create a repository, here or in DIRECTORY",
-        "clone": "Copy a repository, with its full history and all branches",
+        "clone": "Copy a repository, with its history and all shared branches",
         "status": "Show the current branch, your changes, and conflicts",
         "commit": "Record your changes: all of them, or only those in PATHs",
         "diff": "Show what changed: in your files, or between commits",

@@ -78,7 +78,7 @@ def _init_folder(address: str, *, encrypt: bool) -> None:
 @quiet_option
 @click.pass_obj
 def clone(session: Session, source: str, directory: str | None, bare: bool) -> None:
-    """Copy a repository, with its full history and all branches.
+    """Copy a repository, with its history and all shared branches.
 
     SOURCE is a repository, a place in object storage, a plain folder or a bundle. The clone has
     SOURCE as its remote `origin`, unless it is a bundle.
