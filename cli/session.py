@@ -78,9 +78,11 @@ class Session:
         return os.environ.get("PYVCS_TOKEN") or None
 
     def close(self) -> None:
-        """Clear the progress bar, and forget the folder: a program may run many commands."""
+        """Clear the progress bar, write notes, and forget the folder for the next command."""
         show_paths_from(self.folder, None)
         self.clear_progress()
+        if self._repository is not None:
+            write_notes(self._repository.take_notes())
 
     def clear_progress(self) -> None:
         """Remove the progress bar from the terminal."""

@@ -69,6 +69,11 @@ def _fold(text: str) -> str:
     return normalize("NFC", normalize("NFC", text).casefold())
 
 
+def without_ignorable(text: str) -> str:
+    """Return a name without the characters that some file systems ignore."""
+    return _IGNORED.sub("", text)
+
+
 def is_own_folder(name: bytes) -> bool:
     """Return whether a common file system treats `name` as `.pyvcs`, `.git`, `.hg` or `.jj`.
 
@@ -80,7 +85,7 @@ def is_own_folder(name: bytes) -> bool:
         return False
     text = name.decode("utf-8", "surrogateescape")
     if not text.isascii():
-        text = _IGNORED.sub("", text).replace("\u017f", "s")  # the long s is a lower-case `S`
+        text = without_ignorable(text).replace("\u017f", "s")  # the long s is a lower-case `S`
     return any(map(_is_own, text.split("\\")))
 
 

@@ -80,6 +80,8 @@ class Replica:
         self.ref_store = RefStore(backend)
         self.environ: Mapping[str, str] = os.environ
         self.progress: Progress = quiet
+        self.notes: list[str] = []
+        """What checkouts have to tell, until someone takes it."""
         if location is None:
             self._memory_lock = Lock()
         self.is_server = False
@@ -274,7 +276,7 @@ class Replica:
     @property
     def updater(self) -> WorktreeUpdater:
         """Plans updates of the working tree for `Transaction.commit`. Raises Refused if bare."""
-        return WorktreeUpdater(self.store, self.worktree, self.progress)
+        return WorktreeUpdater(self.store, self.worktree, self.progress, self.notes)
 
     @contextmanager
     def transaction(self, command: str, scope: Scope = Scope.WORKTREE) -> Iterator[Transaction]:

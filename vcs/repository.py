@@ -423,6 +423,17 @@ class Repository:
             token=token,
         )
 
+    def take_notes(self) -> list[str]:
+        """Return sentences about new files that this disk couldn't store, each only once.
+
+        These are names that it doesn't allow, and symlinks. Commits keep them as they are.
+
+        >>> repository.take_notes()
+        []
+        """
+        notes, self._replica.notes = self._replica.notes, []
+        return notes
+
     def sync_with_git(self) -> Sequence[str]:
         """Exchange changes with git if both share the working tree; return notes for the user.
 

@@ -13,7 +13,7 @@ from pyvcs.cli.parser.parameters import (
     quiet_option,
 )
 from pyvcs.cli.session import Session
-from pyvcs.cli.terminal.output import info, write, write_bytes
+from pyvcs.cli.terminal.output import info, write, write_bytes, write_notes
 from pyvcs.errors import Usage
 
 
@@ -106,6 +106,7 @@ def clone(session: Session, source: str, directory: str | None, bare: bool) -> N
     )
     for warning in repository.remotes.warnings(DEFAULT_REMOTE):
         info(f"warning: {warning}")
+    write_notes(repository.take_notes())
     write(f"Cloned into {repository.root or repository.directory}")
     if repository.is_colocated:
         info("hint: git and pyvcs share this folder: use `git pull` and `git push` for origin")

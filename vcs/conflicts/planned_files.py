@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from functools import cached_property
+
 from pyvcs.errors import Refused
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.store_writer import StoreWriter
@@ -10,6 +12,7 @@ from pyvcs.replica import Replica
 from pyvcs.worktree.changes import store_file
 from pyvcs.worktree.files import is_below
 from pyvcs.worktree.path_text import in_quotes
+from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.stat_scan import scan
 
 
@@ -47,8 +50,13 @@ class PlannedFiles:
             self.changes[path] = mode, writer.put(content)
             writer.publish()
 
+    @cached_property
+    def _committed(self) -> StatCache:
+        return self.replica.stat_cache(self.replica.refs.position.commit)
+
     def _there(self, path: bytes) -> File | None:
-        found = self.replica.worktree.look(path)
+        cached = self._committed.get(path)
+        found = self.replica.worktree.look(path, cached and cached.mode)
         if found is None:
             return None
         with StoreWriter(self.replica.store) as writer:

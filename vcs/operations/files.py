@@ -18,6 +18,7 @@ from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.worktree.files import Worktree, is_below, is_selected
 from pyvcs.worktree.path_text import in_quotes
+from pyvcs.worktree.replace_files import same_name
 
 
 @dataclass(frozen=True, slots=True)
@@ -190,13 +191,19 @@ def _plan(
 
 
 def _check(worktree: Worktree, source: bytes, target: bytes, *, is_free: bool) -> None:
-    if is_below(target, source):
+    place = worktree.on_disk(target) or target
+    if is_below(target, source) or is_below(place.rpartition(b"/")[0], source):
         raise Refused(f"{in_quotes(source)} can't be moved into itself")
     try:
         check_path(target)
     except InvalidObject as error:
         raise Usage(error.message) from None
-    if not is_free or not worktree.is_free(target):
+    if reason := worktree.refusal(target):
+        raise Usage(f"this disk can't store {in_quotes(target)}: {reason}", hint="use another name")
+    clash = worktree.clash(target)
+    if clash and not all(is_below(file, source) for file in worktree.all_files(clash[1])):
+        raise same_name(*clash)
+    if not is_free or not (place == source or worktree.is_free(target)):
         raise WouldOverwrite(
             f"{in_quotes(target)} already exists",
             hint="move it away, or remove it with `pyvcs rm`",

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import Enum
 from functools import partial
 from operator import attrgetter
+from posixpath import basename
 
 from pyvcs.errors import ChangedWhileRead
 from pyvcs.objects.codec import encode, oid_of
@@ -13,6 +14,7 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File
+from pyvcs.objects.tree import folded
 from pyvcs.refs.operation_log import SavedFile
 from pyvcs.worktree.content import PIECE, Content
 from pyvcs.worktree.files import Worktree, WorktreeEntry, changed_while_read
@@ -64,17 +66,45 @@ def changes(worktree: Worktree, cache: StatCache) -> list[Change]:
     worktree.expect(path for path, _, found in suspects if found is not None)
     for path, row, found in suspects:
         if row is None:
-            if not ignore.is_ignored(path, is_dir=False):
-                found_changes.append(Change(path, ChangeKind.ADDED, None, found))
+            if found is not None and not ignore.is_ignored(path, is_dir=False):
+                new = worktree.with_mode(found, None)
+                found_changes.append(Change(path, ChangeKind.ADDED, None, new))
             continue
         cached = Cached.of(row)
         before = cached.mode, cached.oid
         if found is None:
-            if worktree.refusal(path) is None:
+            if worktree.refusal(path, cached.mode) is None:
                 found_changes.append(Change(path, ChangeKind.DELETED, before, None))
-        elif (kind := _compare(worktree, cache, cached, found)) is not None:
-            found_changes.append(Change(path, kind, before, found))
-    return sorted(found_changes, key=attrgetter("path"))
+            continue
+        seen = worktree.with_mode(found, cached.mode)
+        if (kind := _compare(worktree, cache, cached, seen)) is not None:
+            found_changes.append(Change(path, kind, before, seen))
+    return _with_moved_modes(worktree, sorted(found_changes, key=attrgetter("path")))
+
+
+def _with_moved_modes(worktree: Worktree, found: list[Change]) -> list[Change]:
+    """Give each new file the mode that the disk can't store, if it was moved from a file with it.
+
+    That is a deleted file with the same path in another spelling, the same content, or else the
+    same name.
+    """
+    deleted = [(each.path, each.before) for each in found if each.before and not each.found]
+    if all(each.before for each in found) or all(
+        worktree.mode_of(Mode.FILE, mode) is Mode.FILE for _, (mode, _) in deleted
+    ):
+        return found
+    by_path = {folded(path): mode for path, (mode, _) in deleted}
+    by_content: dict[Oid | None, Mode] = {oid: mode for _, (mode, oid) in deleted}
+    by_name = {basename(path): mode for path, (mode, _) in deleted if mode.is_file}
+
+    def moved(new: WorktreeEntry) -> WorktreeEntry:
+        mode = by_path.get(folded(new.path)) or by_content.get(_oid_if_readable(worktree, new))
+        return worktree.with_mode(new, mode or by_name.get(basename(new.path)))
+
+    return [
+        replace(each, found=moved(each.found)) if each.found and not each.before else each
+        for each in found
+    ]
 
 
 def _compare(
@@ -84,7 +114,7 @@ def _compare(
         return None
     same_sort = (cached.mode is Mode.SYMLINK) == (found.mode is Mode.SYMLINK)
     same_size = worktree.converts or cached.stat.size in (found.stat.size, UNKNOWN.size)
-    if not same_sort or not same_size or not _has_content(worktree, found, cached.oid):
+    if not same_sort or not same_size or _oid_if_readable(worktree, found) != cached.oid:
         return ChangeKind.MODIFIED
     if cached.mode is not found.mode:
         return ChangeKind.MODE
@@ -92,11 +122,11 @@ def _compare(
     return None
 
 
-def _has_content(worktree: Worktree, found: WorktreeEntry, oid: Oid) -> bool:
+def _oid_if_readable(worktree: Worktree, found: WorktreeEntry) -> Oid | None:
     try:
-        return oid_of_file(worktree, found) == oid
+        return oid_of_file(worktree, found)
     except PermissionError:  # it counts as changed, as in git, and doesn't hide the other changes
-        return False
+        return None
 
 
 def oid_of_file(worktree: Worktree, found: WorktreeEntry) -> Oid:
@@ -109,9 +139,9 @@ def oid_of_file(worktree: Worktree, found: WorktreeEntry) -> Oid:
 def version_of(worktree: Worktree, found: WorktreeEntry, *expected: File | None) -> File:
     """Return mode and oid of a file: one of the `expected` versions, if it was written as that."""
     for file in expected:
-        if file is not None and worktree.has_version(found, file):
+        if file is not None and worktree.has_version(worktree.with_mode(found, file[0]), file):
             return file
-    return found.mode, oid_of_file(worktree, found)
+    return worktree.as_one_of((found.mode, oid_of_file(worktree, found)), *expected)
 
 
 def store_file(worktree: Worktree, writer: StoreWriter, found: WorktreeEntry) -> Oid:

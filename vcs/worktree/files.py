@@ -1,17 +1,20 @@
 """Read the files of the working tree. Paths are bytes, relative, with `/`.
 
-This module only reads, and never follows symlinks. `replace_files` writes.
+This module only reads, and never follows symlinks. `replace_files` writes. It shows every disk
+as if it could store all that a commit can: a path exists only as it is spelled, and a mode that the
+disk lacks is that of the commit. `disk` finds out what it lacks.
 """
 
 from __future__ import annotations
 
-import errno
 import os
 import stat
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from functools import partial
+from contextlib import suppress
+from functools import cached_property, partial
 from io import FileIO
-from operator import attrgetter
+from itertools import accumulate
+from operator import attrgetter, ne
 from typing import NamedTuple
 
 from pyvcs.errors import ChangedWhileRead, PathUnknown
@@ -20,20 +23,14 @@ from pyvcs.objects.backends.files_in_use import patiently
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import File
-from pyvcs.objects.tree import is_own_folder
+from pyvcs.objects.tree import folded, is_own_folder
 from pyvcs.state.location import FOLDER
 from pyvcs.state.trust import REPOSITORY_FOLDERS
+from pyvcs.worktree import disk
 from pyvcs.worktree.content import PIECE, Content
+from pyvcs.worktree.disk import ABSENT, IMPOSSIBLE, Limit
+from pyvcs.worktree.listings import Listings
 from pyvcs.worktree.path_text import in_quotes
-
-IMPOSSIBLE = (errno.ENAMETOOLONG, errno.EINVAL, errno.EILSEQ)
-"""Errors for names that the file system doesn't support."""
-
-_UNPORTABLE = b':*?"<>|\\'
-"""Characters that Windows and most USB sticks don't allow in names."""
-
-ABSENT = (errno.ENOENT, errno.ENOTDIR, *IMPOSSIBLE)
-"""Errors of `lstat` for paths without a file."""
 
 
 class FileStat(NamedTuple):
@@ -58,7 +55,7 @@ class WorktreeEntry(NamedTuple):
 
 
 class Worktree:
-    """The files below one directory. `aside` is a folder for files on their way into it."""
+    """The files below one directory. `aside` is the folder of the repository."""
 
     converts = False
     """Whether files may have other bytes than in commits, see `GitWorktree`."""
@@ -72,9 +69,129 @@ class Worktree:
         self.skipped: dict[bytes, str] = {}
         """New folders that commits skip, although they are not ignored, with the reason."""
         self._prefix = os.path.join(root, b"")
+        self.listings = Listings(partial(disk.system_path, self._prefix))
+
+    # -- what the disk can store ---------------------------------------------------------------
+
+    @cached_property
+    def limits(self) -> Limit:
+        """What the disk does differently from a commit."""
+        return disk.limits_of(self.aside)
+
+    @property
+    def has_modes(self) -> bool:
+        """Whether the executable bit of a file counts."""
+        return Limit.MODES not in self.limits
+
+    @property
+    def has_symlinks(self) -> bool:
+        """Whether there are symlinks. If not, each is a file that contains its target."""
+        return Limit.SYMLINKS not in self.limits
+
+    def mode_of(self, seen: Mode, committed: Mode | None) -> Mode:
+        """Return the mode of a file: as it is `seen`, as far as the disk can tell."""
+        committed = committed or Mode.FILE
+        if seen is committed or seen is Mode.SYMLINK:
+            return seen
+        if committed is Mode.SYMLINK and not self.has_symlinks:
+            return committed
+        fallback = committed if committed.is_file else Mode.FILE
+        return seen if seen is fallback or self.has_modes else fallback
+
+    def with_mode(self, found: WorktreeEntry, committed: Mode | None) -> WorktreeEntry:
+        """Return a file with its `mode_of`."""
+        mode = self.mode_of(found.mode, committed)
+        return found if mode is found.mode else found._replace(mode=mode)
+
+    def as_one_of(self, seen: File, *versions: File | None) -> File:
+        """Return the first version that the disk can't tell from a file, or else the file."""
+        mode, oid = seen
+        known = [version for version in versions if version is not None]
+        for version in known:
+            if version[1] == oid and version[0] is self.mode_of(mode, version[0]):
+                return version[0], oid
+        return self.mode_of(mode, known[0][0] if known else None), oid
+
+    def spelling(self, path: bytes) -> bytes:
+        """Return a path in a form that is equal for all paths that the disk lists alike."""
+        is_kept = path.isascii() or Limit.COMPOSITION not in self.limits
+        return path if is_kept else disk.composed(path)
+
+    def on_disk(self, path: bytes) -> bytes | None:
+        """Return `path` in the spelling of the file and folders that have its place, if any do.
+
+        Returns None if the system or the disk takes it for a name that is really another one.
+        """
+        if not disk.is_reachable(path):
+            return None
+        if not path or Limit.SPELLING not in self.limits:
+            return path
+        found, names = b"", path.split(b"/")
+        for at, name in enumerate(names):
+            listed = self.listings.name_for(join(found, name))
+            if listed is None:
+                return join(found, b"/".join(names[at:]))
+            if listed == name or self.spelling(listed) == self.spelling(name):
+                found = join(found, name)
+            elif folded(listed) == folded(name):
+                found = join(found, self.spelling(listed))
+            else:
+                return None
+        return found
+
+    def clash(self, path: bytes) -> tuple[bytes, bytes] | None:
+        """Return the first part of `path` that exists in another spelling, and this spelling."""
+        found = self.on_disk(path) or path
+        if found == path:
+            return None
+        return next(pair for pair in zip(parts(path), parts(found), strict=True) if ne(*pair))
+
+    def forbids(self, path: bytes) -> bool:
+        """Return whether no file may be created at `path`, and add the reason to `refused`."""
+        if self.limits:
+            reasons = (disk.name_refusal(self.limits, name) for name in path.split(b"/"))
+            if reason := next(filter(None, reasons), None):
+                self.refused[path] = reason
+            elif self.on_disk(path) is None:
+                self.refused[path] = "the same name as another file here"
+            else:
+                self.refused.pop(path, None)
+        return path in self.refused
+
+    def refusal(self, path: bytes, mode: Mode = Mode.FILE) -> str | None:
+        """Return why the disk can't have a file that is missing at `path`, or None if it can."""
+        if not self.forbids(path):
+            if reason := self._try(path):
+                self.refused[path] = reason
+            elif mode is Mode.SYMLINK and Limit.LOST_SYMLINKS in self.limits:
+                return self.refused.setdefault(path, "a symlink that was lost in a copy")
+        return self.refused.get(path)
+
+    def _try(self, path: bytes) -> str | None:
+        """Ask the disk about each name, because its folder may be missing too."""
+        for each in {path, *path.split(b"/")}:
+            try:
+                os.lstat(self.absolute(each))
+            except OSError as error:
+                if error.errno in IMPOSSIBLE:
+                    return str(error.strerror)
+        # APFS refuses characters that it doesn't know yet, but only when a file is created.
+        text = path.decode("utf-8", "surrogateescape")
+        for character in {each for each in text if not each.isascii()} if self.limits else ():
+            name = character.encode("utf-8", "surrogateescape")
+            with suppress(OSError):
+                if not disk.can_create(disk.temporary_path(self.aside) + name):
+                    return "a character that the disk does not allow"
+        return None
+
+    # -- the files -----------------------------------------------------------------------------
 
     def status(self, path: bytes) -> os.stat_result | None:
-        """Return the result of `lstat`, or None if the path doesn't exist."""
+        """Return the result of `lstat`, or None if the path doesn't exist in this spelling."""
+        return self.listed_status(path) if self.on_disk(path) == path else None
+
+    def listed_status(self, path: bytes) -> os.stat_result | None:
+        """Return the same for a path whose names come from the listings of its folders."""
         try:
             return os.lstat(self.absolute(path))
         except OSError as error:
@@ -84,7 +201,7 @@ class Worktree:
 
     def is_repository(self, path: bytes) -> bool:
         """Return whether the directory at `path` is the working tree of another repository."""
-        return os.path.lexists(os.path.join(self.root, path, FOLDER, b"format"))
+        return os.path.lexists(os.path.join(self.absolute(path), FOLDER, b"format"))
 
     def is_submodule(self, path: bytes) -> bool:
         """Return whether the directory at `path` is a git submodule, even if it isn't fetched yet.
@@ -100,44 +217,25 @@ class Worktree:
 
     def is_of_git(self, path: bytes) -> bool:
         """Return whether the directory at `path` is a git working tree."""
-        return os.path.lexists(os.path.join(self._prefix, path, b".git"))
+        return os.path.lexists(os.path.join(self.absolute(path), b".git"))
 
-    def look(self, path: bytes) -> WorktreeEntry | None:
+    def look(self, path: bytes, committed: Mode | None = None) -> WorktreeEntry | None:
         """Return the file or symlink at `path`; None if there is nothing, or a directory."""
         status = self.status(path)
-        return None if status is None or not self._is_inside(path) else entry_of_stat(path, status)
-
-    def refusal(self, path: bytes) -> str | None:
-        """Return why the file system doesn't support a file at `path`, or None if it does."""
-        try:
-            os.lstat(self.absolute(path))
-        except OSError as error:
-            if error.errno in IMPOSSIBLE:
-                self.refused[path] = str(error.strerror)
-        if path not in self.refused and any(character in path for character in _UNPORTABLE):
-            self._try(path)
-        return self.refused.get(path)
-
-    def _try(self, path: bytes) -> None:
-        """Create directories with these names elsewhere, to find out if they are allowed."""
-        aside = os.path.join(self.aside, b"tmp-" + os.urandom(8).hex().encode())
-        try:
-            os.makedirs(os.path.join(aside, path))
-        except OSError as error:
-            if error.errno in IMPOSSIBLE:
-                self.refused[path] = str(error.strerror)
-        finally:
-            from shutil import rmtree  # it loads three compression libraries
-
-            rmtree(aside, ignore_errors=True)
+        found = None if status is None or not self._is_inside(path) else entry_of_stat(path, status)
+        return found and self.with_mode(found, committed)
 
     def is_folder(self, path: bytes) -> bool:
         """Return whether `path` is a directory; b"" is the whole tree."""
         return not path or self._is_inside(path + b"/x")
 
     def is_free(self, path: bytes) -> bool:
-        """Return whether `path` doesn't exist."""
-        return not os.path.lexists(self.absolute(path))
+        """Return whether `path` doesn't exist, in any spelling."""
+        found = self.on_disk(path)
+        if found is None:
+            return True
+        is_unlisted = Limit.SPELLING in self.limits and found and not self.listings.name_for(found)
+        return bool(is_unlisted) or not os.path.lexists(self.absolute(found))
 
     def all_files(self, path: bytes) -> list[bytes]:
         """Return every file below the directory `path`, also those that `scan` skips."""
@@ -145,7 +243,7 @@ class Worktree:
             return []
         root = self.absolute(path)
         return [
-            path + os.path.join(above, name)[len(root) :].replace(os.sep.encode(), b"/")
+            path + self.spelling(os.path.join(above, name)[len(root) :].replace(_SEPARATOR, b"/"))
             for above, folders, names in os.walk(root)
             for name in [*names, *(n for n in folders if os.path.islink(os.path.join(above, n)))]
         ]
@@ -153,17 +251,20 @@ class Worktree:
     def is_blocked(self, path: bytes, leaving: Collection[bytes]) -> bool:
         """Return whether no file can be written at `path`, even after removing the `leaving` files.
 
-        Either a folder with other files is there, or a file where a folder is needed.
+        Either a folder with other files is there, a file in another spelling, or a file where a
+        folder is needed.
         """
-        if any(file not in leaving for file in self.all_files(path)):
+        found = self.on_disk(path)
+        if found is None:
+            return False
+        if any(file not in leaving for file in self.all_files(found)):
             return True
-        parts = path.split(b"/")
-        above = (b"/".join(parts[:end]) for end in range(1, len(parts)))
-        return any(self.look(folder) is not None and folder not in leaving for folder in above)
+        taken = (each for each in parts(found) if each != path and each not in leaving)
+        return any(self.look(each) is not None for each in taken)
 
     def absolute(self, path: bytes) -> bytes:
-        """Return the full path."""
-        return self._prefix + path
+        """Return the full path. Raises OSError if the system would take it for another one."""
+        return disk.system_path(self._prefix, path)
 
     def raw_stream(self, found: WorktreeEntry) -> Content:
         """Return the bytes of a large file, in pieces. They raise ChangedWhileRead."""
@@ -191,7 +292,7 @@ class Worktree:
 
         Raises ChangedWhileRead if the file has another size now.
         """
-        if found.mode is Mode.SYMLINK:
+        if found.mode is Mode.SYMLINK and os.path.islink(self.absolute(found.path)):
             return os.readlink(self.absolute(found.path))
         descriptor = self._open(found)
         try:
@@ -245,10 +346,10 @@ class Worktree:
     def _is_inside(self, path: bytes) -> bool:
         """Return whether no directory above `path` is a symlink, which may leave the tree."""
         folder = path.rpartition(b"/")[0]
-        if not folder:
-            return True
-        status = self.status(folder)
-        return status is not None and stat.S_ISDIR(status.st_mode) and self._is_inside(folder)
+        if self.on_disk(folder) != folder:
+            return False
+        found = map(self.listed_status, parts(folder))
+        return all(status is not None and stat.S_ISDIR(status.st_mode) for status in found)
 
 
 def belongs_to_repository(name: bytes) -> bool:
@@ -259,6 +360,15 @@ def belongs_to_repository(name: bytes) -> bool:
 def join(directory: bytes, name: bytes) -> bytes:
     """Return the path of a name in a directory; b"" is the whole tree."""
     return directory + b"/" + name if directory else name
+
+
+def parts(path: bytes) -> list[bytes]:
+    """Return the folders above a path from the top, and the path itself.
+
+    >>> parts(b"a/b/c")
+    [b'a', b'a/b', b'a/b/c']
+    """
+    return list(accumulate(path.split(b"/"), join)) if path else []
 
 
 def is_below(path: bytes, folder: bytes) -> bool:
@@ -279,6 +389,7 @@ def changed_while_read(found: WorktreeEntry) -> ChangedWhileRead:
     )
 
 
+_SEPARATOR = os.sep.encode()
 _NOFOLLOW = getattr(os, "O_NOFOLLOW", 0) | getattr(os, "O_BINARY", 0)
 
 

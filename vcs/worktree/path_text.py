@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import posixpath
 from collections.abc import Sequence
 
 from pyvcs.objects.conflict import Conflict
@@ -31,22 +32,22 @@ def _escaped(character: str, *, ascii_only: bool) -> str:
     return "".join([f"\\{_LETTERS.get(byte) or f'{byte:03o}'}" for byte in encoded])
 
 
-_below: tuple[bytes, bytes] | None = None
+_below: bytes | None = None
 
 
 def show_paths_from(folder: str, root: bytes | None) -> None:
     """Set the folder that a command runs in, and the root of the working tree."""
     global _below  # one for the process, like the current folder
     here = os.path.abspath(os.fsencode(folder))
-    _below = None if root in (None, here) else (root, here)
+    is_top = root is None or root == here
+    _below = None if is_top else os.path.relpath(here, root).replace(os.sep.encode(), b"/")
 
 
 def from_here(path: bytes) -> bytes:
     """Return a path of the working tree as people type it: relative to the current folder."""
     if _below is None:
         return path
-    root, here = _below
-    return os.path.relpath(os.path.join(root, path), here).replace(os.sep.encode(), b"/")
+    return posixpath.relpath(b"/" + path, b"/" + _below)
 
 
 def path_text(path: bytes) -> str:

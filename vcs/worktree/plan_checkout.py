@@ -83,12 +83,17 @@ def plan_checkout(
     is_new_folder = functools.cache(
         lambda folder: worktree.is_free(folder) and not worktree.is_blocked(folder, leaving)
     )
+    is_renamed = functools.cache(functools.partial(_is_renamed, worktree, cache))
     steps: list[Step] = []
     edits, absorbed = {}, {}
     in_the_way: list[bytes] = []
-    for difference in found:
+    for difference in _with_respelled(worktree, found):
         path, base, theirs = difference
-        if base is None and path not in known and is_new_folder(path.rpartition(b"/")[0]):
+        folder = path.rpartition(b"/")[0]
+        if theirs is not None and is_renamed(folder):
+            in_the_way.append(path)
+            continue
+        if base is None and path not in known and is_new_folder(folder):
             steps.append(Step(Replacement(path, None, None, theirs), theirs))  # nothing is there
             continue
         step = _plan_step(worktree, cache, difference, leaving, is_ignored)
@@ -113,6 +118,26 @@ def plan_checkout(
     return CheckoutPlan(
         objects, cache, tuple(steps), to, left_out, edits, tuple(in_the_way), absorbed
     )
+
+
+def _with_respelled(worktree: Worktree, found: Sequence[Difference]) -> list[Difference]:
+    """Give a new path the old file of a removed one, if the disk lists both alike."""
+    removed = {worktree.spelling(path): before for path, before, after in found if after is None}
+    if not removed:
+        return list(found)
+    return [
+        each if each.before else each._replace(before=removed.get(worktree.spelling(each.path)))
+        for each in found
+    ]
+
+
+def _is_renamed(worktree: Worktree, cache: StatCache, folder: bytes) -> bool:
+    """Return whether you changed the spelling of a committed folder, or of one above it.
+
+    The disk can't have the old one too.
+    """
+    clash = worktree.clash(folder)
+    return clash is not None and cache.holds_folder(clash[0])
 
 
 def _conflicted_paths(objects: ObjectReader, commit: Oid | None) -> set[bytes]:
@@ -159,10 +184,10 @@ def _plan_step(
     If the new commit ignores a file, it stays: someone stopped tracking it, but still needs it.
     """
     path, before, after = difference
-    found = worktree.look(path)
+    found = worktree.look(path, before and before[0])
     if found is None and worktree.is_submodule(path):
         return Step(Replacement(path, None, None, None), after)  # git manages submodules
-    current = None if found is None else _file_of(worktree, cache, found)
+    current = None if found is None else _file_of(worktree, cache, found, before, after)
     if current is None:
         is_safe = after is None or not worktree.is_blocked(path, leaving)
     else:
@@ -177,18 +202,20 @@ def _is_deleted(worktree: Worktree, difference: Difference, planned: Step) -> bo
     path, before, _ = difference
     if before is None or planned.replacement.found is not None or worktree.is_submodule(path):
         return False
-    return worktree.refusal(path) is None
+    return worktree.refusal(path, before[0]) is None
 
 
-def _file_of(worktree: Worktree, cache: StatCache, found: WorktreeEntry) -> File:
-    """Return mode and oid of a file of the working tree.
+def _file_of(
+    worktree: Worktree, cache: StatCache, found: WorktreeEntry, *versions: File | None
+) -> File:
+    """Return mode and oid of a file of the working tree, which may be one of the `versions`.
 
     Reads it only if its stat changed, and updates the stat of an unchanged file in `cache`.
     """
     cached = cache.get(found.path)
     if cached is not None and cached.stat == found.stat:
         return cached.mode, cached.oid
-    file = found.mode, oid_of_file(worktree, found)
+    file = worktree.as_one_of((found.mode, oid_of_file(worktree, found)), *versions)
     if cached is not None and (cached.mode, cached.oid) == file:
         cache.put(found.path, file, found.stat)
     return file
@@ -197,6 +224,7 @@ def _file_of(worktree: Worktree, cache: StatCache, found: WorktreeEntry) -> File
 def would_overwrite(worktree: Worktree, cache: StatCache, paths: Sequence[bytes]) -> WouldOverwrite:
     """Return the error for files in the way: edits to commit, or ignored files to move away."""
     edited = [change.path for change in changes(worktree, cache)]
+    paths = list(dict.fromkeys(worktree.on_disk(path) or path for path in paths))
     ignored = [
         path
         for path in paths
@@ -224,6 +252,7 @@ def merge_edit(
         return None
     from pyvcs.merge.tree.merge_entries import EntryVersions, merge_entries
 
+    found = worktree.with_mode(found, (base or theirs)[0])
     ours = found.mode, draft.put(worktree.content(found))
     if worktree.converts and found.mode.is_file:
         ours = SavedFile.of(ours, draft.put(worktree.raw_content(found)))

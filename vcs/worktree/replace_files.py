@@ -10,7 +10,7 @@ from __future__ import annotations
 import errno
 import os
 from collections.abc import Collection, Iterable, Sequence
-from contextlib import suppress
+from contextlib import closing, suppress
 from functools import partial
 from stat import S_ISDIR
 from typing import NamedTuple, Self
@@ -23,7 +23,8 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import File
-from pyvcs.worktree.files import IMPOSSIBLE, Worktree, WorktreeEntry, entry_of_stat
+from pyvcs.worktree.disk import IMPOSSIBLE, is_in_use, temporary_path
+from pyvcs.worktree.files import FileStat, Worktree, WorktreeEntry, entry_of_stat, parts
 from pyvcs.worktree.path_text import in_quotes
 
 HAS_DIR_FD = {os.open, os.mkdir, os.symlink, os.stat, os.unlink, os.rename} <= os.supports_dir_fd
@@ -45,21 +46,62 @@ class Replacement(NamedTuple):
 
 
 def rename_paths(worktree: Worktree, moves: Sequence[tuple[bytes, bytes]]) -> None:
-    """Move files or directories to free paths, and remove directories that become empty."""
-    old, new = OpenFolders(worktree.root), OpenFolders(worktree.root)
+    """Move files or directories to free paths, and remove directories that become empty.
+
+    A path is also free if only its spelling changes.
+    """
+    old, new = OpenFolders(worktree), OpenFolders(worktree)
     try:
         for _, target in moves:
+            _respell_folders(worktree, target)
             new.place(target, create=True)
-        for source, target in moves:
+        for path, target in moves:
+            source = worktree.on_disk(path) or path
+            if source == worktree.on_disk(target):
+                _respell(worktree, source, target)
+                continue
             from_name, from_folder = old.place(source)
             to_name, to_folder = new.place(target, create=True)
             if not worktree.is_free(target):
                 raise WouldOverwrite(f"{in_quotes(target)} already exists")
             patiently(os.rename, from_name, to_name, src_dir_fd=from_folder, dst_dir_fd=to_folder)
             old.remove_empty(source.rpartition(b"/")[0])
+            worktree.listings.forget()
     finally:
         old.close()
         new.close()
+
+
+def _respell_folders(worktree: Worktree, path: bytes) -> None:
+    """Give the folders above `path` its spelling, if the disk has them in another one."""
+    folder = path.rpartition(b"/")[0]
+    for wanted in parts(folder) if worktree.clash(folder) else ():
+        found = worktree.on_disk(wanted)
+        if found and worktree.is_folder(found):
+            _respell(worktree, found, wanted)
+
+
+def _respell(worktree: Worktree, found: bytes, wanted: bytes) -> None:
+    """Change the spelling of the last name of a path."""
+    if found == wanted:
+        return
+    with closing(OpenFolders(worktree)) as folders:
+        (old, directory), (new, _) = folders.place(found), folders.place(wanted)
+        rename = partial(patiently, os.rename, src_dir_fd=directory, dst_dir_fd=directory)
+        rename(old, new)
+        worktree.listings.forget()
+        if worktree.on_disk(wanted) == found:  # Linux does nothing if both are the same inode
+            rename(old, between := temporary_path(os.path.dirname(old)))
+            rename(between, new)
+            worktree.listings.forget()
+
+
+def same_name(path: bytes, other: bytes) -> WouldOverwrite:
+    """Return the error for a path whose place has another spelling of it."""
+    return WouldOverwrite(
+        f"{in_quotes(path)} and {in_quotes(other)} are the same name on this disk",
+        hint=f"rename {in_quotes(other)} or move it away, and try again",
+    )
 
 
 class FileWriter:
@@ -68,9 +110,8 @@ class FileWriter:
     def __init__(self, store: ObjectStore, worktree: Worktree) -> None:
         self._store = store
         self._worktree = worktree
-        self._root = worktree.root
-        self._folders = OpenFolders(worktree.root)
-        self._aside = os.path.join(worktree.aside, b"tmp-" + os.urandom(8).hex().encode())
+        self._folders = OpenFolders(worktree)
+        self._aside = temporary_path(worktree.aside)
         self._staged: dict[bytes, bytes] = {}  # by path
 
     def __enter__(self) -> Self:
@@ -78,6 +119,7 @@ class FileWriter:
 
     def __exit__(self, *_: object) -> None:
         self._folders.close()
+        self._worktree.listings.forget()
         for aside in self._staged.values():
             with suppress(FileNotFoundError):
                 os.unlink(aside)
@@ -93,28 +135,34 @@ class FileWriter:
         for number, (path, _, before, after) in enumerate(replacements):
             progress("writing files", number, len(replacements))
             if after is not None and after != before:
+                is_plain = after[0] is Mode.SYMLINK and not self._worktree.has_symlinks
                 self._staged[path] = aside = b"%s-%d" % (self._aside, number)
-                _make(aside, after[0], pieces(path, after))
+                _make(aside, Mode.FILE if is_plain else after[0], pieces(path, after))
         flush_paths(self._staged.values())
 
     def put_all(self, replacements: Sequence[Replacement]) -> None:
         """Remove the old files, then move the new ones: a file may replace a folder."""
-        emptied = set()
+        worktree, emptied = self._worktree, set()
+        written = [each for each in replacements if each.after is not None]
+        kept = {worktree.spelling(each.path) for each in written if each.found}
         for each in replacements:
-            if each.after is None:
+            if each.after is None and each.found and worktree.spelling(each.path) not in kept:
                 self._put(each)
                 emptied.add(each.path.rpartition(b"/")[0])
         for folder in sorted(emptied, reverse=True):
             self._folders.remove_empty(folder)
-        for each in replacements:
-            if each.after is not None:
+        self._folders.close()
+        worktree.listings.forget()
+        changed = emptied
+        for each in written:
+            if each.found or not worktree.forbids(each.path):
                 self._put(each)
-        changed = {each.path.rpartition(b"/")[0] for each in replacements}
+                changed.add(each.path.rpartition(b"/")[0])
         flush_paths(set(map(self._nearest, changed)))
 
     def _nearest(self, path: bytes) -> bytes:
         """Return a directory, or the nearest parent directory that still exists."""
-        folder = os.path.join(self._root, path)
+        folder = self._worktree.absolute(path)
         while not os.path.isdir(folder):
             folder = os.path.dirname(folder)
         return folder
@@ -125,30 +173,49 @@ class FileWriter:
         if before == after:
             return
         try:
+            if found is None:
+                _respell_folders(self._worktree, path)
             name, directory = self._folders.place(path, create=found is None)
-            if _look(path, name, directory) != found:
-                raise FileNotFoundError
+            self._check_unchanged(each, _stat_of(path, name, directory))
             if after is None:
                 patiently(os.unlink, name, dir_fd=directory)
             else:
                 _rename(self._staged[path], path, name, directory)
                 del self._staged[path]
         except FileNotFoundError:
-            raise ChangedWhileRead(
-                f"{in_quotes(path)} was edited at the same time", hint="try again"
-            ) from None
+            raise _edited(path) from None
         except OSError as error:
             if error.errno in IMPOSSIBLE and found is None:
+                self._worktree.refused[path] = str(error.strerror)
                 return
-            error.filename = os.path.join(self._root, path)
+            if is_in_use(error):
+                raise ChangedWhileRead(
+                    f"{in_quotes(path)} is open in another program, or read-only",
+                    hint="close it there or make it writable, and try again",
+                ) from None
+            error.filename = self._worktree.absolute(path)
             raise
 
+    def _check_unchanged(self, each: Replacement, now: FileStat | None) -> None:
+        """Raise an error unless the place of a file is as it was found."""
+        if now == (each.found and each.found.stat):
+            return
+        if each.found is None and self._worktree.is_free(each.path):
+            return  # the system still remembers a removed file under this spelling
+        clash = self._worktree.clash(each.path)
+        raise same_name(*clash) if clash else _edited(each.path)
 
-def _look(path: bytes, name: bytes, directory: int | None) -> WorktreeEntry | None:
+
+def _edited(path: bytes) -> ChangedWhileRead:
+    return ChangedWhileRead(f"{in_quotes(path)} was edited at the same time", hint="try again")
+
+
+def _stat_of(path: bytes, name: bytes, directory: int | None) -> FileStat | None:
     try:
-        return entry_of_stat(path, os.stat(name, dir_fd=directory, follow_symlinks=False))
+        found = entry_of_stat(path, os.stat(name, dir_fd=directory, follow_symlinks=False))
     except FileNotFoundError:
         return None
+    return found and found.stat
 
 
 def _rename(aside: bytes, path: bytes, name: bytes, directory: int | None) -> None:
@@ -245,8 +312,8 @@ def _open_folder(root: bytes, folder: bytes, *, create: bool = False) -> int:
 class OpenFolders:
     """Opens the directory of each file. The last one stays open."""
 
-    def __init__(self, root: bytes) -> None:
-        self._root = root
+    def __init__(self, worktree: Worktree) -> None:
+        self._worktree = worktree
         self._folder: bytes | None = None
         self._descriptor: int | None = None
 
@@ -259,11 +326,11 @@ class OpenFolders:
         folder, _, name = path.rpartition(b"/")
         try:
             if not HAS_DIR_FD:
-                _check_real(self._root, folder, create=create)
-                return os.path.join(self._root, path), None
+                _check_real(self._worktree, folder, create=create)
+                return self._worktree.absolute(path), None
             if folder != self._folder:
                 self.close()
-                self._descriptor = _open_folder(self._root, folder, create=create)
+                self._descriptor = _open_folder(self._worktree.root, folder, create=create)
                 self._folder = folder
         except NotADirectoryError:
             raise WouldOverwrite(
@@ -292,14 +359,11 @@ class OpenFolders:
                 folder = folder.rpartition(b"/")[0]
 
 
-def _check_real(root: bytes, folder: bytes, *, create: bool) -> None:
+def _check_real(worktree: Worktree, folder: bytes, *, create: bool) -> None:
     """Raise NotADirectoryError if `folder` or one above it is not a real directory."""
-    if not folder:
-        return
-    _check_real(root, folder.rpartition(b"/")[0], create=create)
-    path = os.path.join(root, folder)
-    if create:
-        with suppress(FileExistsError):
-            os.mkdir(path)
-    if not S_ISDIR(os.lstat(path).st_mode):
-        raise NotADirectoryError(path)
+    for path in map(worktree.absolute, parts(folder)):
+        if create:
+            with suppress(FileExistsError):
+                os.mkdir(path)
+        if not S_ISDIR(os.lstat(path).st_mode):
+            raise NotADirectoryError(path)

@@ -186,5 +186,7 @@ class StatCache:
 
     def _is_racy(self, stat: FileStat) -> bool:
         """Return whether an edit in the same clock tick may leave the stat unchanged, as in git."""
-        tick = _COARSE_TICK_NS if stat.changed % _SECOND_NS == 0 else _TICK_NS
-        return max(stat.modified, stat.changed) >= self.begun - tick
+        return any(
+            time >= self.begun - (_TICK_NS if time % _SECOND_NS else _COARSE_TICK_NS)
+            for time in (stat.modified, stat.changed)
+        )

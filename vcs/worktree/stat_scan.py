@@ -12,19 +12,22 @@ from __future__ import annotations
 
 import marshal
 import os
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import cache
 from stat import S_ISDIR
 from typing import TypeAlias
 
+from pyvcs.objects.kind import Mode
 from pyvcs.state.location import FOLDER
 from pyvcs.state.trust import REPOSITORY_FOLDERS
+from pyvcs.worktree.disk import ABSENT, Limit
 from pyvcs.worktree.files import (
-    ABSENT,
     Worktree,
     WorktreeEntry,
     belongs_to_repository,
     entry_of_stat,
     join,
+    parts,
     stat_numbers,
 )
 
@@ -66,18 +69,24 @@ def unpack(packed: bytes) -> dict[bytes, Row]:
     }
 
 
-def changed_names(directory: bytes, packed: bytes | None) -> list[bytes]:
+def changed_names(directory: bytes, packed: bytes | None) -> dict[bytes, bool]:
     """Return the names in a directory that are new, deleted, or have another stat, sorted.
 
-    `packed` are its rows in the stat cache. Raises OSError if `directory` is not a directory, or is
-    a symlink to one.
+    The value is whether the directory lists the name. Only those get an `lstat`, which may also
+    find a file under another name. `packed` are the rows in the stat cache. Raises OSError if
+    `directory` is not a directory, or is a symlink to one.
     """
     names, numbers, _ = marshal.loads(packed) if packed else ((), [], b"")
     descriptor = os.open(directory, _DIRECTORY) if _HAS_DIR_FD else None
     try:
-        paths = names if _HAS_DIR_FD else [os.path.join(directory, name) for name in names]
+        listed = set(os.listdir(directory))
+        changed = listed.difference(names)
+        paths = names
+        if len(listed) - len(changed) < len(names):
+            paths = [name if name in listed else b"" for name in names]  # no file has this path
+        if not _HAS_DIR_FD:
+            paths = [name and os.path.join(directory, name) for name in paths]
         found = _stat_numbers(paths, descriptor)
-        changed = set(os.listdir(directory)).difference(names)
     finally:
         if descriptor is not None:
             os.close(descriptor)
@@ -86,7 +95,7 @@ def changed_names(directory: bytes, packed: bytes | None) -> list[bytes]:
             stat = slice(at * _NUMBERS, (at + 1) * _NUMBERS)
             if found[stat] != numbers[stat]:
                 changed.add(name)
-    return sorted(changed)
+    return {name: name in listed for name in sorted(changed)}
 
 
 def _stat_numbers(paths: Sequence[bytes], directory: int | None) -> list[int]:
@@ -128,6 +137,7 @@ def compare(
     with a row are compared.
     """
     unvisited = dict(cached)
+    folders = cache(lambda: {worktree.spelling(it): it for each in cached for it in parts(each)})
     waiting = [start]
     while waiting:
         directory = waiting.pop()
@@ -142,11 +152,13 @@ def compare(
         unvisited.pop(directory, None)
         rows = unpack(packed) if names and packed is not None else {}
         prefix = join(directory, b"")
-        for name in names:
+        if not all(map(bytes.isascii, names)) and Limit.COMPOSITION in worktree.limits:
+            names = _as_committed(worktree, prefix, names, rows, folders())
+        for name, is_listed in names.items():
             if name in REPOSITORY_FOLDERS and name not in rows:
                 continue  # belongs to a submodule, or to another git working tree
             path = prefix + name
-            status = worktree.status(path)
+            status = worktree.listed_status(path) if is_listed else None
             found = None if status is None else entry_of_stat(path, status)
             is_directory = status is not None and S_ISDIR(status.st_mode)
             if is_directory and name in rows and worktree.is_submodule(path):
@@ -158,16 +170,34 @@ def compare(
     for directory, packed in unvisited.items():
         for name, row in unpack(packed).items():
             path = join(directory, name)
-            yield path, row, worktree.look(path)
+            yield path, row, worktree.look(path, Mode(row[0].decode()))
 
 
-def _changed_names(worktree: Worktree, directory: bytes, packed: bytes | None) -> list[bytes]:
+def _as_committed(
+    worktree: Worktree,
+    prefix: bytes,
+    names: Mapping[bytes, bool],
+    files: Iterable[bytes],
+    folders: Mapping[bytes, bytes],
+) -> dict[bytes, bool]:
+    """Return names that the disk has decomposed as the commit has them, and new ones composed."""
+    committed = {worktree.spelling(name): name for name in files}
+    found: dict[bytes, bool] = {}
+    for name, is_listed in names.items():
+        key = worktree.spelling(name)
+        folder = folders.get(worktree.spelling(prefix + name), key).rpartition(b"/")[2]
+        known = committed.get(key, folder)
+        found[known] = is_listed or found.get(known, False)
+    return found
+
+
+def _changed_names(worktree: Worktree, directory: bytes, packed: bytes | None) -> dict[bytes, bool]:
     try:
-        return changed_names(worktree.absolute(directory or b"."), packed)
+        return changed_names(worktree.absolute(directory), packed)
     except (FileNotFoundError, NotADirectoryError):  # removed in the meantime
-        return [] if packed is None else [*unpack(packed)]
+        return {} if packed is None else dict.fromkeys(unpack(packed), False)
     except PermissionError as error:
         if packed is not None:
             raise
         worktree.skipped[directory] = str(error.strerror)
-        return []
+        return {}

@@ -28,7 +28,7 @@ from pyvcs.state.cache_file import checked, with_checksum
 from pyvcs.state.location import REPLACED_KEY
 from pyvcs.worktree.changes import save_file, version_of
 from pyvcs.worktree.files import Worktree, WorktreeEntry, is_below
-from pyvcs.worktree.path_text import in_quotes
+from pyvcs.worktree.path_text import in_quotes, some_of
 from pyvcs.worktree.plan_checkout import CheckoutPlan, merge_edit, plan_checkout, would_overwrite
 from pyvcs.worktree.replace_files import FileWriter, Replacement, rename_paths
 from pyvcs.worktree.stat_cache import StatCache
@@ -70,9 +70,15 @@ class FileUpdate:
 
 
 class WorktreeUpdater:
-    """Plans and applies the updates of one working tree."""
+    """Plans and applies the updates of one working tree.
 
-    def __init__(self, store: ObjectStore, worktree: Worktree, progress: Progress) -> None:
+    Adds to `notes` which new files the disk can't store.
+    """
+
+    def __init__(
+        self, store: ObjectStore, worktree: Worktree, progress: Progress, notes: list[str]
+    ) -> None:
+        self._notes = notes
         self._store = store
         self._worktree = worktree
         self._progress = progress
@@ -87,6 +93,7 @@ class WorktreeUpdater:
     ) -> FileUpdate:
         """Plan to move from one commit to another; see `plan_checkout` for `merge` and `known`."""
         cache = StatCache.for_commit(self._store, before)
+        self._worktree.listings.forget()
         plan = plan_checkout(self._store, self._worktree, cache, after, merge=merge, known=known)
         replacements = [step.replacement for step in plan.steps]
         return FileUpdate(replacements, {**plan.absorbed, **plan.edits}, checkout=plan)
@@ -98,10 +105,12 @@ class WorktreeUpdater:
         """
         cache = StatCache.for_commit(self._store, commit)
         self._worktree.expect(files)
+        self._worktree.listings.forget()
         planned = []
         with StoreWriter(self._store) as writer:
             for path, after in files.items():
-                found, cached = self._worktree.look(path), cache.get(path)
+                cached = cache.get(path)
+                found = self._worktree.look(path, cached and cached.mode)
                 before: File | None = None
                 if found is not None and cached is not None and cached.stat == found.stat:
                     before = cached.mode, cached.oid
@@ -165,6 +174,7 @@ class WorktreeUpdater:
                 pass
             raise
         self._store.backend.delete(REPLACED_KEY)
+        self._notes += _notes(self._worktree, update)
         if update.checkout is not None:
             self._save_stat_cache(update.checkout)
 
@@ -228,6 +238,7 @@ class WorktreeUpdater:
     def _restore(self, rows: Iterable[_Row]) -> FileChanges:
         edited: dict[bytes, tuple[File | None, File | None]] = {}
         back: dict[bytes, Replacement] = {}
+        self._worktree.listings.forget()
         for path, *files in rows:
             old, new = map(_file, files)
             found, current = self._current(path, new, old)
@@ -264,6 +275,21 @@ class WorktreeUpdater:
         if merged is not None:
             self._save(draft, (merged.before, merged.after))
         return merged
+
+
+def _notes(worktree: Worktree, update: FileUpdate) -> Iterator[str]:
+    """Name the new files that the disk can't store as they are, unless the old commit had them."""
+    new = {each.path: each.after for each in update.replacements if each.after and not each.found}
+    refused = [path for path in worktree.refused if path in new]
+    if update.checkout is not None:
+        refused = [path for path in refused if not update.checkout.cache.get(path)]
+    if refused:
+        names = some_of([f"{in_quotes(path)} ({worktree.refused[path]})" for path in refused])
+        yield f"this disk can't store {names}: left out here, but kept in commits"
+    links = [path for path, (mode, _) in new.items() if mode is Mode.SYMLINK]
+    if links and not worktree.has_symlinks:
+        names = some_of([in_quotes(path) for path in links])
+        yield f"this disk has no symlinks: wrote the target of {names} into a plain file"
 
 
 def _changes(replacements: Iterable[Replacement]) -> FileChanges:

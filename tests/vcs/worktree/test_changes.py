@@ -24,7 +24,7 @@ class CountingWorktree(Worktree):
     """A working tree that notes which files are read."""
 
     def __init__(self, root: bytes) -> None:
-        super().__init__(root, root)
+        super().__init__(root, os.path.join(root, b".pyvcs"))
         self.opened: list[bytes] = []
 
     def stream(self, found: WorktreeEntry) -> Content:

@@ -37,21 +37,21 @@ def test_tells_what_is_new_gone_or_another(tmp_path: Path) -> None:
     write(tmp_path, {name: name for name in ("same", "edited", "gone", "folder", "link", "mode")})
     packed = pack(rows_of(tmp_path))
     here = os.fsencode(tmp_path)
-    assert changed_names(here, packed) == []
+    assert changed_names(here, packed) == {}
     write(tmp_path, {"edited": "other", "gone": None, "folder": None, "link": None, "new": ""})
     write(tmp_path, {"folder/x": "", "empty/y": ""})
     (tmp_path / "link").symlink_to("same")
     (tmp_path / "mode").chmod(0o755)
     expected = [b"edited", b"empty", b"folder", b"gone", b"link", b"mode", b"new"]
-    assert changed_names(here, packed) == expected
-    assert changed_names(here, None) == sorted(map(os.fsencode, os.listdir(tmp_path)))
+    assert changed_names(here, packed) == {name: name != b"gone" for name in expected}
+    assert [*changed_names(here, None)] == sorted(map(os.fsencode, os.listdir(tmp_path)))
 
 
 def test_a_file_that_went_is_not_one_whose_stat_is_unknown(tmp_path: Path) -> None:
     packed = pack({b"a": (b"f", b"1" * 32, -1, -1, -1, -1)})
-    assert changed_names(os.fsencode(tmp_path), packed) == [b"a"]
+    assert changed_names(os.fsencode(tmp_path), packed) == {b"a": False}
     write(tmp_path, {"a": ""})
-    assert changed_names(os.fsencode(tmp_path), packed) == [b"a"]
+    assert changed_names(os.fsencode(tmp_path), packed) == {b"a": True}
 
 
 @pytest.fixture

@@ -1,0 +1,245 @@
+"""Find out what the disk of a working tree can't store, and how it compares names.
+
+Idea.        Create a file in the repository's folder, and see what becomes of it. Record the
+             result with the identity of the disk, and probe again if that changes. Limits only add
+             up: files that were on a USB stick don't get their modes back on a better disk.
+Cost.        One `stat` and one small read.
+Source.      git probes once, in `init`: core.ignoreCase, core.precomposeUnicode, core.fileMode and
+             core.symlinks. The names are from Microsoft's "Naming Files, Paths, and Namespaces".
+"""
+
+from __future__ import annotations
+
+import errno
+import os
+import stat
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from enum import Flag, auto
+from unicodedata import is_normalized, normalize
+
+from pyvcs.objects.tree import without_ignorable
+from pyvcs.state.location import FORMAT_KEY
+
+KEY = b"disk"
+
+IMPOSSIBLE = (errno.ENAMETOOLONG, errno.EINVAL, errno.EILSEQ)
+"""Errors for names that the file system doesn't support."""
+
+ABSENT = (errno.ENOENT, errno.ENOTDIR, *IMPOSSIBLE)
+"""Errors of `lstat` for paths without a file."""
+
+_UNSUPPORTED = (errno.EPERM, errno.EACCES, errno.ENOSYS, errno.EOPNOTSUPP, errno.ENOTSUP)
+_NEW = os.O_WRONLY | os.O_CREAT | os.O_EXCL
+_IS_WINDOWS = os.name == "nt"
+_RESERVED_CHARACTERS = b'<>:"\\|?*' + bytes(range(32))
+_PORTS = [port + digit for port in ("COM", "LPT") for digit in "123456789¹²³"]
+_DEVICES = frozenset(("CON", "PRN", "AUX", "NUL", "CONIN$", "CONOUT$", *_PORTS))
+_MAX_NAME = 255
+"""Windows counts units of UTF-16."""
+
+_MAX_PATH = 248
+"""From this length on, Windows needs a prefix before the path of a folder."""
+
+
+class Limit(Flag):
+    """What a disk does differently from a commit."""
+
+    NONE = 0
+    SPELLING = auto()
+    """It finds a file under other spellings too: another case, or another Unicode composition."""
+    COMPOSITION = auto()
+    """It lists names decomposed, however they were written."""
+    MODES = auto()
+    """It has no executable bit."""
+    SYMLINKS = auto()
+    """It has no symlinks."""
+    NAMES = auto()
+    """It has only the names that Windows allows."""
+    LOST_SYMLINKS = auto()
+    """The files were copied here from a disk that has symlinks, so those are gone."""
+
+
+_FAT = Limit.SPELLING | Limit.MODES | Limit.SYMLINKS | Limit.NAMES
+
+
+def limits_of(folder: bytes) -> Limit:
+    """Return the limits of all disks that the repository in `folder` has been on.
+
+    If the disk can't be written to, assumes the worst that fits the files there.
+    """
+    status = os.stat(folder)
+    identity = f"{sys.platform} {status.st_dev} {status.st_ino} {status.st_mode:o}"
+    known, known_identity = _read_record(folder)
+    if known_identity == identity:
+        return known
+    has_lost_modes = _is_executable(os.path.join(folder, FORMAT_KEY.encode()))
+    try:
+        found = _probe(folder) | (Limit.MODES if has_lost_modes else Limit.NONE)
+    except OSError:
+        return known | (_FAT if has_lost_modes or _IS_WINDOWS else Limit.SPELLING)
+    if known_identity and Limit.SYMLINKS in found & ~known:
+        found |= Limit.LOST_SYMLINKS
+    names = " ".join(str(limit.name).lower() for limit in known | found)
+    with suppress(OSError), open(os.path.join(folder, KEY), "wb") as file:
+        file.write(f"{names}\n{identity}\n".encode())
+    return known | found
+
+
+def _read_record(folder: bytes) -> tuple[Limit, str]:
+    """Return the recorded limits, and the identity of the disk; it is "" if there is no record."""
+    try:
+        with open(os.path.join(folder, KEY), "rb") as file:
+            names, identity, _ = file.read().decode("ascii").split("\n")
+        return Limit(sum({Limit[name.upper()].value for name in names.split()})), identity
+    except (OSError, ValueError, KeyError):
+        return Limit.NONE, ""
+
+
+def _probe(folder: bytes) -> Limit:
+    """Try out what the disk stores. Raises OSError if it is read-only or full."""
+    stem = temporary_path(folder)
+    whole, decomposed = (stem + normalize(form, "é").encode() for form in ("NFC", "NFD"))
+    with _new_file(stem + b"a") as path:
+        found = {
+            Limit.SPELLING: os.path.lexists(stem + b"A"),
+            Limit.MODES: not _keeps_modes(path),
+            Limit.SYMLINKS: _IS_WINDOWS or not _makes_symlinks(stem + b"link"),
+        }
+    if can_create(whole):
+        with _new_file(whole):
+            found[Limit.SPELLING] |= os.path.lexists(decomposed)
+            found[Limit.COMPOSITION] = os.path.basename(decomposed) in os.listdir(folder)
+    # Other systems allow more names on the disks of Windows, but a stick may get there next.
+    is_of_windows = found[Limit.SPELLING] and found[Limit.MODES]
+    found[Limit.NAMES] = _IS_WINDOWS or is_of_windows or not can_create(stem + b"?")
+    return Limit(sum(limit.value for limit, applies in found.items() if applies))
+
+
+def temporary_path(folder: bytes) -> bytes:
+    """Return a free path in the folder of a repository. `gc` removes what is left there."""
+    return os.path.join(folder, b"tmp-" + os.urandom(8).hex().encode())
+
+
+@contextmanager
+def _new_file(path: bytes) -> Iterator[bytes]:
+    os.close(os.open(path, _NEW, 0o666))
+    try:
+        yield path
+    finally:
+        os.unlink(path)
+
+
+def can_create(path: bytes) -> bool:
+    """Return whether the disk allows the name of a free path. Raises OSError if it can't tell."""
+    try:
+        os.close(os.open(path, _NEW, 0o666))
+    except OSError as error:
+        if error.errno in ABSENT:  # exfat-fuse says ENOENT
+            return False
+        raise
+    os.unlink(path)
+    return True
+
+
+def _is_executable(path: bytes) -> bool:
+    try:
+        return bool(os.lstat(path).st_mode & stat.S_IXUSR)
+    except FileNotFoundError:
+        return False
+
+
+def _keeps_modes(path: bytes) -> bool:
+    if _is_executable(path):
+        return False
+    with _suppress_unsupported():
+        os.chmod(path, stat.S_IRWXU)
+    return _is_executable(path)
+
+
+def _makes_symlinks(path: bytes) -> bool:
+    """Not for Windows, which needs to know what a link points to. Git for Windows has none too."""
+    with _suppress_unsupported():
+        os.symlink(b"nowhere", path)
+        is_link = os.path.islink(path)
+        os.unlink(path)
+        return is_link
+    return False
+
+
+@contextmanager
+def _suppress_unsupported() -> Iterator[None]:
+    try:
+        yield
+    except OSError as error:
+        if error.errno not in _UNSUPPORTED:
+            raise
+
+
+def name_refusal(limits: Limit, name: bytes) -> str | None:
+    r"""Return why a disk with these limits can't have a name, or None if no rule is against it.
+
+    >>> [name_refusal(Limit.NAMES, name) for name in (b"aux.c", b"C:\\x", b"auxiliary.c")]
+    ['a device on Windows', 'a character that Windows does not allow', None]
+    """
+    if not limits & (Limit.SPELLING | Limit.NAMES):
+        return None
+    try:
+        text = name.decode()
+    except UnicodeDecodeError:
+        return "not UTF-8"
+    if Limit.NAMES not in limits:
+        return None
+    if name.translate(None, _RESERVED_CHARACTERS) != name:
+        return "a character that Windows does not allow"
+    if text.endswith((".", " ")):
+        return "Windows drops a dot or space at the end"
+    if text.partition(".")[0].rstrip(" ").upper() in _DEVICES:
+        return "a device on Windows"
+    return "File name too long" if len(text.encode("utf-16-le")) > 2 * _MAX_NAME else None
+
+
+def is_reachable(path: bytes) -> bool:
+    r"""Return whether this system takes a path of a commit as it is.
+
+    Windows takes `C:x`, `\\server\x` and `nul` for other places, so it must never get them.
+    """
+    return not _IS_WINDOWS or not any(name_refusal(Limit.NAMES, name) for name in path.split(b"/"))
+
+
+def system_path(prefix: bytes, path: bytes) -> bytes:
+    """Return the full path for a path of a commit. `prefix` is absolute, and ends with a slash.
+
+    Raises OSError with EINVAL unless the path `is_reachable`.
+    """
+    if not _IS_WINDOWS:
+        return prefix + path
+    if not is_reachable(path):
+        raise OSError(errno.EINVAL, "Windows does not allow this name", prefix + path)
+    full = prefix + path.replace(b"/", b"\\")
+    if len(full) < _MAX_PATH or full.startswith(b"\\\\?\\"):
+        return full
+    return b"\\\\?\\UNC" + full[1:] if full.startswith(b"\\\\") else b"\\\\?\\" + full
+
+
+def is_in_use(error: OSError) -> bool:
+    """Return whether Windows refused to change a file, because it is open or read-only."""
+    return _IS_WINDOWS and isinstance(error, PermissionError)
+
+
+def composed(path: bytes) -> bytes:
+    """Return a decomposed path as people type it, and as other systems store it."""
+    if path.isascii():
+        return path
+    names = path.decode("utf-8", "surrogateescape").split("/")
+    names = [normalize("NFC", name) if is_normalized("NFD", name) else name for name in names]
+    return "/".join(names).encode("utf-8", "surrogateescape")
+
+
+def likeness(name: bytes) -> str:
+    """Return a key that is equal for all names that some disk may confuse, except short names."""
+    text = name.decode("utf-8", "surrogateescape")
+    if not text.isascii():
+        text = normalize("NFD", without_ignorable(text).casefold().upper())
+    return text.upper()
