@@ -27,6 +27,8 @@ def main() -> int:
     add("--script", action="store_true", help="print each run as a script for bash")
     add("--shrink", action="store_true", help="the same, with only the steps that a fault needs")
     add("--keep", type=os.path.abspath, metavar="FOLDER", help="leave the replicas there")
+    add("--folder", type=os.path.abspath, help="run there, for example on another kind of disk")
+    add("--case", action="store_true", help="add renames of case only; the disk must ignore case")
     options = parser.parse_args()
     gc.set_threshold(100_000)  # collect less often: the steps make many short-lived objects
     runs = []
@@ -56,11 +58,11 @@ def _runs(seeds: Sequence[int], options: argparse.Namespace) -> Iterator[Run]:
 
 
 def _run(options: argparse.Namespace, seed: int) -> Run:
-    steps = plan(seed)[: options.steps]
+    steps = plan(seed, changes_case=options.case)[: options.steps]
     if options.shrink:
-        steps = shrink(seed, steps, options.ignore)
+        steps = shrink(seed, steps, options.ignore, options.folder)
     keep = options.keep and os.path.join(options.keep, str(seed))
-    return play(seed, steps, ignored=options.ignore, keep=keep)
+    return play(seed, steps, ignored=options.ignore, keep=keep, folder=options.folder)
 
 
 def _print_summary(runs: Sequence[Run]) -> None:

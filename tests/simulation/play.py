@@ -11,7 +11,7 @@ from simulation.checks.end import check_end
 from simulation.checks.sharing import on_shared_branches
 from simulation.faults import Fault
 from simulation.machine import new_machine
-from simulation.profiles import ALWAYS, EVERYDAY, PROFILES
+from simulation.profiles import ALWAYS, CASE, EVERYDAY, PROFILES
 from simulation.shell import Shell
 from simulation.world import Action, Profile, World
 
@@ -47,7 +47,7 @@ def profile_of(seed: int) -> Profile:
     return PROFILES[seed % len(PROFILES)]
 
 
-def plan(seed: int) -> list[Step]:
+def plan(seed: int, *, changes_case: bool = False) -> list[Step]:
     """Return the steps of a seed. It leaves out some everyday actions, so others meet more."""
     random, names = Random(seed), _names(seed)
     weights = {
@@ -55,6 +55,8 @@ def plan(seed: int) -> list[Step]:
         for action, weight in profile_of(seed).weights.items()
         if action in ALWAYS or action not in EVERYDAY.weights or random.random() < 0.7
     }
+    if changes_case:
+        weights |= CASE
     actions = random.choices(list(weights), list(weights.values()), k=STEPS)
     return [
         Step(number, action, random.choice(names), random.getrandbits(32))
@@ -63,11 +65,16 @@ def plan(seed: int) -> list[Step]:
 
 
 def play(
-    seed: int, steps: Sequence[Step], *, ignored: Collection[str] = (), keep: str | None = None
+    seed: int,
+    steps: Sequence[Step],
+    *,
+    ignored: Collection[str] = (),
+    keep: str | None = None,
+    folder: str | None = None,
 ) -> Run:
-    """Take steps until the first fault. With `keep`, copy the replicas to this new folder."""
+    """Take steps until the first fault, below `folder`. With `keep`, copy the replicas there."""
     taken, fault = 0, None
-    with new_machine(keep) as machine:
+    with new_machine(keep, folder) as machine:
         world = World(profile_of(seed), _names(seed), Shell(machine), ignored)
         try:
             _set_up(world, seed)

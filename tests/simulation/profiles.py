@@ -99,6 +99,9 @@ _SHARING: dict[Action, float] = {
 }
 _MODES: dict[Action, float] = {files.chmod: 6, files.change_type: 3}
 
+CASE: dict[Action, float] = {files.change_case: 10}
+"""The steps that are added on a disk that ignores case."""
+
 EVERYDAY = Profile("everyday", _MIXED, _EVERYDAY)
 HOT = Profile("hot", _MIXED[1:], _LONG_CONFLICTS, max_files=1, focus=0.45)
 DEEP = Profile("deep", ("c.json", "s.yaml"), _LONG_CONFLICTS, max_files=1, is_nested=True)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import io
 import json
 import os
@@ -104,9 +105,16 @@ class Shell:
             target.chmod(0o755)
         self.script.append("; ".join(lines))
 
+    def move(self, folder: str, source: str, target: str) -> None:
+        """Rename a file or folder. Some disks need a third name to change only the case."""
+        for old, new in ((source, "moving"), ("moving", target)):
+            self.script.append(shlex.join(["mv", f"{folder}/{old}", f"{folder}/{new}"]))
+            Path(folder, old).rename(Path(folder, new))
+
     def remove(self, folder: str) -> None:
         """Remove a folder, if it exists."""
         self.script.append(f"rm -rf {folder}")
+        gc.collect()  # closes files: FUSE keeps those that are open
         shutil.rmtree(folder, ignore_errors=True)
 
     def copy(self, source: str, target: str) -> None:

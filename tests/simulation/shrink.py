@@ -7,15 +7,17 @@ from collections.abc import Collection, Iterator, Sequence
 from simulation.play import Step, play
 
 
-def shrink(seed: int, planned: Sequence[Step], ignored: Collection[str] = ()) -> list[Step]:
+def shrink(
+    seed: int, planned: Sequence[Step], ignored: Collection[str] = (), folder: str | None = None
+) -> list[Step]:
     """Return few of the planned steps with the same kind of fault, or all if there is none."""
     steps = list(planned)
-    first = play(seed, steps, ignored=ignored)
+    first = play(seed, steps, ignored=ignored, folder=folder)
     del steps[first.steps :]
     for unwanted in _groups(steps) if first.kind else ():
         shorter = [step for step in steps if step not in unwanted]
         if shorter != steps:
-            again = play(seed, shorter, ignored=ignored)
+            again = play(seed, shorter, ignored=ignored, folder=folder)
             if again.kind == first.kind:
                 steps[:] = shorter[: again.steps]
     return steps

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import json
 import os
+from collections.abc import Iterable
 from pathlib import PurePath
 
 from pyvcs.objects.kind import Mode
 from simulation.checks.command import checked
 from simulation.contents import COUNTER, MARKER, RULES, File, is_document, parse
+from simulation.shell import KILLED
 from simulation.world import World
 
 _FOLDERS = ("", "d/", "e/")
@@ -40,7 +42,7 @@ def edit(world: World, name: str) -> None:
     path = world.choose_path(state.files)
     if path is None or world.chance(0.06):
         suffix = PurePath(world.random.choice(world.profile.files)).suffix
-        path = f"{world.random.choice(_FOLDERS)}x{suffix}"
+        path = _as_spelled(f"{world.random.choice(_FOLDERS)}x{suffix}", state.files)
     if (old := state.files.get(path)) is None:
         world.write(name, path, world.editor.new_file(path))
         return
@@ -48,6 +50,13 @@ def edit(world: World, name: str) -> None:
     world.write(name, path, new, old.text)
     if MARKER.search(old.text):
         world.model.note_decisions(state, {**state.files, path: new})
+
+
+def _as_spelled(path: str, existing: Iterable[str]) -> str:
+    """Return a path in the case that it, or its folder, has already."""
+    known = {name.lower(): name for each in existing for name in (each, os.path.dirname(each))}
+    folder, name = os.path.split(path)
+    return known.get(path) or os.path.join(known.get(folder, folder), name)
 
 
 def edit_and_commit(world: World, name: str) -> None:
@@ -119,6 +128,29 @@ def mv(world: World, name: str) -> None:
         if world.chance(0.15):
             source, target = world.random.sample("def", 2)
         checked(world, name, "mv", source, target)
+
+
+def change_case(world: World, name: str) -> None:
+    """Change only the case of a file or its folder, with `mv` or without pyvcs."""
+    before = world.state(name).files
+    if not (source := world.choose_path(before)):
+        return
+    if "/" in source and world.chance(0.5):
+        source = os.path.dirname(source)
+    path = PurePath(source)
+    target = str(path.with_stem(path.stem.swapcase()))
+    if world.chance(0.5):
+        outcome = checked(world, name, "mv", source, target)
+        moved = {
+            target + each[len(source) :] if PurePath(each).is_relative_to(source) else each
+            for each in before
+        }
+        if outcome.done.code != KILLED and outcome.after.files.keys() != moved:
+            world.fault("half-done", f"mv {source} {target}: {outcome.done.err}")
+    else:
+        world.shell.move(name, source, target)
+    if world.chance(0.6):
+        commit(world, name)
 
 
 def rm(world: World, name: str) -> None:
