@@ -18,7 +18,6 @@ from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.worktree.files import Worktree, is_below, is_selected
 from pyvcs.worktree.path_text import in_quotes
-from pyvcs.worktree.replace_files import same_name
 
 
 @dataclass(frozen=True, slots=True)
@@ -200,9 +199,6 @@ def _check(worktree: Worktree, source: bytes, target: bytes, *, is_free: bool) -
         raise Usage(error.message) from None
     if reason := worktree.refusal(target):
         raise Usage(f"this disk can't store {in_quotes(target)}: {reason}", hint="use another name")
-    clash = worktree.clash(target)
-    if clash and not all(is_below(file, source) for file in worktree.all_files(clash[1])):
-        raise same_name(*clash)
     if not is_free or not (place == source or worktree.is_free(target)):
         raise WouldOverwrite(
             f"{in_quotes(target)} already exists",

@@ -132,12 +132,12 @@ def _with_respelled(worktree: Worktree, found: Sequence[Difference]) -> list[Dif
 
 
 def _is_renamed(worktree: Worktree, cache: StatCache, folder: bytes) -> bool:
-    """Return whether you changed the spelling of a committed folder, or of one above it.
+    """Return whether you gave a folder, or one above it, a spelling that is not committed.
 
-    The disk can't have the old one too.
+    The disk can't have both. A committed spelling just changes, also for new files in the folder.
     """
     clash = worktree.clash(folder)
-    return clash is not None and cache.holds_folder(clash[0])
+    return bool(clash and not cache.holds_folder(clash[1]) and worktree.all_files(clash[1]))
 
 
 def _conflicted_paths(objects: ObjectReader, commit: Oid | None) -> set[bytes]:

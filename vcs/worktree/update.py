@@ -30,7 +30,7 @@ from pyvcs.worktree.changes import save_file, version_of
 from pyvcs.worktree.files import Worktree, WorktreeEntry, is_below
 from pyvcs.worktree.path_text import in_quotes, some_of
 from pyvcs.worktree.plan_checkout import CheckoutPlan, merge_edit, plan_checkout, would_overwrite
-from pyvcs.worktree.replace_files import FileWriter, Replacement, rename_paths
+from pyvcs.worktree.replace_files import FileWriter, Replacement, rename_paths, same_name
 from pyvcs.worktree.stat_cache import StatCache
 
 _Plain: TypeAlias = tuple[str, bytes, bytes | None]
@@ -118,6 +118,7 @@ class WorktreeUpdater:
                     before = save_file(self._worktree, writer, found)
                 planned.append(Replacement(path, found, before, after))
             writer.publish()
+        _check_spellings(self._worktree, planned)
         return FileUpdate(planned, _changes(planned))
 
     def plan_edits(self, commit: Oid, to: Oid) -> FileUpdate:
@@ -138,6 +139,7 @@ class WorktreeUpdater:
         for old in self.plan_files(commit, dict.fromkeys(paths)).replacements:
             source, target = next(move for move in moves if is_below(old.path, move[0]))
             planned += [old, Replacement(target + old.path[len(source) :], None, None, old.before)]
+        _check_spellings(self._worktree, planned, [source for source, _ in moves])
         return FileUpdate(planned, _changes(planned), moves)
 
     def plan_undo(self, files: FileChanges) -> FileUpdate:
@@ -275,6 +277,18 @@ class WorktreeUpdater:
         if merged is not None:
             self._save(draft, (merged.before, merged.after))
         return merged
+
+
+def _check_spellings(
+    worktree: Worktree, planned: Sequence[Replacement], moved: Sequence[bytes] = ()
+) -> None:
+    """Raise WouldOverwrite if a new path needs another spelling of files or folders that stay."""
+    leaving = {each.path for each in planned if each.after is None}
+    clashes = (worktree.clash(each.path) for each in planned if each.after and not each.found)
+    for wanted, listed in sorted(set(filter(None, clashes))):
+        files = worktree.all_files(listed) if worktree.is_folder(listed) else [listed]
+        if not leaving.issuperset(files) and not any(is_below(listed, each) for each in moved):
+            raise same_name(wanted, listed)
 
 
 def _notes(worktree: Worktree, update: FileUpdate) -> Iterator[str]:
