@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
+from functools import partial
 from typing import TypeAlias
 
 from pyvcs.errors import WouldOverwrite
@@ -28,6 +29,7 @@ from pyvcs.state.cache_file import checked, with_checksum
 from pyvcs.state.location import REPLACED_KEY
 from pyvcs.worktree.changes import save_file, version_of
 from pyvcs.worktree.files import Worktree, WorktreeEntry, is_below
+from pyvcs.worktree.ignore import Ignore, local_excludes
 from pyvcs.worktree.path_text import in_quotes, some_of
 from pyvcs.worktree.plan_checkout import CheckoutPlan, merge_edit, plan_checkout, would_overwrite
 from pyvcs.worktree.replace_files import FileWriter, Replacement, rename_paths, same_name
@@ -139,7 +141,7 @@ class WorktreeUpdater:
         for old in self.plan_files(commit, dict.fromkeys(paths)).replacements:
             source, target = next(move for move in moves if is_below(old.path, move[0]))
             planned += [old, Replacement(target + old.path[len(source) :], None, None, old.before)]
-        _check_spellings(self._worktree, planned, [source for source, _ in moves])
+        _check_spellings(self._worktree, planned)
         return FileUpdate(planned, _changes(planned), moves)
 
     def plan_undo(self, files: FileChanges) -> FileUpdate:
@@ -279,15 +281,17 @@ class WorktreeUpdater:
         return merged
 
 
-def _check_spellings(
-    worktree: Worktree, planned: Sequence[Replacement], moved: Sequence[bytes] = ()
-) -> None:
-    """Raise WouldOverwrite if a new path needs another spelling of files or folders that stay."""
+def _check_spellings(worktree: Worktree, planned: Sequence[Replacement]) -> None:
+    """Raise WouldOverwrite if a new path needs another spelling of files that stay.
+
+    Ignored files in a folder don't count.
+    """
     leaving = {each.path for each in planned if each.after is None}
     clashes = (worktree.clash(each.path) for each in planned if each.after and not each.found)
+    ignore = Ignore(worktree.read_raw, partial(local_excludes, worktree.aside))
     for wanted, listed in sorted(set(filter(None, clashes))):
-        files = worktree.all_files(listed) if worktree.is_folder(listed) else [listed]
-        if not leaving.issuperset(files) and not any(is_below(listed, each) for each in moved):
+        files = [it for it in worktree.all_files(listed) if not ignore.is_ignored(it, is_dir=False)]
+        if not leaving.issuperset(files if worktree.is_folder(listed) else [listed]):
             raise same_name(wanted, listed)
 
 
