@@ -64,12 +64,16 @@ def test_three_systems_agree_and_change_only_what_people_changed(tmp_path: Path)
 
         assert windows.pyvcs("status", "--porcelain") == ""
         assert [each.run("status", "--porcelain").out for each in (linux, stick)] == ["", ""]
-        assert len({Repository.open(each.folder).resolve() for each in (linux, windows, stick)}) == 1
+        assert (
+            len({Repository.open(each.folder).resolve() for each in (linux, windows, stick)}) == 1
+        )
         assert files_in(windows.folder) == files_in(stick.folder)
 
     edited = {"Build.sh": "1\nwindows\n", "README.md": "r\nlinux\n", "why?.md": "linux"}
     edited |= {"Docs/b": "b\nstick\n", "src/a": "a\nstick\n", "link": "-> src/a"}
-    assert files_in(linux.folder) == {name: it.encode() for name, it in (untouched | edited).items()}
+    assert files_in(linux.folder) == {
+        name: it.encode() for name, it in (untouched | edited).items()
+    }
     assert not (tmp_path / "outside").exists()
     with Repository.open(linux.folder) as repository:
         store = repository._replica.store

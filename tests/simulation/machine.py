@@ -56,11 +56,13 @@ class Machine:
 
 @contextmanager
 def new_machine(keep: str | None = None, parent: str | None = None) -> Iterator[Machine]:
-    """Run the block on a new machine, in a new folder in `parent`. At the end, copy it to `keep`."""
+    """Run the block on a new machine, in a folder in `parent`. At the end, copy it to `keep`."""
     machine, real, environ = Machine(), (time.time_ns, os.urandom), dict(os.environ)
     parent = parent or (_IN_MEMORY if os.access(_IN_MEMORY, os.W_OK) else None)
     # FUSE keeps a removed file under another name while it is open.
-    with tempfile.TemporaryDirectory("", "simulation-", parent, ignore_cleanup_errors=True) as folder:
+    with tempfile.TemporaryDirectory(
+        "", "simulation-", parent, ignore_cleanup_errors=True
+    ) as folder:
         os.environ.clear()
         os.environ.update(AUTHOR, PATH=environ["PATH"], HOME=folder, TZ="UTC")
         os.environ.update(PYVCS_TRACEBACK="1", GIT_CONFIG_NOSYSTEM="1")

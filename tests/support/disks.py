@@ -21,7 +21,7 @@ def exfat(folder: Path) -> Iterator[Path]:
     with image.open("wb") as file:
         file.truncate(64 << 20)
     subprocess.run(["mkfs.exfat", image], check=True, capture_output=True)
-    mount = ["mount", "-t", "exfat-fuse", "-o", "loop", image, stick]
+    mount: list[str | Path] = ["mount", "-t", "exfat-fuse", "-o", "loop", image, stick]
     if subprocess.run(mount, check=False, capture_output=True).returncode:
         pytest.skip("mounting exFAT needs root, FUSE and a loop device")
     try:
