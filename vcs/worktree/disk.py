@@ -223,11 +223,6 @@ def system_path(prefix: bytes, path: bytes) -> bytes:
     return b"\\\\?\\UNC" + full[1:] if full.startswith(b"\\\\") else b"\\\\?\\" + full
 
 
-def is_in_use(error: OSError) -> bool:
-    """Return whether Windows refused to change a file, because it is open or read-only."""
-    return _IS_WINDOWS and isinstance(error, PermissionError)
-
-
 def composed(path: bytes) -> bytes:
     """Return a decomposed path as people type it, and as other systems store it."""
     if path.isascii():

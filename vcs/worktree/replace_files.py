@@ -23,7 +23,7 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import File
-from pyvcs.worktree.disk import IMPOSSIBLE, is_in_use, temporary_path
+from pyvcs.worktree.disk import IMPOSSIBLE, temporary_path
 from pyvcs.worktree.files import FileStat, Worktree, WorktreeEntry, entry_of_stat, parts
 from pyvcs.worktree.path_text import in_quotes
 
@@ -188,11 +188,6 @@ class FileWriter:
             if error.errno in IMPOSSIBLE and found is None:
                 self._worktree.refused[path] = str(error.strerror)
                 return
-            if is_in_use(error):
-                raise ChangedWhileRead(
-                    f"{in_quotes(path)} is open in another program, or read-only",
-                    hint="close it there or make it writable, and try again",
-                ) from None
             error.filename = self._worktree.absolute(path)
             raise
 
