@@ -148,7 +148,10 @@ def _last_removed(replica: Replica, refs: Refs, name: str) -> tuple[Sequence[Oid
     pending = [*filter(replica.store.has, refs.removed.get(name, ()))]
     if lost := shared.compare.lost(name, pending, now):
         return pending, Removal(name, lost)
+    was_private = name in refs.private
     for operation in replica.ref_store.operations():
+        if was_private := operation.before.get("private", {}).get(name, was_private):
+            continue
         heads = [*filter(replica.store.has, operation.heads_before(name))]
         if lost := shared.among(shared.compare.lost(name, heads, now)):
             return heads if name.startswith(TAG_PREFIX) else lost, Removal(name, lost)

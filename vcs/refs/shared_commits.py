@@ -63,13 +63,19 @@ class SharedCommits:
         return tuple(oid for oid in commits if oid not in ours)
 
     def held_back(self, refs: Refs) -> set[Oid]:
-        """Return the heads of tags that would send a commit which no shared branch sends."""
+        """Return the heads of tags that would send a commit which no shared branch sends.
+
+        An automatic merge of shared commits, like the tip of several heads, holds nothing private.
+        """
         store, heads = self._store, (oid for ref in refs.tags.values() for oid in ref.heads)
         targets = {head: oid for head in heads for oid in store.commits_of([head])}
         if not targets:
             return set()
         sent = [*store.commits_of(refs.shared_heads()), *self.heads()]
-        private = set(self._history.missing(wants={*targets.values()}, haves=sent))
+        graph, private = self._history.graph, set[Oid]()
+        for oid in self._history.missing(wants={*targets.values()}, haves=sent):
+            if not (graph.is_automatic(oid) and private.isdisjoint(graph.parents(oid))):
+                private.add(oid)
         return {head for head, oid in targets.items() if oid in private}
 
     def check(self, before: Refs, after: Refs, config: Config, *, force: bool) -> None:

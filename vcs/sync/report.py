@@ -39,6 +39,7 @@ class FetchResult:
     `lost` are the branches and tags that the sender left out, because it has lost some objects.
     `skipped` are the files of a folder or bucket that are damaged, or have not fully arrived.
     `protected` are the patterns of those that the sender protects from the receiver.
+    `kept` are the commits that the sender has removed, and that the receiver protects.
     """
 
     commits: int = 0
@@ -46,6 +47,7 @@ class FetchResult:
     lost: tuple[str, ...] = ()
     skipped: tuple[str, ...] = ()
     protected: tuple[str, ...] = ()
+    kept: tuple[Removal, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,10 +60,10 @@ class SyncReport:
     about data that was skipped until the next sync.
 
     `removed` are the commits that the sync took from our branches, and the tags that it moved or
-    deleted. `returned` are commits that had been removed, and are back; `refused` are those of them
-    that the other side protects. `renamed` has the new names of private branches that made room for
-    shared ones. `private` has the number of unshared commits of each private branch that has any,
-    and `held_back` are the tags on such commits.
+    deleted. `returned` are commits that had been removed, and are back; `refused` are removed
+    ones that the other side protects. `renamed` has the new names of private branches that made
+    room for shared ones. `private` has the number of unshared commits of each private branch that
+    has any, and `held_back` are the tags on such commits.
     """
 
     remote: str
@@ -106,7 +108,7 @@ def report_of(
         notes=(*notes, *_lost(pulled, pushed), *_other_engines(replica, pulled.moved)),
         removed=tuple(compare.removals(before, after)),
         returned=tuple(returned),
-        refused=tuple(each for each in returned if matches(each.name, pulled.protected)),
+        refused=pushed.kept or tuple(x for x in returned if matches(x.name, pulled.protected)),
         renamed=_renamed(before, after),
         private=_private(replica, after),
         held_back=_held_back(replica, after),

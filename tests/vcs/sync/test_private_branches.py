@@ -8,7 +8,7 @@ from pathlib import Path
 
 import httpx
 import pytest
-from people import commit, new_repository, root_of
+from people import ADA, commit, new_repository, root_of
 from servers import Server as HttpServer
 from terminal import Terminal
 
@@ -182,3 +182,24 @@ def test_a_private_branch_cannot_be_bundled_by_name(ada: Repository, tmp_path: P
         with pytest.raises(Refused, match="private"):
             ada.bundle(tmp_path / "x.bundle", [name])
     assert not os.path.exists(tmp_path / "x.bundle")
+
+
+def test_a_tag_of_an_automatic_merge_of_shared_commits_is_sent(ada: Repository) -> None:
+    ben = Repository.in_memory()
+    ada.sync(ben)
+    ben.commit("ben", changes={"b": b"1"}, author=ADA)
+    ada.switch("main")
+    commit(ada, {"c": "1"})
+    ada.sync(ben)
+    ada.tag("v1")
+    assert len(ada.heads()) == 2
+    assert ada.sync(ben).held_back == ("secret-tag",)
+    assert ben.resolve("v1") == ada.tip()
+
+
+def test_restore_does_not_make_a_shared_branch_of_a_deleted_private_one(ada: Repository) -> None:
+    ada.sync(Repository.in_memory())
+    ada.switch("main")
+    ada.delete_branch("secret-plan")
+    with pytest.raises(pyvcs.errors.NotFound):
+        ada.restore_branch("secret-plan")

@@ -22,7 +22,12 @@ from pyvcs.errors import ConnectionLost, InvalidObject, Refused
 from pyvcs.refs.ref import MAX_EPOCH, Position, Ref, Refs
 from pyvcs.sync.client import Client
 from pyvcs.sync.exchange import LocalTransport
+from pyvcs.sync.protocol.messages import EndOfMessage, Message, RefStates
+from pyvcs.sync.protocol.permissions import Rights
+from pyvcs.sync.protocol.ref_digest import named_refs
 from pyvcs.sync.report import SyncOptions
+from pyvcs.sync.server import Server
+from pyvcs.sync.transfer.send import hello
 from pyvcs.sync.transfer.merge_refs import check_refs
 
 RESET = ("switch", "-C", "main", "HEAD~1")
@@ -242,3 +247,32 @@ def test_replicas_agree_and_keep_all_that_a_protecting_one_had(
 def test_the_guide_runs_as_it_is_shown(tmp_path: Path) -> None:
     check((ROOT / "docs" / "branches.md").read_text(encoding="utf-8"), Terminal(tmp_path / "all"))
     assert (tmp_path / "all" / "ben" / "invoice").exists()
+
+
+def test_an_add_only_client_cannot_leave_a_tombstone_that_others_carry_out(tmp_path: Path) -> None:
+    hub = new_repository(tmp_path / "hub")
+    tip = commit(hub, {"a": "1"})
+    eve, ann = (Repository.clone(tmp_path / "hub", tmp_path / name) for name in ("eve", "ann"))
+    child = commit(eve, {"a": "2"})
+    with eve._replica.transaction("craft") as tx:  # the hub can't see yet what this deletes
+        tx.record(tx.refs.with_branch("main", Ref({}, {child: 9}), None), "craft")
+    server = Server(hub._replica, rights=Rights(add_only=True))
+    way = LocalTransport(hub._replica)
+    request: list[Message] = [hello(eve._replica), RefStates(tuple(named_refs(eve._replica.refs))), EndOfMessage()]
+    list(server.answer(Client(eve._replica, way, SyncOptions())._encoded(request)))
+    eve.create_branch("bait", child)
+    eve.share_branch("bait")
+    eve.bundle(tmp_path / "bait", ["bait"])
+    hub.apply_bundle(tmp_path / "bait")
+    assert ann.sync(hub).removed == ()
+    assert ann.tip() == hub.tip() == tip
+
+
+@pytest.mark.parametrize("remote", ["origin", "../ben"], ids=["known", "first sync"])
+def test_a_refused_removal_fails_a_sync_that_only_sends(people: People, remote: str) -> None:
+    for other in (people.hub, people.ben):
+        other.run("config", "branch.protect", "main")
+    people.ann.run(*RESET, "--force")
+    refused = people.ann.run("sync", "--push", remote, check=False)
+    assert refused.code == 1
+    assert "protects main: 1 removed commit is back there" in refused.err

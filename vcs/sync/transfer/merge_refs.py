@@ -101,7 +101,8 @@ def merge_refs(replica: Replica, refs: Refs, *offers: Offer) -> Refs:
     merged = replace(refs, branches={name: refs.shared(name) for name in refs.branches})
     for theirs, may_only_add in offers:
         protected = ("*",) if may_only_add else protected_patterns(replica.config)
-        merged = _outbid(replica, merged, merge_known(replica, merged, theirs), protected)
+        joined = _outbid(replica, merged, merge_known(replica, merged, theirs), protected)
+        merged = _after_new_tombstones(merged, joined) if may_only_add else joined
     result = replace(refs, tags=merged.tags)
     for name, ref in merged.branches.items():
         if name in refs.private:  # only deletions came
@@ -147,6 +148,20 @@ def _outbid(replica: Replica, before: Refs, joined: Refs, protected: Collection[
         else:
             joined = joined.with_branch(name, restored(replica, new, old.oids), None)
     return joined
+
+
+def _after_new_tombstones(before: Refs, joined: Refs) -> Refs:
+    """Outbid every new tombstone of a branch, even if it has removed nothing here.
+
+    It may name a descendant of a head that arrives later. Other replicas would then remove the
+    head, and pass that on with their own rights.
+    """
+    outbid = {
+        name: ref.restored(ref.heads)
+        for name, ref in joined.branches.items()
+        if ref.has_deleted_more_than(before.branch(name))
+    }
+    return replace(joined, branches={**joined.branches, **outbid})
 
 
 def _with_removed(replica: Replica, before: Refs, after: Refs) -> Refs:
