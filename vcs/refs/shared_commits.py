@@ -59,7 +59,7 @@ class SharedCommits:
 
     def among(self, commits: Sequence[Oid]) -> tuple[Oid, ...]:
         """Return the shared ones of these commits, in their order."""
-        ours = set(self._history.missing(wants=commits, haves=self.heads()))
+        ours = set(self._history.missing(wants=commits, haves=self.heads()) if commits else ())
         return tuple(oid for oid in commits if oid not in ours)
 
     def held_back(self, refs: Refs) -> set[Oid]:
@@ -88,24 +88,26 @@ class SharedCommits:
         for name, old, new in changed(before, after):
             if not new.has_deleted_more_than(old):
                 continue
-            if not (lost := self.among(compare.lost(name, old.oids, new))):
-                continue
-            self._check_unprotected(name, config)
-            if new.is_deleted:
+            protected = self._protection(name, config)
+            if new.is_deleted and protected is None:
                 lost = self.among(compare.only_in(old.oids, after.shared_heads()))
-            if lost and not force:
-                raise self._needs_force(Removal(name, lost))
+            else:
+                lost = self.among(compare.lost(name, old.oids, new))
+            if lost and (protected or not force):
+                raise protected or self._needs_force(Removal(name, lost))
 
-    def _check_unprotected(self, name: str, config: Config) -> None:
+    def _protection(self, name: str, config: Config) -> Refused | None:
+        """Return the error for removing commits from a branch or tag, if it is protected."""
         remotes = _PROTECTED.read(self._store.backend)
         where = [remote for remote, patterns in sorted(remotes.items()) if matches(name, patterns)]
-        if where or matches(name, protected_patterns(config)):
-            raise Refused(
-                f"{where[0] if where else 'this repository'} protects {_in_words(name)}:"
-                " its shared commits can't be removed",
-                hint=f"`pyvcs revert` takes a change back; or change {PROTECT_SETTING}"
-                + (" there, and sync" if where else ""),
-            )
+        if not (where or matches(name, protected_patterns(config))):
+            return None
+        return Refused(
+            f"{where[0] if where else 'this repository'} protects {_in_words(name)}:"
+            " its shared commits can't be removed",
+            hint=f"`pyvcs revert` takes a change back; or change {PROTECT_SETTING}"
+            + (" there, and sync" if where else ""),
+        )
 
     def _needs_force(self, removal: Removal) -> Refused:
         count = len(removal.commits)

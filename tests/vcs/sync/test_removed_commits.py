@@ -27,8 +27,8 @@ from pyvcs.sync.protocol.permissions import Rights
 from pyvcs.sync.protocol.ref_digest import named_refs
 from pyvcs.sync.report import SyncOptions
 from pyvcs.sync.server import Server
-from pyvcs.sync.transfer.send import hello
 from pyvcs.sync.transfer.merge_refs import check_refs
+from pyvcs.sync.transfer.send import hello
 
 RESET = ("switch", "-C", "main", "HEAD~1")
 
@@ -258,7 +258,11 @@ def test_an_add_only_client_cannot_leave_a_tombstone_that_others_carry_out(tmp_p
         tx.record(tx.refs.with_branch("main", Ref({}, {child: 9}), None), "craft")
     server = Server(hub._replica, rights=Rights(add_only=True))
     way = LocalTransport(hub._replica)
-    request: list[Message] = [hello(eve._replica), RefStates(tuple(named_refs(eve._replica.refs))), EndOfMessage()]
+    request: list[Message] = [
+        hello(eve._replica),
+        RefStates(tuple(named_refs(eve._replica.refs))),
+        EndOfMessage(),
+    ]
     list(server.answer(Client(eve._replica, way, SyncOptions())._encoded(request)))
     eve.create_branch("bait", child)
     eve.share_branch("bait")
