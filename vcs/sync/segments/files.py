@@ -61,6 +61,8 @@ class StorageFiles:
         self._threads = threads
         self._key = None if key is None else parse_key(key, storage.name)
         self._magic = _PLAIN if key is None else _ENCRYPTED
+        self.unreadable: set[str] = set()
+        """The files that `get` found, but that the system did not let it read."""
 
     @property
     def format_line(self) -> bytes:
@@ -130,7 +132,12 @@ class StorageFiles:
 
     def get(self, name: str) -> bytes | None:
         """Return the content of a file of `put`, or None. Raises Corrupt if it is damaged."""
-        stored = self.storage.get(name, limit=MAX_FILE_BYTES)
+        try:
+            stored = self.storage.get(name, limit=MAX_FILE_BYTES)
+        except OSError as error:  # a bad sector, or the file of another account
+            self.unreadable.add(name)
+            why = error.strerror or error
+            raise Corrupt(f"{name} in {self.name} can't be read: {why}", hint="") from None
         if stored is None:
             return None
         if not name.endswith(digest := _hash(stored)):

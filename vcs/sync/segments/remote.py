@@ -49,6 +49,7 @@ from pyvcs.sync.segments.segment import (
     PACKS,
     SEGMENT_NAME,
     SEGMENTS,
+    Header,
     Segment,
     by_level,
     compaction_start,
@@ -231,11 +232,18 @@ class StorageRemote:
             if new.header.replaces and self._is_here(new):
                 for name in self._listing.keys() & new.header.replaces:
                     old = self._segments.get(name)
-                    if old is None or (
-                        self._has(old.header.heads) and new.header.may_replace(old.header)
-                    ):
+                    if old is None or (self._is_here(old) and self._covers(new.header, old.header)):
                         replaced[name] = self._listing[new.name].modified
         return replaced
+
+    def _covers(self, new: Header, old: Header) -> bool:
+        """Return whether a header has the commits and refs of another, and no higher level."""
+        return (
+            new.level <= old.level
+            and self._has(new.needs)
+            and not lacking(self._replica, old.heads, {*new.heads, *new.needs})
+            and not would_update_refs(self._replica, old.refs, to=new.refs)
+        )
 
     def _is_here(self, segment: Segment) -> bool:
         """Return whether we have the heads of a segment and of its refs."""
@@ -322,6 +330,8 @@ class StorageRemote:
 
     def _delete_abandoned(self) -> None:
         """Delete old files: segments without a readable header, and packs that none names."""
+        if not self.files.unreadable.isdisjoint(self._listing):
+            return  # it may be whole for others, and we don't know which packs it names
         named = _packs(self._segments.values())
         packs = self.files.storage.list(PACKS)
         unused = {name: packs[name] for name in packs.keys() - named if PACK_NAME.fullmatch(name)}

@@ -46,14 +46,6 @@ class Header:
     packs: Mapping[str, int]
     replaces: tuple[str, ...]
 
-    def may_replace(self, old: Header) -> bool:
-        """Return whether a claim to replace `old` is plausible."""
-        return (
-            self.level <= old.level
-            and self.refs.branches.keys() >= old.refs.branches.keys()
-            and self.refs.tags.keys() >= old.refs.tags.keys()
-        )
-
 
 @dataclass(frozen=True, slots=True)
 class Segment:

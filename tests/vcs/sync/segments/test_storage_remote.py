@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import json
 import os
 from collections.abc import Collection
@@ -252,6 +253,48 @@ def test_false_claims_to_other_files_delete_nothing(
     assert thief not in storage.files
     assert good <= storage.files.keys()
     assert clone_of(storage).tip() == ada.tip()
+
+
+@pytest.mark.parametrize("lacks", ["the branch", "the commits"])
+def test_a_replacement_that_lacks_something_hides_and_deletes_nothing(
+    ada: Repository, storage: MemoryStorage, lacks: str
+) -> None:
+    first, tip = ada.tip(), edit(ada, "second")
+    sync_with(ada, storage)
+    good = storage.list("segments")
+    claim = {"heads": [str(tip)], "branches": {"main": head(first)}}
+    if lacks == "the commits":
+        claim = {"branches": {"main": head(tip)}}
+    plant(storage, replaces=[*good], **claim)
+    sync_with(ada, storage)
+    assert good.keys() <= storage.files.keys()
+    assert clone_of(storage).tip() == tip
+
+
+class WithBadSectors(MemoryStorage):
+    unreadable: Collection[str] = ()
+
+    def get(self, name: str, *, limit: int) -> bytes | None:
+        if name in self.unreadable:
+            raise OSError(errno.EIO, "Input/output error", name)
+        return super().get(name, limit=limit)
+
+
+@pytest.mark.parametrize("folder", ["segments", "packs"])
+def test_a_file_that_cannot_be_read_is_skipped_and_outlives_a_repack(
+    ada: Repository, folder: str
+) -> None:
+    sync_with(ada, storage := WithBadSectors())
+    bob, before = clone_of(storage), set(storage.files)
+    content = os.urandom(70_000)
+    edit(bob, "large", content)
+    sync_with(bob, storage)
+    storage.files = {name: (stored, 0.0) for name, (stored, _) in storage.files.items()}
+    storage.unreadable = storage.list(folder).keys() - before
+    assert_skipped(ada, storage, max(storage.list("segments")))
+    sync_with(ada, storage, repack=True)
+    storage.unreadable = ()
+    assert clone_of(storage).read("main", "large") == content
 
 
 def test_the_highest_number_stops_nobody(ada: Repository, storage: MemoryStorage) -> None:
