@@ -9,6 +9,7 @@ removes them.
 from __future__ import annotations
 
 import math
+import errno
 import os
 import stat
 from collections.abc import Iterator
@@ -30,7 +31,7 @@ _OPEN_OR_NEW = os.O_RDWR | os.O_CREAT | _BINARY
 
 
 class DirectoryBackend:
-    """Bytes by key in files below `root`, which is created by the first write.
+    """Bytes by key in files below `root`. The first write creates it, unless it has vanished.
 
     Processes and threads may share a directory. `durable=False` never flushes to disk: use it for
     tests, and for data that can be created again. If the system fails (disk full, no permission,
@@ -40,6 +41,7 @@ class DirectoryBackend:
     def __init__(self, root: str | os.PathLike[str], *, durable: bool = True) -> None:
         self.root = os.fspath(root)
         self.durable = durable
+        self._had_root = os.path.isdir(self.root)
 
     def read(self, key: str) -> bytes | None:
         """Return all bytes under `key`, or None."""
@@ -223,6 +225,8 @@ class DirectoryBackend:
     def _make_folder(self, folder: str) -> None:
         if os.path.isdir(folder or os.curdir):
             return
+        if self._had_root and not os.path.isdir(self.root):  # don't write into a mount point
+            raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), self.root)
         above = os.path.dirname(folder)
         self._make_folder(above)
         with suppress(FileExistsError):

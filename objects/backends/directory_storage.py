@@ -13,7 +13,7 @@ import time
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager, suppress
 
-from pyvcs.errors import NotFound
+from pyvcs.errors import NotFound, Refused
 from pyvcs.objects.backends.base import check_key
 from pyvcs.objects.backends.files_in_use import patiently
 from pyvcs.objects.backends.flush import flush_file, flush_folder
@@ -102,7 +102,11 @@ class DirectoryStorage:
         return found
 
     def _path(self, name: str) -> str:
-        return os.path.join(self.name, check_key(name))
+        """Return the path of a file. A link could lead writes and deletions to another storage."""
+        path = os.path.join(self.name, check_key(name))
+        if folder_of(name) and os.path.islink(folder := os.path.dirname(path)):
+            raise Refused(f"{folder} is a symlink", hint="pyvcs did not make it: remove it")
+        return path
 
     @contextmanager
     def _using(self, path: str) -> Iterator[None]:

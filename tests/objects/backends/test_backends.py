@@ -131,3 +131,13 @@ def test_a_root_that_is_a_file_is_an_os_error(tmp_path: Path) -> None:
         publish(backend, "refs", b"x")
     with pytest.raises(OSError, match="file"):
         backend.swap("refs", expected=None, new=b"x")
+
+
+@pytest.mark.parametrize("key", ["refs", "objects/pack"])
+def test_a_directory_that_vanished_is_not_made_again(tmp_path: Path, key: str) -> None:
+    (root := tmp_path / ".pyvcs").mkdir()
+    backend = DirectoryBackend(root)
+    root.rmdir()  # as an unmount does
+    with pytest.raises(FileNotFoundError):
+        backend.swap(key, expected=None, new=b"x")
+    assert not root.exists()

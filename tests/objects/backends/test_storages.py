@@ -169,6 +169,17 @@ def test_a_directory_ignores_what_is_no_regular_file(tmp_path: Path) -> None:
     assert storage.get("pipe", limit=1) is storage.get("endless", limit=1) is None
 
 
+def test_a_link_leads_no_write_or_deletion_out_of_a_directory(tmp_path: Path) -> None:
+    other, storage = (DirectoryStorage.create(tmp_path / name) for name in ("other", "stick"))
+    other.put("packs/1", b"one")
+    (tmp_path / "stick/packs").symlink_to("../other/packs")
+    with pytest.raises(Refused, match="packs is a symlink"):
+        storage.put("packs/2", b"two")
+    with pytest.raises(Refused, match="packs is a symlink"):
+        storage.delete(["packs/1"])
+    assert [*other.list("packs")] == ["packs/1"]
+
+
 def test_a_failed_write_names_the_file_and_leaves_nothing(tmp_path: Path) -> None:
     (tmp_path / "format").mkdir()
     with pytest.raises(OSError, match=r"/format'$"):
