@@ -52,8 +52,7 @@ def watch(session: Session, address: str | None, every: float, allow_unrelated: 
         every=every,
         commits=True,
         verify=True,
-        # Two machines that start at the same time make a first commit each.
-        allow_unrelated=allow_unrelated or folder.is_new,
+        allow_unrelated=allow_unrelated,
     )
 
 

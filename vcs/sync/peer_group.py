@@ -84,6 +84,8 @@ class PeerGroup:
         round by raising a PyvcsError. Then it syncs with each folder and with one peer in the
         network, each inside `around_sync(address)`. `after_round` gets the reports and errors.
         `token` is only sent to peers that were added here; `allow_unrelated` is that of `sync`.
+        A repository without commits joins the first history that it meets, even if it commits
+        before: two machines that start at the same time make a first commit each.
         Raises Refused for a repository in memory, and InvalidConfig if gossip.learn is invalid.
 
         >>> import queue
@@ -96,18 +98,23 @@ class PeerGroup:
             raise Refused("a repository in memory can't be watched", hint="call `sync` yourself")
         folder = self._replica.location.name
         patterns_of(self._replica)  # raises an error now if they are invalid
+        is_new = not self._replica.refs.tips
 
         def reopen() -> Replica:
             before_round()
             return Replica.open(folder, search=False)
 
         def sync_once(replica: Replica, address: str, token: str | None) -> SyncReport:
+            nonlocal is_new
+            may_mix = allow_unrelated or is_new
             with around_sync(address):
                 try:
-                    return sync(replica, address, token=token, allow_unrelated=allow_unrelated)
+                    report = sync(replica, address, token=token, allow_unrelated=may_mix)
                 except OSError:  # a stick that is full or read-only still brings commits
                     update_worktree(replica)
                     raise
+            is_new = is_new and not replica.refs.tips
+            return report
 
         only = () if remote is None else (remote,)
         gossip = Gossip(

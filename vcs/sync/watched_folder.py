@@ -83,13 +83,11 @@ MOUNT_FOLDERS = ("/media", "/run/media", "/mnt", "/Volumes")
 class WatchedFolder:
     """A working tree that is ready to be watched.
 
-    `remote` is the name of the given address. `is_new`: it had no commits of its own or from
-    others. `notes` say what was created.
+    `remote` is the name of the given address. `notes` say what was created.
     """
 
     root: str
     remote: str | None
-    is_new: bool
     notes: tuple[str, ...]
 
 
@@ -126,7 +124,7 @@ def prepare_watch(
         if is_new and replica.worktree.is_free(RULES_PATH):
             replace_file(os.fsdecode(replica.worktree.absolute(RULES_PATH)), RULES)
             notes.append("Created .pyvcs.toml, so that *.md and *.txt merge by words")
-        return WatchedFolder(root, remote, is_new, tuple(notes))
+        return WatchedFolder(root, remote, tuple(notes))
 
 
 @contextmanager
@@ -212,6 +210,11 @@ def _prepare_storage(replica: Replica, address: str, notes: list[str]) -> None:
             return
     elif is_url(address) or _holds_history(Path(address)):
         return
+    if key is None and "PYVCS_KEY" in replica.environ:
+        raise Refused(
+            f"PYVCS_KEY is empty, so {address} would not be encrypted",
+            hint="set it to a key; or unset it, if you want no encryption",
+        )
     kind = "a folder" if key is None else "an encrypted folder"
     notes.append(f"Created {kind} to sync through in {init_folder(address, key=key)}")
 

@@ -5,11 +5,12 @@ from __future__ import annotations
 import os
 import platform
 from pathlib import Path
+from queue import Queue
 
 import pytest
 from moto_service import moto_bucket
 
-from pyvcs import Identity, Repository, new_key, prepare_watch
+from pyvcs import Identity, Meeting, Repository, new_key, prepare_watch
 from pyvcs.errors import NotARepository, Refused
 
 
@@ -101,6 +102,33 @@ def test_with_a_key_the_stick_is_encrypted(monkeypatch: pytest.MonkeyPatch) -> N
         with pytest.raises(Refused, match=message):
             machine("c", {})
         assert os.listdir("c") == []
+
+
+def test_an_empty_key_creates_no_plain_folder(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("PYVCS_KEY", "")  # what the guide's command leaves if `init` fails
+    with pytest.raises(Refused, match="PYVCS_KEY is empty"):
+        machine("a", {"n.md": "secret\n"})
+    assert not Path("stick").exists()
+
+
+def test_a_new_watcher_joins_the_first_history_that_it_meets_and_no_other() -> None:
+    Path("a").mkdir()
+    folder = prepare_watch("a", "stick")
+    machine("b", {"b.md": ""})
+    machine("stranger", {"other.md": ""}, "other stick")
+    here, rounds = Repository.open(folder.root), Queue[list[Meeting]]()
+
+    def swap_sticks() -> None:
+        Path("stick").rename("away")
+        Path("other stick").rename("stick")
+
+    steps = [swap_sticks, lambda: here.commit("first")]
+    with here.peers.watch(
+        every=0.01, before_round=lambda: steps and steps.pop()(), after_round=rounds.put
+    ):
+        (first,), (second,) = rounds.get(timeout=60), rounds.get(timeout=60)
+    assert (first.error, second.error) == ("", "the two repositories have no commit in common")
+    assert here.files("main") == [".pyvcs.toml", "b.md"]
 
 
 def test_an_empty_bucket_is_set_up() -> None:
