@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import platform
+from collections.abc import Callable
 from pathlib import Path
 from queue import Queue
 
@@ -122,7 +123,7 @@ def test_a_new_watcher_joins_the_first_history_that_it_meets_and_no_other() -> N
         Path("stick").rename("away")
         Path("other stick").rename("stick")
 
-    steps = [swap_sticks, lambda: here.commit("first")]
+    steps: list[Callable[[], object]] = [swap_sticks, lambda: here.commit("first")]
     with here.peers.watch(
         every=0.01, before_round=lambda: steps and steps.pop()(), after_round=rounds.put
     ):

@@ -262,7 +262,7 @@ def test_a_replacement_that_lacks_something_hides_and_deletes_nothing(
     first, tip = ada.tip(), edit(ada, "second")
     sync_with(ada, storage)
     good = storage.list("segments")
-    claim = {"heads": [str(tip)], "branches": {"main": head(first)}}
+    claim: dict[str, Any] = {"heads": [str(tip)], "branches": {"main": head(first)}}
     if lacks == "the commits":
         claim = {"branches": {"main": head(tip)}}
     plant(storage, replaces=[*good], **claim)
