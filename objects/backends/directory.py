@@ -8,8 +8,8 @@ removes them.
 
 from __future__ import annotations
 
-import math
 import errno
+import math
 import os
 import stat
 from collections.abc import Iterator
