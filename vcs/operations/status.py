@@ -58,7 +58,7 @@ class Status:
     `branch` is None if HEAD is detached. `tip` differs from `commit` if the branch moved, but the
     working tree did not; `waiting` is the number of new commits. `conflicts` are those of `commit`
     that are still open; `resolved` is the number of resolved ones that are not committed yet.
-    `is_bisecting`: whether a bisection is running. `skipped` are new folders that commits
+    `is_bisecting`: whether a bisection is running. `skipped` are folders that commits
     skip, with the reason: they are repositories themselves, or can't be read. `remotes` compare the
     branch with each remote, as of the last sync, unless it `is_private`. `removed` is what syncs
     took from branches and tags since your last commit. `watcher` says what `pyvcs watch` is waiting

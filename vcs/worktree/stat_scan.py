@@ -26,6 +26,7 @@ from pyvcs.worktree.files import (
     WorktreeEntry,
     belongs_to_repository,
     entry_of_stat,
+    is_below,
     join,
     parts,
     stat_numbers,
@@ -41,6 +42,7 @@ StatChange: TypeAlias = "tuple[bytes, Row | None, WorktreeEntry | None]"
 and the current file, or None if it was deleted."""
 
 
+_REPOSITORY = "a repository itself"
 _NUMBERS = 4
 _FILE_BYTES = 33  # a letter and an oid
 _GONE = [-2] * _NUMBERS  # an unknown stat consists of -1
@@ -147,7 +149,7 @@ def compare(
             (b".git" in names and packed is None)
             or (FOLDER in names and worktree.is_repository(directory))
         ):
-            worktree.skipped[directory] = "a repository itself"
+            worktree.skipped[directory] = _REPOSITORY
             continue
         unvisited.pop(directory, None)
         rows = unpack(packed) if names and packed is not None else {}
@@ -167,7 +169,10 @@ def compare(
                 yield path, rows.get(name), found
             if is_directory and not belongs_to_repository(name) and enter(path):
                 waiting.append(path)
+    unreadable = [path for path, why in worktree.skipped.items() if why != _REPOSITORY]
     for directory, packed in unvisited.items():
+        if any(is_below(directory, each) for each in unreadable):
+            continue  # its files count as unchanged
         for name, row in unpack(packed).items():
             path = join(directory, name)
             yield path, row, worktree.look(path, Mode(row[0].decode()))
@@ -197,7 +202,7 @@ def _changed_names(worktree: Worktree, directory: bytes, packed: bytes | None) -
     except (FileNotFoundError, NotADirectoryError):  # removed in the meantime
         return {} if packed is None else dict.fromkeys(unpack(packed), False)
     except PermissionError as error:
-        if packed is not None:
+        if not directory:
             raise
         worktree.skipped[directory] = str(error.strerror)
         return {}

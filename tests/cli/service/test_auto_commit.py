@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import os
+import shlex
 import shutil
+import sys
 from pathlib import Path
 
 import pytest
@@ -83,6 +85,24 @@ def test_a_file_whose_commit_fails_holds_back_only_itself(watched: Watched) -> N
     assert "notes/b.md: the hook pre-commit stopped" in watched.committer.warnings[1]
     here.write("../lenient", "")
     assert watched.poll() == '?? "..\\\\x"\n'
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="needs permissions, and setpriv for root")
+def test_an_unreadable_folder_holds_back_only_itself(watched: Watched) -> None:
+    here = watched.here
+    here.commit("deeper", {"notes/old/e.md": "e\n"})
+    here.write("new.md", "")
+    poll = (
+        "from pyvcs.cli.service.auto_commit import *\n"
+        "committer = AutoCommitter(verify=True)\n"
+        "for _ in range(2): committer.poll(Session('.'))"
+    )
+    as_user = "" if os.geteuid() else "setpriv --bounding-set=-dac_override,-dac_read_search"
+    (here.folder / "notes").chmod(0)
+    done = here.type_line(f"{as_user} {shlex.join([sys.executable, '-c', poll])}")
+    (here.folder / "notes").chmod(0o755)
+    assert (done.code, "notes (Permission denied)" in done.err) == (0, True), done
+    assert here.run("status", "--short").out == ""
 
 
 def test_it_stops_while_most_files_are_gone(watched: Watched) -> None:
