@@ -34,6 +34,16 @@ class GitWorktree(Worktree):
         super().__init__(root, aside)
         self._git, self._store, self._refs = git, store, refs
 
+    @property
+    def has_modes(self) -> bool:
+        """Whether the executable bit of a file counts, for the disk and for git."""
+        return super().has_modes and self._git.is_on("core.filemode")
+
+    @property
+    def has_symlinks(self) -> bool:
+        """Whether the disk has symlinks, and git uses them."""
+        return super().has_symlinks and self._git.is_on("core.symlinks")
+
     def expect(self, paths: Iterable[bytes]) -> None:
         """Read git's settings again when they are needed, for all these files at once."""
         self._git.forget()

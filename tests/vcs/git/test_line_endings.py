@@ -255,6 +255,39 @@ def test_a_file_from_before_a_change_of_settings_is_unchanged_while_git_says_so(
     assert it.share().changes() == ""
 
 
+def test_modes_come_from_the_commit_if_git_ignores_them(tmp_path: Path) -> None:
+    it = Checkout(tmp_path, {"a.txt": LINES, "run": LINES}, fileMode="false")
+    it.git("update-index", "--chmod=+x", "run")
+    it.git("commit", "--quiet", "-m", "executable")
+    (it.folder / "a.txt").chmod(0o755)
+    assert it.share().changes() == ""
+    for name in ("run", "new"):
+        it.write(name, "edited\n")
+    (it.folder / "new").chmod(0o755)
+    it.pyvcs("commit", "-m", "edits")
+    modes = it.git("ls-tree", "--format=%(path) %(objectmode)", "HEAD").splitlines()
+    assert modes == ["a.txt 100644", "new 100644", "run 100755"]
+    it.settle()
+    it.git("config", "core.fileMode", "true")
+    assert it.changes() == "a.txt new run"
+
+
+def test_symlinks_are_plain_files_if_git_uses_none(tmp_path: Path) -> None:
+    it = Checkout(tmp_path, {"a.txt": LINES}, autocrlf="true")
+    (it.folder / "link").symlink_to("a\nb")
+    it.history.commit({})
+    it.git("config", "core.symlinks", "false")
+    (it.folder / "link").unlink()
+    it.git("restore", "link")
+    assert it.share().changes() == ""
+    it.write("link", b"c\r\n")
+    it.pyvcs("commit", "-m", "another target")
+    assert it.git("ls-tree", "HEAD", "link").startswith("120000")
+    assert it.committed("link") == b"c\r\n"
+    it.pyvcs("switch", "--detach", "HEAD~1")
+    assert (it.read("link"), it.changes()) == (b"a\nb", "")
+
+
 def test_status_of_an_unchanged_tree_needs_no_git(windows: Checkout) -> None:
     windows.write("a.o", "ignored\r\n")
     windows.settle()
