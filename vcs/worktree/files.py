@@ -221,9 +221,12 @@ class Worktree:
 
     def look(self, path: bytes, committed: Mode | None = None) -> WorktreeEntry | None:
         """Return the file or symlink at `path`; None if there is nothing, or a directory."""
-        status = self.status(path)
-        found = None if status is None or not self._is_inside(path) else entry_of_stat(path, status)
+        found = self._seen(path)
         return found and self.with_mode(found, committed)
+
+    def _seen(self, path: bytes) -> WorktreeEntry | None:
+        status = self.status(path)
+        return None if status is None or not self._is_inside(path) else entry_of_stat(path, status)
 
     def is_folder(self, path: bytes) -> bool:
         """Return whether `path` is a directory; b"" is the whole tree."""
@@ -312,7 +315,7 @@ class Worktree:
 
     def read_raw(self, path: bytes) -> bytes | None:
         """As `read`, without a conversion: for files with settings."""
-        found = self.look(path)
+        found = self._seen(path)  # asking whether its mode counts may start git
         return self.raw_content(found) if found is not None and found.mode.is_file else None
 
     # -- conversions: none, unless the working tree is shared with git -------------------------

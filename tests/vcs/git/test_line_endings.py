@@ -290,6 +290,9 @@ def test_symlinks_are_plain_files_if_git_uses_none(tmp_path: Path) -> None:
 
 def test_status_of_an_unchanged_tree_needs_no_git(windows: Checkout) -> None:
     windows.write("a.o", "ignored\r\n")
+    windows.git("config", "core.fileMode", "false")
+    for name in ("a.o", "a.txt", ".gitignore"):
+        (windows.folder / name).chmod(0o755)
     windows.settle()
     windows.person.environ["PATH"] = ""
     assert windows.pyvcs("status", "--short").out == ""
