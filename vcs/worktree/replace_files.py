@@ -87,12 +87,12 @@ def _respell(worktree: Worktree, found: bytes, wanted: bytes) -> None:
         return
     with closing(OpenFolders(worktree)) as folders:
         (old, directory), (new, _) = folders.place(found), folders.place(wanted)
-        rename = partial(patiently, os.rename, src_dir_fd=directory, dst_dir_fd=directory)
-        rename(old, new)
+        rename = partial(os.rename, src_dir_fd=directory, dst_dir_fd=directory)
+        patiently(rename, old, new)
         worktree.listings.forget()
         if worktree.on_disk(wanted) == found:  # Linux does nothing if both are the same inode
-            rename(old, between := temporary_path(os.path.dirname(old)))
-            rename(between, new)
+            patiently(rename, old, between := temporary_path(os.path.dirname(old)))
+            patiently(rename, between, new)
             worktree.listings.forget()
 
 
