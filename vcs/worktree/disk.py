@@ -30,6 +30,9 @@ IMPOSSIBLE = (errno.ENAMETOOLONG, errno.EINVAL, errno.EILSEQ)
 ABSENT = (errno.ENOENT, errno.ENOTDIR, *IMPOSSIBLE)
 """Errors of `lstat` for paths without a file."""
 
+MAX_TARGET = 4095
+"""The length of the longest target of a symlink on any system."""
+
 _UNSUPPORTED = (errno.EPERM, errno.EACCES, errno.ENOSYS, errno.EOPNOTSUPP, errno.ENOTSUP)
 _NEW = os.O_WRONLY | os.O_CREAT | os.O_EXCL
 _IS_WINDOWS = os.name == "nt"

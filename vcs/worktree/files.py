@@ -99,7 +99,9 @@ class Worktree:
         return seen if seen is fallback or self.has_modes else fallback
 
     def with_mode(self, found: WorktreeEntry, committed: Mode | None) -> WorktreeEntry:
-        """Return a file with its `mode_of`."""
+        """Return a file with its `mode_of`. It stands for a symlink only if that can exist."""
+        if committed is Mode.SYMLINK and not 0 < found.stat.size <= disk.MAX_TARGET:
+            committed = None
         mode = self.mode_of(found.mode, committed)
         return found if mode is found.mode else found._replace(mode=mode)
 

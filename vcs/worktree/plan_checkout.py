@@ -12,7 +12,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
 from pyvcs.objects.store.tree_files import Difference, File, entry_at
-from pyvcs.objects.tree import TreeEntry
+from pyvcs.objects.tree import TreeEntry, folded
 from pyvcs.refs.operation_log import NO_FILES, FileChanges, SavedFile
 from pyvcs.worktree.changes import changes, oid_of_file, version_of
 from pyvcs.worktree.files import Worktree, WorktreeEntry, is_below
@@ -78,12 +78,17 @@ def plan_checkout(
     worktree.expect(difference.path for difference in found)
     leaving = {difference.path for difference in found if difference.after is None}
     is_ignored = _ignore_rules(objects, to)
+    arriving = functools.cache(lambda: {folded(each.path) for each in found if each.after})
     conflicted = functools.cache(lambda: _conflicted_paths(objects, cache.commit))
     conflicted_there = functools.cache(lambda: _conflicted_paths(objects, to))
     is_new_folder = functools.cache(
         lambda folder: worktree.is_free(folder) and not worktree.is_blocked(folder, leaving)
     )
     is_renamed = functools.cache(functools.partial(_is_renamed, worktree, cache))
+
+    def stays(path: bytes) -> bool:
+        return is_ignored(path) and folded(path) not in arriving()
+
     steps: list[Step] = []
     edits, absorbed = {}, {}
     in_the_way: list[bytes] = []
@@ -96,7 +101,7 @@ def plan_checkout(
         if base is None and path not in known and is_new_folder(folder):
             steps.append(Step(Replacement(path, None, None, theirs), theirs))  # nothing is there
             continue
-        step = _plan_step(worktree, cache, difference, leaving, is_ignored)
+        step = _plan_step(worktree, cache, difference, leaving, stays)
         edit = _known_edit(worktree, difference.path, leaving, known)
         if step is not None and _is_deleted(worktree, difference, step):
             # If both delete it, it may only have moved here, and would lose its conflicts.
@@ -177,11 +182,12 @@ def _plan_step(
     cache: StatCache,
     difference: Difference,
     leaving: set[bytes],
-    is_ignored: Callable[[bytes], bool],
+    stays: Callable[[bytes], bool],
 ) -> Step | None:
     """Return what to do at a path, or None if this would overwrite an uncommitted file.
 
     If the new commit ignores a file, it stays: someone stopped tracking it, but still needs it.
+    Not so if only its spelling changes.
     """
     path, before, after = difference
     found = worktree.look(path, before and before[0])
@@ -192,7 +198,7 @@ def _plan_step(
         is_safe = after is None or not worktree.is_blocked(path, leaving)
     else:
         is_safe = current in (before, after)
-    if after is None and current is not None and is_ignored(path):
+    if after is None and current is not None and stays(path):
         return Step(Replacement(path, found, current, current), None)
     return Step(Replacement(path, found, current, after), after) if is_safe else None
 

@@ -142,6 +142,16 @@ def test_uncommitted_files_in_another_spelling_are_in_the_way(
     assert files_in(laptop.folder) == before
 
 
+def test_a_rename_arrives_also_if_the_old_spelling_is_ignored(
+    desk: Terminal, folding: Path
+) -> None:
+    laptop = clone(desk, folding)
+    rename(desk, "readme.md", "README.md")
+    desk.commit("rename", {".gitignore": "readme.md\n"})
+    laptop.run("sync")
+    assert files_in(laptop.folder)["README.md"] == b"one\n"
+
+
 def test_names_in_both_compositions_stay_as_committed(desk: Terminal, folding: Path) -> None:
     desk.commit("names", {f"{NFC}/sub/{NFD}": "1", f"d/{NFD}/{NFC}": "2"})
     laptop = clone(desk, folding)
@@ -179,6 +189,13 @@ def test_scripts_and_links_keep_their_modes_when_they_move(desk: Terminal, on_st
     found = modes(laptop)
     assert (found["src/run.sh"], found["moved"]) == (Mode.EXECUTABLE, Mode.SYMLINK)
     assert found["new.sh"] is Mode.FILE
+
+
+def test_what_no_link_can_point_to_becomes_a_file(desk: Terminal, on_stick: Path) -> None:
+    laptop = clone(desk, on_stick)
+    laptop.commit("empty", {"link": ""})
+    desk.run("sync", os.fspath(laptop.folder))
+    assert modes(desk)["link"] is Mode.FILE
 
 
 def test_copies_to_a_stick_and_back_change_nothing(
