@@ -59,21 +59,23 @@ def try_lock(descriptor: int) -> bool:
 
     Closing the file releases it. Raises NoLocks.
     """
-    try:
-        if sys.platform == "win32":
-            os.lseek(descriptor, _FAR_BEYOND, os.SEEK_SET)
-            try:
-                msvcrt.locking(descriptor, msvcrt.LK_NBLCK, 1)
-            finally:
-                os.lseek(descriptor, 0, os.SEEK_SET)
-        else:
+    if sys.platform == "win32":
+        os.lseek(descriptor, _FAR_BEYOND, os.SEEK_SET)
+        try:
+            msvcrt.locking(descriptor, msvcrt.LK_NBLCK, 1)
+        except OSError:  # under wine, its number means nothing
+            return False
+        finally:
+            os.lseek(descriptor, 0, os.SEEK_SET)
+    else:
+        try:
             fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except (BlockingIOError, PermissionError):
-        return False
-    except OSError as error:
-        if error.errno in _UNSUPPORTED:
-            raise NoLocks from error
-        raise
+        except OSError as error:
+            if error.errno in _UNSUPPORTED:
+                raise NoLocks from error
+            if error.errno not in (errno.EAGAIN, errno.EACCES):
+                raise
+            return False
     return True
 
 

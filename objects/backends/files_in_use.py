@@ -19,7 +19,7 @@ _T = TypeVar("_T")
 CAN_MAP = os.name != "nt"
 """Whether a file can be removed or replaced while a process has mapped it."""
 
-_PAUSES = (0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.3, 0.3)
+_RETRIES, _PAUSE = 500, 0.002  # often, to get between two reads of a busy server
 _SHARING_VIOLATION = 32
 
 
@@ -28,7 +28,7 @@ def patiently(call: Callable[_P, _T], *arguments: _P.args, **options: _P.kwargs)
 
     After that, raises an OSError with EBUSY and the path of that file.
     """
-    pauses = iter(_PAUSES)
+    retries = _RETRIES
     while True:
         try:
             return call(*arguments, **options)
@@ -36,11 +36,12 @@ def patiently(call: Callable[_P, _T], *arguments: _P.args, **options: _P.kwargs)
             paths = [path for path in (error.filename2, error.filename) if path is not None]
             if os.name != "nt" or any(map(os.path.isdir, paths[:1])):
                 raise
-            if (pause := next(pauses, None)) is None:
+            if not retries:
                 for path in filter(_is_open, paths):
                     raise OSError(errno.EBUSY, "another program has this file open", path) from None
                 raise
-        time.sleep(pause)
+        retries -= 1
+        time.sleep(_PAUSE)
 
 
 @contextmanager

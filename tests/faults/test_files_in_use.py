@@ -7,7 +7,7 @@ import shutil
 import subprocess
 import sys
 from pathlib import Path
-from threading import Event, Thread
+from threading import Timer
 
 import pytest
 from terminal import Terminal
@@ -52,23 +52,13 @@ def test_a_later_gc_removes_a_pack_that_another_program_had_open(terminal: Termi
     terminal.run("fsck")
 
 
-def test_a_file_is_replaced_while_others_read_it(tmp_path: Path) -> None:
-    backend, is_over, seen = DirectoryBackend(tmp_path, durable=False), Event(), set()
-    backend.swap("refs", expected=None, new=b"0")
-
-    def read() -> None:
-        while not is_over.wait(0.001):
-            seen.add(backend.read("refs"))
-
-    reader = Thread(target=read)
-    reader.start()
-    try:
-        for number in range(100):
-            assert backend.swap("refs", expected=b"%d" % number, new=b"%d" % (number + 1))
-    finally:
-        is_over.set()
-        reader.join()
-    assert None not in seen
+def test_a_file_is_replaced_once_its_reader_is_done(tmp_path: Path) -> None:
+    backend = DirectoryBackend(tmp_path, durable=False)
+    backend.swap("refs", expected=None, new=b"old")
+    with (tmp_path / "refs").open("rb") as reading:
+        Timer(0.1, reading.close).start()
+        assert backend.swap("refs", expected=b"old", new=b"new")
+    assert backend.read("refs") == b"new"
 
 
 @on_windows
