@@ -16,7 +16,7 @@ PIP_INSTALL = -m pip install --quiet --quiet --disable-pip-version-check
 # Tests start thousands of Pythons: without bytecode, each of them compiles pyvcs.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: demo demo-live test test-s3 test-azure browser test-browser oldest check docs pin site picture bench corpus oracle fuzz simulate soak clean FORCE
+.PHONY: demo demo-live test test-windows test-s3 test-azure browser test-browser oldest check docs pin site picture bench corpus oracle fuzz simulate soak clean FORCE
 .DEFAULT_GOAL := test
 
 demo: .venv/.installed
@@ -35,6 +35,13 @@ test-s3: .venv/.installed-test
 
 test-azure: .venv/.installed-test
 	@$(BESIDE)/azurite.py $(TEST_STORAGE)
+
+# The real Windows CPython under wine. A test that hangs is ended.
+WINE = PYTHON=$(PYTHON) tests/support/wine.sh
+WINDOWS_TESTS ?= tests
+test-windows:
+	@$(WINE) pytest -q -n $(JOBS) --dist worksteal -p no:cacheprovider \
+	  -o faulthandler_timeout=300 -o faulthandler_exit_on_timeout=true $(WINDOWS_TESTS) </dev/null
 
 # pip puts pyvcs and its libraries into a folder; Node.js runs Pyodide, which compiles them.
 browser: .venv/.installed
@@ -115,7 +122,7 @@ check: .venv-check/.installed
 	@.venv-check/bin/pytest -q tests/house --ignore=tests/house/test_wheel.py
 
 clean:
-	rm -rf .venv .venv-check .venv-bench .venv-oldest .venv-site browser/node_modules build dist *.egg-info .hypothesis .pytest_cache .mypy_cache .ruff_cache
+	rm -rf .venv .venv-check .venv-bench .venv-oldest .venv-site .venv-windows browser/node_modules build dist *.egg-info .hypothesis .pytest_cache .mypy_cache .ruff_cache
 	find $(LINTED) -name __pycache__ -type d -prune -exec rm -rf {} +
 
 # The stamps depend on the build file, so that a second run installs nothing. The install is

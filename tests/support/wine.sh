@@ -67,5 +67,6 @@ if [ ! "$home/installed" -nt "$checkout/pyproject.toml" ]; then
   { install_python; wine winecfg -v win10; install_packages; } </dev/null >&2
   touch "$home/installed"
 fi
+# With `-P`, the folders of the checkout are not importable as `merge` or `cli`.
 if [ "$1" = pytest ]; then set -- python -P -m "$@"; fi
 in_wine "$@"
