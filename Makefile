@@ -36,11 +36,12 @@ test-s3: .venv/.installed-test
 test-azure: .venv/.installed-test
 	@$(BESIDE)/azurite.py $(TEST_STORAGE)
 
-# The real Windows CPython under wine. A test that hangs is ended.
-WINE = PYTHON=$(PYTHON) tests/support/wine.sh
-WINDOWS_TESTS ?= tests
-test-windows:
-	@$(WINE) pytest -q -n $(JOBS) --dist worksteal -p no:cacheprovider \
+# The real Windows CPython under wine; a test that hangs is ended. Unless WINDOWS_TESTS names some tests,
+# those that sync Linux with Windows run first.
+test-windows: .venv/.installed-test
+	@PYTHON=$(PYTHON) tests/support/wine.sh pyvcs --version </dev/null
+	@$(if $(WINDOWS_TESTS),,WINDOWS_PYVCS=$(CURDIR)/.venv-windows/pyvcs .venv/bin/pytest -q -m wine tests/e2e)
+	@tests/support/wine.sh pytest -q -n $(JOBS) --dist worksteal -p no:cacheprovider \
 	  -o faulthandler_timeout=300 -o faulthandler_exit_on_timeout=true $(WINDOWS_TESTS) </dev/null
 
 # pip puts pyvcs and its libraries into a folder; Node.js runs Pyodide, which compiles them.

@@ -65,6 +65,8 @@ if [ ! "$home/installed" -nt "$checkout/pyproject.toml" ]; then
   echo "installing into $home" >&2
   mkdir -p "$home"
   { install_python; wine winecfg -v win10; install_packages; } </dev/null >&2
+  printf '#!/bin/sh\nexec "%s" python -P -m pyvcs "$@"\n' "$(realpath "$0")" >"$home/pyvcs"
+  chmod +x "$home/pyvcs"
   touch "$home/installed"
 fi
 # With `-P`, the folders of the checkout are not importable as `merge` or `cli`.
