@@ -1,9 +1,9 @@
 """Undo operations: restore the refs, the working tree and HEAD as they were before.
 
-The operation log is never shortened: undoing is an operation of its own, and can be undone. Like a
-restored backup, earlier refs remove nothing elsewhere: what you received comes back with the next
-sync. But undoing your own commits after they were shared needs `force`, and removes them
-everywhere.
+The operation log is never shortened: undoing is an operation of its own, and can be undone.
+Undoing a sync, or restoring an operation, is like restoring a backup: the next sync brings back
+what others have. Undoing your own command is a new change for everybody, which needs `force` if it
+removes shared commits.
 """
 
 from __future__ import annotations
@@ -127,8 +127,8 @@ def _go_to(
     old, new, back = tx.refs, _state_after(replica, number), undone is None
     if any(step.command in _RECEIVING for step in steps):
         force = True
-    elif back:
-        new = _with_tombstones(replica, old, new)
+    else:
+        new = _as_new_change(replica, old, new)
     files: dict[bytes, tuple[File | None, File | None]] = {}
     for step in reversed(steps) if back else steps:
         standing, wanted = step.files(before=not back), step.files(before=back)
@@ -155,20 +155,30 @@ def _go_to(
     return Undone(tuple(steps), tx.commit(new, command, update, always_log=True, force=force))
 
 
-def _with_tombstones(replica: Replica, old: Refs, new: Refs) -> Refs:
-    """Return `new`, so that shared commits which no shared branch keeps are removed everywhere."""
-    shared, kept = replica.shared, new.shared_heads()
-    for name, ref in old.branches.items():
-        if name in old.private | new.private or ref == new.branch(name):
+def _as_new_change(replica: Replica, now: Refs, wanted: Refs) -> Refs:
+    """Return refs with the heads of `wanted`, which the next sync doesn't take back.
+
+    Other replicas may have our tombstones and commits by now. So tombstones stay and are outbid,
+    and shared commits that no shared branch keeps get one.
+    """
+    shared, kept, new = replica.shared, wanted.shared_heads(), wanted
+    for name in {*now.branches, *wanted.branches} - now.private - wanted.private:
+        ref, heads = now.branch(name), wanted.branch(name).oids
+        if ref == wanted.branch(name):
             continue
-        if shared.among(shared.compare.only_in(ref.oids, kept)):
-            heads = new.branch(name).oids
-            new = new.with_branch(name, ref, old.tips[name])
+        if ref.deleted != wanted.branch(name).deleted or shared.among(
+            shared.compare.only_in(ref.oids, kept)
+        ):
+            new = new.with_branch(name, ref, now.tips.get(name))
             new = (
                 rewritten(replica, new, name, heads)
                 if heads
                 else without_branch(replica, new, name)
             )
+    for name in {*now.tags, *wanted.tags}:
+        ref, heads = now.tag(name), wanted.tag(name).oids
+        if ref.deleted != wanted.tag(name).deleted:
+            new = new.with_tag(name, ref.moved(heads, deleted=ref.heads.keys() - heads))
     return new
 
 

@@ -280,3 +280,25 @@ def test_a_refused_removal_fails_a_sync_that_only_sends(people: People, remote: 
     refused = people.ann.run("sync", "--push", remote, check=False)
     assert refused.code == 1
     assert "protects main: 1 removed commit is back there" in refused.err
+
+
+@pytest.mark.parametrize(
+    "words", [(*RESET, "--force"), ("branch", "-D", "topic"), ("tag", "-d", "v1")], ids=" ".join
+)
+def test_an_undone_removal_stays_undone_after_it_was_synced(
+    people: People, words: tuple[str, ...]
+) -> None:
+    ann, ben = people.ann, people.ben
+    ann.run("branch", "topic", "HEAD~1")
+    ann.run("tag", "v1", "HEAD~1")
+    ann.run("sync", "-b", "topic")
+    before = ann.run("log", "--all", "--oneline").out
+    for command in (words, ("sync",), ("undo",)):
+        ann.run(*command)
+    assert ann.run("sync").err == ""
+    ben.run("sync")
+    assert (
+        ann.run("log", "--all", "--oneline").out
+        == before
+        == ben.run("log", "--all", "--oneline").out
+    )
