@@ -203,3 +203,12 @@ def test_restore_does_not_make_a_shared_branch_of_a_deleted_private_one(ada: Rep
     ada.delete_branch("secret-plan")
     with pytest.raises(pyvcs.errors.NotFound):
         ada.restore_branch("secret-plan")
+
+
+def test_a_private_branch_without_commits_does_not_become_that_of_others(ada: Repository) -> None:
+    hub = Repository.in_memory()
+    ada.switch("fix", create=True, start="main")
+    ada.sync(hub)
+    hub.create_branch("fix")
+    assert ada.sync(hub).renamed == {"fix": "fix.private"}
+    assert ada.status().is_private

@@ -113,13 +113,13 @@ def merge_refs(replica: Replica, refs: Refs, *offers: Offer) -> Refs:
 
 
 def _make_room(replica: Replica, refs: Refs, theirs: Refs) -> Refs:
-    """Rename private branches whose names arrive, unless the others have all their commits."""
+    """Rename private branches whose names arrive, unless all their own commits arrive with them."""
     for name in sorted(refs.private & theirs.branches.keys()):
         arriving = merge_branch(replica, refs.shared(name), theirs.branch(name))
         if arriving.is_deleted:
             continue
-        ours = refs.branch(name).oids
-        if replica.shared.compare.only_in(ours, arriving.oids):
+        ours, only_in = refs.branch(name).oids, replica.shared.compare.only_in
+        if only_in(ours, arriving.oids) or not only_in(ours, refs.shared_heads()):
             refs = renamed(replica, refs, name, _unused_name(name, {*refs.tips, *theirs.branches}))
         else:
             refs = refs.with_branch(name, refs.shared(name), None)
