@@ -278,7 +278,8 @@ def _write_acknowledgments(acks: Acknowledgments, out: FieldWriter) -> None:
         for number in numbers:
             out.u16(number)
     out.text(acks.branch)
-    out.text(" ".join(acks.protected))
+    if acks.protected:
+        out.text(" ".join(acks.protected))
 
 
 def _read_acknowledgments(body: FieldReader) -> Acknowledgments:
@@ -288,9 +289,8 @@ def _read_acknowledgments(body: FieldReader) -> Acknowledgments:
     root = body.raw(ROOT_BYTES)
     differing = tuple(body.u16() for _ in range(body.count(MAX_BUCKETS, 2)))
     known = tuple(body.u16() for _ in range(body.count(MAX_HAVES, 2)))
-    return Acknowledgments(
-        Status(status), root, differing, known, body.text(), (*body.text().split(),)
-    )
+    branch, protected = body.text(), "" if body.is_at_end else body.text()
+    return Acknowledgments(Status(status), root, differing, known, branch, tuple(protected.split()))
 
 
 def _write_report(report: Report, out: FieldWriter) -> None:
