@@ -43,7 +43,7 @@ class SharedCommits:
     def add(self, heads: Iterable[Oid]) -> None:
         """Record that another replica may have these commits or tags, and all that they reach.
 
-        A repository that can't be written needs no record, because nobody can rewrite it.
+        A repository on a read-only or full disk must still be able to send, so it goes without.
         """
         commits = self._store.commits_of(heads)
 
@@ -54,7 +54,7 @@ class SharedCommits:
         try:
             _SHARED.update(self._store.backend, added)
         except OSError as error:
-            if error.errno not in (errno.EACCES, errno.EPERM, errno.EROFS):
+            if error.errno not in (errno.EACCES, errno.EPERM, errno.EROFS, errno.ENOSPC):
                 raise
 
     def among(self, commits: Sequence[Oid]) -> tuple[Oid, ...]:
