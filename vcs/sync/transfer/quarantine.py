@@ -34,7 +34,7 @@ from pyvcs.objects.commit import CommitFacts
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import StoredBlock, encode_block, open_block
-from pyvcs.objects.packs.pack import PackWriter, Record
+from pyvcs.objects.packs.pack import PackWriter, Record, decode_chunk_list
 from pyvcs.objects.progress import Progress
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import PARTIAL_PREFIX, PartialPacks, pack_key
@@ -134,6 +134,8 @@ class ObjectReceiver:
         for start, end, kind, is_chunk_list in records(unpacked.content):
             record = unpacked.content[start:end]
             if is_chunk_list:
+                with _as_received():
+                    decode_chunk_list(record)
                 oid, chunks = join_chunks(record, partial(self._chunk, unpacked))
                 unpacked.links.append((oid, Kind.BLOB, chunks))
             elif len(record) > MAX_OBJECT_BYTES:
