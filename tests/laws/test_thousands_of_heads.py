@@ -72,10 +72,11 @@ def test_a_branch_of_many_heads_is_deleted_everywhere(tmp_path: Path, identity: 
     crowd = new_repository(tmp_path / "crowd")
     commit(crowd, {"a": "1"})
     crowd.switch("side", create=True)
+    crowd.share_branch("side")
     bo = Repository.clone(os.fspath(tmp_path / "crowd"), os.fspath(tmp_path / "bo"))
     add_heads(crowd, 1000)
     bo.sync(crowd)
-    bo.delete_branch("main")
+    bo.delete_branch("main", force=True)
     bo.sync(crowd)
     assert crowd._replica.refs.branch("main").is_deleted
 

@@ -14,6 +14,8 @@ from pathlib import Path
 import pytest
 from terminal import Terminal
 
+from pyvcs import read_bundle
+
 
 @pytest.fixture
 def terminal(tmp_path: Path) -> Terminal:
@@ -158,7 +160,11 @@ def test_every_file_to_write_can_be_stdout(
     terminal.run(*words, "../file")
     command = [sys.executable, "-m", "pyvcs", *words, "-"]
     piped = subprocess.run(command, cwd=terminal.folder, capture_output=True, check=True).stdout
-    assert piped == (tmp_path / "file").read_bytes()
+    if words[0] == "bundle":  # each has another salt
+        (tmp_path / "piped").write_bytes(piped)
+        assert read_bundle(tmp_path / "piped") == read_bundle(tmp_path / "file")
+    else:
+        assert piped == (tmp_path / "file").read_bytes()
     assert not (terminal.folder / "-").exists()
 
 

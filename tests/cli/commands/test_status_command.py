@@ -136,6 +136,8 @@ def test_a_branch_that_a_remote_lacks_and_a_folder_as_remote(terminal: Terminal)
     terminal.run("sync", "stick")
     assert "Up to date with stick" in terminal.run("status").out
     terminal.run("switch", "-c", "topic")
+    assert "private; `pyvcs sync -b topic` shares it\n" in terminal.run("status").out
+    terminal.run("branch", "--share")
     line = "stick does not have this branch; `pyvcs sync stick` sends it\n"
     assert line in terminal.run("status").out
     assert terminal.run("sync", "stick", "--pull").out == "pulled 0 commits from stick\n"
@@ -169,6 +171,7 @@ def test_a_sync_with_the_path_of_a_remote_counts_as_one_with_the_remote(terminal
 
 def test_says_that_another_replica_deleted_or_renamed_the_branch(terminal: Terminal) -> None:
     terminal.run("switch", "-c", "menu")
+    terminal.run("branch", "--share")
     terminal.run("clone", ".", "../kitchen")
     kitchen = terminal.at(terminal.folder.parent / "kitchen")
     kitchen.run("switch", "-c", "later")

@@ -30,6 +30,7 @@ FIELDS: dict[str, tuple[list[str], set[str]]] = {
         {
             *("branch", "commit", "tip", "heads", "changes", "conflicts", "resolved"),
             *("waiting", "remotes", "watcher", "bisecting", "unavailable", "skipped"),
+            *("private", "removed"),
         },
     ),
     "log": (["log", "-n", "1"], COMMIT),
@@ -48,7 +49,7 @@ FIELDS: dict[str, tuple[list[str], set[str]]] = {
         ["bundle", "create", "../x.bundle"],
         {"path", "bytes", "commits", "branches", "tags", "prerequisites"},
     ),
-    "branch": (["branch"], {"name", "tip", "heads", "current"}),
+    "branch": (["branch"], {"name", "tip", "heads", "current", "private"}),
     "tag": (["tag", "v1"], {"name", "heads", "targets", "message"}),
     "merge": (["merge", "main"], {"kind", "before", "tip", "conflicts"}),
     "merge-base": (["merge-base", "main", "HEAD"], {"merge_bases", "relation"}),
@@ -65,7 +66,10 @@ FIELDS: dict[str, tuple[list[str], set[str]]] = {
     "op log": (["op", "log", "-n", "1"], {"number", "time", "command", "before", "after"}),
     "sync": (
         ["sync"],
-        {"remote", "pulled", "pushed", "followed", "carried", "in_the_way", "conflicts", "notes"},
+        {
+            *("remote", "pulled", "pushed", "followed", "carried", "in_the_way", "conflicts"),
+            *("removed", "returned", "renamed", "private", "held_back", "complete", "notes"),
+        },
     ),
     "peers": (
         ["peers"],
@@ -74,7 +78,7 @@ FIELDS: dict[str, tuple[list[str], set[str]]] = {
             *("error", "failures"),
         },
     ),
-    "token": (["token"], {"name", "see", "move", "created", "expires"}),
+    "token": (["token"], {"name", "see", "move", "add_only", "created", "expires"}),
     "remote": (["remote"], {"name", "url"}),
     "config": (["config", "user.name"], {"key", "value"}),
     "fsck": (["fsck"], {"objects", "problems", "notes"}),

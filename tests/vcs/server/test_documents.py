@@ -274,6 +274,7 @@ def test_rights_are_those_of_the_token(
 ) -> None:
     seen = read(ada)["rev"]
     repository.switch("secret", create=True)
+    repository.share_branch("secret")
     hidden = repository.commit("hidden", changes={"plan": b"x"}, author=ADA)
     assert read(ada, "plan")["value"] == "x"
     repository.switch("main")
@@ -292,6 +293,7 @@ def test_an_edit_goes_to_the_branch_that_its_page_shows(
     repository: Repository, server: Server, ada: httpx.Client
 ) -> None:
     repository.switch("topic", create=True)
+    repository.share_branch("topic")
     repository.commit("only here", changes={"plan": b"x"}, author=ADA)
     repository.switch("main")
     old = read(ada)

@@ -43,6 +43,7 @@ def test_the_packs_come_as_they_are_and_with_them_all_that_refs_say(tmp_path: Pa
     commit(ada, {"big": os.urandom(1_500_000)})
     ada.tag("v1", message="one")
     create_branch(ada._replica, "side")
+    ada.share_branch("side")
     bob = clone(tmp_path / "ada")
     assert packs(bob) == packs(ada)
     assert (bob._replica.refs.branches, bob._replica.refs.tags) == (
@@ -58,6 +59,7 @@ def test_both_ends_remember_the_other_as_after_a_sync(tmp_path: Path) -> None:
     ada = new_repository(tmp_path / "ada")
     commit(ada, {"a": "1"})
     create_branch(ada._replica, "side")
+    ada.share_branch("side")
     add_peer(ada._replica, "https://peer.example", "peer")
     bob = clone(tmp_path / "ada")
     address = os.fspath(tmp_path / "ada")
@@ -157,6 +159,7 @@ def test_an_object_without_a_header_is_refused(tmp_path: Path) -> None:
     head = ada._replica.store.commit(ada.resolve("HEAD"))
     (head_oid,) = put_all(ada._replica.store, [replace(head, tree=tree)])
     create_branch(ada._replica, "forged", str(head_oid))
+    ada.share_branch("forged")
     with pytest.raises(Corrupt, match="wrong kind"):
         clone(tmp_path / "ada")
 

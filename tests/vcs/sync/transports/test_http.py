@@ -140,6 +140,7 @@ def test_everybody_may_read_what_is_public(here: Repository, there: Repository) 
 def test_rights_go_by_branch(here: Repository, there: Repository, server: Server) -> None:
     create_branch(there._replica, "secret/plan")
     create_branch(there._replica, "topic/a")
+    there.share_branch("secret/plan", "topic/a")
     token = new_token(there, rights=Rights(see=("main",), move=("topic/*",)))
     here.sync(server.url, token=token)
     assert here._replica.refs.live_branches() == ["main", "topic/a"]
