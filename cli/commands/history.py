@@ -140,6 +140,7 @@ def log(
         first_parent=first_parent,
         graph=graph,
         fold=is_text and not oneline,
+        with_changes=look.stat if as_json else patch or look.is_summary,
     )
     with pager(session):
         if graph:

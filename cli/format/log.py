@@ -101,7 +101,7 @@ class LogPrinter:
             if self._verify:
                 shape["signature"] = signature_shape(self._verify(step.oid))
             if self._form.stat:
-                files = step.changes()
+                files = step.changes
                 shape["files"] = [stat_shape(file.path, file.count_lines()) for file in files]
             write_json(shape, line=True)
 
@@ -115,7 +115,7 @@ class LogPrinter:
             yield from ("", f"    ({counted(step.folded, 'edit')} before it; -p shows each)")
         if not self._patch and not self._form.is_summary:
             return
-        files = step.changes()
+        files = step.changes
         if files and not self._oneline:
             yield ""
         yield from file_lines(files, self._form, self._paint, with_patch=self._patch)

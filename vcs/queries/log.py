@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
-from functools import lru_cache, partial
+from dataclasses import dataclass, replace
+from functools import lru_cache
 from itertools import groupby
 from typing import TYPE_CHECKING, Any
 
@@ -38,8 +38,8 @@ class LogEntry:
     `parents` are those with which the log continues. `is_shown` is False for a commit that only
     connects others in a graph. `paths` are the paths of the log, by their names in this commit.
     `folded` is the number of earlier edits of a live document that the entry stands for.
-    `changes()` returns what the commit changed at these paths, as `show` does; but for a merge with
-    an author, it returns nothing, as in git.
+    `changes` are, if you ask for them, what the commit changed at these paths, as `show` has it;
+    for a merge with an author there are none, as in git.
     """
 
     oid: Oid
@@ -48,7 +48,7 @@ class LogEntry:
     is_shown: bool = True
     paths: frozenset[bytes] = frozenset()
     folded: int = 0
-    changes: Callable[[], list[pyvcs.FileDiff]] = field(default=list, compare=False, repr=False)
+    changes: tuple[pyvcs.FileDiff, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -109,6 +109,7 @@ def log(
     first_parent: bool = False,
     graph: bool = False,
     fold: bool = False,
+    with_changes: bool = False,
 ) -> Iterator[LogEntry]:
     """Yield the history of one or more revisions (by default the current branch), newest first.
 
@@ -117,7 +118,8 @@ def log(
     by time, author or message; `changing` those that add or remove these bytes in a file.
     `first_parent` follows only the first parent of a merge. `graph` keeps branches together, and
     also yields the commits that are not selected. `fold` yields one entry for a run of edits in a
-    live document. The change of an automatic merge is what it has beyond the merge of its parents.
+    live document. `with_changes` fills in the `changes` of each entry. Those of an automatic merge
+    are what it has beyond the merge of its parents.
 
     Raises RevisionUnknown, and PathUnknown if `path` is not in the revision; `paths` may be gone.
 
@@ -153,13 +155,13 @@ def log(
         steps = (step for step in steps if step.is_shown)
     if fold:
         steps = fold_live_edits(replica.store, steps)
-    read, changes = replica.store.commit, partial(changed_files, replica, remerger)
-    return (
-        LogEntry(
-            it.oid, read(it.oid), it.parents, it.is_shown, it.names, it.folded, partial(changes, it)
-        )
-        for it in steps
-    )
+
+    def entry(it: Step) -> LogEntry:
+        changes = changed_files(replica, remerger, it) if with_changes and it.is_shown else ()
+        commit = replica.store.commit(it.oid)
+        return LogEntry(it.oid, commit, it.parents, it.is_shown, it.names, it.folded, (*changes,))
+
+    return map(entry, steps)
 
 
 def fold_live_edits(objects: ObjectReader, steps: Iterable[Step]) -> Iterator[Step]:

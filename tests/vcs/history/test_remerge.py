@@ -69,9 +69,9 @@ def test_a_smuggled_line_is_the_change_of_its_merge(claim: str) -> None:
     for _ in ("computed", "cached"):
         [file] = victim.show(forged)
         assert (file.old(), file.count_lines().added) == (b"one\n2\n3\n4\nfive\n", 1)
-        merges = [entry for entry in victim.log() if entry.commit.is_automatic]
+        merges = [entry for entry in victim.log(with_changes=True) if entry.commit.is_automatic]
         assert len(merges) > 1
-        assert [entry.oid for entry in merges if entry.changes()] == [forged]
+        assert [entry.oid for entry in merges if entry.changes] == [forged]
         assert [entry.oid for entry in victim.log(changing=b"smuggled")] == [forged]
         assert [line for line, by in victim.blame("auth") if by.commit == forged] == [b"smuggled\n"]
     report = victim.fsck()
