@@ -236,8 +236,10 @@ class DirectoryBackend:
     def _files_below(self, folder: str, prefix: str) -> Iterator[str]:
         try:
             entries = list(os.scandir(folder))
-        except _ABSENT:
-            return
+        except OSError as error:
+            if isinstance(error, _ABSENT) or os.path.isfile(folder):  # wine has its own error
+                return
+            raise
         for entry in entries:
             if entry.is_dir(follow_symlinks=False):
                 yield from self._files_below(entry.path, f"{prefix}{entry.name}/")

@@ -33,9 +33,11 @@ def patiently(call: Callable[_P, _T], *arguments: _P.args, **options: _P.kwargs)
         try:
             return call(*arguments, **options)
         except PermissionError as error:
-            paths = [path for path in (error.filename2, error.filename) if path is not None]
-            if os.name != "nt" or any(map(os.path.isdir, paths[:1])):
+            if os.name != "nt":
                 raise
+            paths = [path for path in (error.filename2, error.filename) if path is not None]
+            if paths and os.path.isdir(paths[0]):  # say it as other systems do
+                raise IsADirectoryError(errno.EISDIR, os.strerror(errno.EISDIR), paths[0]) from None
             if not retries:
                 for path in filter(_is_open, paths):
                     raise OSError(errno.EBUSY, "another program has this file open", path) from None

@@ -62,7 +62,9 @@ def test_leaves_no_file_of_its_own_but_the_lock(tmp_path: Path) -> None:
     publish(backend, "objects/ab", b"x")
     backend.swap("refs", expected=None, new=b"1")
     backend.swap("refs", expected=b"1", new=b"2")
-    files = {str(path.relative_to(tmp_path)) for path in tmp_path.rglob("*") if path.is_file()}
+    files = {
+        each.relative_to(tmp_path).as_posix() for each in tmp_path.rglob("*") if each.is_file()
+    }
     assert files == {"lock-refs", "objects/ab", "refs"}
 
 

@@ -182,7 +182,7 @@ def test_a_link_leads_no_write_or_deletion_out_of_a_directory(tmp_path: Path) ->
 
 def test_a_failed_write_names_the_file_and_leaves_nothing(tmp_path: Path) -> None:
     (tmp_path / "format").mkdir()
-    with pytest.raises(OSError, match=r"/format'$"):
+    with pytest.raises(OSError, match=r"[/\\]format'$"):
         DirectoryStorage(tmp_path).put("format", b"x")
     assert os.listdir(tmp_path) == ["format"]
 
