@@ -19,7 +19,10 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 90
     steps:
-      - run: git config --global core.autocrlf false # tests compare the bytes of fixtures
+      - run: |
+          git config --global core.autocrlf false # tests compare the bytes of fixtures
+          git config --global user.name Ada
+          git config --global user.email ada@example.org
       - uses: actions/checkout@v5
       - uses: actions/setup-python@v6
         with:

@@ -5,11 +5,13 @@ from __future__ import annotations
 import zipfile
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager
+from io import BufferedReader, FileIO
 from threading import Lock
 from typing import IO
 
 from pyvcs.errors import Corrupt, NotFound, Refused
 from pyvcs.objects.backends.base import check_key
+from pyvcs.objects.backends.files_in_use import patiently
 from pyvcs.objects.backends.storage import FileInfo, check_size, folder_of
 
 _DAMAGE = (zipfile.BadZipFile, EOFError, RuntimeError, ValueError, OverflowError, OSError)
@@ -73,7 +75,7 @@ class ZipStorage:
 def read_zip(path: str) -> Iterator[ZipStorage]:
     """Open a zip file for reading. Raises NotFound, or Corrupt if it is no complete zip file."""
     try:
-        file = open(path, "rb")  # noqa: SIM115 - closed below
+        file = BufferedReader(patiently(FileIO, path))
     except (FileNotFoundError, IsADirectoryError):
         raise NotFound(f"there is no bundle at {path}", hint="check the path") from None
     with file:

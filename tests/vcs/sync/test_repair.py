@@ -8,7 +8,7 @@ import re
 from pathlib import Path
 
 import pytest
-from people import commit, new_repository, root_of
+from people import ADA, commit, new_repository, root_of
 from terminal import Terminal
 
 from pyvcs import init_folder
@@ -173,7 +173,7 @@ def test_what_is_lost_is_named_by_path_and_commit(tmp_path: Path) -> None:
 
 def test_a_pack_cut_short_is_replaced_by_the_same_pack(work: Path, tmp_path: Path) -> None:
     repository = reopened(work)
-    tip = repository.commit("one file", changes={"new": b"new\n"})
+    tip = repository.commit("one file", changes={"new": b"new\n"}, author=ADA)
     Repository.clone(os.fspath(work), os.fspath(tmp_path / "other"))
     (key,) = (key for key, pack in repository._replica.store.packs.items() if pack.index.find(tip))
     path = work / ".pyvcs" / key
