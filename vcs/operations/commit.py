@@ -21,7 +21,7 @@ from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
 from pyvcs.worktree.changes import Change
-from pyvcs.worktree.files import WorktreeEntry, is_selected
+from pyvcs.worktree.files import Worktree, WorktreeEntry, is_below, is_selected
 from pyvcs.worktree.path_text import in_quotes
 from pyvcs.worktree.stat_cache import StatCache
 
@@ -290,6 +290,20 @@ def _advanced(
     return replace(refs, position=Position(branch, oid, resolved), removed={})
 
 
+def _respelled(worktree: Worktree, found: list[Change], paths: Collection[bytes]) -> set[bytes]:
+    """Return the old and new paths of the renames of case that `paths` are a part of.
+
+    A commit can't have both spellings.
+    """
+    renames = {worktree.clash(change.path) for change in found if change.found is None}
+    return {
+        path
+        for old, new in filter(None, renames)
+        if any(is_below(each, new) for each in paths)
+        for path in (old, new)
+    }
+
+
 def _selected(snapshot: WorktreeSnapshot, paths: Collection[bytes]) -> list[Change]:
     """Return the changes at or below the paths, by default all."""
     found = list(snapshot.changes.values())
@@ -300,7 +314,8 @@ def _selected(snapshot: WorktreeSnapshot, paths: Collection[bytes]) -> list[Chan
         exists = worktree.look(path) is not None or worktree.is_folder(path)
         if not exists and not snapshot.is_committed(path):
             raise unknown_path(path)
-    chosen = [change for change in found if is_selected(change.path, paths)]
+    whole = [*paths, *_respelled(worktree, found, paths)]
+    chosen = [change for change in found if is_selected(change.path, whole)]
     ignored = [path for path in paths if snapshot.cache.get(path) is None and worktree.look(path)]
     if ignored and not chosen:
         raise NothingToCommit(

@@ -190,7 +190,12 @@ class Worktree:
 
     def status(self, path: bytes) -> os.stat_result | None:
         """Return the result of `lstat`, or None if the path doesn't exist in this spelling."""
-        return self.listed_status(path) if self.on_disk(path) == path else None
+        is_listed = self.on_disk(path) == path and not self._is_unlisted(path)
+        return self.listed_status(path) if is_listed else None
+
+    def _is_unlisted(self, path: bytes) -> bool:
+        """Return whether a path is gone. `lstat` may still remember it in another spelling."""
+        return bool(path) and Limit.SPELLING in self.limits and not self.listings.name_for(path)
 
     def listed_status(self, path: bytes) -> os.stat_result | None:
         """Return the same for a path whose names come from the listings of its folders."""
@@ -237,10 +242,7 @@ class Worktree:
     def is_free(self, path: bytes) -> bool:
         """Return whether `path` doesn't exist, in any spelling."""
         found = self.on_disk(path)
-        if found is None:
-            return True
-        is_unlisted = Limit.SPELLING in self.limits and found and not self.listings.name_for(found)
-        return bool(is_unlisted) or not os.path.lexists(self.absolute(found))
+        return found is None or self.status(found) is None
 
     def all_files(self, path: bytes) -> list[bytes]:
         """Return every file below the directory `path`, also those that `scan` skips."""

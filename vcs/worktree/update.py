@@ -14,6 +14,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import partial
+from itertools import chain
 from typing import TypeAlias
 
 from pyvcs.errors import WouldOverwrite
@@ -24,11 +25,13 @@ from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File
+from pyvcs.objects.tree import folded
 from pyvcs.refs.operation_log import NO_FILES, FileChanges, SavedFile, blobs_of
 from pyvcs.state.cache_file import checked, with_checksum
 from pyvcs.state.location import REPLACED_KEY
 from pyvcs.worktree.changes import save_file, version_of
-from pyvcs.worktree.files import Worktree, WorktreeEntry, is_below
+from pyvcs.worktree.disk import Limit
+from pyvcs.worktree.files import Worktree, WorktreeEntry, is_below, parts
 from pyvcs.worktree.ignore import Ignore, local_excludes
 from pyvcs.worktree.path_text import in_quotes, some_of
 from pyvcs.worktree.plan_checkout import CheckoutPlan, merge_edit, plan_checkout, would_overwrite
@@ -282,12 +285,17 @@ class WorktreeUpdater:
 
 
 def _check_spellings(worktree: Worktree, planned: Sequence[Replacement]) -> None:
-    """Raise WouldOverwrite if a new path needs another spelling of files that stay.
+    """Raise WouldOverwrite if a new path needs another spelling of other files.
 
     Ignored files in a folder don't count.
     """
     leaving = {each.path for each in planned if each.after is None}
-    clashes = (worktree.clash(each.path) for each in planned if each.after and not each.found)
+    new = [each.path for each in planned if each.after and not each.found]
+    spelled: dict[str, bytes] = {}
+    for path in chain.from_iterable(map(parts, new)) if Limit.SPELLING in worktree.limits else ():
+        if spelled.setdefault(folded(path), path) != path:
+            raise same_name(path, spelled[folded(path)])
+    clashes = map(worktree.clash, new)
     ignore = Ignore(worktree.read_raw, partial(local_excludes, worktree.aside))
     for wanted, listed in sorted(set(filter(None, clashes))):
         files = [it for it in worktree.all_files(listed) if not ignore.is_ignored(it, is_dir=False)]

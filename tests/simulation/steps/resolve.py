@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 
@@ -57,7 +56,7 @@ def resolve(world: World, name: str) -> None:
             _check_side(world, what, asked[0].sides[side], outcome)
     elif not may_refuse and outcome.done.code != KILLED:
         # The hint says to keep the current path, or to rename what is there.
-        if _is_path_taken(asked, before) or _needs_other_case(asked, before):
+        if _is_path_taken(asked, before) or "the same name on this disk" in outcome.done.err:
             outcome = checked(world, name, "resolve", *place, removes=True)
         if not outcome.has_run:
             world.fault("unresolvable", f"{what}: {outcome.done.err}")
@@ -100,17 +99,6 @@ def _is_path_taken(asked: list[Listed], state: State) -> bool:
     """Return whether another file is where a side has a new file. It must not be replaced."""
     moves = (each for each in asked if each.kind == "location")
     return any(path in state.files for each in moves for path in each.other_paths)
-
-
-def _needs_other_case(asked: list[Listed], state: State) -> bool:
-    """Return whether a side has a file or folder that differs only in case from one here."""
-
-    def with_folders(paths: Iterable[str]) -> set[str]:
-        return {each for path in paths for each in (path, path.rpartition("/")[0])}
-
-    here = with_folders(state.files)
-    wanted = with_folders(path for each in asked for path in (each.path, *each.other_paths))
-    return bool({path.lower() for path in wanted - here} & {path.lower() for path in here})
 
 
 def _check_tokens(

@@ -114,6 +114,17 @@ def test_your_own_rename_of_case_is_committed_with_its_mode(
     assert (modes(laptop), changed(laptop)) == (expected, [])
 
 
+@pytest.mark.parametrize(("old", "path"), [("readme.md", "README.MD"), ("src", "SRC/a.txt")])
+def test_a_commit_of_one_path_takes_its_rename_of_case_along(
+    desk: Terminal, folding: Path, old: str, path: str
+) -> None:
+    laptop = clone(desk, folding)
+    rename(laptop, old, old.upper())
+    laptop.write("other", "")
+    laptop.run("commit", "-m", "rename", path)
+    assert changed(laptop) == ["?? other"]
+
+
 @pytest.mark.parametrize("old", ["readme.md", "src"])
 def test_commands_on_the_old_spelling_leave_the_renamed_files_alone(
     desk: Terminal, folding: Path, old: str
