@@ -2,11 +2,17 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Generator
 
 import pytest
 from hypothesis import HealthCheck, settings
 from lacking import note_posix_calls, what_is_lacking
+from terminal import IDENTITY
+
+from pyvcs import user_config
+from pyvcs.errors import IdentityUnknown
+from pyvcs.state.config import identity
 
 # On a busy machine any example may take long.
 settings.register_profile("usual", deadline=None, suppress_health_check=[HealthCheck.too_slow])
@@ -22,6 +28,11 @@ settings.register_profile(
 )
 
 note_posix_calls()
+
+try:
+    identity(user_config(), os.environ)
+except IdentityUnknown:  # a new machine, or one without git
+    os.environ.update(IDENTITY)
 
 
 @pytest.hookimpl(wrapper=True)

@@ -19,10 +19,7 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 90
     steps:
-      - run: |
-          git config --global core.autocrlf false # tests compare the bytes of fixtures
-          git config --global user.name Ada
-          git config --global user.email ada@example.org
+      - run: git config --global core.autocrlf false # tests compare the bytes of fixtures
       - uses: actions/checkout@v5
       - uses: actions/setup-python@v6
         with:

@@ -376,7 +376,7 @@ def test_the_key_is_printed_once_and_comes_from_a_variable_or_the_remote(
     ada.run("config", "remote.origin.key", key)
     ada.run("sync", address)
     assert key not in ada.run("config").out + ada.run("config", "--json").out
-    assert (tmp_path / "ada/.pyvcs/config").stat().st_mode & 0o077 == 0
+    assert os.name == "nt" or (tmp_path / "ada/.pyvcs/config").stat().st_mode & 0o077 == 0
     for pack in (tmp_path / "ada/.pyvcs/objects").iterdir():
         pack.unlink()
     ada.run("fsck", "--repair", "--from", "origin")
