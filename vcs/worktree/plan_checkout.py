@@ -95,7 +95,7 @@ def plan_checkout(
     for difference in _with_respelled(worktree, found):
         path, base, theirs = difference
         folder = path.rpartition(b"/")[0]
-        if theirs is not None and is_renamed(folder):
+        if theirs is not None and path not in known and is_renamed(folder):
             in_the_way.append(path)
             continue
         if base is None and path not in known and is_new_folder(folder):

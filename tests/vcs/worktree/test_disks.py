@@ -163,6 +163,19 @@ def test_a_rename_arrives_also_if_the_old_spelling_is_ignored(
     assert files_in(laptop.folder)["README.md"] == b"one\n"
 
 
+def test_undo_keeps_your_rename_of_a_folder_that_a_sync_removed(
+    desk: Terminal, folding: Path
+) -> None:
+    laptop = clone(desk, folding)
+    laptop.run("mv", "src/sub", "src/SUB")
+    before = changed(laptop)
+    desk.run("rm", "-r", "src/sub")
+    desk.commit("remove", {})
+    laptop.run("sync")
+    laptop.run("undo")
+    assert changed(laptop) == before
+
+
 def test_names_in_both_compositions_stay_as_committed(desk: Terminal, folding: Path) -> None:
     desk.commit("names", {f"{NFC}/sub/{NFD}": "1", f"d/{NFD}/{NFC}": "2"})
     laptop = clone(desk, folding)
