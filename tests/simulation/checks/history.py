@@ -93,6 +93,8 @@ def _check_counter(world: World, merge: Oid) -> None:
 
     if COUNTER not in versions[merge].files or sum(map(creates, ancestors(versions, [merge]))) > 1:
         return  # both versions of a rewritten commit may create it; then it has no base
+    if any(COUNTER in paths_in_conflict(versions[oid]) for oid in ancestors(versions, [merge])):
+        return  # for the same reason, in a rebase: a person decides
     for oid in sorted(ancestors(versions, [merge]), key=lambda oid: versions.commits[oid].clock):
         if not versions.commits[oid].is_automatic:
             before = count(*parents(oid)) if len(parents(oid)) == 1 else expected(oid)
