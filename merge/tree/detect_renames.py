@@ -3,7 +3,8 @@
 Idea.        Pair files in three passes: first files with the same content; then files with a
              unique name (or in a moved folder) that are at least 75 % similar; then all others that
              are at least 50 % similar, the most similar pairs first. Among equal candidates, the
-             nearest path wins, see nearest_paths.py.
+             nearest path wins, see nearest_paths.py. Of the rest, paths that differ only in case or
+             Unicode form name the same file, as they do on many disks.
 Invariant.   No file is paired twice. The result depends only on paths and contents.
 Cost.        Reads the contents of the deleted and added files that the first pass leaves.
 Source.      git diffcore-rename.c; the passes and their thresholds.
@@ -29,6 +30,7 @@ from pyvcs.merge.tree.similarity import (
 from pyvcs.objects.codec import encode, oid_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File
+from pyvcs.objects.tree import folded
 
 _EMPTY = oid_of(encode(b""))
 
@@ -54,6 +56,7 @@ def detect_renames(contents: Contents, deleted: Files, added: Files) -> Renames:
     search.by_content()
     search.by_name()
     search.by_similarity()
+    search.by_spelling()
     return search.found
 
 
@@ -80,6 +83,13 @@ class _Search:
             if before:
                 votes.setdefault(before, Counter())[after] += 1
         return {before: targets.most_common(1)[0][0] for before, targets in votes.items()}
+
+    def by_spelling(self) -> None:
+        """Pair files whose paths a tree can't hold together, however their contents differ."""
+        olds = {folded(old): old for old in self.deleted} if self.added else {}
+        for new in list(self.added) if olds else ():
+            if old := olds.pop(folded(new), None):
+                self.pair(old, new)
 
     def by_content(self) -> None:
         """Pair files with equal content: first those with the same name, then the nearest.

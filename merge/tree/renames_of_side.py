@@ -32,6 +32,7 @@ from pyvcs.merge.tree.side import Side
 from pyvcs.merge.tree.similarity import MAX_BYTES, similarity, spans_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.objects.tree import folded
 
 MAX_CHANGED = 100_000
 """If a side added and deleted more files than this, pyvcs doesn't look for its renames."""
@@ -142,6 +143,8 @@ class _Originals:
 
     def has_other(self, old: bytes, new: bytes) -> bool:
         """Return whether another file is at least as likely to be the original of the new one."""
+        if folded(old) == folded(new):
+            return False
         old_oid, new_oid = self.deleted[old][1], self.added[new][1]
         nearness = names_in_common(old, new)
         # Only an equal file can be as likely as one that was renamed without an edit.

@@ -88,3 +88,27 @@ def test_a_resolved_location_does_not_come_back() -> None:
     one, other = (past.merge(each, heads[1]) for each in later)
     merge = past.merge(past.commit({**past.files(one)}, one), go_on(past, other))
     assert past.conflicts(merge) == []
+
+
+def test_a_change_of_case_is_a_rename_also_if_the_file_was_rewritten() -> None:
+    past = Past()
+    root = past.commit({"d/a.json": '{"x": 1, "y": 1}'})
+    ours = past.commit({"D/A.json": '{"x": 1, "y": 2}'}, root)
+    merge = past.merge(ours, past.commit({"d/a.json": '{"x": 2, "y": 1}'}, root))
+    assert past.files(merge) == {"D/A.json": '{"x": 2, "y": 2}'}
+    assert past.objects.commit(merge).conflicts == ()
+
+
+@pytest.mark.parametrize(("hidden", "shown"), [("x.json", "X.json"), ("d/x.json", "D/x.json")])
+def test_a_conflict_in_a_file_that_another_name_hides_stays_with_its_content(
+    hidden: str, shown: str
+) -> None:
+    past = Past()
+    root = past.commit({"a": TEXT})
+    heads = [past.commit({"a": TEXT, hidden: f'{{"v": {number}}}'}, root) for number in (1, 2)]
+    other = past.commit({"a": TEXT, shown: '{"v": 3}'}, root)
+    merge = past.merge(go_on(past, past.merge(*heads)), other)
+    conflicts = map(past.objects.conflict, past.objects.commit(merge).conflicts)
+    [inside] = [each for each in conflicts if each.pointer == "/v"]
+    assert inside.anchor is not None
+    assert past.objects.blob(inside.anchor) in (b'{"v": 1}', b'{"v": 2}')
