@@ -105,7 +105,8 @@ def test_a_conflict_in_a_file_that_another_name_hides_stays_with_its_content(
 ) -> None:
     past = Past()
     root = past.commit({"a": TEXT})
-    heads = [past.commit({"a": TEXT, hidden: f'{{"v": {number}}}'}, root) for number in (1, 2)]
+    base = past.commit({"a": TEXT, hidden: '{"v": 0}'}, root)
+    heads = [past.commit({"a": TEXT, hidden: f'{{"v": {number}}}'}, base) for number in (1, 2)]
     other = past.commit({"a": TEXT, shown: '{"v": 3}'}, root)
     merge = past.merge(go_on(past, past.merge(*heads)), other)
     conflicts = map(past.objects.conflict, past.objects.commit(merge).conflicts)
