@@ -232,7 +232,13 @@ def _edit_document(
     value: bytes | None,
 ) -> None:
     """Replace conflicts by a side or a value, wherever they are in the edited document."""
-    replica, content = files.replica, files.read(path) or b""
+    replica, content = files.replica, files.read(path)
+    if content is None:
+        raise Refused(
+            f"{in_quotes(path)} is not in the working tree, so no value can be changed in it",
+            hint="if its name is in conflict, resolve that first; to go without the file, run"
+            " `pyvcs resolve` on it without a side",
+        )
     commit = replica.refs.position.commit
     assert commit is not None
     old = replica.store.conflict(items[0].oid).path  # before a rename
