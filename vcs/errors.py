@@ -122,6 +122,10 @@ class Locked(PyvcsError):
     """Another process is using the repository."""
 
 
+class NoLocks(Refused):
+    """A disk has no file locks. pyvcs then locks by creating a folder."""
+
+
 class StaleRefs(PyvcsError):
     """Another process changed the refs at the same time."""
 

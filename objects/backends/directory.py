@@ -18,9 +18,9 @@ from io import FileIO
 from mmap import ACCESS_READ, mmap
 from typing import IO
 
-from pyvcs.errors import ObjectMissing
+from pyvcs.errors import NoLocks, ObjectMissing
 from pyvcs.objects.backends.base import BackendWriter, View, check_key, is_key
-from pyvcs.objects.backends.file_lock import NoLocks, locked, try_lock
+from pyvcs.objects.backends.file_lock import locked, try_lock
 from pyvcs.objects.backends.files_in_use import CAN_MAP, patiently, unless_in_use
 from pyvcs.objects.backends.flush import flush_file, flush_folder, flush_paths
 

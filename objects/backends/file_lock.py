@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 
-from pyvcs.errors import Locked
+from pyvcs.errors import Locked, NoLocks
 
 if sys.platform == "win32":
     import msvcrt
@@ -28,10 +28,6 @@ WAIT_SECONDS = 10.0
 _FIRST_PAUSE, _MAX_PAUSE = 0.001, 0.1
 _FAR_BEYOND = 1 << 40  # Windows can't read or write locked bytes, so lock one that doesn't exist
 _UNSUPPORTED = (errno.ENOLCK, errno.ENOSYS, errno.ENOTSUP, errno.EOPNOTSUPP, errno.EINVAL)
-
-
-class NoLocks(Exception):
-    """The disk of a file has no locks."""
 
 
 @contextmanager
@@ -72,7 +68,7 @@ def try_lock(descriptor: int) -> bool:
             fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except OSError as error:
             if error.errno in _UNSUPPORTED:
-                raise NoLocks from error
+                raise NoLocks("this disk has no locks") from error
             if error.errno not in (errno.EAGAIN, errno.EACCES):
                 raise
             return False

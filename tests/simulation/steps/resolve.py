@@ -56,7 +56,9 @@ def resolve(world: World, name: str) -> None:
             _check_side(world, what, asked[0].sides[side], outcome)
     elif not may_refuse and outcome.done.code != KILLED:
         # The hint says to keep the current path, or to rename what is there.
-        is_hidden = any(x.kind == "name" for x in listed) and "not in the working" in outcome.done.err
+        is_hidden = (
+            any(x.kind == "name" for x in listed) and "not in the working" in outcome.done.err
+        )
         is_alias = "the same name on this disk" in outcome.done.err
         if _is_path_taken(asked, before) or is_hidden or is_alias:
             outcome = checked(world, name, "resolve", *place, removes=True)
