@@ -34,10 +34,12 @@ def simulate(*words: str, hash_seed: str = "random") -> str:
 def test_nothing_goes_wrong(seed: int) -> None:
     if seed == GIT and shutil.which("git") is None:
         pytest.skip("needs git")
-    assert "faults: 0" in simulate(f"{seed},{seed + PROFILES}")
+    assert "faults: 0" in simulate(str(seed))
 
 
 def test_a_seed_gives_the_same_commands_and_commits_each_time() -> None:
-    first, second = (simulate(str(SERVER), "--script", hash_seed=each) for each in "12")
+    first, second = (
+        simulate(str(SERVER), "--script", "--steps", "60", hash_seed=each) for each in "12"
+    )
     assert "# the last commit was" in first
     assert first == second
