@@ -18,7 +18,8 @@ home=$checkout/.venv-windows
 python=$home/python
 version=3.11 # later ones call functions that wine 8 lacks
 
-export WINEPREFIX=${WINEPREFIX:-$home/wine} WINEDEBUG=-all LC_ALL=C.UTF-8
+# Not in the checkout: it has a symlink to /, which the builder of the site would follow for ever.
+export WINEPREFIX=${WINEPREFIX:-/tmp/pyvcs-wine-$UID} WINEDEBUG=-all LC_ALL=C.UTF-8
 export WINEDLLOVERRIDES='mscoree,mshtml,winedbg.exe=' # no dialog may wait for a click
 export WINEPATH="Z:$python;Z:$python/Scripts;Z:$python/Library/bin"
 unset PYTHONDONTWRITEBYTECODE
@@ -32,6 +33,7 @@ in_wine() {
 start_wine() {
   mkdir -p "$WINEPREFIX"
   if wineserver --persistent="${WINE_IDLE_SECONDS:-30}"; then wineboot; fi
+  [ -e "$WINEPREFIX/win10" ] || { wine winecfg -v win10 && touch "$WINEPREFIX/win10"; }
   rm -f "$WINEPREFIX"/dosdevices/{com,lpt}* # a file aux.c must not reach a real serial port
 } </dev/null >/dev/null 2>&1
 
@@ -64,7 +66,7 @@ start_wine
 if [ ! "$home/installed" -nt "$checkout/pyproject.toml" ]; then
   echo "installing into $home" >&2
   mkdir -p "$home"
-  { install_python; wine winecfg -v win10; install_packages; } </dev/null >&2
+  { install_python; install_packages; } </dev/null >&2
   printf '#!/bin/sh\nexec "%s" python -P -m pyvcs "$@"\n' "$(realpath "$0")" >"$home/pyvcs"
   chmod +x "$home/pyvcs"
   touch "$home/installed"
