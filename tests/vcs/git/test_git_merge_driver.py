@@ -179,7 +179,8 @@ def test_what_both_changed_is_a_conflict_with_gits_markers(tmp_path: Path) -> No
     assert code == 1
     assert "conflict in a.json at /0" in said
     begin, middle, end = "<" * 12 + " ours", "=" * 12, ">" * 12 + " theirs"
-    assert (git.folder / "a.json").read_text().splitlines() == [
+    text = (git.folder / "a.json").read_text()  # git 2.44 and later pass the names of the sides
+    assert text.replace(" HEAD", " ours").replace(" topic", " theirs").splitlines() == [
         *("{", begin, '  "0": 3', middle, '  "0": 2', end, "}")
     ]
     assert "UU a.json" in git.git("status", "--porcelain", "-uno")
