@@ -88,7 +88,8 @@ class _Search:
         """Pair files whose paths a tree can't hold together, however their contents differ."""
         olds = {folded(old): old for old in self.deleted} if self.added else {}
         for new in list(self.added) if olds else ():
-            if old := olds.pop(folded(new), None):
+            old = olds.get(folded(new), new)
+            if old != new and old in self.deleted:
                 self.pair(old, new)
 
     def by_content(self) -> None:
