@@ -86,18 +86,6 @@ class Transaction:
         `WorktreeUpdater.applying`; then nothing has changed.
         """
         self._check(self.refs, new, force)
-        return self.record(new, command, update, in_run=in_run, always_log=always_log)
-
-    def record(
-        self,
-        new: Refs,
-        command: str,
-        update: FileUpdate | None = None,
-        *,
-        in_run: bool = False,
-        always_log: bool = False,
-    ) -> Refs:
-        """As `commit`, for a change that was decided elsewhere, so that it can't be refused."""
         logged = NO_FILES if update is None else update.logged
         if new == self.refs and not logged and not always_log:
             return new
@@ -106,6 +94,10 @@ class Transaction:
         assert self._files is not None
         with self._files.applying(update, lambda: self.refs.operation):
             return self._swap(new, command, logged, in_run=in_run)
+
+    def record(self, new: Refs, command: str) -> Refs:
+        """Log and swap refs that were decided elsewhere, so that they can't be refused."""
+        return new if new == self.refs else self._swap(new, command, NO_FILES)
 
     def check_out(
         self,
