@@ -43,7 +43,6 @@ from pyvcs.sync.segments.files import OLD_FORMAT, StorageFiles
 from pyvcs.sync.segments.segment import SEGMENT_NAME, SEGMENTS, Segment
 from pyvcs.sync.transfer.merge_refs import (
     branch_heads,
-    commits_of,
     heads_of,
     lost_refs,
     offered_refs,
@@ -109,7 +108,7 @@ def create_bundle(
             files.write_format()
             segment = write_segment(replica, files, refs, known=since)
         size = file.tell() if file.seekable() else segment.total_size
-    commits = replica.history.missing(wants=commits_of(replica.store, refs), haves=since)
+    commits = replica.history.missing(wants=replica.store.commits_of(heads_of(refs)), haves=since)
     return Bundled(_header(segment), len(commits), size)
 
 

@@ -31,7 +31,6 @@ from pyvcs.sync.transfer.copy_packs import PackCopier, can_copy_packs
 from pyvcs.sync.transfer.merge_refs import (
     Offer,
     check_refs,
-    commits_of,
     heads_of,
     merge_refs,
     offered_refs,
@@ -148,7 +147,7 @@ def _copy_packs(replica: Replica, there: Replica) -> None:
         replica.history.graph.extend(list(copier.commits), copier.commits)
         tx.record(merge_refs(replica, tx.refs, Offer(theirs)), "clone")
         with suppress(OSError, Corrupt):  # it may be read-only or damaged
-            there.shared.add(commits_of(replica.store, theirs))
+            there.shared.add(wants)
     if copier.has_more_than(wants):
         collect(replica, prune=True)
 

@@ -78,7 +78,7 @@ def write_segment(
     heads, needs = _heads_and_needs(replica, wants, known)
     common = replica.store.commits_of(needs)
     _check_objects(replica, heads, common)
-    replica.shared.add(replica.store.commits_of(wants))
+    replica.shared.add(wants)
     started_ms = replica.now_ms()
     blocks = blocks_to_send(
         replica.store, replica.history, wants=heads, common=common, progress=replica.progress

@@ -8,7 +8,6 @@ from itertools import count
 from typing import NamedTuple
 
 from pyvcs.errors import InvalidObject, Refused, Usage
-from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.operations.heads import merge_branch, renamed, restored, with_ref
@@ -227,9 +226,3 @@ def heads_of(refs: Refs) -> set[Oid]:
 def branch_heads(refs: Refs) -> set[Oid]:
     """Return the heads of all branches."""
     return {oid for ref in refs.branches.values() for oid in ref.heads}
-
-
-def commits_of(store: ObjectStore, refs: Refs) -> set[Oid]:
-    """Return the commits that refs point to, directly or through tag objects."""
-    found = {store.peeled(oid) for oid in heads_of(refs)}
-    return {oid for oid in found if store.kind(oid) is Kind.COMMIT}
