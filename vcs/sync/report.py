@@ -14,7 +14,7 @@ from pyvcs.objects.partial_decode import tree_and_conflicts
 from pyvcs.objects.store.draft import Draft
 from pyvcs.operations.follow import UP_TO_DATE, WorktreeUpdate
 from pyvcs.operations.remote_tracking import lost_there
-from pyvcs.refs.ref import BranchUpdate, Ref, Refs
+from pyvcs.refs.ref import STASH_PREFIX, BranchUpdate, Ref, Refs
 from pyvcs.refs.removals import Removal
 from pyvcs.refs.shared_commits import matches
 from pyvcs.replica import Replica
@@ -128,7 +128,7 @@ def _private(replica: Replica, refs: Refs) -> dict[str, int]:
     sent, compare = refs.shared_heads(), replica.shared.compare
     counts = {name: len(compare.only_in([refs.tips[name]], sent)) for name in sorted(refs.private)}
     return {
-        name: count for name, count in counts.items() if count and not name.startswith("stash/")
+        name: count for name, count in counts.items() if count and not name.startswith(STASH_PREFIX)
     }
 
 

@@ -97,7 +97,7 @@ def merge_refs(replica: Replica, refs: Refs, *offers: Offer) -> Refs:
     """
     for offer in offers:
         refs = _make_room(replica, refs, offer.refs)
-    merged = replace(refs, branches={name: refs.shared(name) for name in refs.branches})
+    merged = _without_private_heads(refs)
     for theirs, may_only_add in offers:
         protected = ("*",) if may_only_add else protected_patterns(replica.config)
         joined = _outbid(replica, merged, merge_known(replica, merged, theirs), protected)
@@ -109,6 +109,11 @@ def merge_refs(replica: Replica, refs: Refs, *offers: Offer) -> Refs:
         if refs.branches.get(name) != ref and all(map(replica.store.has, ref.heads)):
             result = with_ref(replica, result, name, ref)
     return _with_removed(replica, refs, result) if replica.has_worktree else result
+
+
+def _without_private_heads(refs: Refs) -> Refs:
+    """Return the branches as received ones are joined with them."""
+    return replace(refs, branches={name: refs.shared(name) for name in refs.branches})
 
 
 def _make_room(replica: Replica, refs: Refs, theirs: Refs) -> Refs:
@@ -186,7 +191,7 @@ def merge_known(replica: Replica, refs: Refs, theirs: Refs) -> Refs:
 
 def would_update_refs(replica: Replica, theirs: Refs, *, to: Refs) -> bool:
     """Return whether `theirs` would change a head, or delete something that still exists."""
-    to = replace(to, branches={name: to.shared(name) for name in to.branches})
+    to = _without_private_heads(to)
     merged = merge_known(replica, to, theirs)
     return any(
         merged_refs.get(name, Ref()).heads != (ours := known.get(name, Ref())).heads
