@@ -30,11 +30,12 @@ class ZipStorage:
         self.name = name
         self.delete_delay = 0.0
         self._archive = archive
+        self._files = {info.filename: info for info in archive.infolist()}
         self._lock = Lock()
 
     def get(self, name: str, *, limit: int) -> bytes | None:
         """Return the content of a file, or None. Raises Corrupt if it is damaged."""
-        info = self._archive.NameToInfo.get(check_key(name))
+        info = self._files.get(check_key(name))
         if info is None:
             return None
         check_size(self, name, size=info.file_size, limit=limit)
@@ -51,20 +52,21 @@ class ZipStorage:
         if self._archive.mode == "r":
             raise self._unchangeable()
         with self._lock:
-            if check_key(name) not in self._archive.NameToInfo:
+            if check_key(name) not in self._files:
                 self._archive.writestr(zipfile.ZipInfo(name), content)
+                self._files[name] = self._archive.getinfo(name)
 
     def list(self, folder: str) -> dict[str, FileInfo]:
         """Return the files in a folder."""
         return {
             name: FileInfo(info.file_size, 0.0)
-            for name, info in self._archive.NameToInfo.copy().items()
+            for name, info in self._files.copy().items()
             if folder_of(name) == folder and not name.endswith("/")
         }
 
     def delete(self, names: Collection[str]) -> None:
         """Raise Refused if one of the files exists."""
-        if any(check_key(name) in self._archive.NameToInfo for name in names):
+        if any(check_key(name) in self._files for name in names):
             raise self._unchangeable()
 
     def _unchangeable(self) -> Refused:
