@@ -24,6 +24,7 @@ CODES: dict[type[errors.PyvcsError], int] = {
     errors.Usage: USAGE,
     errors.NotARepository: NOT_A_REPOSITORY,
     errors.NotFound: NOT_FOUND,
+    errors.ContentAbsent: NOT_FOUND,
     errors.Ambiguous: NOT_FOUND,
     errors.Refused: REFUSED,
     errors.Locked: LOCKED,

@@ -5,6 +5,7 @@
     │   ├── ObjectMissing          no pack contains an object with this oid
     │   ├── RevisionUnknown        no commit has this name
     │   └── PathUnknown            the commit or working tree does not have this path
+    ├── ContentAbsent              the content of a file was erased; only its stub is here
     ├── Ambiguous                  a prefix or name matches several things
     ├── InvalidObject              data does not match the format of objects
     ├── InvalidConfig              a settings file can't be read
@@ -55,6 +56,12 @@ class NotFound(PyvcsError):
 
 class ObjectMissing(NotFound):
     """No pack contains an object with this oid."""
+
+
+class ContentAbsent(PyvcsError):
+    """The content of a file was erased. Only its stub is here: its oid and its length."""
+
+    hint = "a replica that has not accepted the erasure may still have it"
 
 
 class RevisionUnknown(NotFound):

@@ -2,7 +2,8 @@
 
 Objects are grouped in *blocks* of about BLOCK_BYTES. Each block is compressed as a whole, which is
 smaller and faster than object by object. The index at the end has the position of each object. A
-blob of more than MAX_CHUNK bytes is stored as several blobs, its chunks, and a *chunk list*.
+blob of more than MAX_CHUNK bytes is stored as several blobs, its chunks, and a *chunk list*. A
+list without chunks is a *stub*: it stands for a blob whose content is absent.
 """
 
 from __future__ import annotations
@@ -349,6 +350,6 @@ def decode_chunk_list(record: bytes) -> tuple[Oid, int, list[tuple[int, Oid]]]:
     if len(record) % CHUNK_ENTRY.size or not record:
         raise Corrupt(f"a chunk list has {len(record)} bytes, not a multiple of {CHUNK_ENTRY.size}")
     (length, oid), *rest = CHUNK_ENTRY.iter_unpack(record)
-    if not rest or sum(size for size, _ in rest) != length:
+    if rest and sum(size for size, _ in rest) != length:
         raise Corrupt(f"the chunks of the blob {Oid(oid)} do not add up to its {length} bytes")
     return Oid(oid), length, [(size, Oid(chunk)) for size, chunk in rest]

@@ -39,6 +39,9 @@ CODES = {kind: code for code, kind in enumerate(KINDS)}
 PLAIN_BLOB, CHUNK_LIST = CODES[Kind.BLOB], CODES[Kind.BLOB] | CHUNKED
 """The codes of blobs that are stored whole, and in chunks."""
 
+STUB_BYTES = 8 + OID_BYTES
+"""The length of a chunk list without chunks."""
+
 
 class PackEntry(NamedTuple):
     """The position of an object: the offset of its block, then start and length in its content.
@@ -51,6 +54,11 @@ class PackEntry(NamedTuple):
     length: int
     kind: Kind
     chunked: bool = False
+
+    @property
+    def is_stub(self) -> bool:
+        """Whether this is a chunk list without chunks."""
+        return self.chunked and self.length == STUB_BYTES
 
 
 def encode_index(entries: Mapping[Oid, PackEntry], offset: int, *, by_path: bool = False) -> bytes:

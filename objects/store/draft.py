@@ -55,11 +55,15 @@ class Draft:
         return self._below.blob(oid) if value is None else value
 
     def blob_up_to(self, oid: Oid, max_bytes: int) -> bytes | None:
-        """Return the content of a blob, or None if it is larger."""
+        """Return the content of a blob, or None if it is larger or absent."""
         value = self._typed(oid, bytes)
         if value is None:
             return self._below.blob_up_to(oid, max_bytes)
         return value if len(value) <= max_bytes else None
+
+    def is_stub(self, oid: Oid) -> bool:
+        """Return whether this is a blob whose content is absent."""
+        return oid not in self._new and self._below.is_stub(oid)
 
     def canonical(self, oid: Oid) -> bytes:
         """Return the canonical bytes of any object except a chunked blob."""

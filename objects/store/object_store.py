@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Protocol, TypeVar
 
-from pyvcs.errors import Corrupt, InvalidObject, ObjectMissing
+from pyvcs.errors import ContentAbsent, Corrupt, InvalidObject, ObjectMissing
 from pyvcs.objects import codec
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.commit import Commit, Tag
@@ -39,10 +39,13 @@ class ObjectReader(Protocol):
         """Return whether the object exists."""
 
     def blob(self, oid: Oid) -> bytes:
-        """Return the complete content of a blob."""
+        """Return the complete content of a blob. Raises ContentAbsent for a stub."""
 
     def blob_up_to(self, oid: Oid, max_bytes: int) -> bytes | None:
-        """Return the content of a blob, or None if it is larger."""
+        """Return the content of a blob, or None if it is larger or absent."""
+
+    def is_stub(self, oid: Oid) -> bool:
+        """Return whether this is a blob whose content is absent."""
 
     def canonical(self, oid: Oid) -> bytes:
         """Return the canonical bytes of any object except a chunked blob."""
@@ -76,20 +79,23 @@ class ObjectStore(PackList):
         return record
 
     def blob(self, oid: Oid) -> bytes:
-        """Return the complete content of a blob."""
+        """Return the complete content of a blob. Raises ContentAbsent for a stub."""
         return b"".join(self.blob_stream(oid))
 
     def blob_up_to(self, oid: Oid, max_bytes: int) -> bytes | None:
-        """Return the content of a blob, or None if it is larger, without reading it."""
-        return self.blob(oid) if self.blob_size(oid) <= max_bytes else None
+        """Return the content of a blob, or None if it is larger or absent, without reading it."""
+        is_readable = self.blob_size(oid) <= max_bytes and not self.is_stub(oid)
+        return self.blob(oid) if is_readable else None
 
     def blob_stream(self, oid: Oid) -> Iterable[bytes]:
         """Return the content of a blob in pieces of at most a few hundred KiB."""
         place, record = self.record(oid)
+        if place.is_stub:
+            raise ContentAbsent(f"the content of the blob {oid.short()} was erased")
         return self._chunks(record) if place.chunked else (_blob_in(oid, record),)
 
     def blob_size(self, oid: Oid) -> int:
-        """Return the length of a blob in bytes, without reading its content."""
+        """Return the length of a blob in bytes, without reading it; 0 if a stub doesn't know it."""
         place = self._locate(oid)[1]
         if place.chunked:
             return decode_chunk_list(self.record(oid)[1])[1]
@@ -194,6 +200,8 @@ class ObjectStore(PackList):
         value: codec.Object | None = None
         if place.chunked:
             named, length, _ = decode_chunk_list(record)
+            if named == oid and (place.is_stub or oid in self.erased):
+                return None  # an erasure that was killed may have left a list without its chunks
             digest = codec.BlobHash(length)
             for chunk in self._chunks(record):
                 digest.update(chunk)

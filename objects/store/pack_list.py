@@ -25,6 +25,12 @@ PACK_PREFIX, PACK_SUFFIX = "objects/", ".pack"
 PARTIAL_PREFIX = "partial/"
 """For the packs of interrupted syncs; see `PartialPacks`."""
 
+DAMAGED_PREFIX = "damaged/"
+"""Damaged packs are moved to this folder. Nothing reads them; delete them after the repair."""
+
+ERASED_KEY = "erased"
+"""The oids of the blobs that the owner of this store has erased."""
+
 MANY_PACKS = 24
 """With more packs than this, commands that write one also merge packs of similar size."""
 
@@ -40,6 +46,13 @@ def pack_key(name: str, prefix: str = PACK_PREFIX) -> str:
     return f"{prefix}{name}{PACK_SUFFIX}"
 
 
+def read_oids(backend: Backend, key: str) -> frozenset[Oid]:
+    """Return the oids that a key holds, one after the other; none if it doesn't exist."""
+    data = backend.read(key) or b""
+    starts = range(0, len(data) - OID_BYTES + 1, OID_BYTES)
+    return frozenset(Oid(data[at : at + OID_BYTES]) for at in starts)
+
+
 class PackList:
     """The packs of a backend under some prefixes. Readers need no lock: packs never change.
 
@@ -50,6 +63,7 @@ class PackList:
         self.backend = backend
         self._prefixes = prefixes or (PACK_PREFIX,)
         self._listed: dict[str, PackReader] | None = None
+        self._erased: frozenset[Oid] | None = None
         self.damaged: dict[str, Corrupt] = {}
         """Damaged packs by key. All other packs can still be read."""
         self._recent: PackReader | None = None  # contains the last object that was read
@@ -64,6 +78,14 @@ class PackList:
             self.refresh()
         return self._listed or {}
 
+    @property
+    def erased(self) -> frozenset[Oid]:
+        """The blobs that were erased here. Their content is never stored again."""
+        erased = self._erased  # another thread may reset it
+        if erased is None:
+            self._erased = erased = read_oids(self.backend, ERASED_KEY)
+        return erased
+
     def refresh(self) -> bool:
         """List the packs again, because other processes may have added or merged some.
 
@@ -76,7 +98,7 @@ class PackList:
             keys = [key for key in keys if key.endswith(PACK_SUFFIX)]
             found = ((key, before.get(key) or self._open(key)) for key in keys)
             self._listed = after = {key: pack for key, pack in found if pack is not None}
-            self._recent = None
+            self._recent = self._erased = None
             return after.keys() != before.keys() or len(after) + len(self.damaged) < len(keys)
 
     def _open(self, key: str) -> PackReader | None:
@@ -89,12 +111,28 @@ class PackList:
     def _find(self, oid: Oid) -> tuple[PackReader, PackEntry] | None:
         recent = self._recent  # another thread may replace it
         if recent is not None and (place := recent.index.find(oid)) is not None:
-            return recent, place
+            return self._preferred(oid, recent, place) if place.chunked else (recent, place)
         for pack in self.packs.values():
             if pack is not recent and (place := pack.index.find(oid)) is not None:
                 self._recent = pack
-                return pack, place
+                return self._preferred(oid, pack, place) if place.chunked else (pack, place)
         return None
+
+    def _preferred(
+        self, oid: Oid, pack: PackReader, place: PackEntry
+    ) -> tuple[PackReader, PackEntry]:
+        """Return this copy of a blob, or a better one: content beats a stub, unless erased here."""
+        wants_stub = oid in self.erased
+        if place.is_stub == wants_stub:
+            return pack, place
+        better = (copy for copy in self.copies(oid) if copy[1].is_stub == wants_stub)
+        return next(better, (pack, place))
+
+    def copies(self, oid: Oid) -> Iterator[tuple[PackReader, PackEntry]]:
+        """Yield each of the packs listed so far that has the object, and its place there."""
+        for pack in self.packs.values():
+            if (place := pack.index.find(oid)) is not None:
+                yield pack, place
 
     def _locate(self, oid: Oid) -> tuple[PackReader, PackEntry]:
         found = self._find(oid)
@@ -126,6 +164,16 @@ class PackList:
     def has(self, oid: Oid) -> bool:
         """Return whether the object is in one of the packs listed so far."""
         return self._find(oid) is not None
+
+    def is_stub(self, oid: Oid) -> bool:
+        """Return whether the packs listed so far have a stub in place of this blob."""
+        found = self._find(oid)
+        return found is not None and found[1].is_stub
+
+    def wants(self, oid: Oid) -> bool:
+        """Return whether an object is missing, or is a stub that its content would replace."""
+        found = self._find(oid)
+        return found is None or (found[1].is_stub and oid not in self.erased)
 
     def is_chunked(self, oid: Oid) -> bool:
         """Return whether a blob is stored only in chunks, and not also as a whole."""

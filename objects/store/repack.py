@@ -14,7 +14,7 @@ from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BLOCK_BYTES, BlockCache
 from pyvcs.objects.packs.pack import PackReader, PackWriter, decode_chunk_list
-from pyvcs.objects.packs.pack_index import CHUNK_LIST, CODES, PLAIN_BLOB, EntryFields
+from pyvcs.objects.packs.pack_index import CHUNK_LIST, CODES, PLAIN_BLOB, STUB_BYTES, EntryFields
 from pyvcs.objects.partial_decode import FOLDER, clock_of, tree_entries, tree_of
 from pyvcs.objects.partial_decode import Row as Entry
 from pyvcs.objects.progress import Progress, quiet
@@ -94,7 +94,7 @@ def merge_packs(
     """
     packs = {key: store.packs[key] for key in keys}
     while packs:
-        merge = _Merge(packs.values(), keep)
+        merge = _Merge(packs.values(), keep, store.erased)
         try:
             name = merge.write(store, progress)
         except _Damaged as damage:
@@ -123,6 +123,10 @@ def _remove(store: ObjectStore, packs: Collection[PackReader], *, in_order: bool
     return not left
 
 
+def _is_stub(place: Place) -> bool:
+    return place[1][2:] == (STUB_BYTES, CHUNK_LIST)
+
+
 class _Damaged(Exception):
     """A pack that cannot be merged."""
 
@@ -135,8 +139,12 @@ class _Merge:
     """The objects of some packs, and their positions."""
 
     def __init__(
-        self, packs: Iterable[PackReader], keep: Callable[[Oid], bool] | None = None
+        self,
+        packs: Iterable[PackReader],
+        keep: Callable[[Oid], bool] | None,
+        erased: Collection[bytes],
     ) -> None:
+        self._erased = erased
         self.left_out = 0
         self._cache = BlockCache()
         self._places: dict[bytes, Place] = {}
@@ -151,8 +159,13 @@ class _Merge:
             self.left_out += 1
             return
         other = self._places.setdefault(oid, place)
-        if other is not place:
-            self._copies.append((oid, place))
+        if other is place:
+            return
+        if _is_stub(place) == _is_stub(other):
+            if oid not in self._erased:  # else they may be damaged, and a stub may follow
+                self._copies.append((oid, place))
+        elif _is_stub(place) == (oid in self._erased):  # content beats a stub, unless erased here
+            self._places[oid] = place
 
     def write(self, store: ObjectStore, progress: Progress) -> str:
         """Write and publish the new pack, and return its key, or "" if no object is left."""

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from types import TracebackType
 from typing import Protocol, Self
 
-from pyvcs.errors import ChangedWhileRead, InvalidObject
+from pyvcs.errors import ChangedWhileRead, InvalidObject, Refused
 from pyvcs.objects import codec
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
@@ -61,22 +61,38 @@ class StoreWriter:
         return self._pack.has(oid) or self._store.has(oid)
 
     def put(self, value: codec.Object) -> Oid:
-        """Add an object, unless it exists, and return its oid. Large blobs are chunked."""
+        """Add an object, unless it exists, and return its oid. Large blobs are chunked.
+
+        Content replaces a stub. But of a blob that was erased here, only a stub is stored.
+        """
         if isinstance(value, bytes) and len(value) > MAX_CHUNK:
             return self.put_stream(io.BytesIO(value), len(value))
         kind, canonical = codec.kind_of(value), codec.encode(value)
         if len(canonical) > MAX_OBJECT_BYTES:
             raise InvalidObject(f"a {kind.value} can't be over 64 MiB: {len(canonical):,} bytes")
         oid = codec.oid_of(canonical)
-        if not self.has(oid):
-            self._pack.add(oid, kind, canonical)
-            self.count += 1
+        if self._wants(oid):
+            if isinstance(value, bytes) and oid in self._store.erased:
+                self.put_stub(oid, len(value))
+            else:
+                self._pack.add(oid, kind, canonical)
+                self.count += 1
         return oid
+
+    def _wants(self, oid: Oid) -> bool:
+        return not self._pack.has(oid) and self._store.wants(oid)
+
+    def put_stub(self, oid: Oid, length: int) -> None:
+        """Add a stub for a blob of `length` bytes, even if the store has its content."""
+        if not self._pack.has(oid):
+            self._pack.add(oid, Kind.BLOB, encode_chunk_list(oid, length, []), chunked=True)
+            self.count += 1
 
     def put_stream(self, stream: Readable, size: int) -> Oid:
         """Add a blob of `size` bytes from a stream, in bounded memory, and return its oid.
 
-        Raises ChangedWhileRead if the stream has more or fewer bytes.
+        Raises ChangedWhileRead if the stream has more or fewer bytes, and Refused for a large blob
+        that was erased here, or a chunk of which was: don't publish then.
         """
         if size <= MAX_CHUNK:
             content = _read(stream, size)
@@ -93,12 +109,17 @@ class StoreWriter:
             chunk_list.append((len(chunk), self.put(chunk)))
         _check_size(read, size)
         oid = digest.oid()
+        if erased := self._store.erased & {oid, *(chunk for _, chunk in chunk_list)}:
+            raise Refused(
+                f"a large file contains the blob {min(erased).short()}, which was erased here",
+                hint="change the file, or remove it",
+            )
         self.put_chunk_list(oid, size, chunk_list)
         return oid
 
     def put_chunk_list(self, oid: Oid, length: int, parts: list[tuple[int, Oid]]) -> None:
         """Add a chunked blob, unless it exists. Its chunks must exist, and `oid` must be right."""
-        if not self.has(oid):
+        if self._wants(oid):
             self._pack.add(oid, Kind.BLOB, encode_chunk_list(oid, length, parts), chunked=True)
             self.count += 1
 

@@ -93,6 +93,10 @@ class GitObjects:
             return LINK_TEXT % sha_of(oid).encode()
         return self._blob(oid, "blob")
 
+    def is_stub(self, oid: Oid) -> bool:  # noqa: ARG002
+        """Return False: git has no stubs."""
+        return False
+
     def blob_up_to(self, oid: Oid, max_bytes: int) -> bytes | None:
         """Return the content of a file, or None if it is larger."""
         content = self.blob(oid)

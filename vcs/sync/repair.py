@@ -23,7 +23,7 @@ from pyvcs.objects.packs.block import (
 )
 from pyvcs.objects.packs.pack import PackWriter, decode_chunk_list
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.pack_list import pack_key
+from pyvcs.objects.store.pack_list import DAMAGED_PREFIX, pack_key
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import apply_changes
 from pyvcs.operations.heads import reachable_heads, with_heads
@@ -42,9 +42,6 @@ from pyvcs.sync.transports.open_url import token_for
 from pyvcs.transaction import Scope, Transaction
 from pyvcs.worktree.changes import oid_of_file, store_file
 from pyvcs.worktree.stat_cache import StatCache
-
-DAMAGED_PREFIX = "damaged/"
-"""Damaged packs are moved to this folder. Nothing reads them; delete them after the repair."""
 
 
 def repair(replica: Replica, *, source: str | None = None, token: str | None = None) -> list[str]:

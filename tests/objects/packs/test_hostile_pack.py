@@ -201,8 +201,6 @@ def test_a_chunk_list_is_read_back() -> None:
         b"",
         b"x" * 39,
         b"x" * 41,
-        encode_chunk_list(Oid(HIGH), 0, []),
-        encode_chunk_list(Oid(HIGH), 5, []),
         encode_chunk_list(Oid(HIGH), 6, [(5, HELLO)]),
         encode_chunk_list(Oid(HIGH), 2**64 - 1, [(5, HELLO)]),
     ],

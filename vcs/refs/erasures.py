@@ -1,0 +1,42 @@
+"""The list of erasures: the blobs that may be absent. Format: docs/formats/refs.md.
+
+It is the branch `pyvcs/erased`, with an empty file for each blob. So it has authors, and merges
+without conflicts. Being listed destroys nothing: only the owner of a replica makes a blob absent.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from typing import Protocol
+
+from pyvcs.objects import codec
+from pyvcs.objects.commit import Commit
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.tree import Tree
+
+_NAME = re.compile(rb"[0-9a-f]{64}")
+_EMPTY = codec.oid_of(codec.encode(b""))
+
+
+class _Reader(Protocol):
+    def commit(self, oid: Oid) -> Commit: ...
+
+    def tree(self, oid: Oid) -> Tree: ...
+
+
+def listed_blobs(objects: _Reader, heads: Iterable[Oid]) -> frozenset[Oid]:
+    """Return the blobs that these heads of the branch of erasures list.
+
+    All their ancestors count, so no commit can take a blob off the list, and leave stubs that
+    nobody accepts. Other files mean nothing. The empty blob is never listed: the list needs it.
+    """
+    waiting = list(heads)
+    seen = set(waiting)
+    names: set[bytes] = set()
+    while waiting:
+        commit = objects.commit(waiting.pop())
+        names.update(entry.name for entry in objects.tree(commit.tree).entries)
+        waiting += set(commit.parents) - seen
+        seen.update(commit.parents)
+    return frozenset(Oid.from_hex(x.decode()) for x in names if _NAME.fullmatch(x)) - {_EMPTY}
