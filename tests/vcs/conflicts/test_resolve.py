@@ -310,6 +310,20 @@ def test_a_folder_left_out_by_a_name_clash_can_be_taken(tmp_path: Path) -> None:
     assert files_in(tmp_path) == {"keep": b"x\n", "readme/doc": b"inside"}
 
 
+@pytest.mark.parametrize(("kept", "left"), [("A.json", []), ("a.json", [("a.json", "")])])
+def test_the_conflicts_of_a_hidden_file_stay_only_if_its_name_is_taken(
+    tmp_path: Path, kept: str, left: list[tuple[str, str]]
+) -> None:
+    repository = merged_branches(tmp_path, {}, {"a.json": '{"v": 1}'}, {"a.json": '{"v": 2}'})
+    first = [*repository.log()][-1].oid
+    repository.commit("other name", changes={"A.json": b"[]"}, author=ADA, onto=first)
+    repository.merge()
+    name, _ = open_conflicts(repository._replica)
+    resolve(repository._replica, b"A.json", take="ours" if name.ours.label == kept else "theirs")
+    commit(repository, {})
+    assert places(repository) == left
+
+
 def test_names_that_look_like_oids_are_names(tmp_path: Path) -> None:
     repository = merged_branches(tmp_path, {}, {"A" * 64: "1"}, {"a" * 64: "2"})
     assert [item.conflict.kind for item in open_conflicts(repository._replica)] == ["name"]
