@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import gc
 import io
 import json
 import os
@@ -11,6 +10,7 @@ import shutil
 import signal
 import subprocess
 import sys
+import tempfile
 import traceback
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, redirect_stderr, redirect_stdout
@@ -114,8 +114,8 @@ class Shell:
     def remove(self, folder: str) -> None:
         """Remove a folder, if it exists."""
         self.script.append(f"rm -rf {folder}")
-        gc.collect()  # closes files: FUSE keeps those that are open
-        shutil.rmtree(folder, ignore_errors=True)
+        if os.path.isdir(folder):  # FUSE keeps open files, so the folder moves out of the way
+            shutil.rmtree(shutil.move(folder, tempfile.mkdtemp(dir=".")), ignore_errors=True)
 
     def copy(self, source: str, target: str) -> None:
         """Replace a folder by the copy of another one."""

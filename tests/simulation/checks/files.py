@@ -58,6 +58,8 @@ def check_conflicts(world: World, version: Version) -> None:
             world.model.copied |= sides & world.model.moved
         if conflict.kind == "unmerged":
             world.fault("crash", f"the merge of {path} failed")
+        if path not in version.files:  # another conflict hides the file
+            continue
         if not pointer or (document := parse(path, version.text(path))) is None:
             continue
         is_elsewhere = sides & tokens(document) and not sides & tokens(value_at(document, pointer))

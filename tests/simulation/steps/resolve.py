@@ -9,7 +9,7 @@ from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.objects.oid import Oid
 from pyvcs.repository import Repository
 from simulation.checks.command import Outcome, checked
-from simulation.contents import Tokens, tokens
+from simulation.contents import MARKER, Tokens, tokens
 from simulation.shell import KILLED
 from simulation.steps.files import commit
 from simulation.versions import State
@@ -51,7 +51,7 @@ def resolve(world: World, name: str) -> None:
     may_refuse = answer == ["--both"] or not before.is_clean
     if outcome.has_run:
         _check_tokens(world, what, asked, outcome, removed)
-        _check_exit_code(world, name, what, asked, {each.oid for each in listed}, outcome.done.code)
+        _check_exit_code(world, name, what, asked, listed, outcome.done.code)
         if side is not None and asked[0].pointer is not None and asked[0].kind != "order":
             _check_side(world, what, asked[0].sides[side], outcome)
     elif not may_refuse and outcome.done.code != KILLED:
@@ -61,6 +61,8 @@ def resolve(world: World, name: str) -> None:
         )
         is_alias = "the same name on this disk" in outcome.done.err
         if _is_path_taken(asked, before) or is_hidden or is_alias:
+            if MARKER.search(before.text(chosen.path)):
+                return  # nobody keeps the file as it is
             outcome = checked(world, name, "resolve", *place, removes=True)
         if not outcome.has_run:
             world.fault("unresolvable", f"{what}: {outcome.done.err}")
@@ -121,18 +123,19 @@ def _check_tokens(
 
 
 def _check_exit_code(
-    world: World, name: str, what: str, asked: list[Listed], known: set[str], code: int
+    world: World, name: str, what: str, asked: list[Listed], before: list[Listed], code: int
 ) -> None:
     """`resolve` exits with 1 exactly if a place is open afterwards.
 
-    That needs three or more sides, or an answer that undoes an edit which had resolved another
-    conflict. `known` are the conflicts that were open before.
+    That needs three or more sides, or an answer that brings another conflict to the path: it
+    undoes an edit which had resolved that one, or removes its file under another name.
     """
     listed = _listed(world, name)
     left = [each for each in listed if each.oid in {one.oid for one in asked}]
     many = [each for each in asked if len(each.sides) > 2]
     if code == DONE and left:
         world.fault("resolve-exit", f"{what} exits with 0, but {left[0].kind} stays open")
+    known = {each.oid for each in before if each.path == asked[0].path}
     reopened = [x for x in listed if x.path == asked[0].path and x.oid not in known]
     if code == CONFLICTS and not (many and listed) and not reopened:
         world.fault("resolve-exit", f"{what} exits with 1")
