@@ -316,6 +316,7 @@ def test_the_conflicts_of_a_hidden_file_stay_only_if_its_name_is_taken(
 ) -> None:
     repository = merged_branches(tmp_path, {}, {"a.json": '{"v": 1}'}, {"a.json": '{"v": 2}'})
     first = [*repository.log()][-1].oid
+    commit(repository, {"more": "a commit that keeps the conflict"})
     repository.commit("other name", changes={"A.json": b"[]"}, author=ADA, onto=first)
     repository.merge()
     name, _ = open_conflicts(repository._replica)
