@@ -53,6 +53,7 @@ nav:
       - Teams that use git: docs/teams.md
       - Replay your git merges: docs/replay.md
       - Private and shared branches: docs/branches.md
+      - Upgrade a team: docs/upgrading.md
       - A folder that syncs itself: docs/watch.md
       - Library: docs/library.md
       - Live documents: docs/live.md

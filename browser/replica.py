@@ -14,7 +14,7 @@ import js
 from pyodide.ffi import JsException, to_js
 
 from pyvcs import Oid, Repository
-from pyvcs.errors import ConnectionLost, LibraryMissing, PyvcsError, Refused
+from pyvcs.errors import ConnectionLost, PyvcsError, Refused
 from pyvcs.merge.json.value import dump_json
 from pyvcs.replica import Replica
 from pyvcs.server.document_app import DocumentApp
@@ -87,21 +87,13 @@ class Kept:
     def sync(self, address: str, token: str) -> str:
         """Sync with the server; return what is wrong, or ""."""
         try:
-            try:
-                self._sync(address, token, SyncOptions(push=self._editable))
-            except LibraryMissing:  # the server has it, and merges what it receives
-                if self._editable:
-                    self._sync(address, token, SyncOptions(pull=False))
-                self._sync(address, token, SyncOptions(push=False))
+            transport: Any = _BrowserTransport(address, token)
+            Client(self._repository._replica, transport, SyncOptions(push=self._editable)).run()
         except PyvcsError as error:
             return str(error)
         finally:
             self._app.look()
         return ""
-
-    def _sync(self, address: str, token: str, options: SyncOptions) -> None:
-        transport: Any = _BrowserTransport(address, token)
-        Client(self._repository._replica, transport, options).run()
 
     def state(self) -> str:
         """Return the branches, and how many commits only this browser has, as JSON."""

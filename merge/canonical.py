@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from typing import TYPE_CHECKING
 
 from pyvcs.objects.commit import Commit
@@ -28,19 +28,20 @@ def flatten(objects: ObjectReader, history: History, heads: Collection[Oid]) -> 
     """Return the real heads behind `heads`, sorted: canonical merges are replaced by their parents.
 
     Idea.        Replace each canonical merge by its parents until none is left, then drop every
-                 commit that is an ancestor of another. A merge of another engine version stays,
-                 because this version can't compute it.
+                 commit that is an ancestor of another. Merges of other engines are replaced, too,
+                 so the heads of a branch never depend on who merged them.
     Result.      The same for all sets of heads that merge the same commits. So replicas that merge
                  at the same time never merge each other's merges.
     Cost.        Linear in the canonical merges it replaces, plus one walk for the ancestors.
     """
     real: set[Oid] = set()
-    waiting = list(heads)
+    waiting, seen = list(heads), set(heads)
     while waiting:
         oid = waiting.pop()
         commit = objects.commit(oid)
-        if commit.engine == ENGINE:
-            waiting += commit.parents
+        if commit.is_canonical:
+            waiting += set(commit.parents) - seen
+            seen.update(commit.parents)
         else:
             real.add(oid)
     return history.heads(real)
@@ -69,7 +70,8 @@ def canonical_merge(
     Idea.        Flatten the heads and sort them by oid. Merge the first two, then merge the result
                  with each further head, always with the merge bases of the two as the base.
     Invariant.   The result depends only on the heads, not on clocks, names, settings or the order
-                 in which commits arrived. Equal heads give equal bytes on every replica.
+                 in which commits arrived. Equal heads give equal bytes on every replica with this
+                 engine that misses no blob. For the others, see `best_merge`.
     Cost.        One merge of trees for each head and each virtual base. If replicas edit at the
                  same time again and again, each merge needs a new virtual base over the older ones;
                  `virtual_bases` caches these, so that only the new ones are computed.
@@ -94,16 +96,33 @@ def canonical_merge(
             committed=latest,
             clock=max(parent.clock for parent in parents),
             engine=ENGINE,
+            missed=len(merged.missed),
             conflicts=merged.conflicts,
         )
     )
 
 
-def recompute(
-    objects: Objects, history: History, oid: Oid, *, virtual_bases: VirtualBases | None = None
-) -> Oid:
-    """Compute the canonical merge `oid` again from its parents, unless it has another engine."""
-    commit = objects.commit(oid)
-    if commit.engine != ENGINE:
-        return oid
-    return canonical_merge(objects, history, commit.parents, virtual_bases=virtual_bases)
+def is_reproducible(merge: Commit) -> bool:
+    """Return whether a commit claims to be what this engine computes if it misses no blob."""
+    return merge.engine == ENGINE and not merge.missed
+
+
+def best_merge(objects: ObjectReader, heads: Collection[Oid], merges: Iterable[Oid]) -> Oid | None:
+    """Return the canonical merge of exactly these flattened heads that has the highest rank.
+
+    Idea.        Replicas with other engines or absent blobs compute different merges. Each offers
+                 its tip beside the heads. The rank is the engine, then fewer misses, then the oid.
+    Invariant.   The heads never change, and the result is a maximum. So no order of syncs can loop.
+                 If the better merge became a head, replicas in a ring could merge for ever.
+    Result.      One of `merges`, which must be commits; None if none is a merge of these heads.
+    """
+    parents = merged_heads(objects, heads)
+    commits = [objects.commit(oid) for oid in parents]
+    times = max(each.committed for each in commits), max(each.clock for each in commits)
+    ranks = [
+        (merge.engine, -merge.missed, oid)
+        for oid, merge in ((oid, objects.commit(oid)) for oid in merges)
+        if merge.engine is not None
+        and (merge.parents, merge.committed, merge.clock) == (parents, *times)
+    ]
+    return max(ranks)[2] if ranks else None

@@ -34,7 +34,8 @@ class VirtualBases:
     """Cache of merged trees, by the commits that were merged, in this order.
 
     A virtual base depends only on its commits, so it stays valid until the engine version changes.
-    Its objects are in the store that it was merged in.
+    If it missed blobs, so does every merge that uses it. Its objects are in the store that it was
+    merged in.
     """
 
     def __init__(self) -> None:
@@ -129,7 +130,9 @@ def _fold(
         if at > 1:
             ours = replace(ours, heads=partial(_heads, objects, history, commits[:at], step, base))
         theirs = side_of(objects, commits[at])
+        missed = merged.missed.union((virtual_bases.get(step) or merged).missed)
         merged = merge_trees(objects, base=base, ours=ours, theirs=theirs, rules=rules)
+        merged = replace(merged, missed=merged.missed | missed)
         if is_virtual:
             virtual_bases.note(commits[: at + 1], merged)
     return merged

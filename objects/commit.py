@@ -17,6 +17,8 @@ MAX_OFFSET_MINUTES = 24 * 60 - 1
 MAX_ENGINE = 999_999_999
 """The largest version of a merge engine."""
 
+MAX_MISSED = 999_999_999
+
 REQUEST = "request"
 """The extra field of an edit in a live document: the id of the request that it was made for."""
 
@@ -25,7 +27,7 @@ SERVER_MERGE = "server-merge"
 
 _OWN_FIELDS = frozenset(
     (
-        *("tree", "parent", "conflict", "canonical", "time"),
+        *("tree", "parent", "conflict", "canonical", "missed", "time"),
         *("author", "committer", "replica", "clock", "signature"),
     )
 )
@@ -87,8 +89,9 @@ class Commit:
 
     An *authored* commit was created by a person: it has an author, a committer and a replica. A
     *canonical merge* is computed from its parents: it has none of these, but the version of the
-    merge engine. `conflicts` are the open conflicts of the tree. `extra` are fields that pyvcs
-    keeps in order, but doesn't use, such as the original bytes of a commit from git.
+    merge engine, and the number of blobs that it `missed`: it needed them, but could not read them.
+    `conflicts` are the open conflicts of the tree. `extra` are fields that pyvcs keeps in order,
+    but doesn't use, such as the original bytes of a commit from git.
     """
 
     tree: Oid
@@ -101,6 +104,7 @@ class Commit:
     committer: Identity | None = None
     replica: ReplicaId | None = None
     engine: int | None = None
+    missed: int = 0
     conflicts: tuple[Oid, ...] = ()
     extra: tuple[tuple[str, bytes], ...] = ()
     signature: bytes = b""
@@ -117,10 +121,14 @@ class Commit:
             check_extra(self.extra, _OWN_FIELDS)
         if self.engine is not None:
             self._check_canonical(self.engine)
+        elif self.missed:
+            raise InvalidObject("only a canonical merge can have missed blobs")
 
     def _check_canonical(self, engine: int) -> None:
         if not 0 <= engine <= MAX_ENGINE:
             raise InvalidObject(f"a merge engine's version must be 0 to {MAX_ENGINE}, not {engine}")
+        if not 0 <= self.missed <= MAX_MISSED:
+            raise InvalidObject(f"a merge can miss 0 to {MAX_MISSED} blobs, not {self.missed}")
         if self.authored != self.committed:
             raise InvalidObject("a canonical merge must have only one time")
         if self.author or self.committer or self.replica or self.extra or self.signature:

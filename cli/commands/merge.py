@@ -58,7 +58,8 @@ def merge(session: Session, others: tuple[str, ...], message: str | None, as_jso
     suggestions, they are accepted in a commit of yours, on top of the merge.
 
     Without OTHER, update your files to the tip of the current branch, in case other replicas
-    synced commits to it. `pyvcs status` tells you if there are any.
+    synced commits to it. `pyvcs status` tells you if there are any. With -m, commit your own
+    merge of its heads, in place of one that another replica has offered.
 
     \b
     Example:

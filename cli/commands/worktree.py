@@ -130,6 +130,8 @@ def _branch_lines(status: Status) -> Iterator[str]:
             else f"The branch has {len(status.heads):,} heads, and its tip merges the {MAX_HEADS}"
             " oldest; run `pyvcs merge` to merge them all"
         )
+    if status.newer_engine is not None:
+        yield f"A newer pyvcs made that merge (engine {status.newer_engine}); see `pyvcs show`"
     if status.branch is None or status.tip == status.commit:
         return
     if status.tip is None:

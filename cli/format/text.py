@@ -50,7 +50,8 @@ def commit_lines(oid: Oid, commit: Commit, names: str = "") -> list[str]:
     if len(commit.parents) > 1:
         lines.append("Merge:  " + " ".join(parent.short() for parent in commit.parents))
     if commit.is_canonical:
-        lines.append(f"Kind:   canonical merge, engine {commit.engine}")
+        missed = f", missed {counted(commit.missed, 'blob')}" if commit.missed else ""
+        lines.append(f"Kind:   canonical merge, engine {commit.engine}{missed}")
     elif commit.is_server_merge:
         lines.append("Kind:   server merge")
     else:

@@ -134,7 +134,7 @@ class _Reader:
         if not yaml.__with_libyaml__:  # the parser in Python reads some files differently
             raise LibraryMissing(
                 "merging YAML needs PyYAML with libyaml, which is missing here",
-                hint="sync with a replica that has it: it merges",
+                hint="install a build of PyYAML that has it",
             )
         self._next: Callable[[], Event] = yaml.CSafeLoader(text).get_event
         self._anchors: Counter[str] = Counter()

@@ -3,8 +3,9 @@
 Idea.        Read the conflicts of each version into its content, merge once, and read the conflicts
              off the result. Documents merge by value, with marks; text merges by lines, with
              blocks. If neither is possible, or the merge fails, the sides are whole files.
-Invariant.   Each of these steps down keeps every side. The result only depends on the versions:
-             errors that may differ between replicas are raised, and never become a conflict.
+Invariant.   Each of these steps down keeps every side. The result only depends on the versions,
+             unless this replica can't read one: it is absent, or its parser is missing. Then it
+             counts as missed. Other errors that may differ between replicas are raised.
 Source.      Our own.
 """
 
@@ -15,7 +16,7 @@ from collections.abc import Hashable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import NamedTuple, TypeVar
 
-from pyvcs.errors import MergeFailed, NotJson
+from pyvcs.errors import LibraryMissing, MergeFailed, NotJson
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.merge.driver import as_text, merge_versions
 from pyvcs.merge.json import marks
@@ -63,8 +64,9 @@ def merge_contents(
     """Merge base, ours and theirs of a file. `mode` is that of the result."""
     merge = _Merge(objects, path, files, mode)
     kinds = {each.kind for file in files for each in file.conflicts}.intersection(WHOLE_FILE_KINDS)
-    if kinds or merge.is_too_large:
-        is_unmerged = kinds == {ConflictKind.UNMERGED}
+    if kinds or merge.is_unread:
+        is_missed = not objects.missed.isdisjoint(file.oid for file in files)
+        is_unmerged = kinds == {ConflictKind.UNMERGED} or (is_missed and not kinds)
         return merge.whole_files(ConflictKind.UNMERGED if is_unmerged else ConflictKind.BINARY)
     base, ours, theirs = merge.versions
     assert ours is not None
@@ -78,7 +80,9 @@ def merge_contents(
     except _LOCAL_ERRORS:
         raise
     except Exception as error:  # noqa: BLE001 - one file must not stop a sync
-        if not isinstance(error, NotJson):  # that means that a side can't be written as lines
+        if isinstance(error, LibraryMissing):
+            objects.missed.update(file.oid for file in files if file.oid)
+        elif not isinstance(error, NotJson):  # that means that a side can't be written as lines
             name = path.decode("utf-8", "replace")
             problem = f"pyvcs failed to merge {name!r}, so it is in conflict: {error!r}"
             warnings.warn(problem, MergeFailed, stacklevel=1)
@@ -114,13 +118,15 @@ class _Merge:
         self._unplaced: list[list[Conflict]] = []
         """The conflicts of each version that have no place in it. They merge as a set."""
         self.versions = [*map(self._read, files)]
-        self.is_too_large = sum(file.oid is None for file in files) < self.versions.count(None)
+        self.is_unread = sum(file.oid is None for file in files) < self.versions.count(None)
 
     def _read(self, file: StoredFile) -> FileVersion | None:
-        """Return a version with its conflicts; None if there is none, or if it is too large."""
-        content = file.oid and self._objects.blob_up_to(file.oid, MAX_MERGE_BYTES)
+        """Return a version with its conflicts; None if there is none, or it can't be read."""
         unplaced = [each for each in file.conflicts if each.kind not in WHOLE_FILE_KINDS]
         self._unplaced.append(unplaced)
+        if file.oid is None:
+            return None
+        content = self._objects.blob_up_to(file.oid, MAX_MERGE_BYTES)
         if content is None or not unplaced:
             return None if content is None else FileVersion(content)
         commits = marker_commits(unplaced)
@@ -132,9 +138,14 @@ class _Merge:
         anchors = (each.anchor for each in unplaced if each.anchor)
         anchor = next((self._objects.blob_up_to(oid, MAX_MERGE_BYTES) for oid in anchors), None)
         marks = {}
-        with suppress(NotJson):
+        try:
             document = read_document(self._path, content if anchor is None else anchor)
             marks = load_marks(self._objects, dict(enumerate(unplaced)), document)
+        except NotJson:
+            pass
+        except LibraryMissing:
+            self._objects.missed.add(file.oid)
+            return None
         unplaced[:] = [each for n, each in enumerate(unplaced) if n not in marks]
         return FileVersion(content, tuple(marks.values()), commits, anchor if marks else None)
 
@@ -202,7 +213,8 @@ class _Merge:
             file.oid: b"" if version is None else version.content
             for file, version in zip(self._files[1:], self.versions[1:], strict=True)
         }
-        shown = max(merged, key=lambda oid: (oid in contents, contents.get(oid, b""), oid))
+        here = [oid for oid in merged if not self._objects.is_stub(oid)] or merged
+        shown = max(here, key=lambda oid: (oid in contents, contents.get(oid, b""), oid))
         if len(merged) == 1 or self._is_new:
             return MergedContents(shown, self._kept(), [kind] * (len(merged) > 1))
         sides = [ConflictSide(join_labels(names), self._mode, oid) for oid, names in merged.items()]

@@ -157,8 +157,11 @@ class _Originals:
         )
         if new_oid in others or old_oid == new_oid:
             return new_oid in others
-        spans = spans_of(self.objects.blob(new_oid))
-        score = similarity(spans_of(self.objects.blob(old_oid)), spans)
+        before, after = (self.objects.blob_up_to(oid, MAX_BYTES) for oid in (old_oid, new_oid))
+        if before is None or after is None:
+            return False
+        spans = spans_of(after)
+        score = similarity(spans_of(before), spans)
         contents = (self.objects.blob_up_to(oid, MAX_BYTES) for oid in islice(others, MAX_COMPARED))
         return any(
             content is not None and similarity(spans_of(content), spans, score) >= score

@@ -33,6 +33,8 @@ class Draft:
     def __init__(self, below: ObjectReader) -> None:
         self._below = below
         self._new: dict[Oid, codec.Object] = {}
+        self.missed: set[Oid] = set()
+        """The stubs for which `blob_up_to` has returned None. A merge counts them."""
 
     def put(self, value: codec.Object) -> Oid:
         """Add an object, and return its oid."""
@@ -58,7 +60,10 @@ class Draft:
         """Return the content of a blob, or None if it is larger or absent."""
         value = self._typed(oid, bytes)
         if value is None:
-            return self._below.blob_up_to(oid, max_bytes)
+            content = self._below.blob_up_to(oid, max_bytes)
+            if content is None and self._below.is_stub(oid):
+                self.missed.add(oid)
+            return content
         return value if len(value) <= max_bytes else None
 
     def is_stub(self, oid: Oid) -> bool:

@@ -12,7 +12,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from pasts import Past
 
-from pyvcs.merge.canonical import ENGINE, flatten, recompute
+from pyvcs.merge.canonical import ENGINE, best_merge, flatten
 
 
 def lines(*words: str) -> str:
@@ -77,16 +77,29 @@ def test_a_conflict_stays_with_its_item_when_a_third_head_moves_it(other: str) -
         assert past.objects.conflict(oid).pointer == "/boats/3/berth"
 
 
-def test_a_merge_of_an_engine_that_is_not_known_is_not_flattened() -> None:
+def test_a_merge_of_another_engine_is_flattened() -> None:
     past = Past()
     base = past.commit({"a": "1"})
     one, two = sorted([past.commit({"a": "1", name: "x"}, base) for name in "bc"])
     honest = past.objects.commit(past.merge(one, two))
     newer = past.objects.put(replace(honest, engine=ENGINE + 1))
-    assert flatten(past.objects, past, [newer]) == (newer,)
-    assert recompute(past.objects, past, newer) == newer
+    assert flatten(past.objects, past, [newer]) == (one, two)
     three = past.commit({"a": "2"}, base)
-    assert set(past.objects.commit(past.merge(newer, three)).parents) == {newer, three}
+    assert set(past.objects.commit(past.merge(newer, three)).parents) == {one, two, three}
+
+
+def test_the_best_merge_has_the_newest_engine_then_the_fewest_misses() -> None:
+    past = Past()
+    base = past.commit({"a": "1"})
+    one, two, three = (past.commit({"a": "1", name: "x"}, base) for name in "bcd")
+    honest = past.objects.commit(past.merge(one, two))
+    ranks = [(ENGINE - 1, 0), (ENGINE, 2), (ENGINE, 1), (ENGINE, 0), (ENGINE + 1, 9)]
+    merges = [past.objects.put(replace(honest, engine=e, missed=n)) for e, n in ranks]
+    for count, merge in enumerate(merges, 1):
+        assert best_merge(past.objects, [one, two], merges[:count]) == merge
+    late = past.objects.put(replace(honest, clock=replace(honest.clock, milliseconds=2**45)))
+    others = [one, late, past.merge(one, three), past.merge(one, two, three)]
+    assert best_merge(past.objects, [one, two], others) is None
 
 
 def test_unrelated_histories_merge_over_nothing() -> None:
@@ -168,7 +181,7 @@ def test_arrival_in_any_order_ends_in_the_same_commit(texts: list[str], rng: obj
     for head in shuffled[1:]:
         tip = past.merge(tip, head)
     assert tip == expected
-    assert recompute(past.objects, past, tip) == tip
+    assert past.merge(tip) == tip
 
 
 def test_conflicts_of_many_heads_nest_and_never_interleave() -> None:

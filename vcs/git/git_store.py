@@ -61,6 +61,7 @@ class GitObjects:
     def __init__(self, git: GitReader) -> None:
         self._git = git
         self._made: dict[Oid, codec.Object] = {}
+        self.missed: set[Oid] = set()
         self._names: dict[bytes, bytes] = {}
         self._tree = lru_cache(_CACHED)(self._read_tree)
         self._blob = lru_cache(_CACHED // 20)(self._read)

@@ -4,6 +4,7 @@ Idea.        Any peer can write a commit that claims to be an automatic merge. S
              again, with this engine, whichever engine it names. The difference is its change.
 Cost.        One merge for each automatic merge that was made elsewhere, once: the file
              `checked-merges` lists those that were equal. Only this machine writes it.
+             If a blob is missed, the difference includes what this replica can't merge.
 Source.      The option `--remerge-diff` of git-log(1).
 Not handled. Merges with an author, which may change anything.
 """
@@ -41,6 +42,8 @@ class Remerger:
         self._history, self._backend = history, backend
         self._virtual_bases: VirtualBases | None = None
         self._results: dict[Oid, Oid] = {}
+        self.incomplete: set[Oid] = set()
+        """The merges for which `expected` has missed blobs."""
 
     def expected(self, oid: Oid) -> Oid:
         """Return an automatic merge with the tree and conflicts that its parents merge to.
@@ -51,7 +54,8 @@ class Remerger:
             return oid
         if oid not in self._results:
             self._results[oid] = self._remerge(oid)
-            if self._results[oid] == oid and self._backend is not None:
+            is_equal = self._results[oid] == oid and oid not in self.incomplete
+            if is_equal and self._backend is not None:
                 note_equal(self._backend, oid)
         return self._results[oid]
 
@@ -88,6 +92,8 @@ class Remerger:
         merged = merge_commits(
             self.objects, self._history, parents[:MAX_HEADS], virtual_bases=self._virtual_bases
         )
+        if merged.missed:
+            self.incomplete.add(oid)
         return self.objects.put(replace(commit, tree=merged.tree, conflicts=merged.conflicts))
 
 

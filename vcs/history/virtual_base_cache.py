@@ -3,7 +3,7 @@
 If replicas keep editing at the same time, they have many merge bases. Each merge then needs a
 virtual base, which builds on those of earlier merges. An entry depends only on its commits and on
 the version of the merge engine, so it can be deleted at any time. The least recently used ones are
-dropped first.
+dropped first. One that missed blobs is not saved, because they may be here next time.
 """
 
 from __future__ import annotations
@@ -105,7 +105,8 @@ class VirtualBaseCache(VirtualBases):
         overwrite(self._backend, KEY, with_checksum(MAGIC, value))
 
     def _newest_first(self, is_stored: Callable[[Oid], bool]) -> Iterable[tuple[bytes, _Entry]]:
-        used = {b"".join(commits): merged for commits, merged in reversed(self._made.items())}
+        made = reversed(self._made.items())
+        used = {b"".join(commits): merged for commits, merged in made if not merged.missed}
         for key, merged in used.items():
             own = _Unstored(is_stored)
             for oid in (merged.tree, *merged.conflicts):

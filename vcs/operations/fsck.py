@@ -9,7 +9,7 @@ from functools import partial
 
 from pyvcs.errors import Corrupt, ObjectMissing, PyvcsError
 from pyvcs.history.remerge import Remerger
-from pyvcs.merge.canonical import ENGINE, canonical_merge, recompute
+from pyvcs.merge.canonical import ENGINE, canonical_merge
 from pyvcs.merge.server_merge import engine_of, server_merge
 from pyvcs.merge.virtual_bases import VirtualBases
 from pyvcs.objects.codec import Object, links
@@ -22,7 +22,7 @@ from pyvcs.objects.packs.pack import PackReader
 from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.tree import Tree, display
-from pyvcs.operations.heads import reachable_heads
+from pyvcs.operations.heads import best_tip, reachable_heads
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
 
@@ -61,8 +61,8 @@ def check(replica: Replica) -> CheckReport:
 
     Verifies the hash of every copy of every object, and decodes it. Every oid in an object or ref
     must exist and have the right kind. Every automatic merge is computed again, and must be equal;
-    if it names another engine, a difference is a note.
-    The tips must be the canonical merges of the heads, and the commit graph must match the commits.
+    if it names another engine, or a blob was missed then or now, a difference is a note.
+    The tips must be canonical merges of the heads, and the commit graph must match the commits.
 
     >>> repository.fsck().is_clean
     True
@@ -257,7 +257,7 @@ class _Remaking:
         commit = draft.commit(oid)
         if commit.is_server_merge:
             return server_merge(draft, history, commit.parents, virtual_bases=self._virtual_bases)
-        return recompute(draft, history, oid, virtual_bases=self._virtual_bases)
+        return canonical_merge(draft, history, commit.parents, virtual_bases=self._virtual_bases)
 
 
 def _check_commit(
@@ -271,27 +271,27 @@ def _check_commit(
     graph.ensure(oid)
     if tuple(graph.parents(oid)) != parents:
         found.append(FsckFinding("graph", f"the commit graph has wrong parents for {oid}", oid))
-    if engine is not None and engine != ENGINE:
-        if remaking.remerger.expected(oid) != oid:
-            message = (
-                f"{oid} names engine {engine}, and this pyvcs merges its parents differently:"
-                f" see `pyvcs show {oid.short()}`"
-            )
-            notes.append(FsckFinding("engine", message, oid))
-    elif engine is not None:
-        made = remaking.made_of(oid)
-        if made != oid:
-            message = f"{oid} is not the merge of its parents, which is {made or 'in conflict'}"
-            found.append(FsckFinding("merge", message, oid))
+    made = remaking.made_of(oid) if engine == ENGINE else None
+    if engine is None or made == oid:
+        return found, notes
+    differs = remaking.remerger.expected(oid) != oid
+    if engine != ENGINE:
+        why = f"names engine {engine}, and this pyvcs merges its parents differently"
+    elif oid in remaking.remerger.incomplete:
+        why = "can't be checked, because this replica can't read all files that it merges"
+    elif replica.store.commit(oid).missed:
+        why = "could not read all files, and this replica merges its parents differently"
+    else:
+        message = f"{oid} is not the merge of its parents, which is {made or 'in conflict'}"
+        return [*found, FsckFinding("merge", message, oid)], notes
+    if differs:
+        notes.append(FsckFinding("engine", f"{oid} {why}: see `pyvcs show {oid.short()}`", oid))
     return found, notes
 
 
 def _check_tips(replica: Replica, refs: Refs) -> Iterator[FsckFinding]:
+    """Check that each tip claims to merge the heads. `_check_commit` checks the claim."""
     for name in refs.live_branches():
-        ref = refs.branches[name]
-        known = refs.tips.get(name)
-        if known is not None and replica.store.commit(known).engine not in (None, ENGINE):
-            continue  # from another engine version: the next change of the branch computes it again
-        tip = canonical_merge(Draft(replica.store), replica.history, ref.oids)
-        if known != tip:
+        heads, tip = refs.branches[name].oids, refs.tips.get(name)
+        if tip is None or (heads != (tip,) and best_tip(replica, heads, [tip]) is None):
             yield FsckFinding("tip", f"the tip of {name!r} is not the merge of its heads", tip)

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import replace
 
 from pyvcs.errors import Refused
-from pyvcs.merge.canonical import ENGINE, canonical_merge, flatten, merged_heads
+from pyvcs.merge.canonical import best_merge, canonical_merge, flatten, is_reproducible
 from pyvcs.objects import codec
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
@@ -22,9 +22,11 @@ MAX_NAMED = 64
 def with_heads(replica: Replica, refs: Refs, branch: str, heads: Collection[Oid]) -> Refs:
     """Return `refs` with new heads for a branch, and their canonical merge as its tip.
 
-    Canonical merges among the heads are replaced by their parents first.
+    Canonical merges among the heads are replaced by their parents first. If one of them is better
+    than the merge that this replica computes, it stays the tip.
     """
-    return with_ref(replica, refs, branch, refs.branch(branch).moved(_real_heads(replica, heads)))
+    moved = refs.branch(branch).moved(_real_heads(replica, heads))
+    return with_ref(replica, refs, branch, moved, merges=heads)
 
 
 def rewritten(replica: Replica, refs: Refs, branch: str, heads: Collection[Oid]) -> Refs:
@@ -37,7 +39,7 @@ def rewritten(replica: Replica, refs: Refs, branch: str, heads: Collection[Oid])
     ref, real = refs.branch(branch), _real_heads(replica, heads)
     gone = [] if branch in refs.private else replica.history.missing(wants=ref.oids, haves=real)
     if not gone:
-        return with_ref(replica, refs, branch, ref.moved(real))
+        return with_ref(replica, refs, branch, ref.moved(real), merges=heads)
     _check_deletable(branch, ref)
     deleted = dict.fromkeys([*ref.heads.keys() & gone, *gone[-MAX_NAMED:]])
     moved = ref.moved(real, deleted=list(deleted)[:MAX_DELETED])
@@ -45,7 +47,7 @@ def rewritten(replica: Replica, refs: Refs, branch: str, heads: Collection[Oid])
         replica.history.is_ancestor(head, old) for head in real for old in ref.heads.keys() & gone
     ):
         moved = moved.restored(real)  # a tombstone also deletes the ancestors of its commit
-    return with_ref(replica, refs, branch, moved)
+    return with_ref(replica, refs, branch, moved, merges=heads)
 
 
 def without_branch(replica: Replica, refs: Refs, branch: str) -> Refs:
@@ -83,7 +85,8 @@ def renamed(replica: Replica, refs: Refs, old: str, new: str) -> Refs:
     """Return `refs` with a branch under an unused name. It stays private or shared, and current."""
     moved = refs
     if old in refs.tips:
-        moved = without_branch(replica, with_heads(replica, refs, new, refs.branch(old).oids), old)
+        heads = (*refs.branch(old).oids, refs.tips[old])
+        moved = without_branch(replica, with_heads(replica, refs, new, heads), old)
     if old in refs.private:
         moved = replace(moved, private=moved.private | {new})
     if refs.position.branch == old:
@@ -98,14 +101,19 @@ def with_shared(refs: Refs, branch: str) -> Refs:
     return replace(shared, private=refs.private - {branch})
 
 
-def with_ref(replica: Replica, refs: Refs, branch: str, ref: Ref) -> Refs:
+def with_ref(
+    replica: Replica, refs: Refs, branch: str, ref: Ref, *, merges: Iterable[Oid] = ()
+) -> Refs:
     """Return `refs` with a new ref for a branch, and its tip. The heads must be flattened.
 
-    On a server, heads that merge cleanly are replaced by their server merge first.
+    On a server, heads that merge cleanly are replaced by their server merge first. The tip that
+    `ref` offers, and any of `merges`, is taken if it is a better merge of the heads.
     """
+    offers = [*merges, *filter(None, [ref.tip])]
+    ref = replace(ref, tip=None)
     if replica.is_server and len(ref.heads) > 1:
         ref = _with_server_merge(replica, ref)
-    return refs.with_branch(branch, ref, _publish_tip(replica, ref.oids, refs.tips.get(branch)))
+    return refs.with_branch(branch, ref, _tip(replica, ref.oids, refs.tips.get(branch), offers))
 
 
 def _with_server_merge(replica: Replica, ref: Ref) -> Ref:
@@ -127,10 +135,24 @@ def _with_server_merge(replica: Replica, ref: Ref) -> Ref:
 def merge_branch(replica: Replica, ours: Ref, theirs: Ref) -> Ref:
     """Merge the heads that two replicas have of a branch, without ancestors and deleted ones.
 
-    Commits that are not in the store stay as they are.
+    Commits that are not in the store stay as they are. Of their tips, the better one stays, if it
+    is a merge of the resulting heads.
     """
     if ours == theirs:
         return ours
+    joined = _merge_heads(replica, ours, theirs)
+    return replace(joined, tip=best_tip(replica, joined.oids, [ours.tip, theirs.tip]))
+
+
+def best_tip(replica: Replica, heads: Collection[Oid], tips: Iterable[Oid | None]) -> Oid | None:
+    """Return the best of these tips that is here and is a merge of the heads, or None."""
+    here = _commits_here(replica, filter(None, tips)) if len(heads) > 1 else ()
+    if not here or len(_commits_here(replica, heads)) < len(heads):
+        return None
+    return best_merge(replica.store, heads, here)
+
+
+def _merge_heads(replica: Replica, ours: Ref, theirs: Ref) -> Ref:
     theirs = _with_real_heads(replica, theirs)
     here = _commits_here(replica, {*ours.heads, *theirs.heads, *ours.deleted, *theirs.deleted})
 
@@ -170,30 +192,39 @@ def _real_heads(replica: Replica, heads: Collection[Oid]) -> tuple[Oid, ...]:
     return flatten(replica.store, replica.history, heads)
 
 
-def _publish_tip(replica: Replica, real: tuple[Oid, ...], before: Oid | None) -> Oid | None:
-    """Store the canonical merge of flattened heads, and return it; None if there are no heads.
+def _tip(
+    replica: Replica, real: tuple[Oid, ...], before: Oid | None, offers: Collection[Oid]
+) -> Oid | None:
+    """Return the tip of flattened heads: their best merge if there are several, None for none.
 
-    `before` is the current tip. With very many heads, it often stays the same.
+    `before` is the current tip. With very many heads, it often stays the same. A replica never
+    takes an offer that claims to be the very merge that it has computed itself.
     """
-    if not real:
-        return None
-    if len(real) == 1:
+    if len(real) < 2:
         replica.history.graph.extend(real)
-        return real[0]
+        return next(iter(real), None)
     store = replica.store
-    known = None if before is None else store.commit(before)
-    if known is not None and (known.engine, known.parents) == (ENGINE, merged_heads(store, real)):
-        return before
+    own = best_tip(replica, real, [before])
+    if own is None or not is_reproducible(store.commit(own)):
+        own = _publish_merge(replica, real)
+    tip = best_tip(replica, real, [own, before, *offers]) or own
+    replica.history.graph.extend([tip])
+    return own if all(is_reproducible(store.commit(oid)) for oid in (own, tip)) else tip
+
+
+def _publish_merge(replica: Replica, real: tuple[Oid, ...]) -> Oid:
+    """Store the canonical merge of several flattened heads, and return it."""
     from pyvcs.history.remerge import note_equal
     from pyvcs.history.virtual_base_cache import VirtualBaseCache
 
     draft = Draft(replica.store)
     virtual_bases = VirtualBaseCache(replica.backend, draft)
-    tip = canonical_merge(draft, replica.history, real, virtual_bases=virtual_bases)
-    publish(replica, draft, tip)
-    note_equal(replica.backend, tip)
+    merge = canonical_merge(draft, replica.history, real, virtual_bases=virtual_bases)
+    publish(replica, draft, merge)
+    if not draft.commit(merge).missed:
+        note_equal(replica.backend, merge)
     virtual_bases.save(replica.store.has)
-    return tip
+    return merge
 
 
 def publish(replica: Replica, draft: Draft, commit: Oid) -> None:

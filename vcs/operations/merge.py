@@ -8,7 +8,7 @@ from enum import Enum
 
 from pyvcs.conflicts.unresolved import sorted_conflicts
 from pyvcs.errors import IdentityUnknown, Usage
-from pyvcs.merge.canonical import MAX_HEADS
+from pyvcs.merge.canonical import MAX_HEADS, flatten
 from pyvcs.merge.virtual_bases import merge_commits
 from pyvcs.objects.arguments import check_several, check_type
 from pyvcs.objects.conflict import Conflict
@@ -66,7 +66,8 @@ def merge(
 
     Without `others`, update the working tree to the tip of its branch, which other replicas may
     have moved, and merge edits as after a sync. If the branch has more heads than a tip can merge,
-    combine them in merge commits first.
+    combine them in merge commits first. With a message, commit this replica's own merge of the
+    heads instead: that replaces a tip that another replica has offered, everywhere.
 
     `accept` names suggestions (docs/suggestions.md) to accept in a commit on top of the merge.
 
@@ -108,15 +109,16 @@ def _merge(replica: Replica, others: Sequence[str], message: str | None) -> Merg
         branch = refs.position.branch
         if branch is None:
             raise Usage("there is no branch to merge into", hint="switch to a branch first")
-        if not others and message is not None:
+        if not others and message is not None and len(refs.branch(branch).heads) < 2:
             raise Usage("with a message, name what to merge")
         before = refs.tips.get(branch)
         if not others and before is None:
             reason = "was deleted" if refs.is_orphaned else "has no commits yet"
             raise Usage(f"nothing to merge: {branch} {reason}")
         coming = [oid for other in others for oid in _heads_of(replica, refs, other)]
-        if before is not None and all(replica.history.is_ancestor(oid, before) for oid in coming):
-            return _update(replica, tx, branch, command)
+        real = flatten(replica.store, replica.history, coming)
+        if before is not None and all(replica.history.is_ancestor(oid, before) for oid in real):
+            return _update(replica, tx, branch, command, None if others else message)
         heads = {*refs.branch(branch).oids, *coming}
         if message is not None and before is not None:
             parents = (before, *_tips_beyond(replica, refs, before, others))
@@ -127,34 +129,37 @@ def _merge(replica: Replica, others: Sequence[str], message: str | None) -> Merg
     return _outcome(replica, _kind(replica, before, tip), before, tip)
 
 
-def _update(replica: Replica, tx: Transaction, branch: str, command: str) -> MergeOutcome:
-    """Update the working tree to the tip, if another replica has moved it."""
+def _update(
+    replica: Replica, tx: Transaction, branch: str, command: str, message: str | None
+) -> MergeOutcome:
+    """Merge the heads of the branch again, and update the working tree to the tip."""
     refs = tx.refs
-    moved = _with_few_heads(replica, refs, branch)
+    heads = _few_heads(replica, refs.branch(branch).oids, branch)
+    if message is not None:
+        heads = (_authored_merge(replica, heads, message),)
+    moved = with_heads(replica, refs, branch, heads) if len(refs.branch(branch).heads) > 1 else refs
     at, tip = refs.position.commit, moved.tips[branch]
     if moved == refs and (at == tip or not replica.has_worktree):
         return _outcome(replica, MergeKind.UP_TO_DATE, tip, tip)
     tx.move_head(moved, Position(branch, tip), command, merge=True)
-    return _outcome(replica, MergeKind.FAST_FORWARD, at, tip)
+    kind = MergeKind.FAST_FORWARD if message is None else MergeKind.AUTHORED
+    return _outcome(replica, kind, at, tip)
 
 
-def _with_few_heads(replica: Replica, refs: Refs, branch: str) -> Refs:
-    """Return refs with at most MAX_HEADS heads of a branch, so that its tip merges all of them."""
-    heads = refs.branch(branch).oids
-    if len(heads) <= MAX_HEADS:
-        return refs
+def _few_heads(replica: Replica, heads: tuple[Oid, ...], branch: str) -> tuple[Oid, ...]:
+    """Combine heads until at most MAX_HEADS are left, so that a tip merges all of them."""
     total = len(heads)
     while len(heads) > MAX_HEADS:
         message = f"Merge {MAX_HEADS} heads of {branch}"
         merged = _authored_merge(replica, heads[:MAX_HEADS], message)
         heads = (*heads[MAX_HEADS:], merged)
         replica.progress("merging heads", total - len(heads), total)
-    return with_heads(replica, refs, branch, heads)
+    return heads
 
 
 def _heads_of(replica: Replica, refs: Refs, other: str) -> tuple[Oid, ...]:
     if other in refs.tips:
-        return refs.branch(other).oids
+        return (*refs.branch(other).oids, refs.tips[other])
     return (resolve_revision(replica, refs, other),)
 
 

@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
 
 from pyvcs.errors import InvalidRules, NotJson
+from pyvcs.merge.canonical import ENGINE
 from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.objects.arguments import FilePath
 from pyvcs.objects.conflict import Conflict  # types of results can be read
@@ -62,7 +63,7 @@ class Status:
     skip, with the reason: they are repositories themselves, or can't be read. `remotes` compare the
     branch with each remote, as of the last sync, unless it `is_private`. `removed` is what syncs
     took from branches and tags since your last commit. `watcher` says what `pyvcs watch` is waiting
-    for.
+    for. `newer_engine` is the engine of the tip, if that is the merge of a newer pyvcs.
     """
 
     branch: str | None
@@ -80,6 +81,7 @@ class Status:
     watcher: tuple[str, ...] = ()
     is_private: bool = False
     removed: tuple[Removal, ...] = ()
+    newer_engine: int | None = None
 
     @property
     def is_clean(self) -> bool:
@@ -124,8 +126,14 @@ def status(replica: Replica, *, paths: Iterable[FilePath] = ()) -> Status:
         remotes=tuple(standings(replica, branch, heads) if heads and not is_private else ()),
         is_private=is_private,
         removed=tuple(_removed(replica, refs)),
+        newer_engine=_newer_engine(replica, refs.tips[branch]) if len(heads) > 1 else None,
     )
     return _at_paths(found, selected)
+
+
+def _newer_engine(replica: Replica, tip: Oid) -> int | None:
+    engine = replica.store.commit(tip).engine
+    return engine if engine is not None and engine > ENGINE else None
 
 
 def removed_by_syncs(replica: Replica) -> list[Removal]:

@@ -171,7 +171,7 @@ def _as_new_change(replica: Replica, now: Refs, wanted: Refs) -> Refs:
         ):
             new = new.with_branch(name, ref, now.tips.get(name))
             new = (
-                rewritten(replica, new, name, heads)
+                rewritten(replica, new, name, [*heads, wanted.tips[name]])
                 if heads
                 else without_branch(replica, new, name)
             )

@@ -52,6 +52,9 @@ Ancestors: TypeAlias = Callable[[Collection[Oid], Collection[Oid]], Collection[O
 class Ref:
     """The heads of one branch or tag, and the commits deleted from it, each with its epoch.
 
+    On its way to another replica, a branch with several heads also has a `tip`: the merge of these
+    heads that the sender offers. Every change of the ref drops it.
+
     >>> one, two = Oid(b"1" * 32), Oid(b"2" * 32)
     >>> start = Ref().moved([one])
     >>> deleted = start.moved([], deleted=[one])
@@ -65,6 +68,7 @@ class Ref:
 
     heads: Epochs = field(default_factory=dict)
     deleted: Epochs = field(default_factory=dict)
+    tip: Oid | None = None
 
     @property
     def is_deleted(self) -> bool:
@@ -142,7 +146,7 @@ class Position:
 class Refs:
     """All refs of a replica at one moment, and the position of its working tree.
 
-    `tips` caches the canonical tips of the branches, which are always computed from the heads.
+    `tips` has the tip of each branch: its only head, or the best known merge of its heads.
     `operation` is the number of the last operation, and `log_bytes` the length of the log up to it.
 
     `private` are the branches whose heads stay on this replica. Their deletions are those of an

@@ -108,17 +108,18 @@ def decode_count(number: Any) -> int:
     return number
 
 
-def encode_ref(ref: Ref) -> dict[str, dict[str, int]]:
+def encode_ref(ref: Ref) -> dict[str, Any]:
     """Return a ref as JSON."""
     return {
         "heads": {str(oid): epoch for oid, epoch in ref.heads.items()},
         "deleted": {str(oid): epoch for oid, epoch in ref.deleted.items()},
+        **({} if ref.tip is None else {"tip": str(ref.tip)}),
     }
 
 
 def decode_ref(document: Mapping[str, Any]) -> Ref:
     """Return a ref from JSON. Raises one of DECODE_ERRORS."""
-    return Ref(_epochs(document["heads"]), _epochs(document["deleted"]))
+    return Ref(_epochs(document["heads"]), _epochs(document["deleted"]), _oid(document.get("tip")))
 
 
 def _epochs(document: Mapping[str, Any]) -> dict[Oid, int]:

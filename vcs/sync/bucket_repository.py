@@ -37,7 +37,7 @@ from pyvcs.sync.segments.connect import key_for, open_files
 from pyvcs.sync.segments.exchange import join_pulled, pull_notes
 from pyvcs.sync.segments.files import StorageFiles, nothing_there
 from pyvcs.sync.segments.remote import StorageRemote
-from pyvcs.sync.transfer.merge_refs import merge_known
+from pyvcs.sync.transfer.merge_refs import merge_known, with_tips
 from pyvcs.transaction import Scope
 
 FRESH_SECONDS = 0.5
@@ -138,7 +138,7 @@ class _BucketRefs(RefStore):
         before = cache.refs
         join_pulled(cache, theirs, _PULL, before=before)
         if _may_have_restored(cache, before, theirs):
-            remote.push(cache.refs)
+            remote.push(with_tips(cache.refs))
         choose_branch(cache, "")
         for note in pull_notes(remote):
             _warn_once(note)
@@ -146,7 +146,7 @@ class _BucketRefs(RefStore):
     def swap(self, old: Refs, new: Refs, **details: Any) -> Refs:
         """Replace the refs, first in the bucket."""
         if super().read() == old:  # otherwise, the change fails
-            self._remote.push(new)
+            self._remote.push(with_tips(new))
         return super().swap(old, new, **details)
 
     def state_after(self, number: int) -> Refs:  # noqa: ARG002

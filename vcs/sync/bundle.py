@@ -46,6 +46,7 @@ from pyvcs.sync.transfer.merge_refs import (
     heads_of,
     lost_refs,
     offered_refs,
+    tips_of,
 )
 from pyvcs.sync.transfer.receive import object_receiver
 from pyvcs.worktree.path_text import some_of
@@ -235,7 +236,7 @@ def receive_bundle(
     before = replica.refs
     with _open(path) as (files, segment):
         heads, refs = segment.header.heads, segment.header.refs
-        if _missing(replica, heads):
+        if _missing(replica, [*heads, *tips_of(refs)]):
             receive_blocks(replica, read_blocks(files, segment), heads)
         with object_receiver(replica) as nothing_more:
             nothing_more.check_connectivity(heads_of(refs), commits=branch_heads(refs))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from pyvcs.errors import ConnectionLost, RemoteProtocolError
+from pyvcs.errors import ConnectionLost, Refused, RemoteProtocolError
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.progress import BYTES
@@ -53,6 +53,7 @@ from pyvcs.sync.transfer.merge_refs import (
     merge_known,
     offered_refs,
     unrelated,
+    would_update_refs,
 )
 from pyvcs.sync.transfer.quarantine import ObjectReceiver
 from pyvcs.sync.transfer.receive import object_receiver, publish
@@ -112,7 +113,8 @@ class Client:
             merged = self._push(response, acks, haves, before, after)
             if merged.moved:
                 commits = pulled.commits + merged.commits
-                pulled = FetchResult(commits, branch_updates(refs, replica.refs))
+                pulled = replace(pulled, commits=commits, moved=branch_updates(refs, replica.refs))
+            pulled = replace(pulled, disputed=tuple(sorted({*pulled.disputed, *merged.disputed})))
             after = self._local_refs()
         if self._options.push or after.digest.root == acks.root:
             theirs = merge_known(replica, theirs, refs_of(after.refs))
@@ -184,6 +186,8 @@ class Client:
         changed = _changed_since(digest_of(ours.refs, buckets), peer.buckets)
         updates = in_buckets(ours.refs, changed, buckets)
         common = [*peer.heads, *heads_outside(ours.refs, changed, buckets)]
+        if any(each.ref.tip for each in updates) and {*heads_in(updates)} <= {*peer.heads}:
+            return []  # only an offer: a refusal of that must not end the pull
         messages: list[Objects | RefStates] = []
         for message in self._objects_and_refs(updates, common, ()) if updates else ():
             messages.append(message)
@@ -216,7 +220,12 @@ class Client:
             return FetchResult()
         with object_receiver(self._replica) as receiver:
             request = self._push_request(after.digest, updates, common, response.resumed)
-            latest = self._send(request, receiver)
+            try:
+                latest = self._send(request, receiver)
+            except Refused:
+                if would_update_refs(self._replica, refs_of(updates), to=refs_of(response.refs)):
+                    raise
+                return FetchResult()  # we only offered tips, which a reader may not
             if not latest.refs:
                 return FetchResult()
             return publish(self._replica, receiver, refs_of(latest.refs))

@@ -34,6 +34,7 @@ from pyvcs.sync.transfer.merge_refs import (
     heads_of,
     merge_refs,
     offered_refs,
+    wants_of,
 )
 from pyvcs.transaction import Scope
 
@@ -133,7 +134,7 @@ def _copy_packs(replica: Replica, there: Replica) -> None:
     if there.refs.private or not can_copy_packs(there.store):
         return
     check_refs(theirs)
-    wants = heads_of(theirs)
+    wants = wants_of(theirs)
     copier = PackCopier(replica)
     with replica.transaction("clone", Scope.REFS) as tx:
         try:
@@ -147,7 +148,7 @@ def _copy_packs(replica: Replica, there: Replica) -> None:
         replica.history.graph.extend(list(copier.commits), copier.commits)
         tx.record(merge_refs(replica, tx.refs, Offer(theirs)), "clone")
         with suppress(OSError, Corrupt):  # it may be read-only or damaged
-            there.shared.add(wants)
+            there.shared.add(heads_of(theirs))
     if copier.has_more_than(wants):
         collect(replica, prune=True)
 

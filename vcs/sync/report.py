@@ -40,6 +40,7 @@ class FetchResult:
     `skipped` are the files of a folder or bucket that are damaged, or have not fully arrived.
     `protected` are the patterns of those that the sender protects from the receiver.
     `kept` are the commits that the sender has removed, and that the receiver protects.
+    `disputed` are the branches whose tips differ, though both sides should compute the same.
     """
 
     commits: int = 0
@@ -48,6 +49,7 @@ class FetchResult:
     skipped: tuple[str, ...] = ()
     protected: tuple[str, ...] = ()
     kept: tuple[Removal, ...] = ()
+    disputed: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,7 +107,12 @@ def report_of(
         followed=is_at_tip(replica),
         conflicts=_conflicts(replica, [*(move.after for move in pulled.moved), following.commit]),
         following=following,
-        notes=(*notes, *_lost(pulled, pushed), *_other_engines(replica, pulled.moved)),
+        notes=(
+            *notes,
+            *_lost(pulled, pushed),
+            *_tip_notes(replica, pulled),
+            *_other_engines(replica, pulled.moved),
+        ),
         removed=tuple(compare.removals(before, after)),
         returned=tuple(returned),
         refused=pushed.kept or tuple(x for x in returned if matches(x.name, pulled.protected)),
@@ -147,9 +154,40 @@ def _lost(pulled: FetchResult, pushed: FetchResult) -> Iterator[str]:
         )
 
 
+def _tip_notes(replica: Replica, pulled: FetchResult) -> Iterator[str]:
+    """Yield a message for each tip that may not be the merge that other replicas expect."""
+    for move in pulled.moved:
+        if move.after is not None and len(move.heads) > 1:
+            yield from (f"{move.branch}: {note}" for note in _merge_notes(replica, move.after))
+    for branch in pulled.disputed:
+        yield (
+            f"{branch}: the other side has another merge of the same heads, by the same version of"
+            " pyvcs; yours stays. Run `pyvcs fsck` on both sides; your next commit ends this"
+        )
+
+
+def _merge_notes(replica: Replica, tip: Oid) -> Iterator[str]:
+    from pyvcs.history.remerge import Remerger
+
+    merge = replica.store.commit(tip)
+    check = f"`pyvcs show {tip.short()}` compares it with your own merge"
+    if merge.engine != ENGINE:
+        yield (
+            f"took the merge of a newer pyvcs (engine {merge.engine}, yours is {ENGINE});"
+            f" {check}, and `pyvcs merge -m MESSAGE` commits yours instead"
+        )
+    elif Remerger(replica.store, replica.history, replica.backend).expected(tip) != tip:
+        yield f"took the merge of a replica that can read more of the files; {check}"
+    if merge.missed:
+        yield (
+            "the merge could not read some files: they are erased, or are YAML and need libyaml."
+            " A sync with a replica that can read them gets you a better merge"
+        )
+
+
 def _other_engines(replica: Replica, moved: Collection[BranchUpdate]) -> Iterator[str]:
     """Yield a warning if automatic merges arrived that name another engine than ours."""
-    wants = [move.after for move in moved if move.after is not None]
+    wants = [head for move in moved for head in move.heads]
     if not wants:
         return
     before = {**replica.refs.tips, **{move.branch: move.before for move in moved}}
@@ -182,7 +220,7 @@ def _tip(replica: Replica, ref: Ref) -> Oid | None:
     """Return the tip of a branch that is stored elsewhere, or None if it is unknown."""
     if not ref.heads or not all(map(replica.store.has, ref.heads)):
         return None
-    return canonical_merge(Draft(replica.store), replica.history, ref.oids)
+    return ref.tip or canonical_merge(Draft(replica.store), replica.history, ref.oids)
 
 
 def is_at_tip(replica: Replica) -> bool:

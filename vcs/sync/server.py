@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import nullcontext, suppress
+from dataclasses import replace
 from functools import cached_property
 from threading import Lock
 
@@ -174,7 +175,7 @@ class Server:
         elif isinstance(event, RefStates):
             self._check_rights(event.refs)
             request.is_push = True
-            request.refs += event.refs
+            request.refs += map(self._without_forbidden_tip, event.refs)
         elif isinstance(event, Block) and request.lacking is None:
             self._check_rights(())
             try:
@@ -197,6 +198,12 @@ class Server:
                     f" only: {', '.join(rights.move)}",
                     hint=_ONLY_PULL,
                 )
+
+    def _without_forbidden_tip(self, named: NamedRef) -> NamedRef:
+        """Drop the offered tip of a branch that the client may not move."""
+        if self._rights.may_move(named):
+            return named
+        return named._replace(ref=replace(named.ref, tip=None))
 
     def _note_missing_objects(self, request: _Request, error: ObjectsLacking) -> None:
         if request.fetch is None or not request.fetch.push:

@@ -41,7 +41,7 @@ def test_both_sides_remove_the_last_members_of_a_block() -> None:
     assert merge_texts("a.yaml", base, ours, theirs).content == b"boats: []\ncrew: {}\n"
 
 
-def test_without_libyaml_the_merge_waits(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_without_libyaml_no_other_parser_is_used(monkeypatch: pytest.MonkeyPatch) -> None:
     """The parser in Python refuses this tab, so the file would be merged as text."""
     base, ours, theirs = "a: 1\t2\nb: 1\n", "a: 1\t2\nb: 2\n", "a: 2\t2\nb: 1\n"
     assert merge_texts("a.yaml", base, ours, theirs).content == b"a: 2\t2\nb: 2\n"

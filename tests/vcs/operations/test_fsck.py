@@ -159,7 +159,7 @@ def test_a_merge_that_is_not_the_merge_of_its_parents_is_named(engine: int) -> N
     )
     report = check(replica._replica)
     if engine == ENGINE:
-        assert {problem.kind for problem in report.problems} == {"merge", "tip"}
+        assert {problem.kind for problem in report.problems} == {"merge"}
     else:
         assert [note.kind for note in report.notes] == ["engine"]
 

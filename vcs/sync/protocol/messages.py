@@ -56,6 +56,9 @@ MAX_MESSAGE_BYTES = 1024 * 1024
 """Messages with refs have up to a quarter of this, but a single ref may take all of it."""
 
 _SORTS = (BRANCH, TAG)
+_HAS_TIP = 0x80
+"""Added to the sort of a ref whose tip follows its deletions."""
+
 _ENTRY_BYTES = OID_BYTES + 4
 
 _KINDS: dict[str, type[PyvcsError]] = {
@@ -372,13 +375,14 @@ def decode_message(code: int, body: bytes) -> Message:
 def _write_ref_states(refs: Sequence[NamedRef], out: FieldWriter) -> None:
     """Write refs one after another."""
     for sort, name, ref in refs:
-        out.u8(_SORTS.index(sort))
+        out.u8(_SORTS.index(sort) + (_HAS_TIP if ref.tip else 0))
         out.text(name)
         for epochs in (ref.heads, ref.deleted):
             out.u16(len(epochs))
             for oid in sorted(epochs):
                 out.raw(oid)
                 out.u32(epochs[oid])
+        out.raw(ref.tip or b"")
 
 
 def _read_ref_states(body: FieldReader) -> tuple[NamedRef, ...]:
@@ -394,7 +398,7 @@ def in_messages(refs: Iterable[NamedRef]) -> Iterator[tuple[NamedRef, ...]]:
     row: list[NamedRef] = []
     size = 0
     for named in chain.from_iterable(map(_parts, refs)):
-        weight = 300 + _ENTRY_BYTES * (len(named.ref.heads) + len(named.ref.deleted))
+        weight = 300 + OID_BYTES + _ENTRY_BYTES * (len(named.ref.heads) + len(named.ref.deleted))
         if row and size + weight > MAX_MESSAGE_BYTES // 4:
             yield tuple(row)
             row, size = [], 0
@@ -413,12 +417,13 @@ def _parts(named: NamedRef) -> Iterator[NamedRef]:
 
 
 def _read_ref(body: FieldReader) -> NamedRef:
-    sort = body.u8()
+    has_tip, sort = divmod(body.u8(), _HAS_TIP)
     if sort >= len(_SORTS):
         raise RemoteProtocolError(f"the other side sent a ref of the unknown sort {sort}")
     name = _checked_name(body.text())
-    heads = _read_epochs(body, MAX_HEADS)
-    return NamedRef(_SORTS[sort], name, Ref(heads, _read_epochs(body, MAX_DELETED)))
+    heads, deleted = _read_epochs(body, MAX_HEADS), _read_epochs(body, MAX_DELETED)
+    tip = Oid(body.raw(OID_BYTES)) if has_tip else None
+    return NamedRef(_SORTS[sort], name, Ref(heads, deleted, tip))
 
 
 def _read_epochs(body: FieldReader, most: int) -> dict[Oid, int]:

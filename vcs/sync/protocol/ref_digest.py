@@ -4,8 +4,8 @@ Idea.        The hash of its name puts each ref into one of B buckets. The diges
              hash of the states in it, the root is a hash of all states. The client sends its
              digests; the server returns the refs of the buckets that differ.
 Invariant.   Equal digests mean equal states: the hash covers the whole state, with all heads and
-             deletions. Neither side has to remember anything. So a difference is found even
-             after a restored backup, or if states were joined in another order.
+             deletions, and the tip. Neither side has to remember anything. So a difference is found
+             even after a restored backup, or if states were joined in another order.
 Cost.        For n refs about 4·√n digests of 8 bytes, and √n/4 refs for each that differs.
 Result.      The same digests on every replica that has the same refs.
 Source.      Merkle, "A digital signature based on a conventional encryption function" (CRYPTO
@@ -19,7 +19,7 @@ Not handled. Two states of one bucket with the same 8 bytes of hash. The root st
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from json import dumps
 from typing import NamedTuple
 
@@ -69,11 +69,11 @@ def named_refs(refs: Refs) -> list[NamedRef]:
 
 
 def refs_of(named: Iterable[NamedRef]) -> Refs:
-    """Return branches and tags as refs to merge, without tips. Parts of one ref are joined."""
+    """Return branches and tags as refs to merge. Parts of one ref are joined."""
     sorts: dict[str, dict[str, Ref]] = {BRANCH: {}, TAG: {}}
     for sort, name, ref in named:
         known = sorts[sort].get(name)
-        sorts[sort][name] = ref if known is None else known.join(ref)
+        sorts[sort][name] = ref if known is None else replace(known.join(ref), tip=known.tip)
     return Refs(Position(None), branches=sorts[BRANCH], tags=sorts[TAG])
 
 

@@ -30,7 +30,7 @@ from pyvcs.sync.segments.segment import (
     decode_segment,
     encode_header,
 )
-from pyvcs.sync.transfer.merge_refs import heads_of
+from pyvcs.sync.transfer.merge_refs import heads_of, tips_of
 from pyvcs.sync.transfer.missing_objects import MissingObjects
 from pyvcs.sync.transfer.reachable_objects import checked_record
 from pyvcs.sync.transfer.receive import object_receiver
@@ -72,18 +72,21 @@ def write_segment(
 ) -> Segment:
     """Write refs, and what they and the replaced segments reach, except what `known` reach.
 
-    Raises NotFound or Corrupt, before it writes anything, if an object is lost or damaged here.
+    Offered tips don't count among its heads: no segment builds on them, so a compaction drops those
+    that are outdated. Raises NotFound or Corrupt, before it writes anything, if an object is lost
+    or damaged here.
     """
     wants = heads_of(refs).union(*(old.header.heads for old in replaces))
     heads, needs = _heads_and_needs(replica, wants, known)
     common = replica.store.commits_of(needs)
-    _check_objects(replica, heads, common)
+    sent = [*heads, *sorted(tips_of(refs))]
+    _check_objects(replica, sent, common)
     replica.shared.add(wants)
     started_ms = replica.now_ms()
     blocks = blocks_to_send(
-        replica.store, replica.history, wants=heads, common=common, progress=replica.progress
+        replica.store, replica.history, wants=sent, common=common, progress=replica.progress
     )
-    packs, inline = _write_packs(files, blocks if heads else ())
+    packs, inline = _write_packs(files, blocks if sent else ())
     if packs and replica.now_ms() > started_ms + MAX_UPLOAD_MS:
         raise ConnectionLost(f"writing to {files.name} took more than a day", hint="try again")
     header = Header(level, refs, heads, needs, packs, tuple(old.name for old in replaces))

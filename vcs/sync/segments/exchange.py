@@ -12,10 +12,12 @@ from pyvcs.sync.segments.files import nothing_there
 from pyvcs.sync.segments.remote import StorageRemote
 from pyvcs.sync.transfer.merge_refs import (
     are_related,
+    disputed_tips,
     heads_of,
     lost_refs,
     merge_known,
     offered_refs,
+    offers_better_tip,
     unrelated,
     would_update_refs,
 )
@@ -53,8 +55,11 @@ def join_pulled(
     replica: Replica, theirs: Refs, options: SyncOptions, *, before: Refs, command: str = "sync"
 ) -> FetchResult:
     """Join refs whose objects are here. `before` are our refs before these objects came."""
-    if not would_update_refs(replica, theirs, to=replica.refs):
-        return FetchResult()
+    ours = replica.refs
+    if not (
+        would_update_refs(replica, theirs, to=ours) or offers_better_tip(replica, theirs, to=ours)
+    ):
+        return FetchResult(disputed=disputed_tips(replica, theirs))
     if not options.allow_unrelated and not are_related(replica, heads_of(theirs)):
         raise unrelated()
     if not options.pull:

@@ -54,7 +54,14 @@ from pyvcs.sync.segments.segment import (
     by_level,
     compaction_start,
 )
-from pyvcs.sync.transfer.merge_refs import branch_heads, heads_of, merge_known, would_update_refs
+from pyvcs.sync.transfer.merge_refs import (
+    branch_heads,
+    heads_of,
+    merge_known,
+    offers_better_tip,
+    with_valid_tips,
+    would_update_refs,
+)
 
 COMPACT_AT = (8, 16)
 """A push compacts a run of so many segments. It draws the number, so that writers differ."""
@@ -106,6 +113,7 @@ class StorageRemote:
             self._read_headers()
             self._receive()
             self._replaced = self._find_replaced()
+            self._receive_tips()
             if not self.skipped():
                 break
             before = self._listing
@@ -174,6 +182,21 @@ class StorageRemote:
                     self._receive_segment(segment)
             waiting = [each for each in waiting if each.name in self._whole]
             waiting = [each for each in waiting if not self._has(each.header.heads)]
+
+    def _receive_tips(self) -> None:
+        """Receive the segments that offer a tip which we lack, unless its heads are outdated."""
+        live = self._live()
+        lacked = [
+            (each, name, ref)
+            for each in live
+            for name, ref in each.header.refs.branches.items()
+            if ref.tip and not self._has([ref.tip]) and self._has(each.header.needs)
+        ]
+        stored = self._join(each.header.refs for each in live if lacked)
+        for segment, name, ref in lacked:
+            is_wanted = stored.branch(name).oids == ref.oids and segment.name in self._whole
+            if is_wanted and ref.tip and not self._has([ref.tip]):
+                self._receive_segment(segment)
         self._inline = {}
 
     def _receive_segment(self, segment: Segment) -> None:
@@ -256,7 +279,9 @@ class StorageRemote:
         return all(map(self._replica.store.has, oids))
 
     def _join(self, states: Iterable[Refs]) -> Refs:
-        return reduce(partial(merge_known, self._replica), [*states] or [Refs(Position(None))])
+        replica = self._replica
+        joined = reduce(partial(merge_known, replica), [*states] or [Refs(Position(None))])
+        return with_valid_tips(replica, joined)
 
     # -- pushing ---------------------------------------------------------------------------------
 
@@ -281,6 +306,9 @@ class StorageRemote:
             self._delete_abandoned()
         elif count is not None or any(each.name in self.damaged for each in self._live()):
             self._write_and_compact(changed, usable)
+        elif offers_better_tip(self._replica, changed, to=stored):
+            with suppress(OSError, PyvcsError):  # we may only read, and have nothing else to write
+                self._write_and_compact(changed, usable)
         with suppress(OSError, PyvcsError):  # the push is done, and the next one tries again
             self._delete_replaced()
         self._update_cache()

@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection
+from collections.abc import Set as AbstractSet
 from dataclasses import replace
 from itertools import count
 from typing import NamedTuple
 
 from pyvcs.errors import InvalidObject, Refused, Usage
+from pyvcs.merge.canonical import is_reproducible
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.operations.heads import merge_branch, renamed, restored, with_ref
+from pyvcs.operations.heads import best_tip, merge_branch, renamed, restored, with_ref
 from pyvcs.refs.ref import (
     MAX_EPOCH,
     MAX_NAME_BYTES,
@@ -26,20 +27,26 @@ from pyvcs.replica import Replica
 
 
 def offered_refs(replica: Replica) -> Refs:
-    """Return the refs of a replica as it offers them to others: without private or lost heads.
+    """Return the refs of a replica as it offers them: with tips, without private or lost heads.
 
     A branch or tag with a lost head becomes an empty `Ref`, which changes nothing where it is
     merged. But it differs from the refs of those who have the commits, so they send them back.
     """
-    refs, store = _without_private(replica, replica.refs), replica.store
-    while not all(map(store.has, heads_of(refs))):
+    refs, store = with_tips(_without_private(replica, replica.refs)), replica.store
+    while not all(map(store.has, wants_of(refs))):
         if not store.refresh():  # otherwise another process has just written or merged packs
-            branches, tags = (
-                _without_lost_heads(store, refs.branches),
-                _without_lost_heads(store, refs.tags),
-            )
-            return replace(refs, branches=branches, tags=tags)
+            return without(refs, {oid for oid in wants_of(refs) if not store.has(oid)})
     return refs
+
+
+def with_tips(refs: Refs) -> Refs:
+    """Return refs in which each branch with several heads offers its tip."""
+    merged = {
+        name: replace(ref, tip=refs.tips[name])
+        for name, ref in refs.branches.items()
+        if len(ref.heads) > 1 and name in refs.tips
+    }
+    return replace(refs, branches={**refs.branches, **merged})
 
 
 def _without_private(replica: Replica, refs: Refs) -> Refs:
@@ -59,8 +66,18 @@ def _without_private(replica: Replica, refs: Refs) -> Refs:
     )
 
 
-def _without_lost_heads(store: ObjectStore, refs: Mapping[str, Ref]) -> dict[str, Ref]:
-    return {name: ref if all(map(store.has, ref.heads)) else Ref() for name, ref in refs.items()}
+def without(refs: Refs, lost: AbstractSet[Oid]) -> Refs:
+    """Return refs that offer no lost tip, and in which those with a lost head are empty."""
+
+    def whole(ref: Ref) -> Ref:
+        if not lost.isdisjoint(ref.heads):
+            return Ref()
+        return replace(ref, tip=None) if ref.tip in lost else ref
+
+    branches, tags = (
+        {name: whole(ref) for name, ref in each.items()} for each in (refs.branches, refs.tags)
+    )
+    return replace(refs, branches=branches, tags=tags)
 
 
 def lost_refs(offered: Refs) -> tuple[str, ...]:
@@ -92,8 +109,9 @@ class Offer(NamedTuple):
 def merge_refs(replica: Replica, refs: Refs, *offers: Offer) -> Refs:
     """Merge `refs` with those of other replicas, whose commits are in the receiver's store.
 
-    `Ref.join` merges the heads of each branch. Its tip is computed again. A branch with a head that
-    the receiver has lost stays as it is. A private branch makes room for a shared one of its name.
+    `Ref.join` merges the heads of each branch. Its tip is computed again, and a better one is taken
+    if it is offered. A branch with a head that the receiver has lost stays as it is. A private
+    branch makes room for a shared one of its name.
     """
     for offer in offers:
         refs = _make_room(replica, refs, offer.refs)
@@ -102,18 +120,18 @@ def merge_refs(replica: Replica, refs: Refs, *offers: Offer) -> Refs:
         protected = ("*",) if may_only_add else protected_patterns(replica.config)
         joined = _outbid(replica, merged, merge_known(replica, merged, theirs), protected)
         merged = _after_new_tombstones(merged, joined) if may_only_add else joined
-    result = replace(refs, tags=merged.tags)
+    result, before = replace(refs, tags=merged.tags), with_tips(refs)
     for name, ref in merged.branches.items():
         if name in refs.private:  # only deletions came
-            ref = replace(refs.branch(name), deleted=ref.deleted)
-        if refs.branches.get(name) != ref and all(map(replica.store.has, ref.heads)):
+            ref = replace(before.branch(name), deleted=ref.deleted)
+        if before.branches.get(name) != ref and all(map(replica.store.has, ref.heads)):
             result = with_ref(replica, result, name, ref)
     return _with_removed(replica, refs, result) if replica.has_worktree else result
 
 
 def _without_private_heads(refs: Refs) -> Refs:
     """Return the branches as received ones are joined with them."""
-    return replace(refs, branches={name: refs.shared(name) for name in refs.branches})
+    return with_tips(replace(refs, branches={name: refs.shared(name) for name in refs.branches}))
 
 
 def _make_room(replica: Replica, refs: Refs, theirs: Refs) -> Refs:
@@ -161,7 +179,7 @@ def _after_new_tombstones(before: Refs, joined: Refs) -> Refs:
     head, and pass that on with their own rights.
     """
     outbid = {
-        name: ref.restored(ref.heads)
+        name: replace(ref.restored(ref.heads), tip=ref.tip)
         for name, ref in joined.branches.items()
         if ref.has_deleted_more_than(before.branch(name))
     }
@@ -179,7 +197,7 @@ def _with_removed(replica: Replica, before: Refs, after: Refs) -> Refs:
 
 
 def merge_known(replica: Replica, refs: Refs, theirs: Refs) -> Refs:
-    """Merge the states of refs, whether or not their commits exist here. Returns no tips."""
+    """Merge the states of refs, whether or not their commits exist here. Computes no tips."""
     branches = {
         name: merge_branch(replica, refs.branch(name), ref)
         for name, ref in theirs.branches.items()
@@ -201,6 +219,36 @@ def would_update_refs(replica: Replica, theirs: Refs, *, to: Refs) -> bool:
             (to.tags, theirs.tags, merged.tags),
         )
         for name, ref in declared.items()
+    )
+
+
+def with_valid_tips(replica: Replica, theirs: Refs) -> Refs:
+    """Return refs without the tips that are not here, or are no merge of their heads."""
+    checked = {
+        name: replace(ref, tip=best_tip(replica, ref.oids, [ref.tip]))
+        for name, ref in theirs.branches.items()
+        if ref.tip
+    }
+    return replace(theirs, branches={**theirs.branches, **checked})
+
+
+def offers_better_tip(replica: Replica, theirs: Refs, *, to: Refs) -> bool:
+    """Return whether `theirs` offer a better merge of the heads of a branch in `to`."""
+    to = _without_private_heads(to)
+    pairs = ((to.branch(name), ref.tip) for name, ref in theirs.branches.items() if ref.tip)
+    return any(best_tip(replica, ours.oids, [ours.tip, tip]) != ours.tip for ours, tip in pairs)
+
+
+def disputed_tips(replica: Replica, theirs: Refs) -> tuple[str, ...]:
+    """Return the branches for which `theirs` offer another merge than ours, and both claim to be
+    what this engine computes. One of the two is wrong."""
+    refs, commit = replica.refs, replica.store.commit
+    return tuple(
+        name
+        for name, ref in sorted(theirs.branches.items())
+        if ref.tip != refs.tips.get(name)
+        and (tip := best_tip(replica, refs.branch(name).oids, [ref.tip]))
+        and all(is_reproducible(commit(oid)) for oid in (tip, refs.tips[name]))
     )
 
 
@@ -226,6 +274,16 @@ def all_refs(refs: Refs) -> list[Ref]:
 def heads_of(refs: Refs) -> set[Oid]:
     """Return the heads of all branches and tags."""
     return {oid for ref in all_refs(refs) for oid in ref.heads}
+
+
+def tips_of(refs: Refs) -> set[Oid]:
+    """Return the tips that branches offer."""
+    return {ref.tip for ref in refs.branches.values() if ref.tip is not None}
+
+
+def wants_of(refs: Refs) -> set[Oid]:
+    """Return the heads and the offered tips: all objects that they reach travel with the refs."""
+    return heads_of(refs) | tips_of(refs)
 
 
 def branch_heads(refs: Refs) -> set[Oid]:

@@ -7,7 +7,6 @@ trees, so `missing_objects` is faster for two repositories with many commits.
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator
-from dataclasses import replace
 from typing import TypeVar
 
 from pyvcs.errors import Corrupt, NotFound, PyvcsError
@@ -18,8 +17,8 @@ from pyvcs.objects.packs.pack import decode_chunk_list
 from pyvcs.objects.packs.pack_index import PackEntry
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.untrusted_objects import check_oid, decode_untrusted
-from pyvcs.refs.ref import Ref, Refs
-from pyvcs.sync.transfer.merge_refs import heads_of
+from pyvcs.refs.ref import Refs
+from pyvcs.sync.transfer.merge_refs import wants_of, without
 
 T = TypeVar("T")
 
@@ -75,12 +74,7 @@ def leaving_out_lost(store: ObjectStore, refs: Refs, send: Callable[[Refs], T]) 
 
 def without_lost(store: ObjectStore, refs: Refs) -> Refs:
     """Return the refs as `offered_refs` does, but also without those that need a lost object."""
-    broken = incomplete(store, heads_of(refs))
-    branches, tags = (
-        {name: ref if broken.isdisjoint(ref.heads) else Ref() for name, ref in each.items()}
-        for each in (refs.branches, refs.tags)
-    )
-    return replace(refs, branches=branches, tags=tags)
+    return without(refs, incomplete(store, wants_of(refs)))
 
 
 def incomplete(store: ObjectStore, wants: Collection[Oid]) -> set[Oid]:

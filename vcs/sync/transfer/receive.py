@@ -16,6 +16,7 @@ from pyvcs.sync.transfer.merge_refs import (
     Offer,
     branch_heads,
     check_refs,
+    disputed_tips,
     heads_of,
     merge_refs,
 )
@@ -123,7 +124,8 @@ def _merge_pushes(replica: Replica, tx: Transaction, pushes: Sequence[Push], com
         moved = _merge(replica, tx, [push.offer for push in pushes], command)
         for push in pushes:
             own = tuple(move for move in moved if move.branch in push.theirs.branches)
-            push.outcome = FetchResult(_count(push.commits, push.receiver.commits), own)
+            count = _count(push.commits, push.receiver.commits)
+            push.outcome = FetchResult(count, own, disputed=disputed_tips(replica, push.theirs))
         return
     for push in pushes if len(pushes) > 1 else ():
         push.outcome = None

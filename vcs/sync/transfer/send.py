@@ -34,7 +34,7 @@ from pyvcs.sync.protocol.messages import OLDEST, VERSION, Hello, Objects, RefSta
 from pyvcs.sync.protocol.negotiate import common_commits
 from pyvcs.sync.protocol.ref_digest import NamedRef, named_refs, refs_of
 from pyvcs.sync.transfer.full_history import FullHistory
-from pyvcs.sync.transfer.merge_refs import heads_of
+from pyvcs.sync.transfer.merge_refs import heads_of, wants_of
 from pyvcs.sync.transfer.missing_objects import MissingObjects
 from pyvcs.sync.transfer.reachable_objects import reachable_objects, without_lost
 
@@ -74,7 +74,7 @@ def objects_and_refs(
         blocks = blocks_to_send(
             store,
             replica.history,
-            wants=heads_of(refs),
+            wants=wants_of(refs),
             common=[*store.commits_of(common), *common_commits(store, resumed).values()],
             resumed=resumed,
             thin=thin,

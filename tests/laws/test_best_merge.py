@@ -1,0 +1,306 @@
+"""Replicas that can't compute the same merge take the best one, whichever way they sync."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import pytest
+from house import ROOT
+from releases import CURRENT, NO_YAML, OLD, Release, running_at
+from terminal import Done, Terminal
+from transcripts import check
+
+from pyvcs import Repository
+from pyvcs.merge.canonical import ENGINE
+from pyvcs.objects.commit import MAX_ENGINE, Commit
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.erase_blobs import erase_blobs
+from pyvcs.objects.store.tree_files import file_at
+from pyvcs.operations.heads import publish_object
+from pyvcs.sync.client import Client
+from pyvcs.sync.exchange import LocalTransport
+from pyvcs.sync.protocol.permissions import READ_ONLY, Rights
+from pyvcs.sync.report import SyncOptions
+from pyvcs.sync.server import Server
+
+RELEASES: dict[str, Release] = {}
+"""What each person has installed, by the name of their folder."""
+
+FILE, MERGED = "menu.yaml", "soup: 5\ntea: 3\n"
+
+
+class Person(Terminal):
+    def run(self, *arguments: str, check: bool = False, stdin: str = "") -> Done:
+        with running_at(str(self.folder), RELEASES):
+            done = super().run(*arguments, check=check, stdin=stdin)
+        assert done.code <= 1, done
+        return done
+
+    def open(self) -> Repository:
+        return Repository.open(self.folder)
+
+    def tip(self, branch: str = "main") -> Oid:
+        with self.open() as repository:
+            return repository.resolve(branch)
+
+    def merge(self, branch: str = "main") -> Commit:
+        with self.open() as repository:
+            return repository.read_commit(self.tip(branch))
+
+
+@pytest.fixture(autouse=True)
+def _current_releases() -> Iterator[None]:
+    yield
+    RELEASES.clear()
+
+
+@pytest.fixture
+def team(tmp_path: Path) -> list[Person]:
+    """Ann and Ben have changed adjacent lines of a document. Cy has only its first version."""
+    ann = Person.init(tmp_path / "ann")
+    ann.commit("first", {FILE: "soup: 4\ntea: 2\n"})
+    for name in ("ben", "cy"):
+        ann.run("clone", ".", f"../{name}")
+    ben, cy = ann.at(tmp_path / "ben"), ann.at(tmp_path / "cy")
+    ann.commit("soup", {FILE: "soup: 5\ntea: 2\n"})
+    ben.commit("tea", {FILE: "soup: 4\ntea: 3\n"})
+    return [ann, ben, cy]
+
+
+def erase(person: Person, revision: str, path: str = FILE) -> None:
+    with person.open() as repository:
+        store = repository._replica.store
+        file = file_at(store, store.commit(repository.resolve(revision)).tree, path.encode())
+        assert file is not None
+        erase_blobs(store, [file[1]])
+
+
+WEAKNESSES: dict[str, Callable[[Person], object]] = {
+    "old": lambda person: RELEASES.update({person.folder.name: OLD}),
+    "no libyaml": lambda person: RELEASES.update({person.folder.name: NO_YAML}),
+    "erased": lambda person: erase(person, "HEAD~1"),
+}
+
+
+def directly(giver: Person, taker: Person) -> Done:
+    return taker.run("sync", "--pull", str(giver.folder))
+
+
+def by_folder(giver: Person, taker: Person) -> Done:
+    if not (giver.folder.parent / "drop").exists():
+        giver.run("init", "--folder", "../drop")
+    giver.run("sync", "../drop")
+    return taker.run("sync", "../drop")
+
+
+def by_bundle(giver: Person, taker: Person) -> Done:
+    giver.run("bundle", "create", "../x.bundle", "--since", "HEAD^1", "--since", "HEAD^2")
+    return taker.run("bundle", "apply", "../x.bundle")
+
+
+def merge_apart(ann: Person, ben: Person) -> None:
+    """Let each of the two merge both heads, without hearing of the other's merge."""
+    ann.run("clone", "--bare", ".", "../before")
+    ann.run("sync", "--pull", "../ben")
+    ben.run("sync", "--pull", "../before")
+
+
+@pytest.mark.parametrize(
+    ("weakness", "way"),
+    [("old", by_folder), ("no libyaml", by_bundle)],
+)
+def test_the_better_merge_is_taken(team: list[Person], weakness: str, way: Any) -> None:
+    ann, ben, _ = team
+    WEAKNESSES[weakness](ben)
+    merge_apart(ann, ben)
+    best, weak = ann.tip(), ben.merge()
+    assert weak.conflicts
+    assert bool(weak.missed) == (weakness != "old")
+    assert "took" not in way(ben, ann).err
+    assert "main: took the merge of a" in way(ann, ben).err
+    assert (ann.tip(), ben.tip(), ben.read(FILE)) == (best, best, MERGED)
+    assert "took" not in way(ann, ben).err
+    for person in (ann, ben):
+        person.run("fsck", check=True)
+
+
+@pytest.mark.parametrize("weak", [0, 1])
+def test_one_sync_is_enough_for_both_sides(team: list[Person], weak: int) -> None:
+    ann, ben, _ = team
+    WEAKNESSES["old"](team[weak])
+    ben.run("sync")
+    assert ann.tip() == ben.tip()
+    assert (ben.merge().engine, ben.read(FILE)) == (ENGINE, MERGED)
+
+
+def test_a_replica_passes_on_a_merge_that_it_cannot_compute(team: list[Person]) -> None:
+    ann, ben, cy = team
+    RELEASES.update(ben=OLD, cy=NO_YAML)
+    ben.run("sync")
+    by_folder(ben, cy)
+    assert cy.tip() == ann.tip()
+    cy.run("branch", "copy")
+    cy.run("branch", "-m", "copy", "renamed")
+    cy.run("switch", "-c", "later", "HEAD^1")
+    cy.run("merge", "main")
+    assert cy.tip("renamed") == cy.tip("later") == ann.tip()
+
+
+def test_a_folder_drops_outdated_offers_and_nobody_fetches_them_again(team: list[Person]) -> None:
+    ann, ben, cy = team
+    ben.run("sync")
+    outdated = ben.tip()
+    by_folder(ben, ann)
+    cy.commit("third", {"other": "1\n"})
+    cy.run("sync", "../drop")
+    cy.run("clone", "../drop", "../dee")
+    cy.run("sync", "--repack", "../drop")
+    cy.run("clone", "../drop", "../eve")
+    with cy.at(cy.folder.parent / "eve").open() as eve:
+        assert eve.tip() == cy.tip()
+        assert not eve._replica.store.has(outdated)
+
+
+def test_an_absent_side_is_never_shown_or_copied(team: list[Person]) -> None:
+    _, ben, _ = team
+    ben.run("switch", "-c", "empty", "HEAD~1")
+    ben.commit("empty", {FILE: ""})
+    erase(ben, "main")
+    ben.run("merge", "main")
+    assert sorted(path.name for path in ben.folder.glob("menu*")) == [FILE]
+    assert "missed 1 blob" in ben.run("log", "-1").out
+    assert "unmerged" in ben.run("status").out
+    assert ben.read(FILE) == ""
+
+
+def test_misses_of_renames_and_rules_count(tmp_path: Path) -> None:
+    ann, lines = Person.init(tmp_path / "ann"), "".join(f"line {n}\n" for n in range(20))
+    ann.commit("first", {"a": lines, ".pyvcs.toml": "# old\n"})
+    ann.run("branch", "topic")
+    ann.run("mv", "a", "b")
+    ann.commit("rename", {"b": "top\n" + lines, ".pyvcs.toml": "# new\n"})
+    ann.run("switch", "topic")
+    ann.commit("edit", {"a": lines + "end\n", ".pyvcs.toml": "# new\n"})
+    ann.run("switch", "main")
+    for path in ("a", ".pyvcs.toml"):
+        erase(ann, "HEAD~1", path)
+    ann.run("merge", "topic")
+    assert ann.merge().missed == 2
+
+
+def test_misses_of_a_virtual_base_count_each_time_and_are_not_cached(team: list[Person]) -> None:
+    ann, ben, _ = team
+    directly(ann, ben)
+    both = [*map(str, ben.merge().parents)]
+    for name in ("one", "two"):  # merges with an author make both heads merge bases
+        ben.run("switch", "-c", name, both[0])
+        ben.run("merge", "-m", name, both[1])
+    RELEASES.update(ben=NO_YAML)
+    for name in ("first", "again"):
+        ben.run("switch", "-c", name, "one")
+        ben.run("merge", "two")
+        assert (ben.merge(name).missed, ben.merge(name).conflicts) == (3, ())
+    RELEASES.clear()
+    ben.run("merge")
+    assert "missed" not in ben.run("log", "-1").out
+
+
+def test_after_an_upgrade_fsck_is_clean_and_merge_merges_again(team: list[Person]) -> None:
+    ann, ben, _ = team
+    RELEASES.update(ann=OLD, ben=OLD)
+    ben.run("sync")
+    RELEASES.update(ben=CURRENT)
+    done = ben.run("fsck", check=True)
+    assert "names engine" in done.out + done.err
+    ben.run("merge", check=True)
+    ben.run("sync")
+    assert (ann.tip(), ben.read(FILE)) == (ben.tip(), MERGED)
+
+
+def test_a_server_commits_no_merge_that_missed_a_blob(team: list[Person]) -> None:
+    ann, ben, _ = team
+    ann.commit("rules", {".pyvcs.toml": "# none\n"})
+    erase(ann, "HEAD", ".pyvcs.toml")
+    with ann.open() as server, ben.open() as client:
+        server._replica.is_server = True
+        Client(client._replica, LocalTransport(server._replica), SyncOptions(pull=False)).run()
+        assert len(server.heads()) == 2
+
+
+def forge(person: Person, **changes: Any) -> Oid:
+    """Replace the tip by a merge that has only the files of one head."""
+    with person.open() as repository:
+        replica, honest = repository._replica, person.merge()
+        tree = replica.store.commit(honest.parents[0]).tree
+        forged = publish_object(replica, replace(honest, tree=tree, **changes))
+        with replica.transaction("forge") as tx:
+            tx.record(tx.refs.with_branch("main", tx.refs.branch("main"), forged), "forge")
+    return forged
+
+
+def test_a_forged_newer_merge_is_shown_and_a_person_can_replace_it(team: list[Person]) -> None:
+    ann, ben, _ = team
+    ben.run("sync")
+    forged = forge(ann, engine=MAX_ENGINE)
+    assert f"newer pyvcs (engine {MAX_ENGINE}" in ben.run("sync").err
+    assert ben.tip() == forged
+    assert FILE in ben.run("log", "-p", "-1").out
+    assert "newer pyvcs" in ben.run("status").out
+    ben.run("merge", "-m", "mine", check=True)
+    ben.run("sync")
+    assert (ann.tip(), ben.read(FILE)) == (ben.tip(), MERGED)
+
+
+@pytest.mark.parametrize("way", [directly, by_folder])
+def test_of_two_merges_that_should_be_equal_each_keeps_its_own(
+    team: list[Person], way: Any
+) -> None:
+    ann, ben, _ = team
+    ben.run("sync")
+    tips = forge(ann), ben.tip()
+    said = [way(ann, ben).err + way(ben, ann).err]
+    files = sorted(ann.folder.parent.glob("drop/*/*"))
+    said.append(way(ann, ben).err + way(ben, ann).err)
+    assert all("another merge of the same heads" in each for each in said)
+    assert (ann.tip(), ben.tip()) == tips
+    assert sorted(ann.folder.parent.glob("drop/*/*")) == files
+    assert "->" not in ben.run("sync").out
+
+
+def test_an_offer_for_other_heads_is_ignored(team: list[Person]) -> None:
+    ann, ben, cy = team
+    ben.run("sync")
+    honest = ben.tip()
+    forge(ann, engine=MAX_ENGINE, parents=tuple(sorted([cy.tip(), *ann.merge().parents])))
+    directly(ann, ben)
+    by_folder(ann, cy)
+    assert ben.tip() == cy.tip() == honest
+
+
+class _Guarded(LocalTransport):
+    def __init__(self, there: Repository, rights: Rights) -> None:
+        super().__init__(there._replica)
+        self._rights = rights
+
+    def exchange(self, request: Any) -> Iterator[bytes]:
+        return Server(self._there, rights=self._rights).answer(request)
+
+
+@pytest.mark.parametrize("rights", [READ_ONLY, Rights(move=("topic",))])
+def test_an_offer_needs_the_right_to_move_the_branch(team: list[Person], rights: Rights) -> None:
+    ann, ben, _ = team
+    ben.run("sync")
+    honest = ann.tip()
+    forge(ben, engine=MAX_ENGINE)
+    with ann.open() as server, ben.open() as client:
+        for _ in range(2):
+            Client(client._replica, _Guarded(server, rights), SyncOptions()).run()
+    assert ann.tip() == honest
+
+
+def test_the_page_on_upgrading(tmp_path: Path) -> None:
+    RELEASES.update(ben=OLD)
+    check((ROOT / "docs" / "upgrading.md").read_text(encoding="utf-8"), Person(tmp_path / "all"))
