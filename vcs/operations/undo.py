@@ -17,7 +17,7 @@ from pyvcs.objects.arguments import check_type
 from pyvcs.objects.store.tree_files import File, file_at
 from pyvcs.operations.heads import rewritten, without_branch
 from pyvcs.refs.operation_log import Operation
-from pyvcs.refs.ref import Refs
+from pyvcs.refs.ref import ERASED_BRANCH, Refs
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
 
@@ -107,6 +107,8 @@ def _state_after(replica: Replica, number: int) -> Refs:
     except ObjectMissing as error:  # `fsck --repair` has moved the branch away from it
         error.hint = f"operation {number} ended there; `pyvcs op log` lists older ones to restore"
         raise
+    erasures = now.branch(ERASED_BRANCH), now.tips.get(ERASED_BRANCH)  # they can't be undone
+    state = state.with_branch(ERASED_BRANCH, *erasures)
     return replace(state, operation=now.operation, log_bytes=now.log_bytes)
 
 

@@ -18,7 +18,7 @@ from pyvcs.history.commit_history import CommitHistory
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.refs.ref import TAG_PREFIX, Refs
+from pyvcs.refs.ref import ERASED_BRANCH, TAG_PREFIX, Refs
 from pyvcs.refs.removals import RefComparison, Removal, changed
 from pyvcs.state.config import Config
 from pyvcs.state.state_file import StateFile
@@ -85,6 +85,7 @@ class SharedCommits:
         rest, but not for a protected branch or tag: that would leave both versions.
         """
         compare = self.compare
+        self._check_erasures(before, after)
         for name, old, new in changed(before, after):
             if not new.has_deleted_more_than(old):
                 continue
@@ -95,6 +96,18 @@ class SharedCommits:
                 lost = self.among(compare.lost(name, old.oids, new))
             if lost and (protected or not force):
                 raise protected or self._needs_force(Removal(name, lost))
+
+    def _check_erasures(self, before: Refs, after: Refs) -> None:
+        """Raise Refused unless the branch of erasures only grows. Stubs need it everywhere."""
+        old, new = before.branch(ERASED_BRANCH), after.branch(ERASED_BRANCH)
+        if ERASED_BRANCH in after.private or (
+            old != new and (new.deleted or self._history.missing(wants=old.oids, haves=new.oids))
+        ):
+            raise Refused(
+                f"the branch {ERASED_BRANCH} lists erased files: it is always shared, and its"
+                " commits can't be removed",
+                hint="only `pyvcs erase` changes it",
+            )
 
     def _protection(self, name: str, config: Config) -> Refused | None:
         """Return the error for removing commits from a branch or tag, if it is protected."""

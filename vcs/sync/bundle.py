@@ -49,6 +49,7 @@ from pyvcs.sync.transfer.merge_refs import (
     tips_of,
 )
 from pyvcs.sync.transfer.receive import object_receiver
+from pyvcs.sync.transfer.stubs import erasure_heads
 from pyvcs.worktree.path_text import some_of
 
 _OLD_MAGIC = b"pyvcs bundle, format 1\n"
@@ -237,7 +238,7 @@ def receive_bundle(
     with _open(path) as (files, segment):
         heads, refs = segment.header.heads, segment.header.refs
         if _missing(replica, [*heads, *tips_of(refs)]):
-            receive_blocks(replica, read_blocks(files, segment), heads)
+            receive_blocks(replica, read_blocks(files, segment), segment.header)
         with object_receiver(replica) as nothing_more:
             nothing_more.check_connectivity(heads_of(refs), commits=branch_heads(refs))
     options = SyncOptions(allow_unrelated=allow_unrelated)
@@ -261,7 +262,8 @@ def verify_bundle(replica: Replica, path: FilePath) -> Verified:
         for block in read_blocks(files, segment):
             receiver.add(block)
         refs = segment.header.refs
-        receiver.check_connectivity(heads_of(refs), commits=branch_heads(refs))
+        erasures = erasure_heads(replica.refs, refs)
+        receiver.check_connectivity(heads_of(refs), commits=branch_heads(refs), erasures=erasures)
         return Verified(receiver.count, ())
 
 

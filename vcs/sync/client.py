@@ -58,6 +58,7 @@ from pyvcs.sync.transfer.merge_refs import (
 from pyvcs.sync.transfer.quarantine import ObjectReceiver
 from pyvcs.sync.transfer.receive import object_receiver, publish
 from pyvcs.sync.transfer.send import hello, objects_and_refs
+from pyvcs.sync.transfer.stubs import erasure_heads, stubs_here
 from pyvcs.sync.transports.base import Transport
 
 MAX_SPECULATIVE_BYTES = 256 * 1024
@@ -173,12 +174,17 @@ class Client:
         yield request_peers(self._replica, peer)
         yield FetchRequest(ours.digest, options.pull, options.push, options.allow_unrelated)
         yield Haves(tuple(map(short, haves)), complete=peer is None)
-        partial_heads = receiver.partial.heads() if options.pull else []
-        if partial_heads:
-            yield ResumeFrom(tuple(map(short, partial_heads))[:MAX_RESUMED])
+        held = [*self._stubs_unknown_to(peer), *receiver.partial.heads()] if options.pull else []
+        if held:
+            yield ResumeFrom(tuple(map(short, held))[:MAX_RESUMED])
         if peer is not None and peer.buckets and options.push:
             yield from self._speculative_push(peer, ours)
         yield EndOfMessage()
+
+    def _stubs_unknown_to(self, peer: PeerCache | None) -> list[Oid]:
+        """Return our stubs if the peer may lack our list, so that it doesn't build on them."""
+        is_known = erasure_heads(self._replica.refs) <= {*(peer.heads if peer else ())}
+        return [] if is_known else stubs_here(self._replica)
 
     def _speculative_push(self, peer: PeerCache, ours: _LocalRefs) -> list[Objects | RefStates]:
         """Return what the peer lacks if it did not change since the last sync; [] if too large."""

@@ -21,7 +21,7 @@ from pyvcs.operations.follow import check_out_tip
 from pyvcs.operations.gc import collect
 from pyvcs.operations.remote_tracking import lost_branches, lost_there, note_remote
 from pyvcs.operations.remotes import DEFAULT_REMOTE, add_remote, is_url, open_remote, url_hint
-from pyvcs.refs.ref import Position, check_ref_name
+from pyvcs.refs.ref import ERASED_BRANCH, Position, check_ref_name
 from pyvcs.replica import Replica
 from pyvcs.state.location import RepositoryLocation, is_plain_folder
 from pyvcs.sync.bundle import check_complete, receive_bundle
@@ -123,15 +123,15 @@ def _receive(replica: Replica, source: str, token: str | None) -> str:
 def _copy_packs(replica: Replica, there: Replica) -> None:
     """Copy and check all packs, and copy the refs, which is faster than an exchange.
 
-    Does nothing if the store has private branches, too many packs or objects, a gc just replaced
-    them, or an object is lost.
+    Does nothing if the store has private branches, erasures, too many packs or objects, a gc just
+    replaced them, or an object is lost.
     """
     there.store.refresh()
     try:
         theirs = offered_refs(there)
     except Corrupt:  # the exchange says in which repository
         return
-    if there.refs.private or not can_copy_packs(there.store):
+    if there.refs.private or ERASED_BRANCH in theirs.branches or not can_copy_packs(there.store):
         return
     check_refs(theirs)
     wants = wants_of(theirs)
@@ -156,7 +156,7 @@ def _copy_packs(replica: Replica, there: Replica) -> None:
 def choose_branch(replica: Replica, branch: str) -> None:
     """Set HEAD to `branch`. If that is not here, keep the current branch, or take the first."""
     refs = replica.refs
-    names = refs.live_branches()
+    names = [name for name in refs.live_branches() if name != ERASED_BRANCH]
     if names and branch not in names:
         branch = "" if refs.position.branch in names else names[0]
     if branch and branch != refs.position.branch:

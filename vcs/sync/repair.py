@@ -35,9 +35,11 @@ from pyvcs.sync.clone import clone
 from pyvcs.sync.protocol.blocks import records
 from pyvcs.sync.segments.connect import key_for, open_files
 from pyvcs.sync.segments.remote import StorageRemote
+from pyvcs.sync.transfer.merge_refs import Offer, merge_refs, offered_refs, wants_of
 from pyvcs.sync.transfer.reachable_objects import incomplete
 from pyvcs.sync.transfer.receive import object_receiver
 from pyvcs.sync.transfer.send import blocks_from
+from pyvcs.sync.transfer.stubs import erasure_heads, only_erasures
 from pyvcs.sync.transports.open_url import token_for
 from pyvcs.transaction import Scope, Transaction
 from pyvcs.worktree.changes import oid_of_file, store_file
@@ -199,15 +201,31 @@ def _newest(replica: Replica, commit: Oid, has: Callable[[Oid], bool]) -> Iterat
 def copy_missing(replica: Replica, other: Replica) -> int:
     """Copy the objects that our refs need and our store lacks; return how many were found."""
     copied = 0
+    _take_erasures(replica, other)
     while wants := _wanted(replica, other):
         with object_receiver(replica) as receiver:
             for block in blocks_from(other.store, wants, skip=replica.store.has):
                 receiver.add(block)
             with replica.transaction("fsck", Scope.MAINTENANCE):
-                receiver.check_connectivity(wants, commits=())
+                receiver.check_connectivity(wants, commits=(), erasures=erasure_heads(replica.refs))
                 replica.history.graph.extend(receiver.publish(), receiver.commits)
         copied += len(wants)
     return copied
+
+
+def _take_erasures(replica: Replica, other: Replica) -> None:
+    """Receive the branch of erasures: what we have lost may be a stub there."""
+    theirs = only_erasures(offered_refs(other))
+    if not (heads := wants_of(theirs)):
+        return
+    with object_receiver(replica) as receiver:
+        for block in blocks_from(other.store, heads, skip=replica.store.has):
+            receiver.add(block)
+        with replica.transaction("fsck", Scope.MAINTENANCE) as tx:
+            receiver.check_connectivity(heads, commits=heads)
+            replica.history.graph.extend(receiver.publish(), receiver.commits)
+            with suppress(ObjectMissing):  # our own list may be among what is lost
+                tx.record(merge_refs(replica, tx.refs, Offer(theirs)), "sync")
 
 
 def _wanted(replica: Replica, other: Replica) -> list[Oid]:

@@ -57,6 +57,7 @@ from pyvcs.sync.transfer.merge_refs import offered_refs, would_update_refs
 from pyvcs.sync.transfer.quarantine import ObjectReceiver
 from pyvcs.sync.transfer.receive import PublishQueue, Push, object_receiver
 from pyvcs.sync.transfer.send import hello, objects_and_refs
+from pyvcs.sync.transfer.stubs import stubs_here
 from pyvcs.sync.transfer.visible_store import VisibleStore
 
 _LARGE_BLOCK = Lock()
@@ -266,8 +267,10 @@ class Server:
         yield send(
             Acknowledgments(status, digest.root, tuple(differing), tuple(had), branch, protected)
         )
-        if fetch.push and (partial_heads := self._receiver().partial.heads()):
-            yield send(ResumeFrom(tuple(map(short, partial_heads))[:MAX_RESUMED]))
+        # A client that doesn't pull won't get our list, and would build on erased content.
+        stubs = stubs_here(self._replica) if differing and not fetch.pull else []
+        if fetch.push and (held := [*stubs, *self._receiver().partial.heads()]):
+            yield send(ResumeFrom(tuple(map(short, held))[:MAX_RESUMED]))
         if status is Status.READY:
             wanted = in_buckets(refs, differing, buckets)
             gifts = objects_and_refs(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from pyvcs.refs.ref import TAG_PREFIX
+from pyvcs.refs.ref import ERASED_BRANCH, TAG_PREFIX
 from pyvcs.refs.shared_commits import matches
 from pyvcs.sync.protocol.ref_digest import TAG, NamedRef
 
@@ -18,7 +18,8 @@ class Rights:
 
     A client can see everything that it may move. It receives the commits of all refs that it sees,
     so hiding a branch hides only the commits that no visible ref reaches. With `add_only`, what
-    the client removes is restored at once, as on a protected branch.
+    the client removes is restored at once, as on a protected branch. Every client sees the branch
+    of erasures, because it can't take stubs without it.
 
     >>> from pyvcs.refs.ref import Ref
     >>> rights = Rights(see=("main",), move=("topic/*",))
@@ -39,7 +40,7 @@ class Rights:
 
     def may_see(self, named: NamedRef) -> bool:
         """Return whether the client may see a branch or tag."""
-        return _matches(named, self.see) or self.may_move(named)
+        return _matches(named, (*self.see, ERASED_BRANCH)) or self.may_move(named)
 
     def may_move(self, named: NamedRef) -> bool:
         """Return whether the client may move a branch or tag."""

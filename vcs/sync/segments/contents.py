@@ -11,6 +11,7 @@ from pyvcs.errors import (
     ConnectionLost,
     Corrupt,
     InvalidObject,
+    NotFound,
     ObjectMissing,
     RemoteProtocolError,
 )
@@ -30,11 +31,12 @@ from pyvcs.sync.segments.segment import (
     decode_segment,
     encode_header,
 )
-from pyvcs.sync.transfer.merge_refs import heads_of, tips_of
+from pyvcs.sync.transfer.merge_refs import heads_of, merge_known, offered_refs, tips_of
 from pyvcs.sync.transfer.missing_objects import MissingObjects
 from pyvcs.sync.transfer.reachable_objects import checked_record
 from pyvcs.sync.transfer.receive import object_receiver
 from pyvcs.sync.transfer.send import blocks_to_send
+from pyvcs.sync.transfer.stubs import erasure_heads, listed_here, only_erasures
 from pyvcs.transaction import Scope
 
 BAD_OBJECTS = (ObjectMissing, Corrupt, InvalidObject, RemoteProtocolError)
@@ -69,27 +71,45 @@ def write_segment(
     number: int = 1,
     level: int = 1,
     replaces: Collection[Segment] = (),
+    forgotten: Collection[Oid] = (),
+    may_forget: bool = True,
 ) -> Segment:
     """Write refs, and what they and the replaced segments reach, except what `known` reach.
 
     Offered tips don't count among its heads: no segment builds on them, so a compaction drops those
-    that are outdated. Raises NotFound or Corrupt, before it writes anything, if an object is lost
-    or damaged here.
+    that are outdated.
+
+    The branch of erasures is always among the refs. Listed blobs that the storage has `forgotten`
+    are written as stubs, so they never come back. Raises NotFound or Corrupt, before it writes
+    anything, if an object is lost or damaged here; unless `may_forget`, also for a stub that was
+    neither forgotten nor erased here.
     """
+    refs = merge_known(replica, refs, only_erasures(offered_refs(replica)))
+    listed = listed_here(replica, refs)
+    withheld = listed.intersection(forgotten)
     wants = heads_of(refs).union(*(old.header.heads for old in replaces))
     heads, needs = _heads_and_needs(replica, wants, known)
     common = replica.store.commits_of(needs)
     sent = [*heads, *sorted(tips_of(refs))]
-    _check_objects(replica, sent, common)
+    stubs = _check_objects(replica, sent, common, listed, withheld)
+    if not may_forget and (unagreed := stubs - withheld - replica.store.erased):
+        raise NotFound(f"the content of {min(unagreed)} is absent here")
     replica.shared.add(wants)
     started_ms = replica.now_ms()
     blocks = blocks_to_send(
-        replica.store, replica.history, wants=sent, common=common, progress=replica.progress
+        replica.store,
+        replica.history,
+        wants=sent,
+        common=common,
+        listed=listed,
+        withheld={oid for oid in withheld & stubs if not replica.store.is_stub(oid)},
+        progress=replica.progress,
     )
     packs, inline = _write_packs(files, blocks if sent else ())
     if packs and replica.now_ms() > started_ms + MAX_UPLOAD_MS:
         raise ConnectionLost(f"writing to {files.name} took more than a day", hint="try again")
-    header = Header(level, refs, heads, needs, packs, tuple(old.name for old in replaces))
+    replaced = tuple(old.name for old in replaces)
+    header = Header(level, refs, heads, needs, packs, replaced, stubs=tuple(sorted(stubs)))
     name, size = files.put(f"{SEGMENTS}/{number:012}-", encode_header(header) + b"\n" + inline)
     return Segment(name, size, header)
 
@@ -110,11 +130,24 @@ def _without_commits(replica: Replica, oids: Iterable[Oid]) -> set[Oid]:
     return {oid for oid in oids if replica.store.kind(oid) is not Kind.COMMIT}
 
 
-def _check_objects(replica: Replica, heads: Collection[Oid], common: Collection[Oid]) -> None:
-    """Hash the objects of a new segment. No storage does, and it may replace their good copies."""
-    missing = MissingObjects(replica.store, replica.history, common, (), thin=False)
-    for oid, _ in missing.objects(heads):
-        checked_record(replica.store, oid)
+def _check_objects(
+    replica: Replica,
+    heads: Collection[Oid],
+    common: Collection[Oid],
+    listed: Collection[Oid],
+    withheld: Collection[Oid],
+) -> set[Oid]:
+    """Hash the objects of a new segment, and return its stubs.
+
+    No storage hashes them, and the segment may replace their good copies.
+    """
+    missing = MissingObjects(
+        replica.store, replica.history, common, (), thin=False, listed=listed, withheld=withheld
+    )
+    found = (oid for oid, _ in missing.objects(heads))
+    return {
+        oid for oid in found if checked_record(replica.store, oid)[0].is_stub or oid in withheld
+    }
 
 
 def _write_packs(files: StorageFiles, blocks: Iterable[bytes]) -> tuple[dict[str, int], bytes]:
@@ -192,7 +225,7 @@ def _split(pieces: Iterable[bytes], name: str) -> Iterator[bytes]:
         raise Corrupt(f"the last block of {name} is truncated", hint="")
 
 
-def receive_blocks(replica: Replica, blocks: Iterable[bytes], heads: Collection[Oid]) -> None:
+def receive_blocks(replica: Replica, blocks: Iterable[bytes], header: Header) -> None:
     """Check the objects of a segment, and add them to the store: all, or none."""
     size = 0
     with object_receiver(replica) as receiver:
@@ -200,6 +233,7 @@ def receive_blocks(replica: Replica, blocks: Iterable[bytes], heads: Collection[
             receiver.add(block)
             size += len(block)
             replica.progress(BYTES, size, None)
-        with replica.transaction("sync", Scope.REFS):
-            receiver.check_connectivity(heads, commits=())
+        with replica.transaction("sync", Scope.REFS) as tx:
+            erasures = erasure_heads(tx.refs, header.refs)
+            receiver.check_connectivity(header.heads, commits=(), erasures=erasures)
             replica.history.graph.extend(receiver.publish(), receiver.commits)

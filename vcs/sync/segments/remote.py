@@ -202,7 +202,7 @@ class StorageRemote:
     def _receive_segment(self, segment: Segment) -> None:
         blocks = read_blocks(self.files, segment, self._inline.get(segment.name))
         try:
-            receive_blocks(self._replica, blocks, segment.header.heads)
+            receive_blocks(self._replica, blocks, segment.header)
         except BAD_OBJECTS as error:
             self.damaged[segment.name] = f"{segment.name} can't be used: {error.message[:300]}"
             self._whole.remove(segment.name)
@@ -276,7 +276,8 @@ class StorageRemote:
         )
 
     def _has(self, oids: Iterable[Oid]) -> bool:
-        return all(map(self._replica.store.has, oids))
+        store = self._replica.store
+        return all(store.has(oid) and not store.is_stub(oid) for oid in oids)
 
     def _join(self, states: Iterable[Refs]) -> Refs:
         replica = self._replica
@@ -302,17 +303,22 @@ class StorageRemote:
             new = lacking(self._replica, heads_of(changed), _heads(usable))
             count = count_commits(self._replica, new)
         if repack:
-            self._write(changed, usable, replaces=self._live())
-            self._delete_abandoned()
+            self._repack(changed, usable)
         elif count is not None or any(each.name in self.damaged for each in self._live()):
             self._write_and_compact(changed, usable)
         elif offers_better_tip(self._replica, changed, to=stored):
             with suppress(OSError, PyvcsError):  # we may only read, and have nothing else to write
                 self._write_and_compact(changed, usable)
         with suppress(OSError, PyvcsError):  # the push is done, and the next one tries again
-            self._delete_replaced()
+            self._delete_replaced(self.files.storage.delete_delay)
         self._update_cache()
         return count
+
+    def _repack(self, refs: Refs, usable: list[Segment]) -> None:
+        """Replace all segments that we have read. Erased content gets no time of grace."""
+        if self._write(refs, usable, replaces=self._live()).header.stubs:
+            self._delete_replaced(0)
+        self._delete_abandoned()
 
     def _write_and_compact(self, refs: Refs, usable: list[Segment]) -> None:
         """Write a segment that replaces the unusable ones, and the top levels if they are many."""
@@ -321,11 +327,18 @@ class StorageRemote:
         replaces += run if len(run) >= random.randint(*COMPACT_AT) else []
         if replaces:
             with suppress(NotFound, Corrupt, Refused):  # objects lost here, or too many refs
-                self._write(refs, usable, replaces=replaces)
+                self._write(refs, usable, replaces=replaces, may_forget=False)
                 return
         self._write(refs, usable, replaces=())
 
-    def _write(self, refs: Refs, usable: list[Segment], *, replaces: Collection[Segment]) -> None:
+    def _write(
+        self,
+        refs: Refs,
+        usable: list[Segment],
+        *,
+        replaces: Collection[Segment],
+        may_forget: bool = True,
+    ) -> Segment:
         highest = max((each.number for each in self._segments.values()), default=0)
         number = min(highest + 1, MAX_NUMBER)
         level = min([number, *(old.header.level for old in replaces)])
@@ -337,15 +350,18 @@ class StorageRemote:
             number=number,
             level=level,
             replaces=replaces,
+            forgotten={oid for each in self._segments.values() for oid in each.header.stubs},
+            may_forget=may_forget,
         )
         self._segments[segment.name] = segment
         self._listing[segment.name] = FileInfo(segment.size, self._now())
         self._whole.add(segment.name)
         self._replaced |= dict.fromkeys(segment.header.replaces, self._now())
+        return segment
 
-    def _delete_replaced(self) -> None:
+    def _delete_replaced(self, delay: float) -> None:
         """Delete the replaced segments and their packs, also those that killed writers left."""
-        delay, now = self.files.storage.delete_delay, self._now()
+        now = self._now()
         names = {name for name, at in self._replaced.items() if not delay or at + delay < now}
         if names:
             rest = {name: each for name, each in self._segments.items() if name not in names}

@@ -36,7 +36,7 @@ class Header:
     The segment has all objects that `heads` reach, except those that `needs` reach. These are in
     segments below its `level`. `refs` are the branches and tags that changed. `packs` are the files
     with its blocks, in order and with their sizes. It has all commits and refs of the segments that
-    it `replaces`.
+    it `replaces`. `stubs` are the blobs whose content it lacks.
     """
 
     level: int
@@ -45,6 +45,7 @@ class Header:
     needs: tuple[Oid, ...]
     packs: Mapping[str, int]
     replaces: tuple[str, ...]
+    stubs: tuple[Oid, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,6 +87,8 @@ def encode_header(header: Header) -> bytes:
         "packs": [*header.packs.items()],
         "replaces": header.replaces,
     }
+    if header.stubs:
+        document["stubs"] = [*map(str, header.stubs)]
     return json.dumps(document, separators=(",", ":")).encode()
 
 
@@ -99,6 +102,7 @@ def decode_segment(name: str, size: int, line: bytes) -> Segment:
         needs=tuple(map(Oid.from_hex, document["needs"])),
         packs={_name(PACK_NAME, pack): decode_count(size) for pack, size in document["packs"]},
         replaces=tuple(_name(SEGMENT_NAME, old) for old in document["replaces"]),
+        stubs=tuple(map(Oid.from_hex, document.get("stubs", ()))),
     )
     check_refs(header.refs)
     if header.level > number_of(name):

@@ -28,7 +28,7 @@ from pyvcs.objects.packs.block import (
     encode_block,
     split_base,
 )
-from pyvcs.objects.packs.pack import PackReader, chunk_list_head, decode_chunk_list
+from pyvcs.objects.packs.pack import PackReader, chunk_list_head
 from pyvcs.objects.packs.pack_index import CHUNK_LIST, PackEntry
 from pyvcs.objects.partial_decode import FOLDER, tree_and_conflicts, tree_entries
 from pyvcs.objects.store.object_store import ObjectStore
@@ -123,12 +123,22 @@ class FullHistory:
         self._note(oid, [entry for _, _, entry in entries])
 
     def _file(self, oid: bytes) -> None:
-        if oid in self._chunk_lists:
-            chunks = decode_chunk_list(self._store.record(Oid(oid))[1])[2]
-            self._order.update([(chunk, None) for _, chunk in chunks])
-            self._note(oid, [chunk for _, chunk in chunks])
+        if oid in self._chunk_lists and oid not in self._order:
+            self._choose_copy(Oid(oid))
+            chunks = self._store.chunks_of(Oid(oid))
+            for chunk in chunks:
+                self._file(chunk)
+            self._note(oid, chunks)
         else:
             self._order[oid] = None
+
+    def _choose_copy(self, oid: Oid) -> None:
+        """Take the copy of a blob that the store reads: another pack may have a stub for it."""
+        best = self._store.record(oid)[0]
+        keys = ((pack.key, best.block) for pack, place in self._store.copies(oid) if place == best)
+        del self._block_of[oid]
+        if (key := next(keys, None)) in self._numbers:
+            self._block_of[oid] = self._numbers[key]
 
     def blocks(self) -> Iterator[bytes]:
         """Yield the stored blocks that can be ordered, with their wanted objects."""

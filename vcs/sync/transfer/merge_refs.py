@@ -13,6 +13,7 @@ from pyvcs.merge.canonical import is_reproducible
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.heads import best_tip, merge_branch, renamed, restored, with_ref
 from pyvcs.refs.ref import (
+    ERASED_BRANCH,
     MAX_EPOCH,
     MAX_NAME_BYTES,
     TAG_PREFIX,
@@ -199,12 +200,17 @@ def _with_removed(replica: Replica, before: Refs, after: Refs) -> Refs:
 def merge_known(replica: Replica, refs: Refs, theirs: Refs) -> Refs:
     """Merge the states of refs, whether or not their commits exist here. Computes no tips."""
     branches = {
-        name: merge_branch(replica, refs.branch(name), ref)
+        name: merge_branch(replica, refs.branch(name), _only_growing(name, ref))
         for name, ref in theirs.branches.items()
         if ref != Ref()
     }
     tags = {name: refs.tag(name).join(ref) for name, ref in theirs.tags.items() if ref != Ref()}
     return Refs(refs.position, branches={**refs.branches, **branches}, tags={**refs.tags, **tags})
+
+
+def _only_growing(name: str, ref: Ref) -> Ref:
+    """Return a received branch, without tombstones if it is the branch of erasures."""
+    return replace(ref, deleted={}) if name == ERASED_BRANCH else ref
 
 
 def would_update_refs(replica: Replica, theirs: Refs, *, to: Refs) -> bool:

@@ -26,6 +26,7 @@ from pyvcs.objects.packs.pack_index import PackEntry
 from pyvcs.objects.partial_decode import FOLDER, Row, tree_and_conflicts, tree_entries
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.sync.protocol.blocks import ShortOid, short
+from pyvcs.sync.transfer.stubs import as_stub
 
 LARGE = 4096
 """Files of at least this many bytes, and folders, are looked up in the common commits."""
@@ -57,7 +58,11 @@ class MissingObjects:
         resumed: Collection[ShortOid],
         *,
         thin: bool,
+        listed: Collection[Oid] = (),
+        withheld: Collection[Oid] = (),
     ) -> None:
+        """The receiver may lack the content of `listed` blobs, and gets stubs for `withheld`."""
+        self._listed, self._withheld = listed, withheld
         self._store = store
         self._history = history
         self._common = common
@@ -94,6 +99,8 @@ class MissingObjects:
         found = self._records.get(oid)
         if found is None:
             found = self._store.record(oid)
+            if oid in self._withheld:
+                found = as_stub(oid, *found)
             self._record_bytes += len(found[1])
             if self._record_bytes > _MAX_RECORD_BYTES:
                 self._records.clear()
@@ -189,9 +196,15 @@ class MissingObjects:
             return
         if not self._is_new(oid):
             return
+        bases = [] if place.is_stub else [*filter(self._is_surely_there, bases)]
         if place.chunked:
             yield from self._chunks([chunk for _, chunk in decode_chunk_list(record)[2]], bases)
         yield oid, self._base_of(bases)
+
+    def _is_surely_there(self, blob: Oid) -> bool:
+        """Return whether both sides have the content of a blob, if they have the blob."""
+        is_listed = blob in self._listed or short(blob) in self._held
+        return not (is_listed or (self._is_thin and self._store.is_stub(blob)))
 
     def _chunks(self, chunks: Sequence[Oid], bases: Sequence[Oid]) -> _Found:
         """Yield the chunks of a large blob that its earlier versions lack.

@@ -6,6 +6,8 @@ Idea.        Objects come after everything that they refer to. So each block can
 Invariant.   Accepted objects are complete: everything that they reach exists here or was accepted
              too, and is of the right kind. So if the connection is lost, the accepted blocks are
              saved as a partial pack, and the next sync continues from there.
+             Stubs are held back until the refs show that they are listed. Content that was erased
+             here may arrive, as the base of other blocks, but is never published.
 Cost.        Each object is hashed and decoded once. Memory: the oids, and one block.
 Result.      `publish` makes one pack of the accepted blocks and those of earlier attempts.
 Source.      git's quarantine in `receive-pack`, which checks a complete pack after it arrived.
@@ -35,17 +37,20 @@ from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import StoredBlock, encode_block, open_block
 from pyvcs.objects.packs.pack import PackWriter, Record, decode_chunk_list
+from pyvcs.objects.packs.pack_index import STUB_BYTES
 from pyvcs.objects.progress import Progress
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import PARTIAL_PREFIX, PartialPacks, pack_key
 from pyvcs.objects.store.store_writer import MAX_OBJECT_BYTES
 from pyvcs.objects.store.untrusted_objects import decode_untrusted, join_chunks, missing
+from pyvcs.refs.ref import ERASED_BRANCH
 from pyvcs.sync.protocol.blocks import (
     MAX_BASES_BYTES,
     Bases,
     records,
     split_block,
 )
+from pyvcs.sync.transfer.stubs import unlisted, without_content
 
 _Links: TypeAlias = tuple[Oid, Kind, Collection[bytes]]
 """An object, and the oids of one kind that it refers to."""
@@ -79,6 +84,7 @@ class ObjectReceiver:
         """Number of accepted objects."""
         self._known: dict[Kind, set[bytes]] = {kind: set() for kind in Kind}
         self._numbered: list[Oid] = []
+        self._stubs: dict[Oid, bytes] = {}
         self._relied: set[Oid] = set()  # not in the stream, so a gc might remove them
 
     def __enter__(self) -> Self:
@@ -93,7 +99,10 @@ class ObjectReceiver:
         is_lie = isinstance(error, PyvcsError) and not isinstance(error, ConnectionLost)
         with self._stream, suppress(OSError):  # if the disk is full, the next attempt starts again
             pack = self._pack
-            if error is not None and not is_lie and pack is not None and pack.is_open:
+            if error is None or is_lie or pack is None or not pack.is_open:
+                return
+            if not self._has_erased(pack):
+                self._add_stubs()
                 pack.out.publish(pack_key(pack.finish(), PARTIAL_PREFIX))
 
     def add(self, block: bytes, total: int = 0) -> None:
@@ -110,6 +119,10 @@ class ObjectReceiver:
         self._check(unpacked)
         writer, found = self._writer(), unpacked.records
         new = {oid: record for oid, record in found.items() if not writer.has(oid)}
+        for oid, (start, length, _, is_chunk_list) in found.items():
+            if is_chunk_list and length == STUB_BYTES:
+                self._stubs[oid] = content[start : start + length]
+                new.pop(oid, None)
         if new and not self._add_unchanged(stored, bases, new):
             writer.add_block(encode_block(unpacked.content), new)
         self.count += len(unpacked.records)
@@ -135,9 +148,10 @@ class ObjectReceiver:
             record = unpacked.content[start:end]
             if is_chunk_list:
                 with _as_received():
-                    decode_chunk_list(record)
-                oid, chunks = join_chunks(record, partial(self._chunk, unpacked))
-                unpacked.links.append((oid, Kind.BLOB, chunks))
+                    oid, _, parts = decode_chunk_list(record)
+                if parts:
+                    chunks = join_chunks(record, partial(self._chunk, unpacked))[1]
+                    unpacked.links.append((oid, Kind.BLOB, chunks))
             elif len(record) > MAX_OBJECT_BYTES:
                 raise InvalidObject(f"a {kind.value} of {len(record)} bytes; the limit is 64 MiB")
             else:
@@ -181,7 +195,13 @@ class ObjectReceiver:
         for oid in found:
             if oid is None:
                 raise ObjectsLacking("the other side uses objects as bases that are missing here")
-            parts.append(self._read(oid)[0])
+            record, is_chunk_list = self._read(oid)
+            if is_chunk_list and len(record) == STUB_BYTES and oid not in self._stubs:
+                raise ObjectsLacking(
+                    f"the other side compressed objects against {oid.short()}, which was erased"
+                    " here"
+                )
+            parts.append(record)
             size += len(parts[-1])
             if size > MAX_BASES_BYTES:
                 raise RemoteProtocolError("the other side sent a block whose bases are too large")
@@ -208,6 +228,8 @@ class ObjectReceiver:
         pack = self._pack
         if pack is not None and (place := pack.entries.get(oid)) is not None:
             return pack.read_back(place), place.chunked
+        if oid in self._stubs:
+            return self._stubs[oid], True
         source = self.partial if self.partial.has(oid) else self._store
         if not source.has(oid):
             raise missing(oid)
@@ -236,11 +258,14 @@ class ObjectReceiver:
                 return kind
         return self._store.local_kind(oid) or self.partial.local_kind(oid)
 
-    def check_connectivity(self, wants: Collection[Oid], *, commits: Collection[Oid]) -> None:
+    def check_connectivity(
+        self, wants: Collection[Oid], *, commits: Collection[Oid], erasures: Collection[Oid] = ()
+    ) -> None:
         """Raise an error unless everything that `wants` need is here.
 
-        `commits` are the wants that must be commits. Our own objects that the stream relied on must
-        still exist, as a gc may have run. The caller must hold the lock.
+        `commits` are the wants that must be commits. `erasures` are the heads of the branch of
+        erasures, ours and theirs: they must list each new stub. Our own objects that the stream
+        relied on must still exist, as a gc may have run. The caller must hold the lock.
         """
         self._store.refresh()
         self.partial.refresh()
@@ -253,6 +278,34 @@ class ObjectReceiver:
                 raise missing(oid)
             if oid in commits and kind is not Kind.COMMIT:
                 raise InvalidObject(f"the other side has a branch whose head is a {kind.value}")
+        earlier = (oid for oid, _ in self.partial.oids() if self.partial.is_stub(oid))
+        stubs = {*self._stubs, *earlier}
+        if stubs and (wrong := self._wrong_stubs(stubs, erasures)):
+            self.partial.remove()  # or each later attempt would fail
+            raise InvalidObject(
+                f"the other side withheld the content of {min(wrong)}, which is not a blob that"
+                f" the branch {ERASED_BRANCH} lists",
+                hint=_FSCK_HINT,
+            )
+
+    def _wrong_stubs(self, stubs: Collection[Oid], erasures: Collection[Oid]) -> set[Oid]:
+        """Return the stubs that are new and not listed, or that stand for something else.
+
+        That includes content which is hidden from the sender: a stub would make it visible.
+        """
+        store = self._store
+        others = [known for kind, known in self._known.items() if kind is not Kind.BLOB]
+        wrong = {
+            oid
+            for oid in stubs
+            for source in (store, self.partial)
+            for _, place in source.copies(oid)
+            if place.kind is not Kind.BLOB or not (place.is_stub or source.has(oid))
+        }
+        wrong.update(oid for oid in stubs for known in others if oid in known)
+        heads = [oid for oid in erasures if self._kind_of(oid) is Kind.COMMIT]
+        new = [oid for oid in stubs if not store.has(oid)]
+        return wrong or unlisted(new, heads, lambda oid: self._read(oid)[0])
 
     def publish(self) -> list[Oid]:
         """Make the accepted objects visible in one pack; return the new commits.
@@ -261,10 +314,29 @@ class ObjectReceiver:
         """
         commits = [*self._add_partial_pack(), *self.commits]
         if self._pack is not None:
-            self._pack.out.publish(pack_key(self._pack.finish()))
+            if self._has_erased(self._pack):
+                self._leave_out_erased(self._pack)
+            self._add_stubs()
+            if not self._pack.is_empty:
+                self._pack.out.publish(pack_key(self._pack.finish()))
             self._store.refresh()
         self.partial.remove()
         return commits
+
+    def _has_erased(self, pack: PackWriter) -> bool:
+        return any(map(pack.has, self._store.erased))
+
+    def _leave_out_erased(self, pack: PackWriter) -> None:
+        """Go on with a copy of the pack that lacks the content which was erased here."""
+        self._pack = None
+        for oid, place, record in without_content(pack.entries, pack.read_back, self._store.erased):
+            self._writer().add(oid, place.kind, record, chunked=place.chunked)
+
+    def _add_stubs(self) -> None:
+        """Add the stubs for which there is nothing better."""
+        for oid, record in self._stubs.items():
+            if not (self._writer().has(oid) or self._store.has(oid)):
+                self._writer().add(oid, Kind.BLOB, record, chunked=True)
 
     def _add_partial_pack(self) -> list[Oid]:
         """Add the partial pack of earlier attempts; return its commits that are new here."""

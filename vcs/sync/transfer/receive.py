@@ -21,6 +21,7 @@ from pyvcs.sync.transfer.merge_refs import (
     merge_refs,
 )
 from pyvcs.sync.transfer.quarantine import ObjectReceiver
+from pyvcs.sync.transfer.stubs import erasure_heads
 from pyvcs.transaction import Scope, Transaction
 
 
@@ -74,7 +75,10 @@ def publish_batch(replica: Replica, pushes: Sequence[Push], command: str = "sync
         for push in pushes:
             with _errors_to([push]):
                 heads = branch_heads(push.theirs)
-                push.receiver.check_connectivity(heads_of(push.theirs), commits=heads)
+                erasures = erasure_heads(tx.refs, push.theirs)
+                push.receiver.check_connectivity(
+                    heads_of(push.theirs), commits=heads, erasures=erasures
+                )
                 push.commits = push.receiver.publish()
         whole = [push for push in pushes if push.outcome is None]
         replica.store.refresh()  # the receivers may use different stores

@@ -37,6 +37,7 @@ from pyvcs.sync.transfer.full_history import FullHistory
 from pyvcs.sync.transfer.merge_refs import heads_of, wants_of
 from pyvcs.sync.transfer.missing_objects import MissingObjects
 from pyvcs.sync.transfer.reachable_objects import reachable_objects, without_lost
+from pyvcs.sync.transfer.stubs import listed_here
 
 _MAX_BASE = 1024 * 1024
 
@@ -78,6 +79,7 @@ def objects_and_refs(
             common=[*store.commits_of(common), *common_commits(store, resumed).values()],
             resumed=resumed,
             thin=thin,
+            listed=listed_here(replica),
             progress=progress,
         )
         for block in blocks:
@@ -112,17 +114,20 @@ def blocks_to_send(
     common: Collection[Oid],
     resumed: Collection[ShortOid] = (),
     thin: bool = True,
+    listed: Collection[Oid] = (),
+    withheld: Collection[Oid] = (),
     progress: Progress,
 ) -> Iterator[bytes]:
     """Yield blocks with everything that `wants` reach, except what `common` reach or is `resumed`.
 
     With `thin`, files and folders are compressed against their earlier versions. Without, blocks
-    can follow those of an attempt that failed.
+    can follow those of an attempt that failed. Nothing builds on the `listed` blobs, which may be
+    absent there. Those of them that are `withheld` are sent as stubs.
     """
     if not all(map(store.has, wants)):
         store.refresh()  # another process has just published them
     report = partial(progress, "sending objects")
-    if thin and not common and not resumed and store.fits_in_memory:
+    if thin and not (common or resumed or withheld) and store.fits_in_memory:
         full = FullHistory(store, history, wants)
         for block in full.blocks():
             report(full.sent, full.total)
@@ -132,7 +137,9 @@ def blocks_to_send(
             store, rest, lambda count: report(full.sent + count, full.total), quick=False
         )
         return
-    missing = MissingObjects(store, history, common, resumed, thin=thin)
+    missing = MissingObjects(
+        store, history, common, resumed, thin=thin, listed=listed, withheld=withheld
+    )
     objects = ((oid, *missing.record(oid), base) for oid, base in missing.objects(wants))
     yield from _in_blocks(
         store, objects, lambda count: report(count, missing.total), quick=not thin

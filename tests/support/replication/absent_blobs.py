@@ -1,0 +1,53 @@
+"""Make any blob absent, also one that `erase` would refuse because a tip has it."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from packs import put_all
+
+from pyvcs.objects import codec
+from pyvcs.objects.kind import Mode
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.erase_blobs import erase_blobs
+from pyvcs.objects.tree import Tree, TreeEntry
+from pyvcs.operations.heads import with_heads
+from pyvcs.refs.ref import ERASED_BRANCH
+from pyvcs.repository import Repository
+
+
+def oid_of_blob(content: bytes) -> Oid:
+    """The oid of a file with this content."""
+    return codec.oid_of(codec.encode(content))
+
+
+def list_as_erased(repository: Repository, *oids: Oid) -> None:
+    """Add oids to the branch of erasures. The bytes stay."""
+    replica = repository._replica
+    entries = (TreeEntry(str(oid).encode(), Mode.FILE, oid_of_blob(b"")) for oid in sorted(oids))
+    with replica.transaction("erase") as tx:
+        _, tree = put_all(replica.store, [b"", Tree(tuple(entries))])
+        model = replica.store.commit(next(iter(tx.refs.tips.values())))
+        parents = tx.refs.branch(ERASED_BRANCH).oids
+        clock = replica.clock_after(parents)
+        made = replace(model, tree=tree, parents=parents, clock=clock, conflicts=(), extra=())
+        heads = put_all(replica.store, [made])
+        tx.commit(with_heads(replica, tx.refs, ERASED_BRANCH, heads), "erase")
+
+
+def make_absent(repository: Repository, *contents: bytes) -> None:
+    """List these contents, and destroy them here."""
+    oids = [*map(oid_of_blob, contents)]
+    list_as_erased(repository, *oids)
+    erase_blobs(repository._replica.store, oids)
+
+
+def has_bytes(repository: Repository, text: bytes) -> bool:
+    """Whether any block of any pack contains a text."""
+    store = repository._replica.store
+    store.refresh()
+    return any(
+        text in pack.block(block, store.block_cache)
+        for pack in store.packs.values()
+        for block in {place.block for _, place in pack.index.items()}
+    )

@@ -1,0 +1,99 @@
+"""Stubs in a sync: which blobs may be absent on the other side, and what must not be stored here.
+
+Invariant.   A stub is taken only for a listed blob, and the list comes with it. So no peer can
+             withhold content in silence. A stub never replaces content.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from contextlib import suppress
+
+from pyvcs.errors import Corrupt, InvalidObject, NotFound
+from pyvcs.objects import codec
+from pyvcs.objects.commit import Commit
+from pyvcs.objects.kind import Kind
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.packs.pack import decode_chunk_list, encode_chunk_list
+from pyvcs.objects.packs.pack_index import PackEntry
+from pyvcs.objects.tree import Tree
+from pyvcs.refs.erasures import listed_blobs
+from pyvcs.refs.ref import ERASED_BRANCH, Position, Refs
+from pyvcs.replica import Replica
+
+
+def erasure_heads(*states: Refs) -> set[Oid]:
+    """Return the heads of the branch of erasures in these refs."""
+    return {oid for refs in states for oid in refs.branch(ERASED_BRANCH).heads}
+
+
+def only_erasures(refs: Refs) -> Refs:
+    """Return refs with nothing but the branch of erasures."""
+    found = {name: ref for name, ref in refs.branches.items() if name == ERASED_BRANCH}
+    return Refs(Position(None), branches=found)
+
+
+def listed_here(replica: Replica, *others: Refs) -> frozenset[Oid]:
+    """Return the blobs that we or these refs list. A damaged list must not stop a repair."""
+    with suppress(NotFound, Corrupt):
+        return listed_blobs(replica.store, erasure_heads(replica.refs, *others))
+    return frozenset()
+
+
+def stubs_here(replica: Replica) -> list[Oid]:
+    """Return the listed blobs that are absent here, sorted."""
+    return sorted(filter(replica.store.is_stub, listed_here(replica)))
+
+
+def unlisted(
+    stubs: Collection[Oid], heads: Iterable[Oid], read: Callable[[Oid], bytes]
+) -> set[Oid]:
+    """Return the stubs that no head of the branch of erasures lists. `read` returns a record."""
+    return set(stubs).difference(listed_blobs(_Decoder(read), heads))
+
+
+class _Decoder:
+    def __init__(self, read: Callable[[Oid], bytes]) -> None:
+        self._read = read
+
+    def commit(self, oid: Oid) -> Commit:
+        value = codec.decode(self._read(oid))
+        if not isinstance(value, Commit):
+            raise InvalidObject(f"the branch {ERASED_BRANCH} has {oid}, which is not a commit")
+        return value
+
+    def tree(self, oid: Oid) -> Tree:
+        value = codec.decode(self._read(oid))
+        if not isinstance(value, Tree):
+            raise InvalidObject(f"the branch {ERASED_BRANCH} has {oid}, which is not a tree")
+        return value
+
+
+def as_stub(oid: Oid, place: PackEntry, record: bytes) -> tuple[PackEntry, bytes]:
+    """Return entry and record of the stub for a stored blob."""
+    length = decode_chunk_list(record)[1] if place.chunked else len(codec.split(record)[1])
+    stub = encode_chunk_list(oid, length, [])
+    return place._replace(length=len(stub), chunked=True), stub
+
+
+def without_content(
+    entries: Mapping[Oid, PackEntry], read: Callable[[PackEntry], bytes], erased: Collection[Oid]
+) -> Iterator[tuple[Oid, PackEntry, bytes]]:
+    """Yield the objects of a pack, with stubs for `erased`, and without the chunks of only these.
+
+    A blob that another one needs as a chunk stays.
+    """
+    dropped: set[Oid] = set()
+    chunks: set[Oid] = set()
+    files: set[Oid] = set()
+    for oid, place in entries.items():
+        if place.chunked:
+            parts = decode_chunk_list(read(place))[2]
+            (dropped if oid in erased else chunks).update(chunk for _, chunk in parts)
+        elif place.kind is not Kind.BLOB:
+            files.update(codec.references(codec.decode(read(place))))
+    for oid, place in entries.items():
+        if oid in erased and oid not in chunks:
+            yield oid, *as_stub(oid, place, read(place))
+        elif oid not in dropped or oid in chunks or oid in files:
+            yield oid, place, read(place)
