@@ -24,7 +24,7 @@ def megabytes(folder: Path) -> float:
     return sum(path.stat().st_size for path in folder.rglob("*") if path.is_file()) / 1e6
 
 
-def sizes(label: str, ours: float, git: float, goal: float) -> None:
+def sizes(label: str, ours: float, git: float, goal: float | None = None) -> None:
     """Add a row with sizes."""
     found = {"pyvcs": Times(wall=[ours]), "git": Times(wall=[git])}
     row(label, found, goal, unit="MB")
