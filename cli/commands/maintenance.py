@@ -11,6 +11,7 @@ from pyvcs.cli.exit_codes import CONFLICTS, CORRUPT, DONE
 from pyvcs.cli.format.json import oid_shape
 from pyvcs.cli.format.text import counted
 from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.dates import parse_time
 from pyvcs.cli.parser.parameters import (
     git_defaults,
     quiet_option,
@@ -170,27 +171,39 @@ def _repair(session: Session, source: str | None) -> None:
 
 
 @click.command("gc")
-@click.option("--prune", is_flag=True, help="Remove objects that nothing uses.")
+@click.option(
+    "--prune",
+    is_flag=False,
+    flag_value="",
+    metavar="[TIME]",
+    help="Remove what no branch has had since TIME (default: 30 days ago), such as `now`.",
+)
 @quiet_option
 @git_defaults("--aggressive", "--auto", "--force")
 @click.pass_obj
-def gc(session: Session, prune: bool) -> None:
+def gc(session: Session, prune: str | None) -> None:
     """Pack objects into less space, and remove unused ones.
 
     The versions of each file are stored together. A large pack stays as it is until there is
     enough new to merge.
 
-    Objects are only removed with --prune, and only if no branch, tag or working tree uses them,
-    now or at any point in the operation log.
+    Only --prune removes anything: first the operations before TIME, which you can't undo after
+    that; then the commits and saved files that only they needed. To remove content from the
+    history of a branch, use `pyvcs erase`.
 
     \b
     Example:
       pyvcs gc
+      pyvcs gc --prune=now
     """
-    done = session.repository.gc(prune=prune)
+    repository = session.repository
+    expire = parse_time(prune, now=repository.now(), option="--prune") if prune else None
+    done = repository.gc(prune=prune is not None, expire=expire)
     write(
         f"{counted(done.packs_before, 'pack')} ({done.bytes_before:,} bytes) became "
         f"{counted(done.packs_after, 'pack')} ({done.bytes_after:,} bytes)"
     )
-    if prune:
+    if done.expired:
+        write(f"{counted(done.expired, 'operation')} expired")
+    if prune is not None:
         write(f"{counted(done.pruned, 'object')} removed")

@@ -150,3 +150,11 @@ def test_no_commit_mixes_the_files_of_two_branches(tmp_path: Path, command: str)
         )
         assert [difference.path for difference in found] == [b"mine"], each
         assert killed.status().is_clean
+
+
+def test_an_interrupted_expiry_leaves_a_log_that_goes_on(folder: Path) -> None:
+    for each in tried(folder, "gc --prune=now", 0, 1):
+        repository = Repository.open(os.fspath(each))
+        assert repository.fsck().is_clean, each
+        repository.tag("v1")
+        assert [step.number for step in repository.undo().operations] == [7], each

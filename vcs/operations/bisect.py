@@ -32,6 +32,11 @@ class Bisection:
     good: tuple[Oid, ...] = ()
     skipped: tuple[Oid, ...] = ()
 
+    @property
+    def commits(self) -> list[Oid]:
+        """All commits that the bisection names."""
+        return [oid for oid in (self.commit, self.bad, *self.good, *self.skipped) if oid]
+
 
 @dataclass(frozen=True, slots=True)
 class BisectStatus:

@@ -2,59 +2,81 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 
+from pyvcs.objects.arguments import check_type
 from pyvcs.objects.backends.files_in_use import unless_in_use
 from pyvcs.objects.codec import references
+from pyvcs.objects.commit import Timestamp
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import PARTIAL_PREFIX
 from pyvcs.objects.store.repack import merge_packs, packs_out_of_order
+from pyvcs.operations.bisect import BISECTION
 from pyvcs.operations.heads import reachable_heads
 from pyvcs.refs.operation_log import blobs_of
 from pyvcs.replica import Replica
 from pyvcs.transaction import Scope
 from pyvcs.worktree.update import replaced_oids
 
+EXPIRY_DAYS = 30
+"""Pruning removes older operations from the log."""
+
 
 @dataclass(frozen=True, slots=True)
 class Collected:
-    """Packs and their bytes before and after, and how many objects were removed."""
+    """Packs and their bytes before and after, and how many objects and operations were removed."""
 
     packs_before: int
     packs_after: int
     bytes_before: int
     bytes_after: int
     pruned: int
+    expired: int
 
 
-def collect(replica: Replica, *, prune: bool = False) -> Collected:
+def collect(replica: Replica, *, prune: bool = False, expire: Timestamp | None = None) -> Collected:
     """Compact the repository, and return the number and bytes of its packs, before and after.
 
     Merges packs so that the versions of each file are next to each other, and rebuilds the commit
     graph. A large pack in the right order stays unchanged until the others have half its size.
 
-    With `prune`, also remove objects that are not reached by any ref, by earlier states in the
-    operation log, or by the working tree. Nothing else is ever removed.
+    With `prune`, also remove the operations up to the time `expire`, by default 30 days ago: you
+    can't undo them any more. Then remove the objects that neither a ref, nor the rest of the
+    operation log, nor the working tree reaches.
 
     Raises Locked if another process uses the repository for too long.
 
     >>> repository.gc().packs_after
     1
+    >>> repository.gc(prune=True, expire=repository.now()).expired
+    2
     """
+    check_type("expire", expire, Timestamp, type(None))
+    if expire is not None and not prune:
+        raise TypeError("expire needs prune=True")
     with replica.transaction("gc", Scope.MAINTENANCE):
         store = replica.store
         replica.backend.sweep()
         with unless_in_use():
             for key in replica.backend.keys(PARTIAL_PREFIX):
                 replica.backend.delete(key)
+        expired = _expire(replica, expire) if prune else 0
         store.refresh()
         before = {key: pack.size for key, pack in store.packs.items()}
         pruned = _merge(replica, prune=prune)
         after = [pack.size for pack in store.packs.values()]
         if store.packs.keys() != before.keys():
             _renew_graph(replica)
-    return Collected(len(before), len(after), sum(before.values()), sum(after), pruned)
+    return Collected(len(before), len(after), sum(before.values()), sum(after), pruned, expired)
+
+
+def _expire(replica: Replica, until: Timestamp | None) -> int:
+    """Remove the operations until the end of a second; return how many."""
+    seconds = until.seconds if until else replica.timestamp().seconds - EXPIRY_DAYS * 24 * 3600
+    return replica.ref_store.expire(seconds * 1000 + 999)
 
 
 def _merge(replica: Replica, *, prune: bool) -> int:
@@ -68,7 +90,11 @@ def _merge(replica: Replica, *, prune: bool) -> int:
     # First merge everything into one pack. Then unused objects disappear together with one file, so
     # a crash can't leave a commit without its tree.
     merge_packs(store, list(store.packs), progress=replica.progress)
-    return merge_packs(store, list(store.packs), keep=kept.__contains__, progress=replica.progress)
+    # The record of shared commits names only their heads, which may go now.
+    shared = replica.history.missing(wants=replica.shared.heads(), haves=())
+    pruned = merge_packs(store, [*store.packs], keep=kept.__contains__, progress=replica.progress)
+    replica.shared.add(kept.intersection(shared))
+    return pruned
 
 
 def _renew_graph(replica: Replica) -> None:
@@ -80,8 +106,13 @@ def _renew_graph(replica: Replica) -> None:
 def _reachable(replica: Replica) -> set[Oid]:
     """Return all objects that the refs and the operation log reach, including chunks of blobs."""
     store = replica.store
-    replaced = filter(store.has, replaced_oids(store))
-    waiting = [*reachable_heads(replica.refs), *_logged(replica), *replaced]
+    in_use = filter(store.has, [*replaced_oids(store), *BISECTION.read(replica.backend).commits])
+    return reached_from(store, [*reachable_heads(replica.refs), *_logged(replica), *in_use])
+
+
+def reached_from(store: ObjectStore, oids: Iterable[Oid]) -> set[Oid]:
+    """Return some objects and all that they refer to, including chunks of blobs."""
+    waiting = [*oids]
     kept: set[Oid] = set()
     while waiting:
         oid = waiting.pop()

@@ -1,6 +1,6 @@
 """Undo operations: restore the refs, the working tree and HEAD as they were before.
 
-The operation log is never shortened: undoing is an operation of its own, and can be undone.
+Undoing is an operation of its own, and can be undone. Only `gc --prune` shortens the log.
 Undoing a sync, or restoring an operation, is like restoring a backup: the next sync brings back
 what others have. Undoing your own command is a new change for everybody, which needs `force` if it
 removes shared commits.
@@ -73,7 +73,7 @@ def redo(replica: Replica, *, force: bool = False) -> Undone:
     with replica.transaction(REDO) as tx:
         log = _log(replica)
         undone = _to_redo(log)
-        if undone is None:
+        if undone is None or _number(undone) not in log:  # it may have expired
             raise Refused("there is nothing to redo", hint="see `pyvcs op log`")
         first, last = _number(undone), _effective_operation(log, undone.number - 1)
         again = [log[number] for number in range(first, last + 1)]

@@ -11,7 +11,7 @@ from _thread import get_ident
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace
-from itertools import count
+from itertools import count, takewhile
 
 from pyvcs.errors import Corrupt, NotARepository, NotFound, StaleRefs
 from pyvcs.objects.backends.base import Backend
@@ -144,22 +144,25 @@ class RefStore:
     def _with_its_log(self, content: bytes) -> Refs:
         """Return the refs at the end of the log. If it was removed, the refs start a new one.
 
-        They are newer than `content` if the file `refs` was restored from a backup. Raises Corrupt
-        if the log is too short.
+        They are newer than `content` if the file `refs` was restored from a backup, and have a
+        shorter log if `expire` was interrupted. Raises Corrupt if the log is too short.
         """
         refs, size = self._decoded(content), self._backend.size(LOG_KEY)
         if size is None:
             return replace(refs, operation=0, log_bytes=0)
         behind = size - refs.log_bytes
-        if behind < 0:
-            raise damaged_log(f"has only {size} of {refs.log_bytes} bytes")
         if behind != len(content):  # usually, there is only the copy of these refs
-            end = self._backend.read_range(LOG_KEY, refs.log_bytes, behind)
+            length = min(size, max(behind, len(content)))
+            end = self._backend.read_range(LOG_KEY, size - length, length)
             with suppress(Corrupt, IndexError):
                 copy = decode_refs(end.splitlines(keepends=True)[-1])
+                if replace(copy, log_bytes=refs.log_bytes) == refs:
+                    return copy
                 # One more operation was interrupted, or other processes are working.
                 if copy.operation > refs.operation + 1 and self._content() == content:
                     return copy
+        if behind < 0:
+            raise damaged_log(f"has only {size} of {refs.log_bytes} bytes")
         return refs
 
     def is_old(self) -> bool:
@@ -191,11 +194,32 @@ class RefStore:
         with suppress(Corrupt):
             for _ in _operations(b"".join(valid), refs):
                 readable += 1
-        kept = b"".join(valid[len(valid) - readable :])
+        self._shorten(refs, valid[len(valid) - readable :], content=content, log=log)
+        return True
+
+    def expire(self, until_ms: int) -> int:
+        """Remove the oldest operations, up to the first one after a time; return how many.
+
+        The others keep their numbers. The caller must hold the lock. Raises Corrupt.
+        """
+        content, log = self._content(), self._backend.read(LOG_KEY)
+        refs = self._with_its_log(content)
+        times = [operation.milliseconds for operation in self.operations()]
+        expired = len([*takewhile(lambda time: time <= until_ms, reversed(times))])
+        if expired and not self.is_old():
+            lines = (log or b"")[: refs.log_bytes].splitlines(keepends=True)
+            self._shorten(refs, lines[expired:], content=content, log=log)
+            return expired
+        return 0
+
+    def _shorten(
+        self, refs: Refs, lines: list[bytes], *, content: bytes | None, log: bytes | None
+    ) -> None:
+        """Replace the `log` by its last lines, and the `content` of the refs by one that fits."""
+        kept = b"".join(lines)
         encoded = encode_refs(replace(refs, log_bytes=len(kept)))
         self._backend.swap(LOG_KEY, expected=log, new=kept + encoded)
         self._backend.swap(REFS_KEY, expected=content, new=encoded)
-        return True
 
     def state_after(self, number: int) -> Refs:
         """Return the refs after an operation; 0 is the new repository.
