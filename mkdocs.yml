@@ -54,6 +54,7 @@ nav:
       - Replay your git merges: docs/replay.md
       - Private and shared branches: docs/branches.md
       - Upgrade a team: docs/upgrading.md
+      - Erase a secret: docs/erase.md
       - A folder that syncs itself: docs/watch.md
       - Library: docs/library.md
       - Live documents: docs/live.md

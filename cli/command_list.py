@@ -65,6 +65,7 @@ SECTIONS = {
     "Maintenance": {
         "fsck": "Check the repository for damage",
         "gc": "Pack objects into less space, and remove unused ones",
+        "erase": "Destroy old versions of files, such as a leaked secret",
     },
     "For scripts": {
         "archive": "Write the files of a commit to a tar or zip file",
@@ -87,7 +88,7 @@ _FILES = {
     "git": "git",
     "help": "help completion demo",
     "history": "log blame grep",
-    "maintenance": "config fsck gc",
+    "maintenance": "config fsck gc erase",
     "merge": "merge conflicts resolve",
     "merge_file": "merge-file",
     "refs": "switch branch tag",

@@ -43,6 +43,8 @@ if TYPE_CHECKING:
     from pyvcs.operations.accept import Acceptance
     from pyvcs.operations.bisect import Bisect, Bisection, BisectStatus
     from pyvcs.operations.commit import Contents
+    from pyvcs.operations.erase.erase import Erasure, Version
+    from pyvcs.operations.erase.requests import ErasureRequest
     from pyvcs.operations.files import Restored
     from pyvcs.operations.follow import WorktreeUpdate
     from pyvcs.operations.fsck import CheckReport, FsckFinding
@@ -113,6 +115,8 @@ __all__ = [
     "Contents",
     "Document",
     "DocumentConflict",
+    "Erasure",
+    "ErasureRequest",
     "Exported",
     "FetchResult",
     "FileDiff",
@@ -179,6 +183,7 @@ __all__ = [
     "ValueChange",
     "Verdict",
     "Verified",
+    "Version",
     "WatchedFolder",
     "WorktreeEntry",
     "WorktreeUpdate",
@@ -238,6 +243,8 @@ _HOMES = {
     "pyvcs.operations.rewrite.rebase": ["Rewritten"],
     "pyvcs.operations.rewrite.stash": ["Popped", "Stash"],
     "pyvcs.operations.commit": ["Contents"],
+    "pyvcs.operations.erase.erase": ["Erasure", "Version"],
+    "pyvcs.operations.erase.requests": ["ErasureRequest"],
     "pyvcs.operations.files": ["Restored"],
     "pyvcs.operations.follow": ["WorktreeUpdate"],
     "pyvcs.operations.fsck": ["CheckReport", "FsckFinding"],

@@ -29,6 +29,8 @@ if TYPE_CHECKING:
     import pyvcs.operations.accept
     import pyvcs.operations.branch
     import pyvcs.operations.commit
+    import pyvcs.operations.erase.erase
+    import pyvcs.operations.erase.requests
     import pyvcs.operations.files
     import pyvcs.operations.follow
     import pyvcs.operations.fsck
@@ -54,11 +56,13 @@ if TYPE_CHECKING:
 
     # Not `from pyvcs import queries`: pyright finds submodules only through the imported name.
     conflicts = pyvcs.conflicts
+    erasing = pyvcs.operations.erase
     operations = pyvcs.operations
     queries = pyvcs.queries
     rewrite = pyvcs.operations.rewrite
 else:
     conflicts = LazyPackage("pyvcs.conflicts")
+    erasing = LazyPackage("pyvcs.operations.erase")
     operations = LazyPackage("pyvcs.operations")
     queries = LazyPackage("pyvcs.queries")
     rewrite = LazyPackage("pyvcs.operations.rewrite")
@@ -362,6 +366,9 @@ class Repository:
     restore_operation = method(lambda: operations.undo.restore_operation)
     gc = method(lambda: operations.gc.collect)
     fsck = method(lambda: operations.fsck.check)
+    erase = method(lambda: erasing.erase.erase)
+    erasure_requests = method(lambda: erasing.requests.erasure_requests)
+    accept_erasures = method(lambda: erasing.erase.accept_erasures)
 
     def repair(self, *, source: str | None = None, token: str | None = None) -> list[str]:
         """Restore what `fsck` finds damaged, as far as possible; return a message for each repair.

@@ -8,8 +8,15 @@ import click
 
 from pyvcs import DEFAULT_REMOTE, BranchUpdate, FetchResult, SyncReport
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
-from pyvcs.cli.format.json import Shape, conflict_shape, oid_shape, path_shape, removal_shape
-from pyvcs.cli.format.status import news_lines
+from pyvcs.cli.format.json import (
+    Shape,
+    conflict_shape,
+    oid_shape,
+    path_shape,
+    removal_shape,
+    request_shape,
+)
+from pyvcs.cli.format.status import erasure_lines, news_lines
 from pyvcs.cli.format.text import counted, some_paths
 from pyvcs.cli.hooks import around_sync
 from pyvcs.cli.parser.completion import complete
@@ -159,7 +166,7 @@ def _place(session: Session, remote: str | None) -> str:
 def finish(session: Session, report: SyncReport) -> int:
     """Say what is left to do after a sync; return the exit code."""
     write_notes([*report.notes, *_private_notes(report)])
-    for line in news_lines(session.repository, report):
+    for line in (*news_lines(session.repository, report), *erasure_lines(report.erasures)):
         info(line)
     for move in report.pulled.moved:
         if move.after is not None and move.after != move.before:
@@ -212,6 +219,7 @@ def _shape(report: SyncReport) -> Shape:
         "renamed": dict(report.renamed),
         "private": dict(report.private),
         "held_back": list(report.held_back),
+        "erasures": [*map(request_shape, report.erasures)],
         "complete": report.is_complete,
         "notes": list(report.notes),
     }

@@ -37,6 +37,8 @@ def undo(session: Session, force: bool) -> None:
     print_undone(session.repository, undone, "Undid")
     if any(each.command.startswith("sync") for each in undone.operations):
         info("hint: the next sync brings it back; to get it back now, run `pyvcs redo`")
+    if any(each.command.startswith("erase") for each in undone.operations):
+        info("warning: erased content doesn't come back, and the request to erase it stays")
 
 
 def print_undone(repository: Repository, undone: Undone, verb: str) -> None:

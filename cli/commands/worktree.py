@@ -11,7 +11,7 @@ import click
 from pyvcs import DEFAULT_REMOTE
 from pyvcs.cli.format.colour import Paint, paint_for
 from pyvcs.cli.format.json import status_shape
-from pyvcs.cli.format.status import porcelain_lines, porcelain_path, removal_lines
+from pyvcs.cli.format.status import erasure_lines, porcelain_lines, porcelain_path, removal_lines
 from pyvcs.cli.format.text import (
     conflict_lines,
     counted,
@@ -83,6 +83,8 @@ def status(
         write("\n".join(_lines(found, paint_for(session))))
         for removal in found.removed:
             info("\n".join(removal_lines(session.repository, removal)))
+        for line in erasure_lines(found.erasures):
+            info(line)
 
 
 def _lines(status: Status, paint: Paint) -> Iterator[str]:

@@ -14,6 +14,7 @@ if TYPE_CHECKING:
         Commit,
         Conflict,
         ConflictSide,
+        ErasureRequest,
         Identity,
         MergeOutcome,
         Mode,
@@ -133,6 +134,16 @@ def removal_shape(removal: Removal) -> Shape:
     return {"name": removal.name, "commits": [str(oid) for oid in removal.commits]}
 
 
+def request_shape(request: ErasureRequest) -> Shape:
+    """Return a request to erase, with the blobs that are still here."""
+    return {
+        "commit": str(request.commit),
+        "author": identity_shape(request.author),
+        "subject": request.subject,
+        "blobs": [str(oid) for oid in request.blobs],
+    }
+
+
 def status_shape(status: Status) -> Shape:
     """Return the status of a working tree, compared with its remotes."""
     return {
@@ -157,6 +168,7 @@ def status_shape(status: Status) -> Shape:
         "watcher": list(status.watcher),
         "private": status.is_private,
         "removed": [*map(removal_shape, status.removed)],
+        "erasures": [*map(request_shape, status.erasures)],
         "bisecting": status.is_bisecting,
         "skipped": [
             {"path": path_shape(path), "reason": reason} for path, reason in status.skipped

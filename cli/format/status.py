@@ -14,7 +14,7 @@ from pyvcs.cli.format.text import counted, orphaned_line, some_paths, waiting_li
 from pyvcs.worktree.path_text import conflict_line, quoted_path
 
 if TYPE_CHECKING:
-    from pyvcs import Change, Oid, Removal, Repository, Status, SyncReport
+    from pyvcs import Change, ErasureRequest, Oid, Removal, Repository, Status, SyncReport
 
 
 def porcelain_lines(
@@ -72,9 +72,22 @@ _MAX_CONFLICTS = 20
 
 
 def attention_lines(repository: Repository) -> list[str]:
-    """Return lines for removed commits, open conflicts, and files that are behind their branch."""
+    """Return lines for removed commits, requests to erase, conflicts, and files that are behind."""
     removed = [line for each in repository.removed() for line in removal_lines(repository, each)]
-    return [*removed, *dict.fromkeys(_conflict_lines(repository)), *_file_lines(repository)]
+    asked = erasure_lines(repository.erasure_requests())
+    return [*removed, *asked, *dict.fromkeys(_conflict_lines(repository)), *_file_lines(repository)]
+
+
+def erasure_lines(requests: Sequence[ErasureRequest]) -> list[str]:
+    """Return a warning for each request to erase that is waiting, and how to accept them."""
+    lines = [f"warning: {request_line(request)}" for request in requests[:_MAX_COMMITS]]
+    hint = "hint: the content is still here; `pyvcs erase --accept` shows it, and asks"
+    return [*lines, hint] if lines else []
+
+
+def request_line(request: ErasureRequest) -> str:
+    """Return who asks for what: `Ann asks to erase 21 versions of 'conf.json'`."""
+    return f"{request.author.name if request.author else 'someone'} asks to {request.subject}"
 
 
 def news_lines(repository: Repository, report: SyncReport) -> Iterator[str]:

@@ -29,17 +29,23 @@ ERASING_KEY = "erasing"
 
 
 def erase_blobs(
-    store: ObjectStore, oids: Iterable[Oid] = (), *, progress: Progress = quiet
+    store: ObjectStore,
+    oids: Iterable[Oid] = (),
+    *,
+    for_good: bool = True,
+    progress: Progress = quiet,
 ) -> frozenset[Oid]:
-    """Replace blobs by stubs for good, whether they are present, damaged, missing or stubs.
+    """Replace blobs by stubs, whether they are present, damaged, missing or stubs.
 
+    Unless that is `for_good`, their content replaces the stubs if it turns up again.
     Also finishes earlier erasures, and deletes partial, damaged and temporary packs. Returns the
     blobs that stay, because they are chunks of other blobs. The caller must hold the repository's
     lock. Raises InvalidObject for another kind of object, Corrupt if other damage keeps a pack from
     being rewritten, and Refused if another program keeps it from being removed.
     """
     store.refresh()
-    doomed = {*oids, *store.erased}
+    before = store.erased
+    doomed = {*oids, *before}
     for oid in doomed:
         if (kind := store.local_kind(oid)) not in (None, Kind.BLOB):
             raise InvalidObject(f"{oid} is a {kind.value}, and only blobs can be erased")
@@ -53,6 +59,9 @@ def erase_blobs(
     overwrite(store.backend, ERASED_KEY, b"".join(sorted(doomed)))
     store.refresh()
     _drop(store, doomed, chunks, progress)
+    if not for_good:
+        overwrite(store.backend, ERASED_KEY, b"".join(sorted(before & doomed)))
+        store.refresh()
     store.backend.sweep()
     for key in [*store.backend.keys(PARTIAL_PREFIX), *store.backend.keys(DAMAGED_PREFIX)]:
         store.backend.delete(key)

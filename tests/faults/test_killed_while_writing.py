@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import errno
 import os
+import random
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 from people import ADA, commit, files_in, new_repository, write
+from stored_bytes import files_with
 from terminal import NO_BYTECODE, Terminal
 
 from pyvcs.objects.kind import Kind
@@ -158,3 +160,20 @@ def test_an_interrupted_expiry_leaves_a_log_that_goes_on(folder: Path) -> None:
         assert repository.fsck().is_clean, each
         repository.tag("v1")
         assert [step.number for step in repository.undo().operations] == [7], each
+
+
+def test_an_interrupted_erasure_loses_nothing_else_and_is_waiting(tmp_path: Path) -> None:
+    folder, film, secret = tmp_path / "here", random.Random(1).randbytes(600_000), b"hunter2-9f3a"
+    repository = new_repository(folder)
+    first = commit(repository, {"d/film": film + secret, "d/conf": secret, "notes": "old"})
+    tip = commit(repository, {"d/film": film, "d/conf": "none", "notes": "new"})
+    for each in tried(folder, "erase --yes d", 0, 1):
+        killed = Repository.open(os.fspath(each))
+        assert killed.fsck().is_clean, each
+        if killed.erasure_requests():
+            killed.accept_erasures()
+        elif killed.branches() == repository.branches():  # it has not begun
+            killed.erase(["d"])
+        assert files_with(each, secret) == [], each
+        assert (killed.read(first, "notes"), killed.read(tip, "d/film")) == (b"old", film)
+        assert killed.erasure_requests() == []

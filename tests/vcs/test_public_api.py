@@ -86,7 +86,10 @@ def test_help_shows_each_method_under_its_name_without_the_core() -> None:
     assert "rm(self, paths: " in text
     assert "Remove files at `paths`" in text
     assert "(replica: " not in text.replace("Repository(replica: ", "")
-    assert list(inspect.signature(pyvcs.Repository.in_memory().gc).parameters) == ["prune"]
+    assert list(inspect.signature(pyvcs.Repository.in_memory().gc).parameters) == [
+        "prune",
+        "expire",
+    ]
     assert "class Status" in pydoc.plain(pydoc.render_doc(pyvcs))
 
 

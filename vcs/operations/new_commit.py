@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TypeVar
 
-from pyvcs.errors import NothingToCommit
+from pyvcs.errors import NothingToCommit, Refused
 from pyvcs.objects import codec
 from pyvcs.objects.clock import tick
 from pyvcs.objects.commit import Commit, Identity, Tag, Timestamp
@@ -17,6 +17,7 @@ from pyvcs.objects.store.tree_files import Changes, File, apply_changes, entry_a
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import store_file
 from pyvcs.worktree.files import Worktree, WorktreeEntry
+from pyvcs.worktree.path_text import in_quotes
 
 SIGNING_KEY = "user.signingKey"
 
@@ -146,6 +147,11 @@ def put_commit(
             files[path] = (content.mode, store_file(worktree, writer, content))
         else:
             files[path] = content
+        if (file := files[path]) is not content and file and file[1] in store.erased:
+            raise Refused(
+                f"{in_quotes(path)} has content that was erased here, so it can't be committed",
+                hint="change the file, or remove it",
+            )
     commit = _unsigned(replica, info, apply_changes(store, writer, tree, files))
     if _is_nothing(before, commit, files, amends=info.onto not in info.parents):
         raise nothing_to_commit()

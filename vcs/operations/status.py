@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
 
+import pyvcs
 from pyvcs.errors import InvalidRules, NotJson
 from pyvcs.merge.canonical import ENGINE
 from pyvcs.merge.file_format import RULES_PATH
@@ -13,7 +14,7 @@ from pyvcs.objects.conflict import Conflict  # types of results can be read
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.remote_tracking import AheadBehind, standings
 from pyvcs.queries.snapshot import WorktreeSnapshot
-from pyvcs.refs.ref import Position, Refs
+from pyvcs.refs.ref import ERASED_BRANCH, Position, Refs
 from pyvcs.refs.removals import Removal
 from pyvcs.replica import Replica
 from pyvcs.state.state_file import StateFile
@@ -64,6 +65,7 @@ class Status:
     branch with each remote, as of the last sync, unless it `is_private`. `removed` is what syncs
     took from branches and tags since your last commit. `watcher` says what `pyvcs watch` is waiting
     for. `newer_engine` is the engine of the tip, if that is the merge of a newer pyvcs.
+    `erasures` are the requests to erase that wait for `accept_erasures`.
     """
 
     branch: str | None
@@ -82,6 +84,7 @@ class Status:
     is_private: bool = False
     removed: tuple[Removal, ...] = ()
     newer_engine: int | None = None
+    erasures: tuple[pyvcs.ErasureRequest, ...] = ()
 
     @property
     def is_clean(self) -> bool:
@@ -128,6 +131,10 @@ def status(replica: Replica, *, paths: Iterable[FilePath] = ()) -> Status:
         removed=tuple(_removed(replica, refs)),
         newer_engine=_newer_engine(replica, refs.tips[branch]) if len(heads) > 1 else None,
     )
+    if ERASED_BRANCH in refs.branches:
+        from pyvcs.operations.erase.requests import erasure_requests
+
+        found = replace(found, erasures=tuple(erasure_requests(replica)))
     return _at_paths(found, selected)
 
 

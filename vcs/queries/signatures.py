@@ -43,7 +43,7 @@ def verify_commit(replica: Replica, revision: Revision = "HEAD") -> Signature:
     commit = replica.store.commit(resolve_commit(replica, revision))
     if commit.committer is None or (commit.is_automatic and not commit.signature):
         return Signature("none", "no signature: an automatic merge")
-    return _verify(replica, commit, commit.committer)
+    return verify_signature(replica, commit, commit.committer)
 
 
 def verify_tag(replica: Replica, name: str) -> Signature:
@@ -68,10 +68,13 @@ def verify_tag(replica: Replica, name: str) -> Signature:
     tag = replica.store.tag(heads[0])
     if tag.signature and tag.name != name:
         return Signature("bad", f"BAD signature: it was made for the tag {tag.name}")
-    return _verify(replica, tag, tag.tagger)
+    return verify_signature(replica, tag, tag.tagger)
 
 
-def _verify(replica: Replica, value: Commit | Tag, signer: Identity) -> Signature:
+def verify_signature(
+    replica: Replica, value: Commit | Tag, signer: Identity, setting: str = SIGNERS_KEY
+) -> Signature:
+    """Check the signature of an object against the file of keys that a `setting` names."""
     if not value.signature:
         is_of_git = any(key.startswith("git") for key, _ in value.extra)
         return Signature("none", "no signature" + " of pyvcs: it came from git" * is_of_git)
@@ -79,12 +82,12 @@ def _verify(replica: Replica, value: Commit | Tag, signer: Identity) -> Signatur
     key = signing_key(payload, value.signature)
     if key is None:
         return Signature("bad", "BAD signature: it was changed, or is for other content")
-    file = replica.configured_file(SIGNERS_KEY)
+    file = replica.configured_file(setting)
     if file is None:
-        why = f"{SIGNERS_KEY} is not set"
+        why = f"{setting} is not set"
     elif not os.path.isfile(file) or not os.access(file, os.R_OK):
         raise InvalidConfig(
-            f"{SIGNERS_KEY} is {file}, which can't be read",
+            f"{setting} is {file}, which can't be read",
             hint="create it, with a line for each signer: EMAIL PUBLIC-KEY",
         )
     elif is_allowed(payload, value.signature, email=email, signers_file=file):

@@ -15,6 +15,9 @@ from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import Tree
 
+SIGNERS_SETTING = "erase.allowedSigners"
+"""The file with the keys whose requests to erase this replica accepts without asking."""
+
 _NAME = re.compile(rb"[0-9a-f]{64}")
 _EMPTY = codec.oid_of(codec.encode(b""))
 

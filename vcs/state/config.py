@@ -28,6 +28,7 @@ KNOWN_KEYS = {
     "core.editor": "the editor for commit messages (before VISUAL and EDITOR)",
     "core.hooks": "the folder of the hooks (default: .pyvcs/hooks)",
     "core.pager": "the pager for long output (before PAGER)",
+    "erase.allowedSigners": "for servers: a file with the keys that may erase here, unasked",
     "init.branch": "the first branch of a new repository (default: main)",
     "merge.accept": "suggestions that merges accept by themselves: changelog, higher-version",
     "user.name": "your name, for commits",

@@ -12,6 +12,7 @@ from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import tree_and_conflicts
 from pyvcs.objects.store.draft import Draft
+from pyvcs.operations.erase.requests import ErasureRequest, erasure_requests
 from pyvcs.operations.follow import UP_TO_DATE, WorktreeUpdate
 from pyvcs.operations.remote_tracking import lost_there
 from pyvcs.refs.ref import STASH_PREFIX, BranchUpdate, Ref, Refs
@@ -65,7 +66,8 @@ class SyncReport:
     deleted. `returned` are commits that had been removed, and are back; `refused` are removed
     ones that the other side protects. `renamed` has the new names of private branches that made
     room for shared ones. `private` has the number of unshared commits of each private branch that
-    has any, and `held_back` are the tags on such commits.
+    has any, and `held_back` are the tags on such commits. `erasures` are the requests to erase that
+    are waiting here.
     """
 
     remote: str
@@ -81,6 +83,7 @@ class SyncReport:
     renamed: Mapping[str, str] = field(default_factory=dict)
     private: Mapping[str, int] = field(default_factory=dict)
     held_back: tuple[str, ...] = ()
+    erasures: tuple[ErasureRequest, ...] = ()
 
     @property
     def is_complete(self) -> bool:
@@ -119,6 +122,7 @@ def report_of(
         renamed=_renamed(before, after),
         private=_private(replica, after),
         held_back=_held_back(replica, after),
+        erasures=tuple(erasure_requests(replica)),
     )
 
 

@@ -15,6 +15,7 @@ from pyvcs.state.location import is_bucket, is_plain_folder
 from pyvcs.sync.exchange import exchange
 from pyvcs.sync.repair import copy_missing, open_source
 from pyvcs.sync.report import SyncOptions, SyncReport, report_of
+from pyvcs.sync.transfer.receive import erase_if_allowed
 
 
 def sync(
@@ -53,6 +54,7 @@ def sync(
         if isinstance(remote, str):
             note_met(replica, remote, theirs, pulled.protected)
         following = update_worktree(replica, merge=merge) if pull else UP_TO_DATE
+    erase_if_allowed(replica)
     return report_of(replica, before, remote_name(remote), pulled, pushed, following, notes)
 
 

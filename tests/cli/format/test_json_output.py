@@ -30,7 +30,7 @@ FIELDS: dict[str, tuple[list[str], set[str]]] = {
         {
             *("branch", "commit", "tip", "heads", "changes", "conflicts", "resolved"),
             *("waiting", "remotes", "watcher", "bisecting", "unavailable", "skipped"),
-            *("private", "removed"),
+            *("private", "removed", "erasures"),
         },
     ),
     "log": (["log", "-n", "1"], COMMIT),
@@ -69,6 +69,7 @@ FIELDS: dict[str, tuple[list[str], set[str]]] = {
         {
             *("remote", "pulled", "pushed", "followed", "carried", "in_the_way", "conflicts"),
             *("removed", "returned", "renamed", "private", "held_back", "complete", "notes"),
+            "erasures",
         },
     ),
     "peers": (
@@ -82,6 +83,7 @@ FIELDS: dict[str, tuple[list[str], set[str]]] = {
     "remote": (["remote"], {"name", "url"}),
     "config": (["config", "user.name"], {"key", "value"}),
     "fsck": (["fsck"], {"objects", "problems", "notes"}),
+    "erase": (["erase", "--yes", "data.json"], {"erased", "kept", "requests", "notes"}),
     "commit": (["commit", "-m", "x"], COMMIT),
     "merge-file": (
         ["merge-file", "data.json", "data.json", "data.json"],

@@ -9,6 +9,7 @@ from threading import Lock
 from pyvcs.objects.commit import CommitFacts
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.follow import follow_if_allowed
+from pyvcs.refs.erasures import SIGNERS_SETTING
 from pyvcs.refs.ref import BranchUpdate, Refs, branch_updates
 from pyvcs.replica import Replica
 from pyvcs.sync.report import FetchResult
@@ -108,8 +109,17 @@ class PublishQueue:
                 with replica.ref_store.one_command():
                     publish_batch(replica, group)
                     follow_if_allowed(replica)
+                erase_if_allowed(replica)
         replica.store.refresh()  # another thread may have published it through another store
         return push.result
+
+
+def erase_if_allowed(replica: Replica) -> None:
+    """Accept the requests to erase that are signed with a key that the owner has allowed."""
+    if replica.config.get(SIGNERS_SETTING):
+        from pyvcs.operations.erase.erase import accept_signed
+
+        accept_signed(replica)
 
 
 @contextmanager

@@ -1,0 +1,236 @@
+"""erase destroys old content and nothing else, and only if the owner of a replica says so."""
+
+from __future__ import annotations
+
+import json
+import random
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+from people import commit, merged_branches, new_repository, write
+from stored_bytes import files_with
+from terminal import Terminal
+
+from pyvcs import Erasure, Identity, Oid, Repository
+from pyvcs.errors import ContentAbsent, NotFound, Refused
+from pyvcs.operations.erase.requests import commit_request
+from pyvcs.refs.ref import ERASED_BRANCH
+
+SECRET = "hunter2-9f3a"
+FILM = random.Random(1).randbytes(700_000)
+
+
+@pytest.fixture
+def ann(tmp_path: Path) -> Terminal:
+    """Ann, who has committed a secret and removed it again. Ben has cloned her repository."""
+    ann = Terminal.init(tmp_path / "ann")
+    ann.environ["PYVCS_AUTHOR_NAME"] = "Ann"
+    ann.commit("first", {"d/conf": f"key={SECRET}\n", "notes": "old notes\n"})
+    ann.commit("second", {"d/conf": "key=\n", "notes": "new notes\n"})
+    ann.run("clone", ".", "../ben")
+    return ann
+
+
+def has_secret(folder: Path) -> bool:
+    return bool(files_with(folder, SECRET.encode()))
+
+
+def blob_of(repository: Repository, revision: str | Oid, path: str) -> Oid:
+    entry = repository.entry(revision, path)
+    assert entry is not None
+    return entry.oid
+
+
+def ask_for(repository: Repository, *oids: Oid) -> None:
+    """Commit a request that the command would refuse to make."""
+    with repository._replica.transaction("erase") as tx:
+        eve = Identity("Eve", "eve@example.org")
+        commit_request(repository._replica, tx, oids, subject="erase junk", author=eve, asks=True)
+
+
+def test_shows_what_will_go_and_asks(ann: Terminal) -> None:
+    declined = ann.run("erase", "d", stdin="n\n", check=False)
+    assert (declined.code, declined.out) == (5, "To erase:\n  1 version of d/conf (17 bytes)\n")
+    assert has_secret(ann.folder)
+    assert ERASED_BRANCH not in ann.run("branch").out
+    done = ann.run("erase", "d", stdin="y\n")
+    assert "not erased: 1 version of d/conf, in main" in done.err
+    assert "change the secret" in done.err
+    assert not has_secret(ann.folder)
+    assert ann.run("cat", "HEAD~1:notes").out == "old notes\n"
+    assert "asks to erase" not in ann.run("status").err
+
+
+def test_a_request_waits_for_the_owner(ann: Terminal) -> None:
+    ben = ann.at(ann.folder.parent / "ben")
+    ben.run("config", "sync.follow", "true")
+    ann.run("erase", "--text", "--yes", stdin=f"{SECRET}\n")
+    ann.run("sync", "../ben")
+    for command in ("status", "sync"):
+        assert "Ann asks to erase 1 version of 'd/conf'" in ben.run(command).err
+    (request,) = json.loads(ben.run("status", "--json").out)["erasures"]
+    assert ben.run("erase", "--accept", check=False).code == 5
+    assert has_secret(ben.folder)
+    done = json.loads(ben.run("erase", "--accept", "--yes", "--json").out)
+    assert [each["oid"] for each in done["erased"]] == request["blobs"]
+    assert not has_secret(ben.folder)
+    assert "asks to erase" not in ben.run("status").err
+    assert ben.run("erase", "--accept").out == "No request is waiting\n"
+
+
+@pytest.mark.parametrize("holder", ["topic", "stash/1", "your working tree"])
+def test_refuses_a_text_that_is_in_use(ann: Terminal, holder: str) -> None:
+    if holder == "topic":
+        ann.run("branch", "topic", "HEAD~1")
+    else:
+        ann.write("copy", f"key={SECRET}\n")
+    if holder == "stash/1":
+        ann.run("stash")
+    done = ann.run("erase", "--text", "--yes", stdin=SECRET, check=False)
+    assert done.code == 5
+    assert f"still in use: {holder} has" in done.err
+    assert SECRET in ann.run("cat", "HEAD~1:d/conf").out
+
+
+def test_refuses_what_came_into_use_while_it_asked(ann: Terminal) -> None:
+    repository = Repository.open(ann.folder)
+
+    def confirm(_: Erasure) -> None:
+        ann.run("branch", "topic", "HEAD~1")
+
+    with pytest.raises(Refused, match="in use now"):
+        repository.erase(["d"], confirm=confirm)
+    assert has_secret(ann.folder)
+
+
+def test_no_request_destroys_what_is_in_use(tmp_path: Path) -> None:
+    repository = new_repository(tmp_path)
+    commit(repository, {"edited": "old\n", "gone": "gone\n"})
+    old, gone = (blob_of(repository, "HEAD", path) for path in ("edited", "gone"))
+    tip = commit(repository, {"edited": "new\n", "gone": None, "film": FILM, "empty": ""})
+    write(tmp_path, {"edited": "old\n"})
+    store = repository._replica.store
+    held = {old, *(blob_of(repository, tip, path) for path in ("edited", "film"))}
+    held.add(store.chunks_of(blob_of(repository, tip, "film"))[0])
+    ask_for(repository, *held, gone, tip, store.commit(tip).tree, blob_of(repository, tip, "empty"))
+    done = repository.accept_erasures()
+    assert [each.oid for each in done.erased] == [gone]
+    assert {each.oid for each in done.kept} == held
+    assert [{*each.blobs} for each in repository.erasure_requests()] == [held]
+    assert repository.read(tip, "film") == FILM
+    assert repository.read(repository.commit("back"), "edited") == b"old\n"
+    assert repository.fsck().is_clean
+
+
+def test_keeps_what_a_tip_is_merged_from(tmp_path: Path) -> None:
+    files = ("1\n2\n3\n", "one\n2\n3\n", "1\n2\nthree\n")
+    repository = merged_branches(tmp_path, *({"f": text} for text in files))
+    repository.delete_branch("topic")
+    done = repository.erase(["f"])
+    assert [each.size for each in done.erased] == [len(files[0])]
+    assert sorted(str(each.kept_by) for each in done.kept) == [*["a head of main"] * 2, "main"]
+
+
+def test_erases_the_sides_of_closed_conflicts_but_no_short_value(tmp_path: Path) -> None:
+    values = ("0", "true", f'"{SECRET}"')
+    repository = merged_branches(tmp_path, *({"c.json": f'{{"key": {x}}}'} for x in values))
+    repository.delete_branch("topic")
+    with pytest.raises(Refused, match="main has"):
+        repository.erase(text=SECRET.encode())
+    commit(repository, {"c.json": '{"key": null}'})
+    assert min(each.size for each in repository.erase(["c.json"]).erased) > len("true")
+    assert not has_secret(tmp_path)
+
+
+def test_finds_a_text_across_two_chunks_and_frees_the_space(tmp_path: Path) -> None:
+    repository = new_repository(tmp_path)
+    film = blob_of(repository, commit(repository, {"film": FILM, "other": "x"}), "film")
+    commit(repository, {"film": None})
+    store = repository._replica.store
+    cut = store.blob_size(store.chunks_of(film)[0])
+    assert [each.oid for each in repository.erase(text=FILM[cut - 8 : cut + 8]).erased] == [film]
+    assert sum(path.stat().st_size for path in tmp_path.rglob("*") if path.is_file()) < 20_000
+    with pytest.raises(NotFound):
+        repository.erase(["film"])
+
+
+@pytest.mark.parametrize("content", [SECRET.encode(), FILM], ids=["small", "large"])
+def test_erased_content_is_not_committed_again(tmp_path: Path, content: bytes) -> None:
+    repository = new_repository(tmp_path)
+    commit(repository, {"a": content, "b": "b"})
+    commit(repository, {"a": None})
+    repository.erase(["a"])
+    with pytest.raises(Refused, match="erased here"):
+        commit(repository, {"again": content})
+    with pytest.raises(Refused, match="erased here"):
+        repository.commit("by a program", changes={"again": content})
+    assert files_with(tmp_path, content[:64]) == ["again"]
+
+
+def test_a_request_names_no_private_file(ann: Terminal) -> None:
+    ann.run("switch", "-c", "private")
+    ann.commit("plan", {"layoffs": f"all of them, {SECRET}"})
+    ann.run("rm", "layoffs")
+    ann.commit("no plan", {})
+    ann.run("erase", "--text", "--yes", stdin=SECRET)
+    assert ann.run("log", "--oneline", ERASED_BRANCH).out.endswith("2 versions of 'd/conf'\n")
+
+
+def test_undo_brings_nothing_back_and_goes_on(ann: Terminal) -> None:
+    ann.write("notes", f"an edit with {SECRET}")
+    ann.run("restore", "notes")
+    ann.run("erase", "--text", "--yes", stdin=SECRET)
+    assert "doesn't come back" in ann.run("undo").err
+    ann.run("undo", check=False)
+    assert ann.read("notes") == "new notes\n"
+    assert not has_secret(ann.folder)
+    ann.run("clone", ".", "../new")
+    ann.run("fsck")
+
+
+def test_goes_on_without_a_lost_file_and_asks_nobody_to_erase_it(tmp_path: Path) -> None:
+    repository = new_repository(tmp_path / "ann")
+    first = commit(repository, {"film": FILM, "other": "x"})
+    commit(repository, {"film": None})
+    ben = Repository.clone(tmp_path / "ann", tmp_path / "ben")
+    pack = max((tmp_path / "ann/.pyvcs/objects").iterdir(), key=lambda path: path.stat().st_size)
+    content = pack.read_bytes()
+    pack.unlink()  # a clone on this disk may share the file
+    pack.write_bytes(content.replace(FILM[1000:1010], bytes(10)))
+    repository = Repository.open(tmp_path / "ann")
+    repository.repair()
+    assert not repository.fsck().is_clean
+    assert [each.paths for each in repository.erase(lost=True).erased] == [(b"film",)]
+    assert repository.fsck().is_clean
+    with pytest.raises(ContentAbsent):
+        Repository.clone(tmp_path / "ann", tmp_path / "new").read(first, "film")
+    assert ben.sync(repository).erasures == ()
+    assert ben.accept_erasures().erased == ()
+    assert ben.read(first, "film") == FILM
+    commit(repository, {"found": FILM})
+    assert repository.read(first, "film") == FILM
+
+
+@pytest.mark.skipif(not shutil.which("ssh-keygen"), reason="ssh-keygen is missing")
+def test_a_server_accepts_only_what_an_allowed_key_has_signed(
+    ann: Terminal, tmp_path: Path
+) -> None:
+    ben = ann.at(tmp_path / "ben")
+    for name, person in (("ann", ann), ("ben", ben)):
+        key = tmp_path / f"{name}-key"
+        subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key], check=True)
+        person.run("config", "user.signingKey", str(key))
+    ann.run("clone", "--bare", ".", "../hub")
+    hub = ann.at(tmp_path / "hub")
+    hub.write("erasers", f"ada@example.org {(tmp_path / 'ann-key.pub').read_text()}")
+    hub.run("config", "erase.allowedSigners", str(hub.folder / "erasers"))
+    ben.run("erase", "--yes", "notes", "d")
+    ben.run("sync", "../hub")
+    assert has_secret(hub.folder)
+    ann.run("sync", "../hub")  # her request builds on his
+    ann.run("erase", "--yes", "d")
+    ann.run("sync", "../hub")
+    assert not has_secret(hub.folder)
+    assert hub.run("cat", "main~1:notes").out == "old notes\n"

@@ -1,0 +1,277 @@
+"""Erase content here, and accept the requests of others.
+
+Idea.        Find the blobs, and let the owner confirm, without the lock. Then commit the request,
+             delete the caches, and replace the blobs by stubs.
+Invariant.   No tip and no file of the working tree loses content. Every stub is listed. After a
+             crash, the request is waiting, so that accepting it finishes the work.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import dataclass, replace
+
+from pyvcs.errors import REPAIR, Corrupt, IdentityUnknown, NotFound, PyvcsError, Refused, Usage
+from pyvcs.history import virtual_base_cache
+from pyvcs.objects.arguments import FilePath, check_type
+from pyvcs.objects.commit import Identity
+from pyvcs.objects.kind import Kind
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.erase_blobs import erase_blobs, is_unfinished
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.tree import display
+from pyvcs.operations.erase import find_blobs
+from pyvcs.operations.erase.out_of_reach import copies_elsewhere, places_with
+from pyvcs.operations.erase.requests import ErasureRequest, commit_request, erasure_requests
+from pyvcs.operations.heads import reachable_heads
+from pyvcs.queries.signatures import verify_signature
+from pyvcs.refs.erasures import SIGNERS_SETTING, listed_blobs
+from pyvcs.refs.ref import ERASED_BRANCH
+from pyvcs.replica import Replica
+from pyvcs.transaction import Scope
+from pyvcs.worktree.path_text import in_quotes, some_of
+
+_NOBODY = Identity("pyvcs", "pyvcs@localhost")
+"""Lists what a server without a user.name has erased."""
+
+
+@dataclass(frozen=True, slots=True)
+class Version:
+    """A version of a file: its blob, its size in bytes, and its paths in this replica, if any.
+
+    If it can't be erased, `kept_by` says what has it, such as the name of a branch.
+    """
+
+    oid: Oid
+    size: int
+    paths: tuple[bytes, ...]
+    kept_by: str | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Erasure:
+    """The versions that are `erased`, and those that are `kept`, because they are still in use.
+
+    `requests` are those that are accepted. `notes` name the copies that pyvcs can't reach.
+    """
+
+    erased: tuple[Version, ...]
+    kept: tuple[Version, ...]
+    requests: tuple[ErasureRequest, ...] = ()
+    notes: tuple[str, ...] = ()
+
+
+def erase(
+    replica: Replica,
+    paths: Iterable[FilePath] = (),
+    *,
+    text: bytes | None = None,
+    lost: bool = False,
+    confirm: Callable[[Erasure], object] | None = None,
+) -> Erasure:
+    r"""Destroy old versions of files for good, and ask other replicas to do the same.
+
+    Pass one of these: `paths`, for all versions at or below them that are not in use; `text`, for
+    all versions of any file that contain it; or `lost`, to go on without the files that `repair`
+    can't restore, which asks nobody to erase a copy. All ids stay. `confirm` gets what will go,
+    and may raise an error to keep it.
+
+    A version is in use if the tip of a branch, a stash or the working tree has it. Raises Refused
+    if all versions at `paths` are in use, or any with `text`. Raises NotFound if there are none.
+
+    >>> [version.paths for version in repository.erase(["soup.json"]).erased]
+    [(b'soup.json',)]
+    >>> repository.read(second, "soup.json")
+    b'{"price": 5}\n'
+    """
+    selected = replica.paths(paths)
+    check_type("text", text, bytes, type(None))
+    if [bool(selected), text is not None, lost].count(True) != 1:
+        raise TypeError("pass either paths, or text, or lost=True")
+    if text == b"":
+        raise Usage("the text to erase is empty")
+    author = replica.identity()
+    _prepare(replica)
+    if lost:
+        plan = _plan(replica, find_blobs.lost_blobs(replica), {})
+    else:
+        plan = _plan_for(replica, selected, text)
+    if not plan.erased and (lost or not is_unfinished(replica.store)):
+        raise _nothing_found(replica, selected, text)
+    if confirm is not None and plan.erased:
+        confirm(plan)
+    blobs = {version.oid for version in plan.erased}
+    plan = _carry_out(replica, plan, blobs, author, secret=text, lost=lost)
+    if lost:
+        return plan
+    return replace(plan, notes=(*(places_with(replica, text) if text else ()), *plan.notes))
+
+
+def _prepare(replica: Replica) -> None:
+    replica.recover_checkout()  # so that the operation log has all saved files
+    replica.store.refresh()
+    if damaged := replica.store.damaged:
+        raise Corrupt(f"{min(damaged)} is damaged, so nothing can be erased yet", hint=REPAIR)
+
+
+def _plan_for(replica: Replica, paths: Collection[bytes], text: bytes | None) -> Erasure:
+    """Plan to erase some paths or a text. Raises Refused if the tips have what should go."""
+    found = find_blobs.blobs_with(replica, text) if text else find_blobs.versions_at(replica, paths)
+    blobs = _with_content(replica.store, found)
+    plan = _plan(replica, blobs, find_blobs.blobs_in_use(replica, blobs))
+    if plan.kept and (text or not (plan.erased or is_unfinished(replica.store))):
+        places = {f"{x.kept_by} has {some_of([*map(in_quotes, x.paths)])}" for x in plan.kept}
+        raise Refused(
+            f"can't erase what is still in use: {some_of(sorted(places))}",
+            hint="change or remove the file and commit, on each branch; drop stashes that have it",
+        )
+    return replace(plan, notes=tuple(copies_elsewhere(replica)))
+
+
+def _nothing_found(replica: Replica, paths: Collection[bytes], text: bytes | None) -> NotFound:
+    if text:
+        return NotFound("no file has this text", hint="; ".join(places_with(replica, text)))
+    if paths:
+        return NotFound(
+            f"there is no version of {some_of([*map(in_quotes, paths)])} to erase",
+            hint="`pyvcs log PATH` lists the commits that changed a file",
+        )
+    return NotFound(
+        "no file is missing",
+        hint="run `repair()` first; lost commits and folders can only come from another replica",
+    )
+
+
+def accept_erasures(
+    replica: Replica, *, confirm: Callable[[Erasure], object] | None = None
+) -> Erasure:
+    """Destroy what `erasure_requests` ask for, except versions that are in use here.
+
+    The versions of these files that no history has go, too: those of amended commits, of earlier
+    tips, and those saved for `undo`. A request waits until none of its content is left. `confirm`
+    is that of `erase`. Also finishes an interrupted erasure.
+
+    >>> repository.accept_erasures().erased
+    ()
+    """
+    _prepare(replica)
+    return _accept(replica, erasure_requests(replica), confirm)
+
+
+def accept_signed(replica: Replica) -> None:
+    """Accept the requests that erase.allowedSigners allows. A failure is logged: they wait on."""
+    try:
+        requests = [each for each in erasure_requests(replica) if _is_allowed(replica, each)]
+        blobs = {oid for request in requests for oid in request.blobs}
+        if blobs and blobs.difference(find_blobs.blobs_in_use(replica, blobs)):
+            _prepare(replica)
+            _accept(replica, requests, None)
+    except (PyvcsError, OSError) as error:
+        import logging
+
+        logging.getLogger(__name__).warning("a request to erase is still waiting: %s", error)
+
+
+def _is_allowed(replica: Replica, request: ErasureRequest) -> bool:
+    commit = replica.store.commit(request.commit)
+    signer = commit.committer
+    return bool(
+        signer and verify_signature(replica, commit, signer, SIGNERS_SETTING).status == "good"
+    )
+
+
+def _accept(
+    replica: Replica,
+    requests: Collection[ErasureRequest],
+    confirm: Callable[[Erasure], object] | None,
+) -> Erasure:
+    store = replica.store
+    asked = {oid for request in requests for oid in request.blobs}
+    if not asked and not is_unfinished(store):
+        return Erasure((), ())
+    local = _only_local(replica, asked)
+    in_use = find_blobs.blobs_in_use(replica, asked | local)
+    plan = _plan(replica, asked | local.difference(in_use), in_use)
+    plan = replace(plan, requests=tuple(requests), notes=tuple(copies_elsewhere(replica)))
+    if confirm is not None and plan.erased:
+        confirm(plan)
+    listed = listed_blobs(store, replica.refs.branch(ERASED_BRANCH).oids)
+    try:
+        author = replica.identity()
+    except IdentityUnknown:
+        author = _NOBODY
+    return _carry_out(replica, plan, {x.oid for x in plan.erased} - (asked & listed), author)
+
+
+def _only_local(replica: Replica, blobs: Collection[Oid]) -> set[Oid]:
+    """Return the other versions of these files that are in the history of no branch or tag."""
+    paths = {path for oid, path in find_blobs.all_files(replica) if oid in blobs}
+    found = _with_content(replica.store, find_blobs.versions_at(replica, paths))
+    history = _files_in_history(replica, reachable_heads(replica.refs))
+    return found.difference(oid for oid, _ in history)
+
+
+def _files_in_history(replica: Replica, heads: Iterable[Oid]) -> Iterable[find_blobs.Found]:
+    commits = replica.history.missing(wants=replica.store.commits_of(heads), haves=())
+    return find_blobs.files_of_commits(replica.store, commits)
+
+
+def _with_content(store: ObjectStore, oids: Iterable[Oid]) -> set[Oid]:
+    blobs = (oid for oid in oids if store.local_kind(oid) is Kind.BLOB)
+    return {oid for oid in blobs if not store.is_stub(oid) and store.blob_size(oid)}
+
+
+def _plan(replica: Replica, blobs: Collection[Oid], in_use: Mapping[Oid, str]) -> Erasure:
+    store = replica.store
+    paths: dict[Oid, set[bytes]] = {oid: set() for oid in blobs}
+    for oid, path in find_blobs.all_files(replica):
+        if oid in paths:
+            paths[oid].add(path)
+    versions = [
+        Version(oid, store.blob_size(oid) if store.has(oid) else 0, (*sorted(at),), in_use.get(oid))
+        for oid, at in paths.items()
+    ]
+    versions.sort(key=lambda version: (version.paths, version.oid))
+    kept = tuple(version for version in versions if version.kept_by)
+    return Erasure(tuple(version for version in versions if not version.kept_by), kept)
+
+
+def _carry_out(
+    replica: Replica,
+    plan: Erasure,
+    to_list: Collection[Oid],
+    author: Identity,
+    *,
+    secret: bytes | None = None,
+    lost: bool = False,
+) -> Erasure:
+    """Commit a request for some of the blobs, and erase all. Returns what was done."""
+    store, blobs = replica.store, {version.oid for version in plan.erased}
+    if not blobs and not is_unfinished(store):
+        return replace(plan, notes=())
+    with replica.transaction("erase", Scope.MAINTENANCE) as tx:
+        store.refresh()
+        _check_unchanged(replica, blobs, lost=lost)
+        if to_list:
+            subject = _subject(replica, to_list, secret, lost=lost)
+            commit_request(replica, tx, to_list, subject=subject, author=author, asks=not lost)
+        replica.backend.delete(virtual_base_cache.KEY)
+        chunks = erase_blobs(store, blobs, for_good=not lost, progress=replica.progress)
+    kept = [replace(x, kept_by="a larger file") for x in plan.erased if x.oid in chunks]
+    erased = tuple(version for version in plan.erased if version.oid not in chunks)
+    return replace(plan, erased=erased, kept=(*plan.kept, *kept))
+
+
+def _check_unchanged(replica: Replica, blobs: set[Oid], *, lost: bool) -> None:
+    """Raise Refused if other commands have brought some of the blobs back in the meantime."""
+    if blobs - find_blobs.lost_blobs(replica) if lost else find_blobs.blobs_in_use(replica, blobs):
+        raise Refused("nothing was erased, because some of it is in use now", hint="try again")
+
+
+def _subject(replica: Replica, blobs: Collection[Oid], secret: bytes | None, *, lost: bool) -> str:
+    """Return the subject of a request. Everyone gets it, so it names only shared files."""
+    shared = _files_in_history(replica, replica.refs.shared_heads())
+    paths = {path for oid, path in shared if oid in blobs and not (secret and secret in path)}
+    versions = f"{len(blobs):,} {'lost ' * lost}version{'s' * (len(blobs) != 1)}"
+    names = some_of([display(path) for path in sorted(paths)], 3)
+    return f"erase {versions}" + (f" of {names}" if paths else "")

@@ -1,0 +1,196 @@
+"""Find the blobs to erase, and those that must stay.
+
+Idea.        Search all commits and conflicts of the store, not only those that a ref reaches, and
+             the files in the operation log. That finds earlier tips, amended commits, dropped
+             stashes, and the files that were saved for `undo`.
+Cost.        Each search opens each tree once; a search for a text reads every blob.
+Not handled. Renames: a file is found under the names that you give.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator
+from typing import TypeAlias
+
+from pyvcs.objects.conflict import Conflict
+from pyvcs.objects.kind import Kind, Mode
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.partial_decode import FOLDER, Row, tree_entries, tree_of
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.tree_files import entries_of_many, merged_files
+from pyvcs.queries.snapshot import WorktreeSnapshot
+from pyvcs.refs.operation_log import blobs_of
+from pyvcs.replica import Replica
+from pyvcs.worktree.changes import oid_of_file
+from pyvcs.worktree.files import is_below
+
+MIN_VALUE_BYTES = 6
+"""Shorter values in conflicts, like `true`, stay: their oids give them away, and later conflicts
+need them."""
+
+Found: TypeAlias = tuple[Oid, bytes]
+"""A blob or a tree, and its path."""
+
+
+def stored(store: ObjectStore, *kinds: Kind) -> list[Oid]:
+    """Return all objects of some kinds, in an order in which each block is read once."""
+    places = (item for pack in store.packs.values() for item in pack.index.by_position())
+    return [*dict.fromkeys(oid for oid, place in places if place.kind in kinds)]
+
+
+def files_below(store: ObjectStore, tops: Iterable[Found]) -> Iterator[Found]:
+    """Yield these blobs, and the files below these trees. Skips copies, and trees that are lost."""
+    opened: set[Oid] = set()
+    seen: dict[bytes, set[Row]] = defaultdict(set)
+    for top in tops:
+        waiting = [top]
+        if store.local_kind(top[0]) is not Kind.TREE:
+            yield waiting.pop()
+        while waiting:
+            tree, folder = waiting.pop()
+            if tree in opened or not store.has(tree):
+                continue
+            opened.add(tree)
+            rows = set(tree_entries(store.canonical(tree))) - seen[folder]
+            seen[folder] |= rows
+            for mode, name, oid in sorted(rows):
+                found = Oid(oid), (folder + b"/" + name if folder else name)
+                if mode == FOLDER:
+                    waiting.append(found)
+                else:
+                    yield found
+
+
+def files_of_commits(store: ObjectStore, commits: Collection[Oid]) -> Iterator[Found]:
+    """Yield the files of some commits, and the sides of their conflicts."""
+    conflicts = {oid for commit in commits for oid in store.commit(commit).conflicts}
+    sides = [side for oid in filter(store.has, conflicts) for side in _sides(store, oid)]
+    return files_below(store, [*_trees(store, commits), *sides])
+
+
+def all_files(replica: Replica) -> Iterator[Found]:
+    """Yield the files of all commits, the sides of all conflicts, and the files saved for undo."""
+    store = replica.store
+    sides = [side for oid in stored(store, Kind.CONFLICT) for side in _sides(store, oid)]
+    return files_below(
+        store, [*_trees(store, stored(store, Kind.COMMIT)), *sides, *_saved(replica)]
+    )
+
+
+def _trees(store: ObjectStore, commits: Iterable[Oid]) -> list[Found]:
+    trees = (tree_of(store.canonical(commit)) for commit in commits)
+    return [(Oid(tree), b"") for tree in dict.fromkeys(trees) if store.has(Oid(tree))]
+
+
+def _sides(store: ObjectStore, oid: Oid) -> Iterator[Found]:
+    conflict = store.conflict(oid)
+    for side in (conflict.base, *conflict.sides):
+        if side.oid is not None and (side.mode is not Mode.TREE or store.has(side.oid)):
+            yield side.oid, conflict.path_of(side)
+    if conflict.anchor is not None:
+        yield conflict.anchor, conflict.path
+
+
+def _saved(replica: Replica) -> Iterator[Found]:
+    for operation in replica.ref_store.operations():
+        for before in (True, False):
+            for path, file in operation.files(before=before).items():
+                yield from ((oid, path) for oid in blobs_of([file]) if replica.store.has(oid))
+
+
+def versions_at(replica: Replica, paths: Collection[bytes]) -> set[Oid]:
+    """Return every blob that was at or below one of these paths."""
+    store, entry_at = replica.store, entries_of_many(replica.store)
+
+    def is_meant(path: bytes) -> bool:
+        return any(is_below(path, each) for each in paths)
+
+    trees = _trees(store, stored(store, Kind.COMMIT))
+    tops = [(entry.oid, b"") for tree, _ in trees for x in paths if (entry := entry_at(tree, x))]
+    tops += [found for found in _saved(replica) if is_meant(found[1])]
+    for oid in stored(store, Kind.CONFLICT):
+        conflict = store.conflict(oid)
+        if any(map(is_meant, conflict.paths)):
+            tops += [side for side in _sides(store, oid) if not _is_short(store, conflict, side[0])]
+    return {oid for oid, _ in files_below(store, tops)}
+
+
+def _is_short(store: ObjectStore, conflict: Conflict, side: Oid) -> bool:
+    is_value = conflict.pointer is not None and store.has(side)
+    return is_value and store.blob_size(side) < MIN_VALUE_BYTES
+
+
+def blobs_with(replica: Replica, text: bytes) -> set[Oid]:
+    """Return the blobs that contain a text. A chunk counts only if it is a file, too."""
+    store = replica.store
+    blobs = stored(store, Kind.BLOB)
+    found: set[Oid] = set()
+    for done, oid in enumerate(blobs):
+        replica.progress("searching files", done, len(blobs))
+        if not store.is_stub(oid) and contains(store.blob_stream(oid), text):
+            found.add(oid)
+    if chunks := found.intersection(chunk for oid in found for chunk in store.chunks_of(oid)):
+        found -= chunks.difference(oid for oid, _ in all_files(replica))
+    return found
+
+
+def contains(pieces: Iterable[bytes], text: bytes) -> bool:
+    """Return whether a text is in some content, even if it is spread over several pieces.
+
+    >>> contains([b"a se", b"c", b"ret"], b"secret")
+    True
+    """
+    window = b""
+    for piece in pieces:
+        window = window[-len(text) :] + piece
+        if text in window:
+            return True
+    return False
+
+
+def lost_blobs(replica: Replica) -> set[Oid]:
+    """Return the files that are missing, or that miss a chunk."""
+    store = replica.store
+    files = {oid for oid, _ in all_files(replica)}
+    return {x for x in files if not (store.has(x) and all(map(store.has, store.chunks_of(x))))}
+
+
+def blobs_in_use(replica: Replica, blobs: Collection[Oid]) -> dict[Oid, str]:
+    """Return those of some blobs that must stay, each with what has it.
+
+    These are in the tip of a branch or stash, in its open conflicts, or in the working tree.
+    """
+    found: dict[Oid, str] = {}
+    for holder, oids in _holders(replica):
+        found = dict.fromkeys((oid for oid in oids if oid in blobs), holder) | found
+    return found
+
+
+def _holders(replica: Replica) -> Iterator[tuple[str, Iterable[Oid]]]:
+    store, refs = replica.store, replica.refs
+    for name, tip in sorted(refs.tips.items()):
+        yield name, (oid for oid, _ in files_of_commits(store, [tip]))
+        if len(heads := refs.branch(name).oids) > 1:
+            yield f"a head of {name}", _merged_versions(store, tip, heads)
+    if replica.has_worktree:
+        commits = [] if refs.position.commit is None else [refs.position.commit]
+        yield "your working tree", (oid for oid, _ in files_of_commits(store, commits))
+        yield "your working tree", _edits(replica)
+
+
+def _merged_versions(store: ObjectStore, tip: Oid, heads: Collection[Oid]) -> Iterator[Oid]:
+    """Yield the versions of the heads that a file of the tip is merged from.
+
+    The next head ends this tip. Without any of them, the file would have no content left.
+    """
+    entry_at, trees = entries_of_many(store), [store.commit(head).tree for head in heads]
+    for path in merged_files(store, store.commit(tip).tree, trees, lambda _: True):
+        yield from (entry.oid for tree in trees if (entry := entry_at(tree, path)))
+
+
+def _edits(replica: Replica) -> Iterator[Oid]:
+    snapshot = WorktreeSnapshot(replica, replica.refs.position.commit)
+    for change in snapshot.changes.values():
+        if change.found is not None:
+            yield oid_of_file(snapshot.worktree, change.found)

@@ -1,0 +1,63 @@
+"""Name the places that keep a secret after an erasure. No sentence repeats the secret."""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Iterator
+
+from pyvcs.objects.kind import Kind
+from pyvcs.objects.store.pack_list import PACK_SUFFIX
+from pyvcs.operations.erase.find_blobs import contains, stored
+from pyvcs.queries.snapshot import WorktreeSnapshot
+from pyvcs.refs.ref_store import LOG_KEY
+from pyvcs.replica import Replica
+from pyvcs.worktree.path_text import in_quotes, some_of
+
+_MAX_NAMED = 20
+
+_OBJECTS = {
+    Kind.COMMIT: "the message of the commit {}: only removing the commit with --force, and"
+    " `pyvcs gc --prune=now` on every replica, removes it",
+    Kind.TAG: "the message of the tag {}: delete it, and run `pyvcs gc --prune=now` everywhere",
+    Kind.TREE: "the name of a file, in the tree {}",
+    Kind.CONFLICT: "a path or a key, in the conflict {}",
+}
+
+
+def copies_elsewhere(replica: Replica) -> Iterator[str]:
+    """Yield a sentence for each kind of copy that pyvcs can't erase from here."""
+    root = None if replica.location is None else replica.location.root
+    if root is not None and os.path.lexists(os.path.join(root, b".git")):
+        yield "git has its own copy in .git, and so have its remotes: pyvcs can't erase these"
+    yield "a folder or bucket keeps its copy until you run `pyvcs sync --repack` with it"
+    yield "backups, bundles and other people's copies may still have it: change the secret"
+
+
+def places_with(replica: Replica, text: bytes) -> Iterator[str]:
+    """Yield a sentence for each place besides blobs that has a text."""
+    store, backend = replica.store, replica.backend
+    for kind, where in _OBJECTS.items():
+        if found := [x.short() for x in stored(store, kind) if text in store.canonical(x)]:
+            yield "the text stays in " + where.format(some_of(found, _MAX_NAMED))
+    escaped = json.dumps(text.decode("utf-8", "surrogateescape"))[1:-1].encode()
+    for key in backend.keys(""):
+        content = b"" if key.endswith(PACK_SUFFIX) else backend.read(key) or b""
+        if key == LOG_KEY and escaped in content:
+            yield "the text stays in the operation log: `pyvcs gc --prune=now` empties it"
+        elif text in content:
+            yield f"the text stays in the file `{key}` of the repository"
+    if replica.has_worktree and (edited := [*_edited_files_with(replica, text)]):
+        yield f"the text stays in your uncommitted files: {some_of(edited, _MAX_NAMED)}"
+
+
+def _edited_files_with(replica: Replica, text: bytes) -> Iterator[str]:
+    snapshot = WorktreeSnapshot(replica, replica.refs.position.commit)
+    for path, change in snapshot.changes.items():
+        found = change.found
+        if (
+            found
+            and found.mode.is_file
+            and contains(snapshot.worktree.stream(found).pieces(), text)
+        ):
+            yield in_quotes(path)
