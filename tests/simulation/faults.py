@@ -7,6 +7,8 @@ KINDS = {
     "bad-exit": "a healthy repository is called damaged, invalid or busy",
     "fsck": "fsck finds a problem",
     "diverged": "after everybody synced, branches or tags differ, or keep moving",
+    "endless": "replicas that pull from their neighbours in a ring never agree",
+    "made-up-commit": "a sync added a commit to a branch that neither a person nor a server made",
     "lost-edit": "an uncommitted token left the files, and nobody asked for that",
     "lost-in-merge": "a token that nobody removed is neither in the files nor in an open conflict",
     "lost-on-resolve": "taking a side removed a token that is in no side of the conflict",

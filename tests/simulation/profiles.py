@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from simulation.steps import files, git, history, live, rewrite, sharing, sync
+from simulation.steps import files, git, history, live, rewrite, sharing, sync, upgrade
 from simulation.steps.resolve import resolve
 from simulation.world import Action, Profile, World
 
@@ -97,6 +97,7 @@ _SHARING: dict[Action, float] = {
     sharing.restore: 4,
     sync.sync: 22,
 }
+_UPGRADES: dict[Action, float] = {upgrade.upgrade: 1.5, sync.sync: 20, sync.sync_with_folder: 6}
 _MODES: dict[Action, float] = {files.chmod: 6, files.change_type: 3}
 
 CASE: dict[Action, float] = {files.change_case: 10}
@@ -116,5 +117,12 @@ PROFILES = (
     Profile("sharing", _MIXED, _EVERYDAY | _SHARING, setup=(sharing.protect_main,)),
     *(HOT, DEEP),
     Profile("git", _MIXED, _WORK | _GIT, setup=(git.share_with_git,)),
+    Profile("upgrades", _MIXED, _EVERYDAY | _UPGRADES, setup=(upgrade.mix_releases,), max_files=3),
+    Profile(
+        "server upgrades",
+        ("d/c.json", "s.yaml"),
+        _EVERYDAY | _UPGRADES | {sync.sync_with_server: 14},
+        setup=(upgrade.mix_releases, sync.start_server),
+    ),
 )
 """Seed n has the profile n modulo their number."""

@@ -12,6 +12,8 @@ from importlib import import_module
 from threading import Thread
 from urllib.parse import quote
 
+from releases import running_at
+
 from pyvcs.cli.main import run
 from simulation.shell import Shell
 
@@ -41,7 +43,11 @@ class Server:
             try:
                 os.close(self._alive)
                 Thread(target=_exit_at_end, args=[parent_ends], daemon=True).start()
-                with open(writing, "w") as sys.stdout, open("server.log", "a") as sys.stderr:
+                with (
+                    open(writing, "w") as sys.stdout,
+                    open("server.log", "a") as sys.stderr,
+                    running_at(HUB, self._shell.releases),
+                ):
                     run(_SERVE)
             finally:
                 os._exit(0)

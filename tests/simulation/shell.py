@@ -17,6 +17,8 @@ from contextlib import contextmanager, redirect_stderr, redirect_stdout
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from releases import Release, running_at
+
 from pyvcs.cli import exit_codes
 from pyvcs.cli.main import run
 from pyvcs.objects.kind import Mode
@@ -42,6 +44,8 @@ class Shell:
 
     def __init__(self, machine: Machine) -> None:
         self.machine = machine
+        self.releases: dict[str, Release] = {}
+        """What is installed, by the folder of a replica. The default is the current release."""
         self.script = [f"export {' '.join(map('='.join, AUTHOR.items()))}"]
 
     def pyvcs(self, folder: str, *words: str, kill_at: int | None = None) -> Done:
@@ -53,7 +57,7 @@ class Shell:
         line = ["-C", folder, *words]
         if kill_at is None:
             self.script.append(shlex.join(["pyvcs", *line]))
-            done = _in_process(line)
+            done = self._run(line)
         else:
             self.script.append(shlex.join([sys.executable, kill.__file__, str(kill_at), *line]))
             done = self._in_fork(line, kill_at)
@@ -63,7 +67,7 @@ class Shell:
     def look(self, folder: str, *words: str) -> Done:
         """Run a command that changes nothing. It is in the script only if it fails."""
         try:
-            return _healthy(words[0], _in_process(["-C", folder, *words]))
+            return _healthy(words[0], self._run(["-C", folder, *words]))
         except Fault:
             self.script.append(shlex.join(["pyvcs", "-C", folder, *words]))
             raise
@@ -123,6 +127,11 @@ class Shell:
         self.script.append(f"cp -a {source} {target}")
         shutil.copytree(source, target, symlinks=True)
 
+    def _run(self, line: Sequence[str]) -> Done:
+        """Run `-C FOLDER ...` with the release of that replica, or of the one that it clones to."""
+        with running_at(line[-1] if line[2] == "clone" else line[1], self.releases):
+            return _in_process(line)
+
     def _note_exit(self, done: Done) -> None:
         if done.code:
             said = " ".join((done.err or done.out).split())[:110]
@@ -133,7 +142,7 @@ class Shell:
         if not (child := self.machine.fork()):
             try:
                 kill.kill_at(kill_at)
-                done = _in_process(line)
+                done = self._run(line)
                 sys.setprofile(None)
                 with open(writing, "w") as pipe:
                     json.dump(done, pipe)
@@ -176,6 +185,10 @@ def _described(error: Exception) -> str:
 def _healthy(command: str, done: Done) -> Done:
     if done.code == exit_codes.INTERNAL:
         raise Fault("crash", f"{command}: {done.err}")
+    if "pyvcs failed to merge" in done.err:
+        raise Fault("crash", f"{command}: {done.err}")
+    if "another merge of the same heads" in done.err:
+        raise Fault("diverged", f"{command}: {done.err}")
     if command == "fsck" and done.code:
         raise Fault("fsck", done.out + done.err)
     if exit_codes.LOCKED <= done.code <= exit_codes.SYSTEM:

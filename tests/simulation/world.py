@@ -62,6 +62,8 @@ class World:
     """For each person, the path and the commit that a page of the server shows."""
     protector: str | None = None
     """The replica that protects main."""
+    has_weak_merges: bool = False
+    """Whether some replicas may be unable to merge a file."""
     kill_at: int | None = None
     """The write at which the next checked command is killed."""
 

@@ -1,6 +1,7 @@
 """Run code as another installation of pyvcs would: with another merge engine, or without libyaml.
 
-pyvcs has no switch for this. An engine below ENGINE merges documents by lines, as git does.
+pyvcs has no switch for this. An engine below ENGINE can't merge documents: if both sides have
+changed one, they are in conflict as whole files.
 """
 
 from __future__ import annotations
@@ -9,16 +10,17 @@ import os
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import Any, NoReturn
+from typing import Any
 
 import pytest
 import yaml
 
-from pyvcs.errors import NotJson
 from pyvcs.history import remerge, virtual_base_cache
 from pyvcs.merge import canonical, driver, server_merge
 from pyvcs.merge.canonical import ENGINE
 from pyvcs.merge.documents.merge_document import merge_by_value
+from pyvcs.merge.merged_file import FileConflict, MergedFile, MergedVersion
+from pyvcs.merge.result import ConflictKind
 from pyvcs.operations import fsck, status
 from pyvcs.replica import Replica
 from pyvcs.sync import report
@@ -39,8 +41,8 @@ class Release:
 CURRENT, OLD, NO_YAML = Release(), Release(ENGINE - 1), Release(has_libyaml=False)
 
 
-def _by_lines(*_: Any, **__: Any) -> NoReturn:
-    raise NotJson("this engine merges by lines")
+def _as_whole_files(*_: Any, ours: bytes, **__: Any) -> MergedVersion:
+    return MergedVersion(MergedFile(ours, (FileConflict(ConflictKind.UNMERGED),), "binary"))
 
 
 @contextmanager
@@ -49,7 +51,7 @@ def running(release: Release) -> Iterator[None]:
     with pytest.MonkeyPatch.context() as patch:
         for module in _USERS_OF_ENGINE:
             patch.setattr(module, "ENGINE", release.engine)
-        merge = _by_lines if release.engine < ENGINE else merge_by_value
+        merge = _as_whole_files if release.engine < ENGINE else merge_by_value
         patch.setattr(driver, "merge_by_value", merge)
         patch.setattr(yaml, "__with_libyaml__", release.has_libyaml)
         yield

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from pyvcs.cli.exit_codes import CONFLICTS
 from simulation.checks.files import check_worktree
-from simulation.checks.history import check_new_commits
+from simulation.checks.history import check_new_commits, check_nothing_made_up
 from simulation.checks.sharing import check_removals, on_shared_branches
 from simulation.shell import KILLED, Done
 from simulation.versions import State
@@ -67,6 +67,7 @@ def run(world: World, name: str, *words: str) -> Outcome:
     Only a sync may stop in between: with new branches, and the files as they were.
     """
     before, kill_at, world.kill_at = world.state(name), world.kill_at, None
+    known = len(world.versions.commits)
     done = world.shell.pyvcs(name, *words, kill_at=kill_at)
     if done.code == KILLED:
         world.shell.pyvcs(name, "status")  # the next command restores the files
@@ -77,6 +78,8 @@ def run(world: World, name: str, *words: str) -> Outcome:
         changed -= {"the branches", "the private branches", "the tags"}
     if changed and not (done.code == KILLED and outcome.is_logged):
         world.fault("half-done", f"{words[0]} changed {sorted(changed)}: {done.err}")
+    if words[0] in ("sync", "bundle"):
+        check_nothing_made_up(world, outcome.after, since=known)
     check_removals(world, name, words, done, before, outcome.after)
     return outcome
 

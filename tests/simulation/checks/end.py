@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from simulation.checks.history import ancestors, check_new_commits
+from simulation.checks.history import ancestors, check_new_commits, check_nothing_made_up
 from simulation.server import HUB
 from simulation.versions import State
 from simulation.world import World
@@ -12,7 +12,11 @@ def check_end(world: World) -> None:
     """Sync everybody with the first replica twice. A third round must change nothing."""
     first, *others = world.names
     names = [*world.names, *[HUB] * (world.server is not None)]
-    rounds = []
+    for name in names:
+        world.state(name)
+    rounds, known = [], len(world.versions.commits)
+    if world.has_weak_merges:
+        _check_ring(world)
     for _ in range(3):
         if world.server is not None:
             world.shell.pyvcs(first, "sync", world.server.url)
@@ -26,9 +30,27 @@ def check_end(world: World) -> None:
     for name, state in zip(names * 2, rounds[-2] + rounds[-1], strict=True):
         if _shared(world, state) != _shared(world, agreed):
             world.fault("diverged", f"{name} and {first}")
+        check_nothing_made_up(world, state, since=known)
     for name in names:
         world.shell.look(name, "fsck")
     _check_synced_commits(world, agreed)
+
+
+def _check_ring(world: World) -> None:
+    """Let all replicas pull from their left neighbours at the same time, until they agree.
+
+    The heads need one way around the ring, and the best merge of them another one.
+    """
+    names = world.names
+    for _ in range(2 * len(names)):
+        for name in names:
+            world.shell.pyvcs(name, "bundle", "create", f"../{name}.bundle")
+        for left, name in zip(names[-1:] + names[:-1], names, strict=True):
+            world.shell.pyvcs(name, "bundle", "apply", f"../{left}.bundle")
+        first, *others = (_shared(world, world.state(name)) for name in names)
+        if all(each == first for each in others):
+            return
+    world.fault("endless", f"after {2 * len(names)} rounds")
 
 
 def _shared(world: World, state: State) -> dict[str, object]:

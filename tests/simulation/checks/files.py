@@ -56,7 +56,7 @@ def check_conflicts(world: World, version: Version) -> None:
         )
         if conflict.kind != "order":
             world.model.copied |= sides & world.model.moved
-        if conflict.kind == "unmerged":
+        if conflict.kind == "unmerged" and not world.has_weak_merges:
             world.fault("crash", f"the merge of {path} failed")
         if path not in version.files:  # another conflict hides the file
             continue

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from releases import Release, running
+
+from pyvcs.merge.server_merge import engine_of
 from pyvcs.merge.virtual_bases import merge_commits
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
@@ -11,7 +14,7 @@ from pyvcs.repository import Repository
 from simulation.checks.files import check_conflicts, check_files, paths_in_conflict
 from simulation.contents import COUNTER, MARKER, Tokens, parse, tokens, without_base
 from simulation.shell import crash_is_fault
-from simulation.versions import Version, Versions
+from simulation.versions import State, Version, Versions
 from simulation.world import World
 
 
@@ -26,9 +29,25 @@ def check_new_commits(world: World) -> None:
             _check_nothing_lost(world, oid)
             _check_counter(world, oid)
             _check_binary_sides(world, oid)
-        if commit.is_automatic and len(commit.parents) == 2:
-            with Repository.open(name) as repository, crash_is_fault("the mirrored merge"):
+        if (engine := engine_of(commit)) and len(commit.parents) == 2 and not commit.missed:
+            with (
+                Repository.open(name) as repository,
+                crash_is_fault("the mirrored merge"),
+                running(Release(engine)),
+            ):
                 _check_three_way(world, repository, oid)
+
+
+def check_nothing_made_up(world: World, state: State, *, since: int) -> None:
+    """Check that syncs have added only tips and server merges to the first `since` commits.
+
+    A tip must not be a head, which would make it a part of the history.
+    """
+    commits = world.versions.commits
+    heads = [oid for ref in state.refs.branches.values() for oid in ref.heads]
+    made = [oid for oid in [*commits][since:] if not commits[oid].is_automatic]
+    if made := made + [oid for oid in heads if commits[oid].is_canonical]:
+        world.fault("made-up-commit", made[0].short())
 
 
 def ancestors(versions: Versions, commits: Iterable[Oid]) -> set[Oid]:
@@ -126,6 +145,8 @@ def _check_three_way(world: World, repository: Repository, merge: Oid) -> None:
     _check_modes(world, [versions[oid] for oid in (*bases, ours, theirs, merge)])
     draft = Draft(repository._replica.store)
     merged = merge_commits(draft, repository._replica.history, [theirs, ours])
+    if merged.missed:
+        return  # this replica has only taken the merge
     mirrored = versions.version(draft, merged.tree, merged.conflicts)
     if differences := _unordered(mirrored) ^ _unordered(versions[merge]):
         world.fault("asymmetric", f"{merge.short()}: {sorted(map(str, differences))}")
