@@ -91,13 +91,33 @@ class StoreWriter:
     def put_stream(self, stream: Readable, size: int) -> Oid:
         """Add a blob of `size` bytes from a stream, in bounded memory, and return its oid.
 
-        Raises ChangedWhileRead if the stream has more or fewer bytes, and Refused for a large blob
-        that was erased here, or a chunk of which was: don't publish then.
+        Raises ChangedWhileRead if the stream has more or fewer bytes, and Refused if a chunk was
+        erased here, or the blob was and its stub is gone: don't publish then.
         """
         if size <= MAX_CHUNK:
             content = _read(stream, size)
             _check_size(len(content), size)
             return self.put(content)
+        if size in map(self._store.blob_size, filter(self._store.is_stub, self._store.erased)):
+            return self._put_unless_erased(stream, size)
+        return self._put_chunks(stream, size)
+
+    def _put_unless_erased(self, stream: Readable, size: int) -> Oid:
+        """Hash a large blob before any chunk is stored. A stream can be read only once."""
+        from tempfile import TemporaryFile
+
+        digest = codec.BlobHash(size)
+        with TemporaryFile() as copy:
+            while copy.tell() <= size and (piece := stream.read(MAX_CHUNK)):
+                digest.update(piece)
+                copy.write(piece)
+            _check_size(copy.tell(), size)
+            if (oid := digest.oid()) in self._store.erased:
+                return oid
+            copy.seek(0)
+            return self._put_chunks(copy, size)
+
+    def _put_chunks(self, stream: Readable, size: int) -> Oid:
         digest = codec.BlobHash(size)
         chunk_list: list[tuple[int, Oid]] = []
         read = 0

@@ -74,7 +74,7 @@ def text_with_side(replica: Replica, content: bytes, item: OpenConflict, take: A
         return content
     result = write_blocks(answered)
     last = item.theirs if take == "both" else item.side(take)
-    if isinstance(text[-1], Block) and last and last.oid:
+    if isinstance(text[-1], Block) and last and last.oid and not replica.store.is_stub(last.oid):
         # A marker needs a line break before it, even if the side ends without one.
         end = replica.store.blob(last.oid).rpartition(b"\n")[2]
         for ending in (b"\n", b"\r\n") if end else ():

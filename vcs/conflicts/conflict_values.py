@@ -34,7 +34,8 @@ class ConflictValues:
     its versions. Otherwise `pointer` is None, and they are the contents of the file as bytes. A
     side is ABSENT if it has no value or file. `kind` is a `pyvcs.merge.ConflictKind`. `suggestion`
     has a value or content that would resolve the conflict, if pyvcs has a guess. If three or more
-    sides disagree, `others` are those beside ours and theirs.
+    sides disagree, `others` are those beside ours and theirs. A side whose content was erased is
+    ABSENT too, and then `has_erased_side` is set.
     """
 
     kind: str
@@ -45,6 +46,7 @@ class ConflictValues:
     theirs: Any
     suggestion: Suggestion | None = None
     others: tuple[Any, ...] = ()
+    has_erased_side: bool = False
 
 
 def conflict_values(replica: Replica, revision: Revision | None = None) -> list[ConflictValues]:
@@ -73,13 +75,14 @@ def conflict_values(replica: Replica, revision: Revision | None = None) -> list[
             _value(replica, item, item.theirs),
             found.get(item.oid),
             tuple(_value(replica, item, side) for side in item.others),
+            any(x.oid and store.is_stub(x.oid) for x in (item.conflict.base, *item.conflict.sides)),
         )
         for item in items
     ]
 
 
 def _value(replica: Replica, item: OpenConflict, side: ConflictSide) -> Any:
-    if side.oid is None or side.mode is Mode.TREE:
+    if side.oid is None or side.mode is Mode.TREE or replica.store.is_stub(side.oid):
         return ABSENT
     if item.conflict.pointer is None:
         return replica.store.blob(side.oid)

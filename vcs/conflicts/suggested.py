@@ -9,7 +9,7 @@ from dataclasses import replace
 from pyvcs.conflicts.answers import side_text
 from pyvcs.conflicts.moved_files import has_markers
 from pyvcs.conflicts.open_conflict import OpenConflict
-from pyvcs.errors import NotJson
+from pyvcs.errors import ContentAbsent, NotJson
 from pyvcs.merge.merged_file import FileConflict
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind, Suggestion
 from pyvcs.merge.suggestions.suggest_file import suggest_at_pointer
@@ -35,7 +35,7 @@ def suggestions_for(
     found: dict[Oid, Suggestion] = {}
     for here in places.values():
         if len(here) == 1 or all(item.conflict.kind == ConflictKind.ORDER for item in here):
-            with suppress(NotJson):  # a side or the document is invalid
+            with suppress(NotJson, ContentAbsent):  # a side or the document is invalid, or erased
                 made = {item.oid: each for item in here if (each := _suggest(objects, item, read))}
                 found |= made if len(made) == len(here) else {}
     return found

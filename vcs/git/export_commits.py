@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from tempfile import TemporaryFile
 
-from pyvcs.errors import Corrupt, InvalidObject
+from pyvcs.errors import ContentAbsent, Corrupt, InvalidObject
 from pyvcs.git.git_commits import (
     Change,
     encode_conflicts_header,
@@ -32,10 +32,11 @@ from pyvcs.objects.commit import Commit, Tag
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import tree_entries
-from pyvcs.objects.store.tree_files import entry_at
+from pyvcs.objects.store.tree_files import entry_at, files_of
 from pyvcs.objects.tree import MAX_DEPTH, TreeEntry
 from pyvcs.queries.git_ids import read_exported, save_exported
 from pyvcs.replica import Replica
+from pyvcs.worktree.path_text import in_quotes
 
 TAG_SIGNATURE = b"pyvcs-signature"
 """The header of a git tag with our signature."""
@@ -175,9 +176,23 @@ class CommitExport:
         wants = {oid for oid in commits.values() if oid is not None}
         missing = self.replica.history.missing(wants=wants, haves=haves)
         for number, oid in enumerate(missing, 1):
-            self.commit(oid)
+            try:
+                self.commit(oid)
+            except ContentAbsent:
+                raise self._erased(oid) from None
             self.replica.progress("exporting commits", number, len(missing))
         return {name: self.tag(oid) for name, oid in refs.items() if commits[name] is not None}
+
+    def _erased(self, oid: Oid) -> ContentAbsent:
+        store = self.replica.store
+        files = files_of(store, store.commit(oid).tree)
+        erased = (in_quotes(path) for path, (_, blob) in files if store.is_stub(blob))
+        return ContentAbsent(
+            f"git can't get the commit {oid.short()} or any after it, because"
+            f" {next(erased, 'a side of a conflict')} was erased, and git needs every file",
+            hint="export from a replica that has not accepted the erasure, or start a new history"
+            " in git from `pyvcs archive`",
+        )
 
     def tag(self, oid: Oid) -> Sha:
         """Export a tag object and return its hash. For a commit, only return its hash."""

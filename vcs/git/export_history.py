@@ -12,7 +12,7 @@ from pyvcs.git.git_objects import Sha
 from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.git_ids import commit_by_git_id
-from pyvcs.refs.ref import Refs
+from pyvcs.refs.ref import ERASED_BRANCH, Refs
 from pyvcs.replica import Replica
 from pyvcs.state.git_folder import HEADS, TAGS
 
@@ -34,7 +34,8 @@ def export_git(
     Each branch is exported as its tip: several heads become one merge commit, the same from every
     replica. Objects that git already has are not written again. If a branch is checked out in git,
     its files are updated, too. Raises NotFound for unknown branches, and Refused if commits or
-    edits that only git has would be lost.
+    edits that only git has would be lost. Raises ContentAbsent if git lacks a commit that has an
+    erased file.
     """
     for name in branches:
         if name not in replica.refs.tips:
@@ -73,11 +74,11 @@ def _check_known(
 def refs_for_git(refs: Refs) -> dict[str, Oid]:
     """Return the tips of branches, and the tags, by full name. A tag with several heads is skipped.
 
-    Stashes stay out of git. Call `remove_clashes` with them afterwards.
+    Stashes and the branch of erasures stay out of git. Call `remove_clashes` with them afterwards.
     """
     tags = {TAGS + name: ref.oids[0] for name, ref in refs.tags.items() if len(ref.heads) == 1}
-    stashes = refs.stashes
-    return {HEADS + name: oid for name, oid in refs.tips.items() if name not in stashes} | tags
+    ours = {*refs.stashes, ERASED_BRANCH}
+    return {HEADS + name: oid for name, oid in refs.tips.items() if name not in ours} | tags
 
 
 def remove_clashes(wanted: dict[str, Oid], there: Iterable[str]) -> list[str]:

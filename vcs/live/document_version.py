@@ -21,7 +21,7 @@ from pyvcs.objects.commit import Identity
 from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import display
-from pyvcs.queries.commit_files import file_in
+from pyvcs.queries.commit_files import file_in, readable_file_in
 from pyvcs.replica import Replica
 from pyvcs.worktree.files import is_below
 
@@ -70,7 +70,7 @@ class DocumentReader:
 
     def read(self, commit: Oid, path: bytes, *, as_text: bool = False) -> DocumentVersion:
         """Return a document in a commit; see `read_version`."""
-        key = file_in(self.replica, commit, path), path, as_text
+        key = readable_file_in(self.replica, commit, path), path, as_text
         found = self._cache.pop(key, None)
         if found is None:
             found = _parsed(commit, path, self.replica.store.blob(key[0]), as_text=as_text)
@@ -212,8 +212,8 @@ def _described(conflict: Conflict, side: ConflictSide) -> SideValue:
 
 
 def _file_of(replica: Replica, version: DocumentVersion, side: ConflictSide) -> SideValue:
-    """Return the whole document on one side; ABSENT if that side deleted the file."""
-    if side.oid is None:
+    """Return the whole document on one side; ABSENT if that side deleted the file, or is erased."""
+    if side.oid is None or replica.store.is_stub(side.oid):
         return ABSENT
     content = replica.store.blob(side.oid)
     return content.decode() if version.is_text else read_document(version.path, content)

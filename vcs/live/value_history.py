@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from heapq import heappop, heappush
 
-from pyvcs.errors import InvalidObject, PathUnknown
+from pyvcs.errors import ContentAbsent, InvalidObject, PathUnknown
 from pyvcs.history.path_history import name_before
 from pyvcs.live.document_version import read_version
 from pyvcs.merge.json.json_diff import find_previous_paths
@@ -70,7 +70,7 @@ def _earlier(
             continue
         try:
             before = read_version(replica, parent, earlier)
-        except (InvalidObject, PathUnknown):
+        except (ContentAbsent, InvalidObject, PathUnknown):
             continue
         found = find_previous_paths(before.value, after.value, [place], changed_too=True)
         if not before.is_text and place in found:

@@ -83,6 +83,8 @@ def _files_to_restore(
 ) -> dict[bytes, File | None]:
     """Return the files of a commit at the paths that differ there, by path."""
     target = {path: change.before for path, change in snapshot.changes.items()}
+    left_out = snapshot.worktree.erased.items()  # content may have replaced a stub since
+    target |= {path: file for path, file in left_out if not replica.store.is_stub(file[1])}
     commit = snapshot.cache.commit
     target |= {path: after for path, _, after in commit_differences(replica.store, commit, source)}
     wanted = {}

@@ -23,7 +23,7 @@ from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.tree import Tree, display
 from pyvcs.operations.heads import best_tip, reachable_heads
-from pyvcs.refs.ref import Position, Refs
+from pyvcs.refs.ref import ERASED_BRANCH, Position, Refs
 from pyvcs.replica import Replica
 
 _MAX_OBJECTS = 20_000
@@ -101,6 +101,8 @@ def check(replica: Replica) -> CheckReport:
                 found += problems
         found += damage.problems()
     found += _check_refs(oids, refs)
+    if ERASED_BRANCH in refs.tips and (stubs := sum(map(store.is_stub, oids))):
+        notes.append(FsckFinding("erased", f"erased versions of files: {stubs:,}"))
     if not found:  # merges can be computed only if all objects are undamaged
         remaking = _Remaking(replica)
         for oid, facts in commits.items():

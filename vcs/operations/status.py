@@ -43,7 +43,7 @@ _MAX_TRACED = 10
 
 @dataclass(frozen=True, slots=True)
 class Unavailable:
-    """A file or folder of the commit that can't be checked out on this system.
+    """A file or folder of the commit that can't be checked out on this system, or is erased.
 
     `commit` is the last one that changed it; None if there are many such files.
     """
@@ -111,6 +111,7 @@ def status(replica: Replica, *, paths: Iterable[FilePath] = ()) -> Status:
     cache.save(replica.backend)
     branch = position.branch or ""
     heads, is_private = refs.branch(branch).oids, branch in refs.private
+    left_out = dict.fromkeys(cache.left_out, REPEATED) | dict.fromkeys(worktree.erased, "erased")
     found = Status(
         branch=position.branch,
         commit=position.commit,
@@ -121,9 +122,7 @@ def status(replica: Replica, *, paths: Iterable[FilePath] = ()) -> Status:
         resolved=resolved,
         is_bisecting=replica.backend.size(BISECT_KEY) is not None,
         waiting=_count_waiting(replica, refs),
-        unavailable=_unavailable(
-            replica, position, worktree.refused | dict.fromkeys(cache.left_out, REPEATED)
-        ),
+        unavailable=_unavailable(replica, position, worktree.refused | left_out),
         skipped=tuple(sorted(worktree.skipped.items())),
         watcher=WATCHER.read(replica.backend),
         remotes=tuple(standings(replica, branch, heads) if heads and not is_private else ()),

@@ -19,12 +19,11 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import File
+from pyvcs.queries.commit_files import readable_files
 from pyvcs.queries.revision import Revision, resolve_commit
 from pyvcs.replica import Replica
 from pyvcs.state.atomic_write import replacing_file
-from pyvcs.worktree.files import is_selected
 from pyvcs.worktree.path_text import from_here, in_quotes, quoted_path, some_of
-from pyvcs.worktree.repeated_folders import listed_files
 
 if TYPE_CHECKING:
     import tarfile
@@ -51,7 +50,7 @@ def archive(
     By default, the name of `file` says its `kind`. `prefix` is added before each path. With
     `paths`, write only the files at or below these. The same commit always gives the same bytes.
     Raises Usage if the kind is unknown, WouldOverwrite if `file` exists and is no archive, and
-    PathUnknown if no file is at `paths`.
+    PathUnknown if no file is at `paths`. Erased files are left out, and `take_notes` names them.
 
     >>> repository.archive("../menu.zip", "main", prefix="menu/")
     2
@@ -65,9 +64,7 @@ def archive(
         raise Usage(f"{name} is not a .tar, .tar.gz, .tgz or .zip", hint="use `kind=KIND`")
     _check_replaceable(name)
     with replacing_file(name) as stream:
-        count = write_archive(
-            replica.store, commit, stream, form=form, prefix=prefix, paths=selected
-        )
+        count = write_archive(replica, commit, stream, form=form, prefix=prefix, paths=selected)
         if selected and not count:
             names = some_of([quoted_path(from_here(path)) for path in selected])
             raise PathUnknown(f"{commit.short()} has no files at {names}")
@@ -90,7 +87,7 @@ def _check_replaceable(path: str) -> None:
 
 
 def write_archive(
-    objects: ObjectReader,
+    replica: Replica,
     commit: Oid,
     stream: IO[bytes],
     *,
@@ -103,12 +100,8 @@ def write_archive(
     `form` is one of FORMATS. `prefix` is added before each path. Raises InvalidObject if a zip file
     would contain a name that is not UTF-8.
     """
-    found = objects.commit(commit)
-    files = [
-        (path, file) for path, file in listed_files(objects, found.tree) if is_selected(path, paths)
-    ]
-    files.sort()
-    seconds = found.committed.seconds
+    objects, files = replica.store, sorted(readable_files(replica, commit, paths))
+    seconds = objects.commit(commit).committed.seconds
     before = prefix.encode("utf-8", "surrogateescape")
     named = ((before + path, file) for path, file in files)
     if form == "zip":

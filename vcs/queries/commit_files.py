@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
-from pyvcs.errors import PathUnknown
+from pyvcs.errors import ContentAbsent, PathUnknown
 from pyvcs.objects.arguments import FilePath, path_text
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.tree_files import entry_at
+from pyvcs.objects.store.tree_files import File, entry_at
 from pyvcs.objects.tree import TreeEntry
 from pyvcs.queries.revision import Revision, commit_or_tip, resolve_commit
 from pyvcs.replica import Replica
+from pyvcs.worktree.files import is_selected
 from pyvcs.worktree.path_text import in_quotes, quoted_path
 from pyvcs.worktree.repeated_folders import left_out_of, listed_files
 
@@ -93,13 +94,41 @@ def left_out(replica: Replica, revision: Revision = "HEAD") -> list[bytes]:
 
 
 def read_file(replica: Replica, revision: Revision, path: FilePath) -> bytes:
-    r"""Return the content of a file in a revision. Raises PathUnknown if there is none.
+    r"""Return the content of a file in a revision. Raises PathUnknown, and ContentAbsent if erased.
 
     >>> repository.read("main", "notes.txt")
     b'fresh bread\n'
     """
     commit = resolve_commit(replica, revision)
-    return replica.store.blob(file_in(replica, commit, replica.path(path)))
+    return replica.store.blob(readable_file_in(replica, commit, replica.path(path)))
+
+
+def readable_file_in(replica: Replica, commit: Oid, path: bytes) -> Oid:
+    """Return the blob of a file as `file_in` does, but raise ContentAbsent if it is erased."""
+    oid = file_in(replica, commit, path)
+    if replica.store.is_stub(oid):
+        raise ContentAbsent(f"the content of {in_quotes(path)} in {commit.short()} was erased")
+    return oid
+
+
+def note_erased(replica: Replica, path: bytes, consequence: str) -> None:
+    """Tell the user once that a command has met an erased version of a file."""
+    note = f"a version of {in_quotes(path)} was erased: {consequence}"
+    if note not in replica.notes:
+        replica.notes.append(note)
+
+
+def readable_files(
+    replica: Replica, commit: Oid, paths: Collection[bytes]
+) -> Iterator[tuple[bytes, File]]:
+    """Yield the files of a commit at or below `paths`, but only name those that are erased."""
+    for path, file in listed_files(replica.store, replica.store.commit(commit).tree):
+        if not is_selected(path, paths):
+            continue
+        if replica.store.is_stub(file[1]):
+            note_erased(replica, path, "it is left out")
+        else:
+            yield path, file
 
 
 def read_commit(replica: Replica, revision: Revision = "HEAD") -> Commit:
@@ -127,7 +156,7 @@ def cat(replica: Replica, name: Revision) -> Iterator[bytes]:
     r"""Yield any object as it is stored, in pieces, so that a large file needs little memory.
 
     `name` is an oid, its first digits, or a revision. A folder has a line for each name in it.
-    Raises RevisionUnknown or Ambiguous.
+    Raises RevisionUnknown or Ambiguous, and ContentAbsent for an erased file.
 
     >>> b"".join(repository.cat(repository.entry("main", "notes.txt").oid))
     b'fresh bread\n'

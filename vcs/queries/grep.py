@@ -3,19 +3,18 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
 from pyvcs.errors import Usage
 from pyvcs.merge.file_format import is_binary
 from pyvcs.objects.arguments import FilePath
 from pyvcs.objects.kind import Mode
-from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.objects.store.tree_files import File
+from pyvcs.queries.commit_files import readable_files
 from pyvcs.queries.revision import Revision, resolve_commit
 from pyvcs.replica import Replica
-from pyvcs.worktree.files import is_selected
-from pyvcs.worktree.repeated_folders import listed_files
 
 _MAY_LEAVE_LINE = re.compile(r"\(\?|\[\^|\\[^\Wbdw]|[\0-\r]")
 """Matches a pattern that may match beyond the end of a line: `(?!x)`, `[^x]`, `\\s`, `\\Z`."""
@@ -42,7 +41,7 @@ def search(
     """Yield the lines that match a regular expression in the files of a revision.
 
     With `paths`, search only at or below these. With `fixed_strings`, the pattern is plain text.
-    Raises Usage if the pattern is not valid, and RevisionUnknown.
+    Raises Usage if the pattern is not valid, and RevisionUnknown. `take_notes` names erased files.
 
     >>> list(repository.grep("br.ad"))
     [FoundLine(path=b'notes.txt', number=1, text='fresh bread')]
@@ -55,22 +54,22 @@ def search(
             f"{pattern!r} is not a regular expression: {error}",
             hint="use `fixed_strings=True` to search for plain text",
         ) from None
-    tree = replica.store.commit(resolve_commit(replica, revision)).tree
-    return grep(replica.store, tree, wanted, replica.paths(paths))
+    files = readable_files(replica, resolve_commit(replica, revision), replica.paths(paths))
+    return grep(replica.store, files, wanted)
 
 
 def grep(
-    objects: ObjectReader, tree: Oid, pattern: re.Pattern[str], paths: Collection[bytes] = ()
+    objects: ObjectReader, files: Iterable[tuple[bytes, File]], pattern: re.Pattern[str]
 ) -> Iterator[FoundLine]:
-    """Yield every line that matches the pattern in the files of a tree, at or below `paths`.
+    """Yield every line that matches the pattern in these files.
 
     Lines are decoded as UTF-8; other bytes become lone surrogates. A binary file is yielded once.
     """
     anywhere = None  # a quick search for the whole file, as most files have no match
     if not _MAY_LEAVE_LINE.search(pattern.pattern):
         anywhere = re.compile(pattern.pattern, pattern.flags | re.MULTILINE)
-    for path, (mode, oid) in listed_files(objects, tree):
-        if mode is Mode.SYMLINK or not is_selected(path, paths):
+    for path, (mode, oid) in files:
+        if mode is Mode.SYMLINK:
             continue
         content = objects.blob(oid)
         text = content.decode("utf-8", "surrogateescape")

@@ -12,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from pyvcs.errors import (
+    ContentAbsent,
     InvalidObject,
     LibraryMissing,
     Locked,
@@ -36,6 +37,7 @@ AT_ONCE = 4
 
 _STATUS = {
     NotFound: 404,
+    ContentAbsent: 404,
     InvalidObject: 400,
     Usage: 400,
     Locked: 503,

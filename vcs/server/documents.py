@@ -11,6 +11,7 @@ from itertools import islice
 from typing import Any, TypeVar
 
 from pyvcs.errors import (
+    ContentAbsent,
     InvalidObject,
     PathUnknown,
     PyvcsError,
@@ -140,7 +141,7 @@ class Documents:
         now = self.reader.read(self.tip(), path, as_text=as_text)
         try:
             before = self.reader.read(self.commit(seen), path, as_text=as_text)
-        except (PathUnknown, RevisionUnknown, InvalidObject):
+        except (PathUnknown, RevisionUnknown, InvalidObject, ContentAbsent):
             before = None
         if not seen or before is None or before.is_text != now.is_text:
             return {**self._state(now, branch), "value": now.value}

@@ -50,7 +50,7 @@ class Change:
 def changes(worktree: Worktree, cache: StatCache) -> list[Change]:
     """Return the differences between the working tree and the cache's commit, sorted by path.
 
-    Files that this file system can't store don't count as deleted: they are in `worktree.refused`.
+    Files that are erased, or that the disk can't store, aren't deleted: see `Worktree.is_deleted`.
     Reads only files whose stat changed, and updates the stats of unchanged files in `cache`.
     """
     ignore = Ignore(worktree.read_raw, partial(local_excludes, worktree.aside))
@@ -73,7 +73,7 @@ def changes(worktree: Worktree, cache: StatCache) -> list[Change]:
         cached = Cached.of(row)
         before = cached.mode, cached.oid
         if found is None:
-            if worktree.refusal(path, cached.mode) is None:
+            if worktree.is_deleted(path, before):
                 found_changes.append(Change(path, ChangeKind.DELETED, before, None))
             continue
         seen = worktree.with_mode(found, cached.mode)

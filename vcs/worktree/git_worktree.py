@@ -79,8 +79,10 @@ class GitWorktree(Worktree):
         raw = self._raw(found)
         if raw.oid() in (file[1], SavedFile.exact_of(file)):
             return True
-        store = self._store
-        return store.has(file[1]) and _is_with_crlf(raw, Content.of_blob(store, file[1]))
+        return self._can_read(file) and _is_with_crlf(raw, Content.of_blob(self._store, file[1]))
+
+    def _can_read(self, file: File) -> bool:
+        return self._store.has(file[1]) and not self._store.is_stub(file[1])
 
     def check_commit(self, found: WorktreeEntry) -> None:
         """Raise Refused if git would convert more than the line endings of a file."""
@@ -127,10 +129,10 @@ class GitWorktree(Worktree):
         return Content.of(self.raw_content(found)) if is_small else self.raw_stream(found)
 
     def _committed(self, path: bytes) -> Oid | None:
-        """Return the blob of a regular file in the checked out commit, unless it is lost."""
+        """Return the blob of a regular file in the checked out commit, unless it is absent."""
         store, commit = self._store, self._refs.read().position.commit
         file = None if commit is None else file_at(store, store.commit(commit).tree, path)
-        return file[1] if file and file[0].is_file and store.has(file[1]) else None
+        return file[1] if file and file[0].is_file and self._can_read(file) else None
 
 
 def _is_with_crlf(raw: Content, committed: Content) -> bool:

@@ -171,7 +171,9 @@ def _ignore_rules(objects: ObjectReader, commit: Oid | None) -> Callable[[bytes]
 
     def read(path: bytes) -> bytes | None:
         entry = None if tree is None else entry_at(objects, tree, path)
-        return objects.blob(entry.oid) if entry is not None and entry.mode.is_file else None
+        if entry is None or not entry.mode.is_file or objects.is_stub(entry.oid):
+            return None
+        return objects.blob(entry.oid)
 
     ignore = Ignore(read)
     return lambda path: ignore.is_ignored(path, is_dir=False)
@@ -208,7 +210,7 @@ def _is_deleted(worktree: Worktree, difference: Difference, planned: Step) -> bo
     path, before, _ = difference
     if before is None or planned.replacement.found is not None or worktree.is_submodule(path):
         return False
-    return worktree.refusal(path, before[0]) is None
+    return worktree.is_deleted(path, before)
 
 
 def _file_of(

@@ -8,7 +8,7 @@ from itertools import count
 
 import pytest
 
-from pyvcs.errors import ContentAbsent, Corrupt, InvalidObject, Refused
+from pyvcs.errors import ContentAbsent, Corrupt, InvalidObject
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.codec import Object, encode, oid_of
 from pyvcs.objects.kind import Mode
@@ -84,8 +84,10 @@ def test_only_chunks_that_nothing_else_uses_are_dropped() -> None:
     assert not has_secret(store)
     assert store.blob(good) == FILM[:600_000]
     assert store.blob(small) in FILM
-    with pytest.raises(Refused, match="erased here"):
-        put(store, FILM + SECRET)
+    assert put(store, FILM + SECRET) == [bad]
+    assert not has_secret(store)
+    (alike,) = put(store, FILM + bytes(len(SECRET)))
+    assert store.blob(alike) == FILM + bytes(len(SECRET))
 
 
 def test_only_blobs_can_be_erased() -> None:

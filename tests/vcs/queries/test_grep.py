@@ -11,7 +11,6 @@ from packs import put_all
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.tree import Tree, TreeEntry
 from pyvcs.queries.grep import grep
 
 PIECES = ["a", "b", " ", "^", "$", ".", "|", r"\b", r"\B", r"\w", r"\s", r"\W", r"\A", r"\Z"]
@@ -25,8 +24,7 @@ def found_lines(text: str, pattern: re.Pattern[str]) -> list[int]:
     """The numbers of the lines of a file that `grep` finds."""
     store = ObjectStore(MemoryBackend())
     (blob,) = put_all(store, [text.encode()])
-    (tree,) = put_all(store, [Tree((TreeEntry(b"file", Mode.FILE, blob),))])
-    return [line.number for line in grep(store, tree, pattern)]
+    return [line.number for line in grep(store, [(b"file", (Mode.FILE, blob))], pattern)]
 
 
 @given(texts, patterns)
