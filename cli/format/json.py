@@ -167,6 +167,7 @@ def status_shape(status: Status) -> Shape:
         ],
         "watcher": list(status.watcher),
         "private": status.is_private,
+        "newer_engine": status.newer_engine,
         "removed": [*map(removal_shape, status.removed)],
         "erasures": [*map(request_shape, status.erasures)],
         "bisecting": status.is_bisecting,

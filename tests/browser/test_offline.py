@@ -228,7 +228,7 @@ def test_browsers_exchange_changes_without_a_server(keepers: tuple[Keeper, Keepe
     assert ada.notes() == bob.notes() == {first, second}
 
 
-def test_a_merge_that_needs_a_missing_library_waits_for_the_server(
+def test_a_merge_that_needs_a_missing_library_comes_from_the_server(
     keepers: tuple[Keeper, Keeper], repository: Repository
 ) -> None:
     """Browsers have no libyaml, and another parser could merge differently."""

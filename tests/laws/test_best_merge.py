@@ -70,6 +70,10 @@ def team(tmp_path: Path) -> list[Person]:
     return [ann, ben, cy]
 
 
+def said_by(done: Done) -> str:
+    return done.out + done.err
+
+
 def erase(person: Person, revision: str, path: str = FILE) -> None:
     with person.open() as repository:
         store = repository._replica.store
@@ -81,7 +85,7 @@ def erase(person: Person, revision: str, path: str = FILE) -> None:
 WEAKNESSES: dict[str, Callable[[Person], object]] = {
     "old": lambda person: RELEASES.update({person.folder.name: OLD}),
     "no libyaml": lambda person: RELEASES.update({person.folder.name: NO_YAML}),
-    "erased": lambda person: erase(person, "HEAD~1"),
+    "erased": lambda person: person.run("erase", "--yes", FILE, check=True),
 }
 
 
@@ -110,7 +114,7 @@ def merge_apart(ann: Person, ben: Person) -> None:
 
 @pytest.mark.parametrize(
     ("weakness", "way"),
-    [("old", by_folder), ("no libyaml", by_bundle)],
+    [("old", by_folder), ("no libyaml", by_bundle), ("erased", directly), ("erased", by_folder)],
 )
 def test_the_better_merge_is_taken(team: list[Person], weakness: str, way: Any) -> None:
     ann, ben, _ = team
@@ -147,6 +151,19 @@ def test_a_replica_passes_on_a_merge_that_it_cannot_compute(team: list[Person]) 
     cy.run("switch", "-c", "later", "HEAD^1")
     cy.run("merge", "main")
     assert cy.tip("renamed") == cy.tip("later") == ann.tip()
+
+
+def test_a_clone_of_a_replica_that_has_erased_the_base_gets_the_clean_merge(
+    team: list[Person],
+) -> None:
+    _, ben, _ = team
+    ben.run("sync")
+    best = ben.tip()
+    WEAKNESSES["erased"](ben)
+    ben.run("clone", ".", "../dee")
+    dee = ben.at(ben.folder.parent / "dee")
+    assert (ben.tip(), dee.tip(), dee.read(FILE)) == (best, best, MERGED)
+    assert "can't be checked" in said_by(dee.run("fsck", check=True))
 
 
 def test_a_folder_drops_outdated_offers_and_nobody_fetches_them_again(team: list[Person]) -> None:
@@ -213,8 +230,7 @@ def test_after_an_upgrade_fsck_is_clean_and_merge_merges_again(team: list[Person
     RELEASES.update(ann=OLD, ben=OLD)
     ben.run("sync")
     RELEASES.update(ben=CURRENT)
-    done = ben.run("fsck", check=True)
-    assert "names engine" in done.out + done.err
+    assert "names engine" in said_by(ben.run("fsck", check=True))
     ben.run("merge", check=True)
     ben.run("sync")
     assert (ann.tip(), ben.read(FILE)) == (ben.tip(), MERGED)

@@ -15,7 +15,7 @@ from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
 from pyvcs.operations.accept import Acceptance, commit_accepted
-from pyvcs.operations.heads import publish, with_heads
+from pyvcs.operations.heads import publish, with_heads, with_ref
 from pyvcs.operations.new_commit import CommitInfo, new_commit
 from pyvcs.queries.revision import Revision, resolve_revision, revision_text
 from pyvcs.refs.ref import Position, Refs
@@ -134,10 +134,11 @@ def _update(
 ) -> MergeOutcome:
     """Merge the heads of the branch again, and update the working tree to the tip."""
     refs = tx.refs
-    heads = _few_heads(replica, refs.branch(branch).oids, branch)
+    ref = refs.branch(branch)
+    heads = _few_heads(replica, ref.oids, branch)
     if message is not None:
         heads = (_authored_merge(replica, heads, message),)
-    moved = with_heads(replica, refs, branch, heads) if len(refs.branch(branch).heads) > 1 else refs
+    moved = with_ref(replica, refs, branch, ref if heads == ref.oids else ref.moved(heads))
     at, tip = refs.position.commit, moved.tips[branch]
     if moved == refs and (at == tip or not replica.has_worktree):
         return _outcome(replica, MergeKind.UP_TO_DATE, tip, tip)

@@ -30,7 +30,7 @@ FIELDS: dict[str, tuple[list[str], set[str]]] = {
         {
             *("branch", "commit", "tip", "heads", "changes", "conflicts", "resolved"),
             *("waiting", "remotes", "watcher", "bisecting", "unavailable", "skipped"),
-            *("private", "removed", "erasures"),
+            *("private", "removed", "erasures", "newer_engine"),
         },
     ),
     "log": (["log", "-n", "1"], COMMIT),
