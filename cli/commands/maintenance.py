@@ -139,7 +139,7 @@ def fsck(session: Session, repair: bool, source: str | None, as_json: bool) -> i
     With --repair, restores damaged branches from the operation log, every readable object of a
     damaged pack, and lost files from your working tree. With --from, copies missing objects from a
     remote, path or URL. A branch whose newest commits are lost goes back to those that are left;
-    your files stay as they are.
+    your files stay as they are. `pyvcs erase --lost` goes on without files that nobody has.
 
     \b
     Example:

@@ -113,6 +113,7 @@ def test_no_file_has_the_secret_afterwards(tmp_path: Path, words: list[str]) -> 
         assert (person.read("run.sh"), person.read("keep")) == (LINES, "3")
         assert (person.folder / "big.bin").read_bytes() == NOISE
         person.run("fsck")
+    assert "erased" in people[-1].run("log", "-p").out
     assert files_with(tmp_path, SECRET.encode()) == []
 
 

@@ -18,6 +18,8 @@ KINDS = {
     "silent-removal": "a sync removed a commit, and did not name it",
     "unprotected": "a protected branch lost a commit in a sync",
     "unrestorable": "`branch --restore` doesn't bring back what `status` warns of",
+    "unerased": "content is in a replica whose owner has erased it",
+    "destroyed": "content is gone that was in use, or that the owner has not erased",
     "lost-mode": "a merge dropped the change of a mode",
     "order-answer": "an answer to a conflict of order dropped or restored an item",
     "wrong-side": "the side that was taken is not in the file",

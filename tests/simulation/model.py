@@ -45,6 +45,12 @@ class Model:
     """Commits that a person took from a shared branch."""
     replaced: set[tuple[str, Oid]] = field(default_factory=set)
     """A branch, and a commit that somebody has replaced on it. Only that commit may be lost."""
+    listed: set[Oid] = field(default_factory=set)
+    """Blobs that any replica has erased or lost."""
+    erased: dict[str, set[Oid]] = field(default_factory=dict)
+    """For each replica and backup: the blobs that its owner has erased."""
+    intact: dict[str, set[Oid]] = field(default_factory=dict)
+    """For each replica: the listed blobs whose content it had at the last check."""
 
     def note_edit(self, path: str, old: str, new: str) -> None:
         """Note that somebody changed the text of a file."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from simulation.steps import files, git, history, live, rewrite, sharing, sync, upgrade
+from simulation.steps import erase, files, git, history, live, rewrite, sharing, sync, upgrade
 from simulation.steps.resolve import resolve
 from simulation.world import Action, Profile, World
 
@@ -98,6 +98,13 @@ _SHARING: dict[Action, float] = {
     sync.sync: 22,
 }
 _UPGRADES: dict[Action, float] = {upgrade.upgrade: 1.5, sync.sync: 20, sync.sync_with_folder: 6}
+_ERASURES: dict[Action, float] = _UPGRADES | {
+    erase.erase_path: 2,
+    erase.erase_text: 3,
+    erase.accept: 7,
+    erase.lose_blob: 1.5,
+    erase.expire: 1,
+}
 _MODES: dict[Action, float] = {files.chmod: 6, files.change_type: 3}
 
 CASE: dict[Action, float] = {files.change_case: 10}
@@ -122,6 +129,13 @@ PROFILES = (
         "server upgrades",
         ("d/c.json", "s.yaml"),
         _EVERYDAY | _UPGRADES | {sync.sync_with_server: 14},
+        setup=(upgrade.mix_releases, sync.start_server),
+    ),
+    Profile("erasures", _MIXED, _EVERYDAY | _ERASURES, setup=(upgrade.mix_releases,), max_files=3),
+    Profile(
+        "server erasures",
+        ("n.txt", "d/c.json"),
+        _EVERYDAY | _ERASURES | {sync.sync_with_server: 14},
         setup=(upgrade.mix_releases, sync.start_server),
     ),
 )

@@ -48,7 +48,7 @@ class Shell:
         """What is installed, by the folder of a replica. The default is the current release."""
         self.script = [f"export {' '.join(map('='.join, AUTHOR.items()))}"]
 
-    def pyvcs(self, folder: str, *words: str, kill_at: int | None = None) -> Done:
+    def pyvcs(self, folder: str, *words: str, kill_at: int | None = None, stdin: str = "") -> Done:
         """Run a command in this process; with `kill_at`, in a fork that dies at that write.
 
         Raises Fault for a crash, and for exit codes that a healthy repository never gives.
@@ -56,8 +56,8 @@ class Shell:
         self.machine.seconds += 1
         line = ["-C", folder, *words]
         if kill_at is None:
-            self.script.append(shlex.join(["pyvcs", *line]))
-            done = self._run(line)
+            self.script.append(f"echo {stdin} | " * bool(stdin) + shlex.join(["pyvcs", *line]))
+            done = self._run(line, stdin)
         else:
             self.script.append(shlex.join([sys.executable, kill.__file__, str(kill_at), *line]))
             done = self._in_fork(line, kill_at)
@@ -127,10 +127,10 @@ class Shell:
         self.script.append(f"cp -a {source} {target}")
         shutil.copytree(source, target, symlinks=True)
 
-    def _run(self, line: Sequence[str]) -> Done:
+    def _run(self, line: Sequence[str], stdin: str = "") -> Done:
         """Run `-C FOLDER ...` with the release of that replica, or of the one that it clones to."""
         with running_at(line[-1] if line[2] == "clone" else line[1], self.releases):
-            return _in_process(line)
+            return _in_process(line, stdin)
 
     def _note_exit(self, done: Done) -> None:
         if done.code:
@@ -166,7 +166,8 @@ def crash_is_fault(what: str) -> Iterator[None]:
         raise Fault("crash", f"{what}: {_described(error)}") from error
 
 
-def _in_process(line: Sequence[str]) -> Done:
+def _in_process(line: Sequence[str], stdin: str) -> Done:
+    keyboard, sys.stdin = sys.stdin, io.TextIOWrapper(io.BytesIO(stdin.encode()))
     out, err = io.BytesIO(), io.BytesIO()
     streams = [io.TextIOWrapper(each, write_through=True) for each in (out, err)]
     try:
@@ -174,6 +175,8 @@ def _in_process(line: Sequence[str]) -> Done:
             code = run(line)
     except Exception as error:  # noqa: BLE001 - any of them is a crash
         return Done(exit_codes.INTERNAL, err=_described(error))
+    finally:
+        sys.stdin = keyboard
     return Done(code, *(each.getvalue().decode(errors="replace") for each in (out, err)))
 
 

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-PROFILES = 14
+PROFILES = 16
 """Seeds that differ by this number have the same profile, see `profiles.py`."""
 
 SERVER, GIT = 6, 11

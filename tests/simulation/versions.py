@@ -14,7 +14,7 @@ from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
-from pyvcs.refs.ref import Refs
+from pyvcs.refs.ref import ERASED_BRANCH, Ref, Refs
 from pyvcs.repository import Repository
 from simulation.contents import MARKER, File, Files, Tokens, tokens, without_base
 
@@ -65,6 +65,8 @@ class State(Version):
 
     refs: Refs
     committed: Version
+    erasures: Oid | None
+    """The tip of the branch of erasures. `refs` don't have it: no `undo` changes it."""
 
     @property
     def uncommitted(self) -> Tokens:
@@ -98,6 +100,8 @@ class Versions:
         self.commits: dict[Oid, Commit] = {}
         self.tagged: dict[Oid, Oid] = {}
         """The commit of each head of a tag."""
+        self.contents: dict[Oid, str] = {}
+        """Blobs that a replica may have erased since."""
         self._versions: dict[Oid, Version] = {}
         self._conflicts: dict[Oid, tuple[Conflict, tuple[Tokens, ...]]] = {}
         self._files: dict[tuple[Mode, Oid], Files] = {}
@@ -123,13 +127,20 @@ class Versions:
         files = {path[1:]: file for path, file in self._below(objects, Mode.TREE, tree).items()}
         return Version(files, dict(self._conflict(objects, oid) for oid in conflicts))
 
-    def state(self, folder: str, refs: Refs, *, has_worktree: bool) -> State:
-        """Return the state of a replica whose commits were read."""
+    def state(self, folder: str, refs: Refs, absent: Iterable[str], *, has_worktree: bool) -> State:
+        """Return the state of a replica whose commits were read. It has the `absent` files, too."""
         at = refs.position.commit
         oids = () if at is None else self.commits[at].conflicts
         still_open = dict(self._conflicts[oid] for oid in oids if oid not in refs.position.resolved)
-        files = dict(sorted(_files_in(folder))) if has_worktree else self[at].files
-        return State(files, still_open, refs, self[at])
+        found = [*_files_in(folder)] if has_worktree else [*self[at].files.items()]
+        files = dict(sorted(found + [(path, self[at].files[path]) for path in absent]))
+        erasures = refs.tips.get(ERASED_BRANCH)
+        refs = refs.with_branch(ERASED_BRANCH, Ref(), None)
+        return State(files, still_open, refs, self[at], erasures)
+
+    def text(self, objects: ObjectReader, blob: Oid) -> str:
+        """Return the content of a blob, even if it is erased."""
+        return self.contents[blob] if blob in self.contents else objects.blob(blob).decode()
 
     def _conflict(self, objects: ObjectReader, oid: Oid) -> tuple[Conflict, tuple[Tokens, ...]]:
         if oid not in self._conflicts:
@@ -151,7 +162,7 @@ class Versions:
                 for path, file in self._below(objects, entry.mode, entry.oid).items()
             }
         else:
-            files = {"": File(objects.blob(oid).decode(), mode)}
+            files = {"": File(self.text(objects, oid), mode)}
         return self._files.setdefault((mode, oid), files)
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from pyvcs.cli.exit_codes import CONFLICTS
+from simulation.checks.erased import check_erased
 from simulation.checks.files import check_worktree
 from simulation.checks.history import check_new_commits, check_nothing_made_up
 from simulation.checks.sharing import check_removals, on_shared_branches
@@ -80,6 +81,7 @@ def run(world: World, name: str, *words: str) -> Outcome:
         world.fault("half-done", f"{words[0]} changed {sorted(changed)}: {done.err}")
     if words[0] in ("sync", "bundle"):
         check_nothing_made_up(world, outcome.after, since=known)
+    check_erased(world, name)
     check_removals(world, name, words, done, before, outcome.after)
     return outcome
 

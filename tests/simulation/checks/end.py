@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from pyvcs.refs.ref import ERASED_BRANCH
+from simulation.checks.erased import check_erased
 from simulation.checks.history import ancestors, check_new_commits, check_nothing_made_up
 from simulation.server import HUB
 from simulation.versions import State
@@ -33,6 +35,7 @@ def check_end(world: World) -> None:
         check_nothing_made_up(world, state, since=known)
     for name in names:
         world.shell.look(name, "fsck")
+        check_erased(world, name)
     _check_synced_commits(world, agreed)
 
 
@@ -61,7 +64,11 @@ def _shared(world: World, state: State) -> dict[str, object]:
         name: {oid for oid in heads if world.versions.tagged[oid] in reached}
         for name, heads in state.tags.items()
     }
-    return {**tips, **{f"tag:{name}": heads for name, heads in tags.items() if heads}}
+    return {
+        ERASED_BRANCH: state.erasures,
+        **tips,
+        **{f"tag:{name}": heads for name, heads in tags.items() if heads},
+    }
 
 
 def _check_synced_commits(world: World, state: State) -> None:

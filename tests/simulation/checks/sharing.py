@@ -10,6 +10,7 @@ from contextlib import contextmanager
 
 from pyvcs.objects.oid import Oid
 from pyvcs.repository import Repository
+from simulation.checks.erased import check_erased
 from simulation.checks.history import ancestors
 from simulation.shell import KILLED, Done
 from simulation.versions import State
@@ -36,11 +37,14 @@ def exchanging(world: World, *names: str, new: str | None = None) -> Iterator[No
     """Check that these replicas, and a `new` one, get only what was on a shared branch."""
     model, commits = world.model, world.versions.commits
     for name in names:
-        model.offered |= on_shared_branches(world, world.state(name))
+        state = world.state(name)
+        model.offered |= on_shared_branches(world, state)
+        model.offered |= ancestors(world.versions, filter(None, [state.erasures]))
     private = [oid for oid in commits.keys() - model.offered if not commits[oid].is_automatic]
     before = {name: _stored(name, private) for name in names}
     yield
     for name in (*names, *filter(None, [new])):
+        check_erased(world, name)
         if leaked := _stored(name, private) - before.get(name, set()):
             world.fault("leak", f"{name} got {min(leaked).short()}")
 

@@ -73,7 +73,8 @@ def resolve(world: World, name: str) -> None:
 def _listed(world: World, name: str) -> list[Listed]:
     def in_side(side: Any) -> Tokens:
         is_blob = side["mode"] not in (None, "tree")
-        return tokens(repository._replica.store.blob(Oid.from_hex(side["oid"])) if is_blob else "")
+        store = repository._replica.store
+        return tokens(world.versions.text(store, Oid.from_hex(side["oid"])) if is_blob else "")
 
     with Repository.open(name) as repository:
         return [

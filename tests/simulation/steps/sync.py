@@ -91,6 +91,7 @@ def clone_again(world: World, name: str) -> None:
 def back_up(world: World, name: str) -> None:
     world.shell.copy(name, f"{name}.backup")
     world.model.known[f"{name}.backup"] = set(world.model.known.get(name, ()))
+    world.model.erased[f"{name}.backup"] = set(world.model.erased.get(name, ()))
 
 
 def restore_backup(world: World, name: str) -> None:
@@ -100,12 +101,14 @@ def restore_backup(world: World, name: str) -> None:
         _lose(world, name)
         world.shell.copy(backup, name)
         world.model.known[name] = set(world.model.known[backup])
+        world.model.erased[name] = set(world.model.erased[backup])
 
 
 def _lose(world: World, name: str) -> None:
     check_new_commits(world)
     world.documents.pop(name, None)
     world.model.note_going_back(name)
-    world.model.known.pop(name, None)
+    for by_replica in (world.model.known, world.model.erased, world.model.intact):
+        by_replica.pop(name, None)
     world.protector = None if world.protector == name else world.protector
     world.shell.remove(name)

@@ -1,0 +1,106 @@
+"""Erase old content, accept the requests of others, lose blobs, and let operations expire."""
+
+from __future__ import annotations
+
+import json
+import shlex
+from pathlib import Path
+
+from stored_bytes import files_with
+
+from pyvcs.objects.codec import encode, oid_of
+from pyvcs.objects.kind import Kind
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.repack import merge_packs
+from pyvcs.repository import Repository
+from simulation.checks.command import run
+from simulation.checks.erased import note_absent
+from simulation.checks.history import ancestors
+from simulation.contents import tokens
+from simulation.server import HUB
+from simulation.versions import State
+from simulation.world import World
+
+
+def erase_path(world: World, name: str) -> None:
+    path = world.choose_path(world.state(name).files) or "."
+    _erase(world, name, world.random.choice([path, path, path.partition("/")[0]]))
+
+
+def erase_text(world: World, name: str) -> None:
+    """Erase a token that the files no longer have. Then no file of the repository has it."""
+    old = sorted(tokens(*_contents(world, name).values()) - world.state(name).held)
+    if not old:
+        return
+    token = world.random.choice(old)
+    done = _erase(world, name, "--text", stdin=token)
+    is_complete = done is not None and not any("stays" in note for note in done["notes"])
+    if is_complete and (found := files_with(Path(name), token.encode())):
+        world.fault("unerased", f"{token} is in {found}")
+
+
+def accept(world: World, name: str) -> None:
+    _erase(world, HUB if world.server is not None and world.chance(0.3) else name, "--accept")
+
+
+def lose_blob(world: World, name: str) -> None:
+    """Lose an old version of a file, as a damaged disk would, and go on without it."""
+    state, contents = world.state(name), _contents(world, name)
+    history = (world.versions[oid] for oid in ancestors(world.versions, state.refs.tips.values()))
+    old = {_oid(file.text) for version in history for file in version.files.values()}
+    if not (choices := sorted(old.intersection(contents) - _in_use(world, state) - {_oid("")})):
+        return
+    lost = world.random.choice(choices)
+    world.shell.script.append(f"# {shlex.quote(name)} loses the blob {lost}, see steps/erase.py")
+    with Repository.open(name, search=False) as repository:
+        store = repository._replica.store
+        merge_packs(store, [*store.packs], keep=lambda oid: oid != lost)
+    note_absent(world, name, {lost}, for_good=False)
+    world.shell.pyvcs(name, "erase", "--lost", "--yes")
+    world.state(name)
+    world.shell.look(name, "fsck")
+
+
+def expire(world: World, name: str) -> None:
+    outcome = run(world, name, "gc", "--prune=now")
+    if differences := outcome.after.differences(outcome.before):
+        world.fault("half-done", f"gc changed {differences}")
+    world.shell.look(name, "fsck")
+
+
+def _erase(world: World, name: str, *words: str, stdin: str = "") -> dict[str, list[str]] | None:
+    """Run `erase`: exactly what it reports is gone, and that was not in use. Return its report."""
+    before, had = world.state(name), _contents(world, name)
+    done = world.shell.pyvcs(name, "erase", "--yes", "--json", *words, stdin=stdin)
+    report = json.loads(done.out) if done.out else None
+    erased = {Oid.from_hex(each["oid"]) for each in report["erased"]} if report else set()
+    gone = had.keys() - _contents(world, name).keys()
+    if wrong := (gone - erased) | (gone & _in_use(world, before)):
+        world.fault("destroyed", f"erase {words}: {min(wrong).short()}")
+    note_absent(world, name, erased, for_good=True)
+    if differences := world.state(name).differences(before):
+        world.fault("half-done", f"erase changed {differences}")
+    world.shell.look(name, "fsck")
+    return report
+
+
+def _contents(world: World, name: str) -> dict[Oid, str]:
+    """Return the blobs whose content a replica has. The checks remember them."""
+    with Repository.open(name, search=False) as repository:
+        store = repository._replica.store
+        blobs = [oid for oid, kind in store.oids() if kind is Kind.BLOB and not store.is_stub(oid)]
+        found = {oid: store.blob(oid).decode() for oid in blobs}
+    world.versions.contents |= found
+    return found
+
+
+def _in_use(world: World, state: State) -> set[Oid]:
+    """Return the files of the tips and of the working tree, and the sides of their conflicts."""
+    versions = [state, state.committed, *(world.versions[tip] for tip in state.refs.tips.values())]
+    sides = (side for each in versions for x in each.conflicts for side in (x.base, *x.sides))
+    files = {_oid(file.text) for each in versions for file in each.files.values()}
+    return files.union(side.oid for side in sides if side.oid)
+
+
+def _oid(text: str) -> Oid:
+    return oid_of(encode(text.encode()))
