@@ -8,7 +8,7 @@ _STAGE = (
 _STAGED = "leave it out: there is no staging area, and a commit records what `pyvcs diff` shows"
 _ABORT = "no command stops half-way: use `pyvcs undo` to undo the last one"
 _CONTINUE = "no command stops half-way: use `pyvcs commit` to record what you resolved"
-_NO_FILTER = "no command rewrites a whole history; `pyvcs squash --into REV` changes one commit"
+_NO_FILTER = "`pyvcs erase` destroys old files; `pyvcs squash --into REV` changes one commit"
 _ONE_FILE = (
     "`pyvcs bundle create FILE BRANCH` writes commits to a file, `pyvcs bundle apply FILE` reads it"
 )
