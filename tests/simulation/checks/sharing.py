@@ -86,7 +86,7 @@ def check_removals(
     note_dropped(world, before, after)
     is_allowed = {"--force", "-D"} & {*words} or (words[0] == "undo" and _undid_a_sync(done))
     for branch in after.refs.private - before.refs.private:  # the others keep what they got
-        gone -= on_branch(world, after, branch)
+        gone -= on_branch(world, before, branch)
     if not is_allowed and (shared := gone & model.known.get(name, set())):
         world.fault("unforced-removal", f"{' '.join(words)}: {min(shared).short()}")
 
