@@ -28,7 +28,7 @@ MODES = {mode.value.encode(): mode for mode in Mode}
 
 
 _COMMIT_HEAD = re.compile(
-    rb"commit [0-9]+\0tree ([0-9a-f]{64})\n(?:parent [0-9a-f]{64}\n)*(conflict )?"
+    rb"commit [0-9]+\0tree ([0-9a-f]{64})\n((?:parent [0-9a-f]{64}\n)*)(conflict )?"
 )
 _TREE_ENTRY = re.compile(rb"([fxlt]) ([^\0]+)\0(.{%d})" % OID_BYTES, re.DOTALL)
 
@@ -38,11 +38,19 @@ def tree_and_conflicts(canonical: bytes) -> tuple[Oid, tuple[Oid, ...]]:
     match = _COMMIT_HEAD.match(canonical)
     if match is None:
         raise InvalidObject(f"{canonical[:24]!r} is not a commit")
-    if match[2] is None:
+    if match[3] is None:
         return Oid(bytes.fromhex(match[1].decode())), ()
     value = codec.decode(canonical)
     assert isinstance(value, Commit)
     return value.tree, value.conflicts
+
+
+def parents_of(canonical: bytes) -> list[bytes]:
+    """Return the parents of a commit. Raises InvalidObject for anything else."""
+    match = _COMMIT_HEAD.match(canonical)
+    if match is None:
+        raise InvalidObject(f"{canonical[:24]!r} is not a commit")
+    return [bytes.fromhex(digits) for digits in match[2].decode().split()[1::2]]
 
 
 def tree_of(canonical: bytes) -> Oid:

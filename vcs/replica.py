@@ -23,9 +23,9 @@ from pyvcs.objects.clock import ZERO, Clock, ReplicaId, tick
 from pyvcs.objects.commit import CommitFacts, Identity, Timestamp
 from pyvcs.objects.graph.commit_graph import CommitGraph
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.packs.pack_index import Order
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.pack_list import MANY_PACKS
 from pyvcs.objects.store.repack import merge_packs, packs_to_merge
 from pyvcs.refs.ref import Position, Refs, check_ref_name
 from pyvcs.refs.ref_store import RefStore
@@ -309,12 +309,13 @@ class Replica:
         return lock(os.fsdecode(self.location.folder), command=command)
 
     def _auto_repack(self) -> None:
-        """Merge packs of similar size if there are many."""
-        packs = self.store.packs
-        if len(packs) > MANY_PACKS and (
-            keys := packs_to_merge({key: len(pack.index) for key, pack in packs.items()})
-        ):
-            merge_packs(self.store, keys)
+        """Merge packs of similar size if there are many, and sort those that a sync inflated."""
+        indexes = {key: pack.index for key, pack in self.store.packs.items()}
+        keys = {key for key, index in indexes.items() if index.order == Order.INFLATED}
+        keys.update(packs_to_merge({key: len(index) for key, index in indexes.items()}))
+        if keys:
+            heads = self.refs.shared_heads()
+            merge_packs(self.store, sorted(keys), heads=heads, progress=self.progress)
 
     def recover_checkout(self) -> None:
         """Wait for a command that is changing files. If it was killed, restore them.

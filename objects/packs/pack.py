@@ -37,6 +37,9 @@ from pyvcs.objects.packs.pack_index import (
     CHUNKED,
     FOOTER,
     KINDS,
+    NO_CLOSURE,
+    Closure,
+    Order,
     PackEntry,
     PackIndex,
     encode_index,
@@ -190,11 +193,16 @@ class PackWriter:
         """Whether objects can be added: the pack is not finished, and no write was interrupted."""
         return self._is_open
 
-    def finish(self, *, by_path: bool = False) -> str:
+    @property
+    def size(self) -> int:
+        """The number of bytes that were written."""
+        return self._offset
+
+    def finish(self, *, order: Order = Order.AS_WRITTEN, closure: Closure = NO_CLOSURE) -> str:
         """Write the remaining blocks and the index; return the pack's name, a hash of its index.
 
-        After that, nothing can be added, because more bytes would damage the pack. `by_path`
-        records that the blocks are in the order of `merge_packs`.
+        After that, nothing can be added, because more bytes would damage the pack. `order` and
+        `closure` are recorded, and not checked.
         """
         self._check_open()
         if len(self._content.buffer) + len(self._structure.buffer) <= BLOCK_BYTES:
@@ -208,7 +216,7 @@ class PackWriter:
         for encoded, objects in last:
             self._write(encoded, objects)
         self._is_open = False
-        index = encode_index(self.entries, self._offset, by_path=by_path)
+        index = encode_index(self.entries, self._offset, order=order, closure=closure)
         self.out.write(index)
         return pack_name(index)
 

@@ -9,6 +9,8 @@ from __future__ import annotations
 import struct
 from bisect import bisect_left
 from collections.abc import Iterator, Mapping
+from enum import IntEnum
+from functools import cached_property
 from itertools import islice
 from operator import ge
 from typing import NamedTuple, TypeAlias
@@ -20,13 +22,18 @@ from pyvcs.objects.backends.base import View
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import OID_BYTES, Oid
 
-FOOTER = struct.Struct("<8sIIQ32s")
-"""Magic, number of objects, order, offset of the index, BLAKE3 of everything from the index on."""
+FOOTER = struct.Struct("<8sIHHQ32s")
+"""Magic, number of objects, order, number of heads, offset of the index, and BLAKE3 of everything
+from the index on."""
+
+MAX_HEADS = 0xFFFF
+"""A closure with more heads is not recorded."""
 
 _DIGEST_BYTES = 32
 
 MAGIC = b"pyvcsIX\x01"
 _ENTRY = struct.Struct("<QIII")
+_CLOSURE = struct.Struct("<Q32s")
 _FANOUT = struct.Struct("<256I")
 KINDS = tuple(Kind)
 CHUNKED = 0x80
@@ -61,7 +68,39 @@ class PackEntry(NamedTuple):
         return self.chunked and self.length == STUB_BYTES
 
 
-def encode_index(entries: Mapping[Oid, PackEntry], offset: int, *, by_path: bool = False) -> bytes:
+class Order(IntEnum):
+    """How the objects of a pack are arranged."""
+
+    AS_WRITTEN = 0
+    BY_PATH = 1
+    """Sorted by `merge_packs`."""
+    INFLATED = 2
+    """As received, and at least twice as large as it was sent: sorting it saves much space."""
+
+
+class Closure(NamedTuple):
+    """The blocks of a pack before the offset `end`, which hold `heads` and all that they reach.
+
+    They hold nothing else, and each object once. What an object refers to is in the same block or
+    an earlier one. So whoever may see the heads can get these blocks as they are. With `after`, the
+    digest of another pack, they may lack what its closure has, or one that it comes after.
+    """
+
+    heads: tuple[Oid, ...] = ()
+    end: int = 0
+    after: bytes | None = None
+
+
+NO_CLOSURE = Closure()
+
+
+def encode_index(
+    entries: Mapping[Oid, PackEntry],
+    offset: int,
+    *,
+    order: Order = Order.AS_WRITTEN,
+    closure: Closure = NO_CLOSURE,
+) -> bytes:
     """Return index and footer of a pack whose blocks end at `offset`."""
     oids = sorted(entries)
     fanout = [0] * 256
@@ -76,7 +115,10 @@ def encode_index(entries: Mapping[Oid, PackEntry], offset: int, *, by_path: bool
         for block, start, length, kind, chunked in map(entries.__getitem__, oids)
     ]
     index = b"".join([_FANOUT.pack(*fanout), *oids, *rows])
-    index += FOOTER.pack(MAGIC, len(oids), by_path, offset, b"")[:-_DIGEST_BYTES]
+    heads = sorted(closure.heads) if len(closure.heads) <= MAX_HEADS else []
+    if heads:
+        index += b"".join([_CLOSURE.pack(closure.end, closure.after or b""), *heads])
+    index += FOOTER.pack(MAGIC, len(oids), order, len(heads), offset, b"")[:-_DIGEST_BYTES]
     return index + blake3(index).digest()
 
 
@@ -87,8 +129,9 @@ def pack_name(index: bytes) -> str:
 
 def index_length(end: View) -> int:
     """Return the length of index and footer, from the last bytes of a pack."""
-    count: int = FOOTER.unpack(end[-FOOTER.size :])[1] if len(end) >= FOOTER.size else 0
-    return _FANOUT.size + count * (OID_BYTES + _ENTRY.size) + FOOTER.size
+    _, count, _, heads, _, _ = FOOTER.unpack(end[-FOOTER.size :].rjust(FOOTER.size, b"\0"))
+    closure = _CLOSURE.size + heads * OID_BYTES if heads else 0
+    return int(_FANOUT.size + count * (OID_BYTES + _ENTRY.size) + closure + FOOTER.size)
 
 
 class PackIndex:
@@ -102,9 +145,9 @@ class PackIndex:
         self._view = view
         if len(view) < FOOTER.size:
             raise Corrupt(f"the pack {name} is truncated: it has {len(view)} bytes")
-        magic, count, order, offset, self._digest = FOOTER.unpack(view[-FOOTER.size :])
-        self.is_by_path = order == 1
-        """Whether the blocks are in the order of `merge_packs`."""
+        magic, count, order, _, offset, self.digest = FOOTER.unpack(view[-FOOTER.size :])
+        self.order: int = order
+        """A value of `Order`."""
         self._count: int = count
         self.offset: int = offset
         """The end of the blocks in the whole pack."""
@@ -121,16 +164,35 @@ class PackIndex:
     def verify(self, name: str) -> None:
         """Raise Corrupt if the index is damaged or not sorted."""
         index = memoryview(self._view)[self._start : -_DIGEST_BYTES]
-        if blake3(index).digest() != self._digest:
+        if blake3(index).digest() != self.digest:
             raise Corrupt(f"the index of the pack {name} is damaged")
         oids = [oid for row, _ in self.table() for oid in row]
         begins = [bisect_left(oids, bytes([first])) for first in range(1, 256)]
         if any(map(ge, oids, islice(oids, 1, None))) or begins != list(self._fanout[1:-1]):
             raise Corrupt(f"the index of the pack {name} is not sorted")
 
-    def tail(self) -> bytes:
-        """Return the bytes of index and footer."""
-        return self._view[self._start :]
+    @cached_property
+    def closure(self) -> Closure:
+        """The closure at the start of the pack, if any. Call `verify` before you trust it."""
+        data = self._view[self._entries + self._count * _ENTRY.size : -FOOTER.size]
+        if not data:
+            return NO_CLOSURE
+        end, after = _CLOSURE.unpack_from(data)
+        starts = range(_CLOSURE.size, len(data), OID_BYTES)
+        heads = tuple(Oid(data[at : at + OID_BYTES]) for at in starts)
+        return Closure(heads, end, after if any(after) else None)
+
+    def closure_has(self, oid: Oid) -> bool:
+        """Return whether an object is in the blocks of the closure."""
+        place = self.find(oid)
+        return place is not None and place.block < self.closure.end
+
+    def stubs(self) -> Iterator[Oid]:
+        """Yield the oids of all stubs."""
+        for oids, rows in self.table():
+            for oid, (_, _, length, code) in zip(oids, rows, strict=True):
+                if code == CHUNK_LIST and length == STUB_BYTES:
+                    yield Oid(oid)
 
     def __len__(self) -> int:
         return self._count

@@ -34,9 +34,6 @@ ERASED_KEY = "erased"
 MANY_PACKS = 24
 """With more packs than this, commands that write one also merge packs of similar size."""
 
-MAX_IN_MEMORY = 1_000_000
-"""Limit for the number of objects whose oids are all kept in memory. Each takes some 300 bytes."""
-
 MIN_PREFIX_DIGITS = 4
 """Shorter prefixes of oids are not accepted."""
 
@@ -188,11 +185,6 @@ class PackList:
     def kind(self, oid: Oid) -> Kind:
         """Return the kind of an object, without reading it."""
         return self._locate(oid)[1].kind
-
-    @property
-    def fits_in_memory(self) -> bool:
-        """Whether there are few enough objects to keep their oids in memory."""
-        return sum(len(pack.index) for pack in self.packs.values()) <= MAX_IN_MEMORY
 
     def oids(self) -> Iterator[tuple[Oid, Kind]]:
         """Yield all objects. Those in several packs are repeated."""

@@ -16,8 +16,8 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs import block, pack
 from pyvcs.objects.packs.block import BlockCache
 from pyvcs.objects.packs.pack import PackReader
-from pyvcs.objects.packs.pack_index import CODES, FOOTER, pack_name
-from pyvcs.objects.store import repack, store_writer
+from pyvcs.objects.packs.pack_index import CODES, FOOTER, Order, pack_name
+from pyvcs.objects.store import path_order, store_writer
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import pack_key
 
@@ -100,7 +100,7 @@ def test_a_page_names_its_version(name: str) -> None:
         ("pack.md", f"about {store_writer.AVERAGE_CHUNK >> 10} KiB on average"),
         ("pack.md", f"| footer | {FOOTER.size} |"),
         ("pack.md", f"at most {block.MAX_STEPS} blocks with a base"),
-        ("pack.md", f"every {repack.PARTS}th part has no base"),
+        ("pack.md", f"every {path_order.PARTS}th part has no base"),
     ],
 )
 def test_a_limit_on_a_page_is_that_of_the_program(name: str, words: str) -> None:
@@ -153,6 +153,6 @@ def test_a_writer_makes_the_bytes_of_the_example_of_a_pack() -> None:
             (named,) = (oid for oid, place in objects[0] if place.start == base.start)
             records = {oid: (p.start, p.length, p.kind, p.chunked) for oid, p in inside}
             assert writer.add_after(named, frame.payload, frame.length, records)
-        assert writer.finish(by_path=True) == name
+        assert writer.finish(order=Order.BY_PATH) == name
         out.publish("again")
     assert backend.read("again") == content

@@ -46,7 +46,7 @@ def test_has_blocks_of_every_encoding(repository: Repository) -> None:
     packs = repository._replica.store.packs.values()
     places = [(pack, place) for pack in packs for _, place in pack.index.items()]
     assert {pack.stored(place.block).encoding for pack, place in places} == {0, 1, 2}
-    assert {pack.index.is_by_path for pack in packs} == {False, True}
+    assert {pack.index.order for pack in packs} == {0, 1}
     assert any(place.chunked for _, place in places)
 
 

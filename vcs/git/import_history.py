@@ -68,7 +68,8 @@ def import_git(
         # Git may have tags on no branch. They are shared, like all that comes from there.
         theirs = {name: ref for name, ref in new.tags.items() if TAGS + name in found}
         replica.shared.add(replica.shared.held_back(replace(new, tags=theirs, private=frozenset())))
-        merge_packs(replica.store, packs_out_of_order(replica.store), progress=replica.progress)
+        keys = packs_out_of_order(replica.store)
+        merge_packs(replica.store, keys, heads=new.shared_heads(), progress=replica.progress)
     heads, tags = (
         tuple(sorted(name.removeprefix(kind) for name in found if name.startswith(kind)))
         for kind in (HEADS, TAGS)

@@ -85,15 +85,12 @@ class _Response:
 
 
 class Client:
-    """One sync with the peer behind a transport. For `thin`, see `objects_and_refs`."""
+    """One sync with the peer behind a transport."""
 
-    def __init__(
-        self, replica: Replica, transport: Transport, options: SyncOptions, *, thin: bool = True
-    ) -> None:
+    def __init__(self, replica: Replica, transport: Transport, options: SyncOptions) -> None:
         self._replica = replica
         self._transport = transport
         self._options = options
-        self._thin = thin
         self.session = Session(Role.CLIENT)
         self._pushed = FetchResult()
         self._skipped: set[str] = set()
@@ -253,9 +250,7 @@ class Client:
     def _objects_and_refs(
         self, updates: list[NamedRef], common: list[Oid], resumed: tuple[bytes, ...]
     ) -> Iterator[Objects | RefStates]:
-        for message in objects_and_refs(
-            self._replica, updates, common=common, resumed=resumed, thin=self._thin
-        ):
+        for message in objects_and_refs(self._replica, updates, common=common, resumed=resumed):
             if isinstance(message, RefStates):
                 self._skipped.update(lost_refs(refs_of(message.refs)))
             yield message

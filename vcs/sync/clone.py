@@ -5,37 +5,25 @@ from __future__ import annotations
 import os
 import shutil
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from dataclasses import replace
 
 from pyvcs.errors import (
     Corrupt,
     NotARepository,
-    ObjectMissing,
-    ObjectsLacking,
     Refused,
 )
 from pyvcs.objects.arguments import FilePath, path_bytes
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.operations.follow import check_out_tip
-from pyvcs.operations.gc import collect
 from pyvcs.operations.remote_tracking import lost_branches, lost_there, note_remote
-from pyvcs.operations.remotes import DEFAULT_REMOTE, add_remote, is_url, open_remote, url_hint
+from pyvcs.operations.remotes import DEFAULT_REMOTE, add_remote, is_url, url_hint
 from pyvcs.refs.ref import ERASED_BRANCH, Position, check_ref_name
 from pyvcs.replica import Replica
 from pyvcs.state.location import RepositoryLocation, is_plain_folder
 from pyvcs.sync.bundle import check_complete, receive_bundle
 from pyvcs.sync.exchange import exchange
 from pyvcs.sync.report import SyncOptions
-from pyvcs.sync.transfer.copy_packs import PackCopier, can_copy_packs
-from pyvcs.sync.transfer.merge_refs import (
-    Offer,
-    check_refs,
-    heads_of,
-    merge_refs,
-    offered_refs,
-    wants_of,
-)
 from pyvcs.transaction import Scope
 
 
@@ -109,8 +97,6 @@ def _fill(replica: Replica, source: str, token: str | None) -> None:
 def _receive(replica: Replica, source: str, token: str | None) -> str:
     """Receive everything from an address; return the current branch there, or ""."""
     notes: list[str] = []
-    if not is_url(source) and not is_plain_folder(source):
-        _copy_packs(replica, open_remote(replica, DEFAULT_REMOTE))
     pulled, _, theirs = exchange(replica, source, SyncOptions(push=False), notes, token=token)
     note_remote(replica, DEFAULT_REMOTE, theirs, pulled.protected, notes)
     if lost := lost_branches(replica, DEFAULT_REMOTE):
@@ -118,39 +104,6 @@ def _receive(replica: Replica, source: str, token: str | None) -> str:
     if notes and not replica.refs.live_branches():
         raise Corrupt(notes[0], hint="")
     return theirs.position.branch or ""
-
-
-def _copy_packs(replica: Replica, there: Replica) -> None:
-    """Copy and check all packs, and copy the refs, which is faster than an exchange.
-
-    Does nothing if the store has private branches, erasures, too many packs or objects, a gc just
-    replaced them, or an object is lost.
-    """
-    there.store.refresh()
-    try:
-        theirs = offered_refs(there)
-    except Corrupt:  # the exchange says in which repository
-        return
-    if there.refs.private or ERASED_BRANCH in theirs.branches or not can_copy_packs(there.store):
-        return
-    check_refs(theirs)
-    wants = wants_of(theirs)
-    copier = PackCopier(replica)
-    with replica.transaction("clone", Scope.REFS) as tx:
-        try:
-            with copier:
-                for pack in there.store.packs.values():
-                    copier.add(pack, there.store)
-                copier.check_connectivity(wants)
-                copier.publish()
-        except (ObjectMissing, ObjectsLacking):
-            return
-        replica.history.graph.extend(list(copier.commits), copier.commits)
-        tx.record(merge_refs(replica, tx.refs, Offer(theirs)), "clone")
-        with suppress(OSError, Corrupt):  # it may be read-only or damaged
-            there.shared.add(heads_of(theirs))
-    if copier.has_more_than(wants):
-        collect(replica, prune=True)
 
 
 def choose_branch(replica: Replica, branch: str) -> None:

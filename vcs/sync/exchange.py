@@ -38,7 +38,7 @@ def exchange(
             with open_transport(replica, url, token=token) as transport:
                 return Client(replica, transport, options).run()
         remote = open_remote(replica, remote)
-    return Client(replica, LocalTransport(remote), options, thin=False).run()
+    return Client(replica, LocalTransport(remote), options).run()
 
 
 class LocalTransport:
@@ -59,6 +59,6 @@ class LocalTransport:
                 ours.append(error)
 
         with suppress(ConnectionLost):  # if our request broke off
-            yield from Server(self._there, thin=False).answer(sent())
+            yield from Server(self._there).answer(sent())
         if ours:
             raise ours[0]

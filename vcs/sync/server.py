@@ -87,9 +87,8 @@ class _Request:
 class Server:
     """Answers requests for a replica. The rights say which refs a client may see and move.
 
-    Servers of one repository in several threads share a `queue`. For `thin`, see
-    `objects_and_refs`. `can_read_folder`: the client could read private commits anyway, so its
-    requests need not be searched for their ids.
+    Servers of one repository in several threads share a `queue`. `can_read_folder`: the client
+    could read private commits anyway, so its requests need not be searched for their ids.
     """
 
     def __init__(
@@ -98,13 +97,11 @@ class Server:
         *,
         rights: Rights = ALL_RIGHTS,
         queue: PublishQueue | None = None,
-        thin: bool = True,
         can_read_folder: bool = True,
     ) -> None:
         self._replica = replica
         self._rights = rights
         self._queue = queue or PublishQueue()
-        self._thin = thin
         self._can_read_folder = can_read_folder
         self.session = Session(Role.SERVER)
         self.was_up_to_date = False
@@ -278,7 +275,6 @@ class Server:
                 wanted,
                 common=common,
                 resumed=request.resumed,
-                thin=self._thin,
                 with_objects=fetch.pull,
             )
             for message in gifts:

@@ -115,5 +115,5 @@ def index_with(fanout: list[int], oids: list[bytes], places: list[tuple[int, ...
     """A pack without blocks whose index says what is given, with the right hash."""
     index = struct.pack("<256I", *fanout) + b"".join(oids)
     index += b"".join(struct.pack("<QIII", *place) for place in places)
-    index += FOOTER.pack(b"pyvcsIX\x01", len(oids), 0, len(MAGIC), b"")[:-32]
+    index += FOOTER.pack(b"pyvcsIX\x01", len(oids), 0, 0, len(MAGIC), b"")[:-32]
     return MAGIC + index + blake3(index).digest()

@@ -123,7 +123,7 @@ def test_neither_an_import_nor_an_export_holds_every_version_whole(tmp_path: Pat
     again = new(tmp_path / "again")
     import_git(again._replica, git)
     (pack,) = again._replica.store.packs.values()
-    assert pack.index.is_by_path
+    assert pack.index.closure.heads
     assert pack.size < 3 * len(text)
 
 

@@ -23,11 +23,9 @@ from pyvcs.operations.gc import collect
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.repository import Repository
-from pyvcs.sync.client import Client
-from pyvcs.sync.exchange import LocalTransport, exchange
+from pyvcs.sync.exchange import exchange
 from pyvcs.sync.peers import PeerStore, add_peer
 from pyvcs.sync.report import SyncOptions
-from pyvcs.sync.transfer.full_history import FullHistory
 from pyvcs.sync.transfer.receive import object_receiver
 from pyvcs.sync.transfer.send import blocks_from
 
@@ -67,21 +65,6 @@ def played(seed: int, sync: Sync) -> list[Repository]:
         if rng.random() < 0.7:
             sync(replica, team[other])
     return team
-
-
-def test_only_a_network_is_worth_compressing_against_common_versions() -> None:
-    text = random.Random(1).randbytes(50_000)
-    here, there = two_replicas({"data": text})
-    here.sync(there)
-    there.commit("edit", changes={"data": text + b"more"}, author=ADA)
-    client = Client(
-        here._replica, LocalTransport(there._replica), SyncOptions(push=False), thin=False
-    )
-    client.run()
-    assert client.session.received_bytes > len(text)
-    there.commit("edit", changes={"data": text + b"even more"}, author=ADA)
-    assert run_session(here._replica, there._replica).received < len(text) // 10
-    assert here._replica.refs.tips == there._replica.refs.tips
 
 
 @pytest.mark.parametrize("seed", range(6))
@@ -159,24 +142,6 @@ def test_what_is_committed_here_meanwhile_goes_along(tmp_path: Path) -> None:
     assert here.tip() == there.tip()
     assert there.read("main", "b") == b"meanwhile"
     assert_whole([here, there])
-
-
-def test_objects_are_written_after_all_that_they_name() -> None:
-    """So that a pack can be given block by block to who has nothing."""
-    here, there = two_replicas({"text": b"1"})
-    rng = random.Random(5)
-    for number in range(8):
-        names = {f"{number}/{rng.randbytes(60).hex()}": b"x" for _ in range(1000)}
-        changes = {**names, f"{number}/big": rng.randbytes(700_000), "text": b"%d" % number}
-        there.commit("many", changes=changes, author=ADA)
-    create_branch(there._replica, "side")
-    assert len(here._replica.store.packs) == 1
-    here.sync(there)
-    assert len(here._replica.store.packs) == 2
-    full = FullHistory(here._replica.store, here._replica.history, [*here.heads()])
-    assert len(list(full.blocks())) > 10
-    assert list(full.rest()) == []
-    assert_whole([here])
 
 
 class Sealed(MemoryBackend):

@@ -160,14 +160,3 @@ def test_a_commit_graph_that_lets_nothing_come_after_a_commit_is_told() -> None:
     collect(there._replica)
     assert here.sync(Repository(Replica(there._replica.backend, None))).pushed.moved
     assert_whole([here, there])
-
-
-def test_what_a_commit_graph_says_falsely_spoils_no_clone(tmp_path: Path) -> None:
-    there = new_repository(tmp_path / "there")
-    commit(there, {"a": "1"})
-    Repository.clone(os.fspath(tmp_path / "there"), os.fspath(tmp_path / "one"))
-    commit(there, {"a": "2"})
-    lies(there, [5000])
-    clone = Repository.clone(os.fspath(tmp_path / "there"), os.fspath(tmp_path / "two"))
-    assert clone.tip() == there.tip()
-    assert_whole([clone])

@@ -15,7 +15,7 @@ Not handled. Content that only an older common commit has is sent again, as in g
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 
 from pyvcs.history.commit_history import CommitHistory
 from pyvcs.objects.codec import links
@@ -30,10 +30,6 @@ from pyvcs.sync.transfer.stubs import as_stub
 
 LARGE = 4096
 """Files of at least this many bytes, and folders, are looked up in the common commits."""
-
-THIN_COMMITS = 4096
-"""With more missing commits than this, no bases are used: speed then matters more than size."""
-
 
 _MAX_OUTLINES, _MAX_OUTLINE_ENTRIES, _MAX_RECORD_BYTES = 4096, 100_000, 4 * 1024 * 1024
 """Limits of the caches of commits, of tree entries, and of records."""
@@ -60,9 +56,11 @@ class MissingObjects:
         thin: bool,
         listed: Collection[Oid] = (),
         withheld: Collection[Oid] = (),
+        was_sent: Callable[[Oid], bool] = lambda _: False,
     ) -> None:
         """The receiver may lack the content of `listed` blobs, and gets stubs for `withheld`."""
         self._listed, self._withheld = listed, withheld
+        self._was_sent = was_sent
         self._store = store
         self._history = history
         self._common = common
@@ -86,7 +84,6 @@ class MissingObjects:
         new = set(missing)
         boundary = {parent for oid in missing for parent in self._parents(oid)} - new
         self._boundary = sorted(boundary)[:_MAX_BOUNDARY]
-        self._is_thin = self._is_thin and len(missing) <= THIN_COMMITS
         for done, oid in enumerate(missing, 1):
             yield from self._commit(oid)
             self.total = len(self._sent) * len(missing) // done
@@ -99,7 +96,7 @@ class MissingObjects:
         found = self._records.get(oid)
         if found is None:
             found = self._store.record(oid)
-            if oid in self._withheld:
+            if oid in self._withheld or (oid in self._listed and oid in self._store.erased):
                 found = as_stub(oid, *found)
             self._record_bytes += len(found[1])
             if self._record_bytes > _MAX_RECORD_BYTES:
@@ -136,7 +133,7 @@ class MissingObjects:
 
     def _is_new(self, oid: Oid) -> bool:
         """Return whether to send `oid`: it was not sent yet, and the receiver lacks it."""
-        if oid in self._sent or (self._held and short(oid) in self._held):
+        if oid in self._sent or self._was_sent(oid) or (self._held and short(oid) in self._held):
             return False
         self._sent.add(oid)
         return True

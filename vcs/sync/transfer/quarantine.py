@@ -35,9 +35,9 @@ from pyvcs.objects import codec
 from pyvcs.objects.commit import CommitFacts
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.packs.block import StoredBlock, encode_block, open_block
+from pyvcs.objects.packs.block import AFTER, StoredBlock, encode_block, open_block
 from pyvcs.objects.packs.pack import PackWriter, Record, decode_chunk_list
-from pyvcs.objects.packs.pack_index import STUB_BYTES
+from pyvcs.objects.packs.pack_index import NO_CLOSURE, STUB_BYTES, Closure, Order
 from pyvcs.objects.progress import Progress
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import PARTIAL_PREFIX, PartialPacks, pack_key
@@ -86,6 +86,8 @@ class ObjectReceiver:
         self._numbered: list[Oid] = []
         self._stubs: dict[Oid, bytes] = {}
         self._relied: set[Oid] = set()  # not in the stream, so a gc might remove them
+        self._heads: set[bytes] = set()  # what nothing refers to, while the pack is their closure
+        self._inflation = 0  # bytes that blocks have grown, because they lost bases in this pack
 
     def __enter__(self) -> Self:
         return self
@@ -124,7 +126,9 @@ class ObjectReceiver:
                 self._stubs[oid] = content[start : start + length]
                 new.pop(oid, None)
         if new and not self._add_unchanged(stored, bases, new):
-            writer.add_block(encode_block(unpacked.content), new)
+            encoded = encode_block(unpacked.content)
+            writer.add_block(encoded, new)
+            self._inflation += len(encoded) - len(block) if bases.numbers else 0
         self.count += len(unpacked.records)
         self._progress("receiving objects", self.count, max(total, self.count) if total else None)
 
@@ -133,10 +137,10 @@ class ObjectReceiver:
     ) -> bool:
         """Write a block without compressing it again. Returns False unless its only base, if any,
         is an object of this pack."""
-        if bases == Bases():
+        if stored.encoding != AFTER:
             self._writer().add_block(stored.encoded(), objects)
             return True
-        if bases.common or len(bases.numbers) > 1:
+        if bases.common or len(bases.numbers) != 1:
             return False
         base = self._numbered[bases.numbers[0]]
         return self._writer().add_after(base, stored.payload, stored.length, objects)
@@ -171,6 +175,9 @@ class ObjectReceiver:
             if not self._known[kind].issuperset(links):
                 self._check_links(oid, kind, links)
         self._numbered += unpacked.records
+        if not self._relied:
+            self._heads.update(unpacked.records)
+            self._heads.difference_update(*[links for _, _, links in unpacked.links])
 
     def _read_links(self, oid: Oid, kind: Kind, record: bytes, links: list[_Links]) -> None:
         """Decode an object that may have links, and add those to `links`."""
@@ -312,16 +319,27 @@ class ObjectReceiver:
 
         The caller must hold the lock.
         """
+        closure = self._closure()
         commits = [*self._add_partial_pack(), *self.commits]
         if self._pack is not None:
             if self._has_erased(self._pack):
                 self._leave_out_erased(self._pack)
             self._add_stubs()
             if not self._pack.is_empty:
-                self._pack.out.publish(pack_key(self._pack.finish()))
+                order = (
+                    Order.INFLATED if 2 * self._inflation > self._pack.size else Order.AS_WRITTEN
+                )
+                self._pack.out.publish(pack_key(self._pack.finish(order=order, closure=closure)))
             self._store.refresh()
         self.partial.remove()
         return commits
+
+    def _closure(self) -> Closure:
+        """Return the blocks so far as a closure, if they need nothing else, and hide no object."""
+        pack = self._pack
+        if pack is None or self._relied or self._has_erased(pack) or len(pack.entries) < self.count:
+            return NO_CLOSURE
+        return Closure(tuple(map(Oid, self._heads)), pack.size)
 
     def _has_erased(self, pack: PackWriter) -> bool:
         return any(map(pack.has, self._store.erased))

@@ -1,7 +1,7 @@
 """Send the objects that another replica lacks: pack them into blocks, and these into messages.
 
-If the receiver has nothing, `full_history` copies the blocks of the packs unchanged. Otherwise
-`missing_objects` finds what to send. A repair can't rely on the commit graph, so it walks with
+If the receiver has nothing, it first gets `stored_blocks`, as far as they hold only what it wants.
+`missing_objects` finds everything else. A repair can't rely on the commit graph, so it walks with
 `reachable_objects`.
 """
 
@@ -11,6 +11,7 @@ from collections.abc import Callable, Collection, Iterator
 from functools import partial
 
 from pyvcs.errors import Corrupt, NotFound
+from pyvcs.history.closures import closures_within
 from pyvcs.history.commit_history import CommitHistory
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
@@ -33,10 +34,10 @@ from pyvcs.sync.protocol.frames import PIECE_BYTES
 from pyvcs.sync.protocol.messages import OLDEST, VERSION, Hello, Objects, RefStates, in_messages
 from pyvcs.sync.protocol.negotiate import common_commits
 from pyvcs.sync.protocol.ref_digest import NamedRef, named_refs, refs_of
-from pyvcs.sync.transfer.full_history import FullHistory
 from pyvcs.sync.transfer.merge_refs import heads_of, wants_of
 from pyvcs.sync.transfer.missing_objects import MissingObjects
 from pyvcs.sync.transfer.reachable_objects import reachable_objects, without_lost
+from pyvcs.sync.transfer.stored_blocks import StoredBlocks
 from pyvcs.sync.transfer.stubs import listed_here
 
 _MAX_BASE = 1024 * 1024
@@ -53,15 +54,13 @@ def objects_and_refs(
     *,
     common: Collection[Oid],
     resumed: Collection[ShortOid],
-    thin: bool,
     with_objects: bool = True,
 ) -> Iterator[Objects | RefStates]:
     """Yield messages with the objects that refs need and the receiver lacks, then with the refs.
 
-    `common` are commits that the receiver has, `resumed` are objects in its partial pack. With
-    `thin`, files are compressed against versions in common commits, which both sides have to read:
-    that is for networks, not for one disk. If an object is found to be missing or damaged, the refs
-    that need it are left out. What the others need is then sent again.
+    `common` are commits that the receiver has, `resumed` are objects in its partial pack. If an
+    object is found to be missing or damaged, the refs that need it are left out. What the others
+    need is then sent again.
     """
     store = replica.store
     total = 0
@@ -89,7 +88,7 @@ def objects_and_refs(
         wanted = refs_of(refs)
         replica.shared.add(heads_of(wanted))  # first: the answer may be lost
         try:
-            yield from sent(wanted, thin=thin or not common)
+            yield from sent(wanted, thin=True)
         except (NotFound, Corrupt):
             whole = without_lost(store, wanted)
             if whole == wanted:
@@ -127,22 +126,26 @@ def blocks_to_send(
     if not all(map(store.has, wants)):
         store.refresh()  # another process has just published them
     report = partial(progress, "sending objects")
-    if thin and not (common or resumed or withheld) and store.fits_in_memory:
-        full = FullHistory(store, history, wants)
-        for block in full.blocks():
-            report(full.sent, full.total)
-            yield block
-        rest = ((*found, None) for found in full.rest())
-        yield from _in_blocks(
-            store, rest, lambda count: report(full.sent + count, full.total), quick=False
-        )
-        return
+    is_clone = thin and not (common or resumed or withheld)
+    stored = StoredBlocks(closures_within(store, history, wants) if is_clone else ())
+    for block in stored.blocks():
+        report(stored.count, stored.total)
+        yield block
     missing = MissingObjects(
-        store, history, common, resumed, thin=thin, listed=listed, withheld=withheld
+        store,
+        history,
+        [*common, *store.commits_of(stored.heads)],
+        resumed,
+        thin=thin,
+        listed=listed,
+        withheld=withheld,
+        was_sent=lambda oid: stored.number_of(oid) is not None,
     )
     objects = ((oid, *missing.record(oid), base) for oid, base in missing.objects(wants))
     yield from _in_blocks(
-        store, objects, lambda count: report(count, missing.total), quick=not thin
+        BlockWriter(store, stored, quick=not thin),
+        objects,
+        lambda count: report(stored.count + count, missing.total and stored.count + missing.total),
     )
 
 
@@ -152,17 +155,16 @@ def blocks_from(
     """Yield blocks with what `wants` reach, except where `skip` returns True."""
     found = reachable_objects(store, wants, skip=skip)
     objects = ((oid, *store.record(oid), None) for oid in found)
-    yield from _in_blocks(store, objects, lambda *_: None, quick=True)
+    yield from _in_blocks(
+        BlockWriter(store, StoredBlocks(()), quick=True), objects, lambda *_: None
+    )
 
 
 def _in_blocks(
-    store: ObjectStore,
+    writer: BlockWriter,
     objects: Iterator[tuple[Oid, PackEntry, bytes, Oid | None]],
     report: Callable[[int], None],
-    *,
-    quick: bool,
 ) -> Iterator[bytes]:
-    writer = BlockWriter(lambda oid: store.record(oid)[1], quick=quick)
     count = 0
     for count, (oid, place, record, base) in enumerate(objects, 1):
         writer.add(oid, place.kind, record, is_chunk_list=place.chunked, base=base)
@@ -186,17 +188,18 @@ class BlockWriter:
     """Collects records in blocks. `full` returns those that are ready.
 
     Contents of files go into separate blocks, as in a pack. Such a block comes before the block of
-    trees and commits that refer to them, whichever is full first. `read` returns the stored bytes
-    of a base. `quick` is for blocks that go to a local disk: see `compressed`.
+    trees and commits that refer to them, whichever is full first. The blocks follow those that
+    were sent as `stored`. For `quick`, see `compressed`.
     """
 
-    def __init__(self, read: Callable[[Oid], bytes], *, quick: bool) -> None:
-        self._read = read
+    def __init__(self, store: ObjectStore, stored: StoredBlocks, *, quick: bool) -> None:
+        self._store = store
+        self._stored = stored
         self._quick = quick
         self._files = _Block()
         self._structure = _Block()
         self._numbers: dict[Oid, int] = {}
-        self._sent = 0
+        self._sent = stored.count
         self._full: list[bytes] = []
 
     def add(
@@ -263,11 +266,12 @@ class BlockWriter:
         for oid in block.bases:
             if oid in block.oids:
                 continue
-            record = self._read(oid)
+            record = self._store.record(oid)[1]
             if len(record) > _MAX_BASE or size + len(record) > MAX_BASES_BYTES:
                 continue
             size += len(record)
-            if (number := self._numbers.get(oid)) is not None:
+            number = self._numbers[oid] if oid in self._numbers else self._stored.number_of(oid)
+            if number is not None:
                 numbered[number] = record
             else:
                 common[oid] = record

@@ -1,0 +1,114 @@
+"""A clone of a repository on this disk believes nothing."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+
+import pytest
+from packs import put_all
+from people import commit, new_repository
+from replicas import assert_whole
+
+from pyvcs.errors import PyvcsError
+from pyvcs.objects import codec
+from pyvcs.objects.backends.memory import MemoryBackend
+from pyvcs.objects.kind import Kind
+from pyvcs.objects.packs.pack import PackWriter
+from pyvcs.objects.packs.pack_index import CODES, Closure
+from pyvcs.operations.branch import create_branch
+from pyvcs.repository import Repository
+from pyvcs.sync.peer_cache import PeerCache
+from pyvcs.sync.peers import PeerStore, add_peer
+
+
+def clone(source: Path, name: str = "clone", *, bare: bool = True) -> Repository:
+    target = source.parent / name
+    return Repository.clone(os.fspath(source), os.fspath(target), bare=bare)
+
+
+def packs(repository: Repository) -> dict[str, bytes]:
+    repository._replica.store.refresh()
+    return {
+        key: repository._replica.backend.read(key) or b"" for key in repository._replica.store.packs
+    }
+
+
+def test_both_ends_remember_the_other_as_after_a_sync(tmp_path: Path) -> None:
+    ada = new_repository(tmp_path / "ada")
+    commit(ada, {"a": "1"})
+    create_branch(ada._replica, "side")
+    ada.share_branch("side")
+    add_peer(ada._replica, "https://peer.example", "peer")
+    bob = clone(tmp_path / "ada")
+    address = os.fspath(tmp_path / "ada")
+    copied = PeerCache.load(bob._replica.backend, address)
+    assert PeerStore(bob._replica.backend).read() == PeerStore(ada._replica.backend).read()
+    assert copied is not None
+    assert {*copied.heads} == {ada.tip()}
+    tip = ada.tip()
+    assert tip is not None
+    assert ada._replica.shared.among([tip])
+    assert bob._replica.shared.among([tip])
+
+
+def test_what_no_ref_reaches_does_not_stay(tmp_path: Path) -> None:
+    ada = new_repository(tmp_path / "ada")
+    commit(ada, {"a": "1"})
+    (secret,) = put_all(ada._replica.store, [b"nobody names me"])
+    bob = clone(tmp_path / "ada")
+    assert bob.tip() == ada.tip()
+    assert not bob._replica.store.has(secret)
+    assert_whole([bob])
+
+
+def honest(tmp_path: Path) -> tuple[Repository, Path]:
+    """A repository of one commit, and the file of its pack."""
+    ada = new_repository(tmp_path / "ada")
+    commit(ada, {"a": "honest"})
+    ada.gc()
+    (key,) = packs(ada)
+    assert ada._replica.location is not None
+    return ada, Path(os.fsdecode(ada._replica.location.folder), key)
+
+
+def forged(ada: Repository, change: str) -> bytes:
+    """The pack of `ada` written anew, with one lie in it and an index that is right in itself."""
+    backend = MemoryBackend()
+    with backend.writer() as out:
+        writer, objects = PackWriter(out), []
+        for oid, kind in sorted(ada._replica.store.oids()):
+            record = ada._replica.store.record(oid)[1]
+            if kind is Kind.BLOB and change == "a missing blob":
+                continue
+            if kind is Kind.BLOB and change == "other content":
+                record = record.replace(b"honest", b"liars!")
+            if kind is Kind.TREE and change == "a tree that leads out":
+                record = record.replace(b"f a\0", b"f /\0")
+                oid = codec.oid_of(record)
+            objects.append((oid, kind, record))
+        writer.add_row([(oid, CODES[kind], record) for oid, kind, record in objects])
+        writer.finish(closure=Closure(ada.heads(), writer.size))
+        out.publish("pack")
+    return backend.read("pack") or b""
+
+
+LIES = ["other content", "a missing blob", "a tree that leads out"]
+
+
+@pytest.mark.parametrize("change", [*LIES, "a byte of a block"])
+def test_a_damaged_or_lying_store_is_refused_and_nothing_is_left(
+    tmp_path: Path, change: str
+) -> None:
+    ada, path = honest(tmp_path)
+    content = bytearray(path.read_bytes())
+    if change in LIES:
+        content = bytearray(forged(ada, change))
+    else:
+        content[60] ^= 1
+    path.chmod(0o666)
+    path.write_bytes(content)
+    with pytest.raises(PyvcsError) as refused:
+        clone(tmp_path / "ada")
+    assert "Error" not in str(refused.value)
+    assert sorted(each.name for each in tmp_path.iterdir()) == ["ada"]

@@ -1,0 +1,59 @@
+"""Find the stored blocks that hold only what some heads reach, without reading a tree.
+
+Idea.        A pack may begin with a `Closure`: its heads, and all that they reach. If the wanted
+             heads reach these, they reach every object in those blocks. A closure may leave out
+             what that of an earlier pack has, so closures form a chain.
+Invariant.   Only the wanted heads decide. What was shared when the pack was written doesn't count:
+             a branch may be hidden from this client, or deleted or private by now.
+Cost.        Reads the index of these packs, and the commit graph down to their heads.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from pyvcs.errors import Corrupt, NotFound
+from pyvcs.history.commit_history import CommitHistory
+from pyvcs.objects.kind import Kind
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.packs.pack import PackReader
+from pyvcs.objects.store.object_store import ObjectStore
+
+
+def closures_within(
+    store: ObjectStore, history: CommitHistory, wants: Collection[Oid]
+) -> list[PackReader]:
+    """Return a chain of packs whose closures hold only what `wants` reach, in the order to send."""
+    packs = [pack for pack in store.packs.values() if pack.index.closure.heads]
+    packs.sort(key=lambda pack: (-len(pack.index), pack.key))
+    chain: list[PackReader] = []
+    while True:
+        last = chain[-1].index.digest if chain else None
+        following = (pack for pack in packs if pack.index.closure.after == last)
+        found = next((pack for pack in following if _is_within(store, history, pack, wants)), None)
+        if found is None:
+            return chain
+        chain.append(found)
+
+
+def _is_within(
+    store: ObjectStore, history: CommitHistory, pack: PackReader, wants: Collection[Oid]
+) -> bool:
+    """Return whether `wants` reach the heads of a pack's closure, and its blobs are up to date."""
+    others = set(pack.index.closure.heads).difference(wants)
+    try:
+        if any(store.local_kind(oid) is not Kind.COMMIT for oid in others):
+            return False
+        if others and history.missing(wants=others, haves=store.commits_of(wants)):
+            return False
+        pack.index.verify(pack.key)  # a flipped bit must not move the end of the closure
+    except (NotFound, Corrupt):
+        return False
+    return _agrees_on_stubs(store, pack)
+
+
+def _agrees_on_stubs(store: ObjectStore, pack: PackReader) -> bool:
+    """Return whether a closure has no erased content, and no stub whose content has come since."""
+    stubs = set(pack.index.stubs())
+    outdated = (store.erased - stubs) | {oid for oid in stubs if not store.is_stub(oid)}
+    return not any(map(pack.index.closure_has, outdated))
