@@ -91,31 +91,22 @@ class StoreWriter:
     def put_stream(self, stream: Readable, size: int) -> Oid:
         """Add a blob of `size` bytes from a stream, in bounded memory, and return its oid.
 
-        Raises ChangedWhileRead if the stream has more or fewer bytes, and Refused if a chunk was
-        erased here, or the blob was and its stub is gone: don't publish then.
+        Raises ChangedWhileRead if the stream has more or fewer bytes, and Refused if one of its
+        chunks was erased here. After an erasure, a large blob gets a pack of its own at once.
         """
         if size <= MAX_CHUNK:
             content = _read(stream, size)
             _check_size(len(content), size)
             return self.put(content)
-        if size in map(self._store.blob_size, filter(self._store.is_stub, self._store.erased)):
-            return self._put_unless_erased(stream, size)
-        return self._put_chunks(stream, size)
-
-    def _put_unless_erased(self, stream: Readable, size: int) -> Oid:
-        """Hash a large blob before any chunk is stored. A stream can be read only once."""
-        from tempfile import TemporaryFile
-
-        digest = codec.BlobHash(size)
-        with TemporaryFile() as copy:
-            while copy.tell() <= size and (piece := stream.read(MAX_CHUNK)):
-                digest.update(piece)
-                copy.write(piece)
-            _check_size(copy.tell(), size)
-            if (oid := digest.oid()) in self._store.erased:
-                return oid
-            copy.seek(0)
-            return self._put_chunks(copy, size)
+        if not self._store.erased:
+            return self._put_chunks(stream, size)
+        with StoreWriter(self._store) as aside:  # the oid is known only after the last chunk
+            oid = aside._put_chunks(stream, size)
+            if oid not in self._store.erased:
+                aside.publish()
+            elif not self._store.has(oid):
+                self.put_stub(oid, size)
+        return oid
 
     def _put_chunks(self, stream: Readable, size: int) -> Oid:
         digest = codec.BlobHash(size)
@@ -129,7 +120,7 @@ class StoreWriter:
             chunk_list.append((len(chunk), self.put(chunk)))
         _check_size(read, size)
         oid = digest.oid()
-        if erased := self._store.erased & {oid, *(chunk for _, chunk in chunk_list)}:
+        if erased := self._store.erased & {chunk for _, chunk in chunk_list}:
             raise Refused(
                 f"a large file contains the blob {min(erased).short()}, which was erased here",
                 hint="change the file, or remove it",
