@@ -62,6 +62,7 @@ from pyvcs.sync.transfer.merge_refs import (
     with_valid_tips,
     would_update_refs,
 )
+from pyvcs.sync.transfer.stubs import stubs_here
 
 COMPACT_AT = (8, 16)
 """A push compacts a run of so many segments. It draws the number, so that writers differ."""
@@ -315,10 +316,22 @@ class StorageRemote:
         return count
 
     def _repack(self, refs: Refs, usable: list[Segment]) -> None:
-        """Replace all segments that we have read. Erased content gets no time of grace."""
-        if self._write(refs, usable, replaces=self._live()).header.stubs:
+        """Replace all segments that we have read. Erased content gets no time of grace.
+
+        A stub that we didn't erase must not destroy content, so that is read from there first.
+        """
+        store = self._replica.store
+        if any(map(store.wants, {*stubs_here(self._replica)} - self._forgotten())):
+            for segment in usable:
+                self._receive_segment(segment)
+        written = self._write(refs, usable, replaces=self._live())
+        if written.header.stubs or store.erased:
             self._delete_replaced(0)
         self._delete_abandoned()
+
+    def _forgotten(self) -> set[Oid]:
+        """Return the blobs for which a segment has a stub."""
+        return {oid for each in self._segments.values() for oid in each.header.stubs}
 
     def _write_and_compact(self, refs: Refs, usable: list[Segment]) -> None:
         """Write a segment that replaces the unusable ones, and the top levels if they are many."""
@@ -350,7 +363,7 @@ class StorageRemote:
             number=number,
             level=level,
             replaces=replaces,
-            forgotten={oid for each in self._segments.values() for oid in each.header.stubs},
+            forgotten=self._forgotten(),
             may_forget=may_forget,
         )
         self._segments[segment.name] = segment

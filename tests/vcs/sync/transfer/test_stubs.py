@@ -192,7 +192,7 @@ def test_a_folder_gives_erased_content_no_day_of_grace(tmp_path: Path) -> None:
     assert not any(SECRET in each.read_bytes() for each in tmp_path.glob("stick/*/*"))
 
 
-def test_only_who_has_erased_drops_content_in_a_compaction() -> None:
+def test_only_who_has_erased_drops_content_in_a_compaction_or_repack() -> None:
     team, ann, bob = leaked()
     storage = MemoryStorage()
     sync_with(bob, storage)
@@ -202,6 +202,7 @@ def test_only_who_has_erased_drops_content_in_a_compaction() -> None:
     for number in range(18):
         team.commit(1, {"other": SMALL + b"%d" % number})
         sync_with(new, storage)
+    sync_with(new, storage, repack=True)
     assert has_bytes(clone_of(storage), SECRET)
 
 
