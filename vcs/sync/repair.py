@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import replace
+from functools import partial
 from tempfile import TemporaryDirectory
 
 from pyvcs.errors import Corrupt, ObjectMissing, PyvcsError
@@ -26,6 +27,7 @@ from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import DAMAGED_PREFIX, pack_key
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import apply_changes
+from pyvcs.operations.erase.requests import lost_blobs
 from pyvcs.operations.heads import reachable_heads, with_heads
 from pyvcs.operations.remotes import address_of, is_url, open_remote
 from pyvcs.refs.ref import Position, Ref, Refs
@@ -204,7 +206,7 @@ def copy_missing(replica: Replica, other: Replica) -> int:
     _take_erasures(replica, other)
     while wants := _wanted(replica, other):
         with object_receiver(replica) as receiver:
-            for block in blocks_from(other.store, wants, skip=replica.store.has):
+            for block in blocks_from(other.store, wants, skip=partial(_stays, replica, wants)):
                 receiver.add(block)
             with replica.transaction("fsck", Scope.MAINTENANCE):
                 receiver.check_connectivity(wants, commits=(), erasures=erasure_heads(replica.refs))
@@ -228,15 +230,29 @@ def _take_erasures(replica: Replica, other: Replica) -> None:
                 tx.record(merge_refs(replica, tx.refs, Offer(theirs)), "sync")
 
 
-def _wanted(replica: Replica, other: Replica) -> list[Oid]:
-    """Return missing objects that `other` has; for a lost commit maybe its ancestors."""
+def _wanted(replica: Replica, other: Replica) -> set[Oid]:
+    """Return missing objects that `other` has; for a lost commit maybe its ancestors.
+
+    If there are none, return the lost blobs for which we have stubs.
+    """
 
     def exists(oid: Oid) -> bool:
         return replica.store.has(oid) or other.store.has(oid)
 
     needed = incomplete(replica.store, set(reachable_heads(replica.refs)))
     found = {each for oid in needed for each in _newest(replica, oid, exists)}
-    return [oid for oid in found if not replica.store.has(oid)]
+    wants = {oid for oid in found if not replica.store.has(oid)}
+    return wants or {x for x in _lost(replica) if other.store.has(x) and not other.store.is_stub(x)}
+
+
+def _lost(replica: Replica) -> set[Oid]:
+    with suppress(ObjectMissing, Corrupt):  # the list may be lost, too
+        return lost_blobs(replica)
+    return set()
+
+
+def _stays(replica: Replica, wants: Collection[Oid], oid: Oid) -> bool:
+    return replica.store.has(oid) and oid not in wants
 
 
 def _damaged_packs(store: ObjectStore) -> list[str]:

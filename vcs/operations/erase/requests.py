@@ -62,6 +62,15 @@ def erasure_requests(replica: Replica) -> list[ErasureRequest]:
     return found
 
 
+def lost_blobs(replica: Replica) -> set[Oid]:
+    """Return the listed blobs that are stubs here, although nobody has asked to erase them."""
+    store, heads = replica.store, replica.refs.branch(ERASED_BRANCH).oids
+    found = {x for x in listed_blobs(store, heads) if store.is_stub(x) and store.wants(x)}
+    for oid in replica.history.missing(wants=heads, haves=()) if found else ():
+        found.difference_update(_asked_for(store.commit(oid)))
+    return found
+
+
 def _asked_for(commit: Commit) -> list[Oid]:
     names = {name for key, value in commit.extra if key == FIELD for name in _OID.findall(value)}
     return [Oid.from_hex(name.decode()) for name in sorted(names)]

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from absent_blobs import has_bytes, list_as_erased, make_absent, oid_of_blob
 from liars import with_entry
+from people import ADA
 from replicas import Team, assert_whole
 from storage_remotes import clone_of, sync_with
 from wires import run_session
@@ -167,6 +168,20 @@ def test_a_repair_takes_a_stub_and_its_list() -> None:
     copy_missing(bob._replica, ann._replica)
     assert_whole([bob])
     assert bob.sync(team.joins()).is_complete
+
+
+def test_a_repair_fills_the_stub_of_a_lost_blob_but_not_of_an_erased_one() -> None:
+    team = Team(3)
+    ann, bob, new = team.replicas
+    team.commit(0, {"conf": SECRET, "film": LARGE})
+    team.commit(0, {"conf": None, "film": None})
+    ann.sync(bob)
+    ann.erase(["conf"], author=ADA)
+    make_absent(ann, LARGE)  # listed, but nobody is asked
+    new.sync(ann)
+    copy_missing(new._replica, bob._replica)
+    assert new.read("main~1", "film") == LARGE
+    assert not has_bytes(new, SECRET)
 
 
 @pytest.mark.parametrize("key", [None, new_key()], ids=["plain", "encrypted"])
