@@ -16,7 +16,7 @@ from waiting import wait_until
 
 import pyvcs
 from pyvcs.cli.main import run
-from pyvcs.errors import NotARepository, PyvcsError, Refused
+from pyvcs.errors import ContentAbsent, NotARepository, PyvcsError, Refused
 from pyvcs.objects.backends.bucket_storage import BucketStorage
 from pyvcs.server.tokens import find_client, hash_of
 from pyvcs.sync.open_replica import open_replica
@@ -71,6 +71,18 @@ def machines(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, bucket: MotoBucket
     machines = Machines(tmp_path, monkeypatch, bucket.address())
     machines.push_history("a")
     return machines
+
+
+def test_a_new_machine_works_with_the_stubs_in_a_bucket(machines: Machines) -> None:
+    first = machines.open("first")
+    first.commit("change", changes={"a": b"2"}, author=ADA)
+    first.erase(["a"])
+    first.sync(machines.address, repack=True)
+    second = machines.open("second")
+    second.commit("more", changes={"a": b"3"}, author=ADA)
+    with pytest.raises(ContentAbsent):
+        second.read("main~2", "a")
+    assert_whole([second])
 
 
 def test_programs_on_two_machines_share_it(machines: Machines) -> None:

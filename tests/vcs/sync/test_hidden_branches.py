@@ -8,6 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from absent_blobs import list_as_erased, oid_of_blob
 from people import commit, files_in, new_repository, root_of
 from servers import Server as HttpServer
 from servers import new_token
@@ -18,6 +19,7 @@ from pyvcs.objects.commit import Commit
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import compressed, encode_block
+from pyvcs.objects.packs.pack import chunk_list_head, encode_chunk_list
 from pyvcs.objects.tree import Tree, TreeEntry
 from pyvcs.refs.ref import Ref
 from pyvcs.repository import Repository
@@ -115,6 +117,18 @@ def test_a_hidden_object_can_not_be_named(there: Repository, attack: str) -> Non
     before = there._replica.refs
     ATTACKS[attack](there, there._replica.store.commit(there.resolve("plans")))
     assert Repository.open(os.fspath(root_of(there)))._replica.refs == before
+
+
+def test_a_stub_does_not_uncover_a_hidden_file(there: Repository) -> None:
+    hidden = oid_of_blob(PLAN)
+    list_as_erased(there, hidden)  # every client sees the list
+    tree = Tree((TreeEntry(b"mine", Mode.FILE, hidden),))
+    plan = there._replica.store.commit(there.resolve("plans"))
+    made = replace(plan, parents=(), tree=codec.oid_of(codec.encode(tree)))
+    stub = encode_chunk_list(hidden, len(PLAN), [])
+    content = chunk_list_head(len(stub)) + stub + codec.encode(tree) + codec.encode(made)
+    push(there, codec.oid_of(codec.encode(made)), encode_block(content))
+    assert "release/x" not in there._replica.refs.tips
 
 
 def test_nobody_learns_whether_a_hidden_commit_exists(there: Repository) -> None:

@@ -9,7 +9,6 @@ from pathlib import Path
 import pytest
 from absent_blobs import has_bytes, list_as_erased, make_absent, oid_of_blob
 from liars import with_entry
-from people import ADA
 from replicas import Team, assert_whole
 from storage_remotes import clone_of, sync_with
 from wires import run_session
@@ -176,7 +175,7 @@ def test_a_repair_fills_the_stub_of_a_lost_blob_but_not_of_an_erased_one() -> No
     team.commit(0, {"conf": SECRET, "film": LARGE})
     team.commit(0, {"conf": None, "film": None})
     ann.sync(bob)
-    ann.erase(["conf"], author=ADA)
+    ann.erase(["conf"])
     make_absent(ann, LARGE)  # listed, but nobody is asked
     new.sync(ann)
     copy_missing(new._replica, bob._replica)
