@@ -15,8 +15,7 @@
     ├── Refused                    something would be lost, or is not possible now
     │   ├── IdentityUnknown        the author of a commit is not set
     │   ├── WouldOverwrite         uncommitted files would be overwritten
-    │   ├── NothingToCommit        there are no changes
-    │   └── LibraryMissing         a merge would come out differently without a library
+    │   └── NothingToCommit        there are no changes
     ├── Locked                     another process is using the repository
     ├── StaleRefs                  another process changed the refs at the same time
     ├── ChangedWhileRead           a file changed while pyvcs was reading it
@@ -119,10 +118,6 @@ class WouldOverwrite(Refused):
 
 class NothingToCommit(Refused):
     """There are no changes."""
-
-
-class LibraryMissing(Refused):
-    """A merge needs a library. Without it, the result would not be the same on all replicas."""
 
 
 class Locked(PyvcsError):

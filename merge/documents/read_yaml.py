@@ -13,7 +13,7 @@ from collections import Counter
 from collections.abc import Callable
 from typing import Any, TypeAlias
 
-from pyvcs.errors import CannotWrite, InvalidDocument, LibraryMissing, NotJson, OverLimit
+from pyvcs.errors import CannotWrite, InvalidDocument, NotJson, OverLimit
 from pyvcs.merge.documents.document import node_format
 from pyvcs.merge.documents.duplicate_keys import numbered
 from pyvcs.merge.documents.node import Member, Node, column_of, stream_of
@@ -123,6 +123,20 @@ def read_yaml(text: str) -> Node:
     return _Reader(text).document()
 
 
+def has_libyaml() -> bool:
+    """Return whether PyYAML has its parser in C.
+
+    The one in Python reads some files differently, so no canonical merge may depend on it.
+    """
+    import yaml
+
+    return bool(yaml.__with_libyaml__)
+
+
+def _not_yaml(error: Exception) -> InvalidDocument:
+    return InvalidDocument(f"not YAML: {str(error).replace(chr(10), ' ')}")
+
+
 class _Reader:
     """Builds the tree of a text from its events."""
 
@@ -131,12 +145,11 @@ class _Reader:
 
         self._text = text
         self._yaml = yaml
-        if not yaml.__with_libyaml__:  # the parser in Python reads some files differently
-            raise LibraryMissing(
-                "merging YAML needs PyYAML with libyaml, which is missing here",
-                hint="install a build of PyYAML that has it",
-            )
-        self._next: Callable[[], Event] = yaml.CSafeLoader(text).get_event
+        loader = yaml.CSafeLoader if has_libyaml() else yaml.SafeLoader
+        try:
+            self._next: Callable[[], Event] = loader(text).get_event
+        except yaml.YAMLError as error:  # the parser in Python checks all characters at once
+            raise _not_yaml(error) from None
         self._anchors: Counter[str] = Counter()
 
     def document(self) -> Node:
@@ -144,7 +157,7 @@ class _Reader:
         try:
             return self._stream()
         except self._yaml.YAMLError as error:
-            raise InvalidDocument(f"not YAML: {str(error).replace(chr(10), ' ')}") from None
+            raise _not_yaml(error) from None
 
     def _stream(self) -> Node:
         """Read all YAML documents of the text."""

@@ -134,7 +134,7 @@ def merge_file(
     has a `suggestion`, or None. A failed check of a lock file, a changelog or a schema is a
     conflict of the kind `check`, with a `reason`. The other arguments are those of `merge_text`.
     An invalid document is merged as text, and `note` says why. Raises InvalidRules for a rule that
-    does not exist, and LibraryMissing if the format needs a library that is not installed.
+    does not exist.
 
     >>> base, ours, theirs = (b'{"version": "1.%d.0"}' % minor for minor in (0, 10, 9))
     >>> [conflict] = merge_file("package.json", base=base, ours=ours, theirs=theirs).conflicts

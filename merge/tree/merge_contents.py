@@ -16,9 +16,10 @@ from collections.abc import Hashable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import NamedTuple, TypeVar
 
-from pyvcs.errors import LibraryMissing, MergeFailed, NotJson
+from pyvcs.errors import MergeFailed, NotJson
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.merge.driver import as_text, merge_versions
+from pyvcs.merge.file_format import format_of
 from pyvcs.merge.json import marks
 from pyvcs.merge.json.marks import Mark, Side, fits
 from pyvcs.merge.json.pointer import join_pointer, split_pointer
@@ -63,9 +64,11 @@ def merge_contents(
 ) -> MergedContents:
     """Merge base, ours and theirs of a file. `mode` is that of the result."""
     merge = _Merge(objects, path, files, mode)
+    if _lacks_parser(path, files, rules):
+        objects.missed.update(file.oid for file in files if file.oid)
     kinds = {each.kind for file in files for each in file.conflicts}.intersection(WHOLE_FILE_KINDS)
-    if kinds or merge.is_unread:
-        is_missed = not objects.missed.isdisjoint(file.oid for file in files)
+    is_missed = not objects.missed.isdisjoint(file.oid for file in files)
+    if kinds or merge.is_unread or is_missed:
         is_unmerged = kinds == {ConflictKind.UNMERGED} or (is_missed and not kinds)
         return merge.whole_files(ConflictKind.UNMERGED if is_unmerged else ConflictKind.BINARY)
     base, ours, theirs = merge.versions
@@ -80,9 +83,7 @@ def merge_contents(
     except _LOCAL_ERRORS:
         raise
     except Exception as error:  # noqa: BLE001 - one file must not stop a sync
-        if isinstance(error, LibraryMissing):
-            objects.missed.update(file.oid for file in files if file.oid)
-        elif not isinstance(error, NotJson):  # that means that a side can't be written as lines
+        if not isinstance(error, NotJson):  # that means that a side can't be written as lines
             name = path.decode("utf-8", "replace")
             problem = f"pyvcs failed to merge {name!r}, so it is in conflict: {error!r}"
             warnings.warn(problem, MergeFailed, stacklevel=1)
@@ -90,6 +91,16 @@ def merge_contents(
     if merged.file.format == "binary":
         return merge.whole_files(merged.file.conflicts[0].kind)
     return merge.stored(merged)
+
+
+def _lacks_parser(path: bytes, files: Sequence[StoredFile], rules: FileRules) -> bool:
+    """Return whether a merge reads a file as YAML, but not with the parser of other replicas."""
+    by_name = rules.driver in ("auto", "always-review") or any(each.conflicts for each in files)
+    if rules.driver != "yaml" and not (by_name and format_of(path) == "yaml"):
+        return False
+    from pyvcs.merge.documents.read_yaml import has_libyaml
+
+    return not has_libyaml()
 
 
 def _with_authors(objects: Objects, label: str) -> str:
@@ -138,14 +149,9 @@ class _Merge:
         anchors = (each.anchor for each in unplaced if each.anchor)
         anchor = next((self._objects.blob_up_to(oid, MAX_MERGE_BYTES) for oid in anchors), None)
         marks = {}
-        try:
+        with suppress(NotJson):
             document = read_document(self._path, content if anchor is None else anchor)
             marks = load_marks(self._objects, dict(enumerate(unplaced)), document)
-        except NotJson:
-            pass
-        except LibraryMissing:
-            self._objects.missed.add(file.oid)
-            return None
         unplaced[:] = [each for n, each in enumerate(unplaced) if n not in marks]
         return FileVersion(content, tuple(marks.values()), commits, anchor if marks else None)
 

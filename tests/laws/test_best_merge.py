@@ -153,6 +153,18 @@ def test_a_replica_passes_on_a_merge_that_it_cannot_compute(team: list[Person]) 
     assert cy.tip("renamed") == cy.tip("later") == ann.tip()
 
 
+def test_without_libyaml_the_conflicts_of_a_taken_merge_can_be_resolved(team: list[Person]) -> None:
+    ann, ben, _ = team
+    RELEASES.update(ben=NO_YAML)
+    ben.commit("soup, too", {FILE: "soup: 6\ntea: 3\n"})
+    ben.run("sync")
+    assert ben.tip() == ann.tip()
+    ben.commit("more", {FILE: ben.read(FILE) + "cake: 1\n"})
+    assert "/soup" in ben.run("conflicts").out
+    ben.run("resolve", FILE, "--theirs", check=True)
+    assert ben.read(FILE) == "soup: 5\ntea: 3\ncake: 1\n"
+
+
 def test_a_clone_of_a_replica_that_has_erased_the_base_gets_the_clean_merge(
     team: list[Person],
 ) -> None:

@@ -74,7 +74,10 @@ class Shell:
 
     def json(self, folder: str, command: str) -> Any:
         """Return what a command prints with --json."""
-        return json.loads(self.look(folder, command, "--json").out)
+        done = self.look(folder, command, "--json")
+        if not done.out:
+            raise Fault("bad-exit", f"{command}: {done.err}")
+        return json.loads(done.out)
 
     def git(self, folder: str, *words: str, is_logged: bool = True) -> Done:
         """Run git, at the time of the machine."""

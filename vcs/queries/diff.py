@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import dataclass, replace
 from functools import partial
 
-from pyvcs.errors import LibraryMissing, NotJson
+from pyvcs.errors import NotJson
 from pyvcs.history.remerge import Remerger
 from pyvcs.merge.file_format import format_of, is_binary
 from pyvcs.merge.json.json_diff import JsonChange, compare_json
@@ -111,7 +111,7 @@ class FileDiff:
         try:
             before = parse_document(self.source or self.path, old)
             after = parse_document(self.path, new)
-        except (NotJson, LibraryMissing):
+        except NotJson:
             return None
         return compare_json(before.value, after.value) if before.marks == after.marks else None
 

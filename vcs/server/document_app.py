@@ -14,7 +14,6 @@ from typing import Any
 from pyvcs.errors import (
     ContentAbsent,
     InvalidObject,
-    LibraryMissing,
     Locked,
     NotFound,
     PyvcsError,
@@ -41,7 +40,6 @@ _STATUS = {
     InvalidObject: 400,
     Usage: 400,
     Locked: 503,
-    LibraryMissing: 503,
     Refused: 403,
 }
 """The status of a response by error. After 503, a page tries again."""

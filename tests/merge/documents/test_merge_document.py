@@ -10,7 +10,6 @@ from hypothesis import given
 from hypothesis import strategies as st
 from mirrored import merge_texts
 
-from pyvcs.errors import LibraryMissing
 from pyvcs.merge.documents.read_document import document_with, read_document
 from pyvcs.merge.driver import merge_file
 from pyvcs.merge.json.read_value_rule import rules_of_mapping
@@ -41,14 +40,15 @@ def test_both_sides_remove_the_last_members_of_a_block() -> None:
     assert merge_texts("a.yaml", base, ours, theirs).content == b"boats: []\ncrew: {}\n"
 
 
-def test_without_libyaml_no_other_parser_is_used(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The parser in Python refuses this tab, so the file would be merged as text."""
+def test_without_libyaml_the_parser_in_python_is_used(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The parser in Python refuses this tab, so it is of no use for a canonical merge."""
     base, ours, theirs = "a: 1\t2\nb: 1\n", "a: 1\t2\nb: 2\n", "a: 2\t2\nb: 1\n"
     assert merge_texts("a.yaml", base, ours, theirs).content == b"a: 2\t2\nb: 2\n"
     monkeypatch.setattr(yaml, "__with_libyaml__", False)
-    with pytest.raises(LibraryMissing, match="libyaml"):
-        merge_texts("a.yaml", base, ours, theirs)
-    assert merge_texts("a.yaml", base, base, theirs).content == theirs.encode()
+    assert merge_texts("a.yaml", base, ours, theirs).format == "text"
+    assert merge_texts("a.yaml", *(f"{each}\a" for each in (base, ours, theirs))).format == "text"
+    plain = (each.replace("\t", " ") for each in (base, ours, theirs))
+    assert merge_texts("a.yaml", *plain).content == b"a: 2 2\nb: 2\n"
 
 
 def test_one_side_indents_what_the_other_one_edits() -> None:
