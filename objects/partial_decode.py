@@ -32,6 +32,14 @@ _COMMIT_HEAD = re.compile(
 )
 _TREE_ENTRY = re.compile(rb"([fxlt]) ([^\0]+)\0(.{%d})" % OID_BYTES, re.DOTALL)
 
+PIECE_ENTRIES = 16
+"""Entries in a piece of a tree; see `tree_pieces`."""
+
+MAX_PIECES = 4096
+"""Pieces of trees in a cache. Their entries take about 20 MB."""
+
+_PIECE = re.compile(rb"(?:[fxlt] [^\0]++\0.{%d}){1,%d}+" % (OID_BYTES, PIECE_ENTRIES), re.DOTALL)
+
 
 def tree_and_conflicts(canonical: bytes) -> tuple[Oid, tuple[Oid, ...]]:
     """Return the tree of a commit, and its conflicts. Raises InvalidObject for anything else."""
@@ -77,6 +85,18 @@ def tree_entries(canonical: bytes) -> list[Row]:
     return entries_from(canonical, _entries_begin(canonical))
 
 
+def tree_pieces(canonical: bytes) -> list[bytes]:
+    """Cut a tree into pieces of PIECE_ENTRIES entries, for `entries_from`. Skips other bytes.
+
+    Idea.        The versions of a folder share nearly all their pieces. So work on a whole history
+                 can cache its result for each piece, and look only at the entries of new ones.
+    Cost.        One search in C, and no value for each entry. If a name is added or removed, all
+                 pieces after it are new.
+    """
+    pieces: list[bytes] = _PIECE.findall(canonical, _entries_begin(canonical))
+    return pieces
+
+
 def find_entry(canonical: bytes, name: bytes) -> Row | None:
     """Return the entry of a tree with this name, or None, without decoding other entries."""
     entry = _entries_begin(canonical)
@@ -104,7 +124,7 @@ def entry_of(row: Row) -> TreeEntry:
     return TreeEntry(name, MODES[letter], Oid(oid))
 
 
-def entries_from(content: bytes, begin: int) -> list[Row]:
+def entries_from(content: bytes, begin: int = 0) -> list[Row]:
     """Return all entries of a tree from `begin` on. Skips bytes that aren't an entry."""
     entries: list[Row] = _TREE_ENTRY.findall(content, begin)
     return entries

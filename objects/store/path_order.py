@@ -15,6 +15,7 @@ Source.      Subversion's skip-deltas; the order of objects in git's pack-object
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from functools import lru_cache
 from typing import TypeAlias, TypeVar
 
 from pyvcs.objects import codec
@@ -24,10 +25,12 @@ from pyvcs.objects.packs.pack import PackReader, decode_chunk_list
 from pyvcs.objects.packs.pack_index import CHUNK_LIST, CODES, PLAIN_BLOB, EntryFields
 from pyvcs.objects.partial_decode import (
     FOLDER,
+    MAX_PIECES,
     clock_of,
+    entries_from,
     parents_of,
     tree_and_conflicts,
-    tree_entries,
+    tree_pieces,
 )
 from pyvcs.objects.partial_decode import Row as Entry
 
@@ -56,6 +59,7 @@ class PathOrder:
     def __init__(self, objects: Mapping[bytes, Place], read: Callable[[bytes], bytes]) -> None:
         self._objects = objects
         self._read = read
+        self._entries_of = lru_cache(MAX_PIECES)(entries_from)
         self._heights: dict[bytes, int] = {}  # trees
         self._seen: set[bytes] = set()  # all other objects
         self.outside: set[bytes] = set()
@@ -157,7 +161,8 @@ class PathOrder:
             if tree in heights or not self._is_here(tree):
                 continue
             if entries is None:
-                entries = [each for each in tree_entries(self._read(tree)) if each[2] not in seen]
+                pieces = map(self._entries_of, tree_pieces(self._read(tree)))
+                entries = [each for piece in pieces for each in piece if each[2] not in seen]
                 below = [entry for entry in entries if entry[0] == FOLDER]
                 waiting.append((tree, folder, entries, below))
                 for _, name, oid in reversed(below):

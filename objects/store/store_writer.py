@@ -67,13 +67,16 @@ class StoreWriter:
         """
         if isinstance(value, bytes) and len(value) > MAX_CHUNK:
             return self.put_stream(io.BytesIO(value), len(value))
-        kind, canonical = codec.kind_of(value), codec.encode(value)
+        return self.put_canonical(codec.kind_of(value), codec.encode(value))
+
+    def put_canonical(self, kind: Kind, canonical: bytes) -> Oid:
+        """Like `put`, for canonical bytes. They must be valid, and not those of a large blob."""
         if len(canonical) > MAX_OBJECT_BYTES:
             raise InvalidObject(f"a {kind.value} can't be over 64 MiB: {len(canonical):,} bytes")
         oid = codec.oid_of(canonical)
         if self._wants(oid):
-            if isinstance(value, bytes) and oid in self._store.erased:
-                self.put_stub(oid, len(value))
+            if kind is Kind.BLOB and oid in self._store.erased:
+                self.put_stub(oid, codec.body_length(kind, len(canonical)))
             else:
                 self._pack.add(oid, kind, canonical)
                 self.count += 1

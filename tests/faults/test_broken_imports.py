@@ -1,4 +1,4 @@
-"""An import that breaks off: git dies, lacks an object, or somebody presses Ctrl-C.
+"""An import that breaks off: git dies, lacks an object, or somebody presses Ctrl-C, or kills it.
 
 No ref has moved then, what came is whole, and the same words go on from there.
 """
@@ -7,12 +7,14 @@ from __future__ import annotations
 
 import os
 import shutil
+import subprocess
+import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
-from git_histories import GitHistory
+from git_histories import GitHistory, long_history
 from interrupting import calls_of, check_interrupted, interrupted
 from people import files_in
 from replicas import assert_whole
@@ -25,7 +27,7 @@ from pyvcs.git.import_history import import_git
 from pyvcs.git.run_git import GitReader, GitRepository
 from pyvcs.objects.progress import Progress
 from pyvcs.operations.gc import collect
-from pyvcs.queries.git_ids import known_commits
+from pyvcs.queries.git_ids import GitIds
 from pyvcs.repository import Repository
 
 COMMITS = 12
@@ -98,13 +100,41 @@ def test_a_git_that_is_killed_is_told_and_what_came_is_kept(
     pack_objects: int,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(import_commits, "_PACK_OBJECTS", pack_objects)
+    monkeypatch.setattr(import_commits, "_MAX_PACK_OBJECTS", pack_objects)
     replica, source = new(tmp_path / "ours"), Watched(os.fspath(git.folder))
     replica._replica.progress = at_commit(7, lambda: source.reader.process.kill())
     with pytest.raises(GitFailed, match="git was killed by signal 9") as caught:
         import_git(replica._replica, source)
     assert "import again" in caught.value.hint
     check_it_goes_on(replica, git, 7, whole)
+
+
+KILLED = """
+import os, sys, pyvcs
+
+def progress(step, done, total):
+    if step == sys.argv[1] and done > 0.9 * total:
+        os.kill(os.getpid(), 9)
+
+pyvcs.import_from_git("git", "ours", progress=progress)
+"""
+
+
+@pytest.mark.parametrize(("step", "left"), [("importing commits", 50), ("packing objects", 0)])
+def test_an_import_that_is_killed_continues(tmp_path: Path, step: str, left: int) -> None:
+    git = long_history(tmp_path / "git", 300)
+    killed = subprocess.run([sys.executable, "-c", KILLED, step], cwd=tmp_path, check=False)
+    assert killed.returncode not in (0, 1)
+    person = Terminal(tmp_path)
+    assert person.run("git", "import", "git", "ours").out.startswith(f"imported {left} commits")
+    there = person.at(tmp_path / "ours")
+    assert (there.folder / "d" / "2").read_bytes() == b"299\n"
+    assert "working tree is clean" in there.run("status").out
+    assert there.run("fsck").out == "1,200 objects checked, no problems\n"
+    assert (
+        there.run("rev-parse", git.git("rev-parse", "HEAD")).out
+        == there.run("rev-parse", "HEAD").out
+    )
 
 
 def test_a_git_that_is_killed_within_a_file_gives_no_half_of_it(tmp_path: Path) -> None:
@@ -137,7 +167,7 @@ def test_a_missing_object_is_named_with_the_commit_that_needs_it(
 
 def whole_commits(replica: Repository) -> set[str]:
     replica = Repository.open(replica._replica.location.folder)  # type: ignore[union-attr]
-    return set(known_commits(replica._replica))
+    return set(GitIds(replica._replica.store).find(""))
 
 
 def test_what_was_kept_goes_with_what_nothing_reaches(

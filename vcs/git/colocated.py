@@ -25,7 +25,6 @@ from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import display
 from pyvcs.operations.undo import COMMIT
-from pyvcs.queries.git_ids import known_commits
 from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.refs.ref import Position, Refs, check_ref_name
 from pyvcs.refs.ref_store import LOG_KEY
@@ -122,26 +121,11 @@ def _import_objects(
     before = agreed.git.ids
     oids = {name: oid for name, oid in agreed.oids.items() if there.ids.get(name) == before[name]}
     changed = {name: sha for name, sha in there.ids.items() if name not in oids}
-    with importing(replica, git, _KnownCommits(replica, agreed)) as run:
-        run.all(git.commits(changed.values(), without=before.values()))
+    known = {before[name]: oid for name, oid in agreed.oids.items() if not name.startswith(TAGS)}
+    with importing(replica, git, known) as run:
+        run.all(changed.values())
         found, _ = run.refs(changed)
     return {**oids, **found}
-
-
-class _KnownCommits(dict[Sha, Oid]):
-    """Commits by their git hashes: first those of agreed refs, and all commits when needed."""
-
-    def __init__(self, replica: Replica, agreed: AgreedRefs) -> None:
-        names = (name for name in agreed.oids if not name.startswith(TAGS))
-        super().__init__({agreed.git.ids[name]: agreed.oids[name] for name in names})
-        self._replica = replica
-        if not self:  # git was adopted just now, after an import of its whole history
-            self.update(known_commits(replica))
-
-    def __missing__(self, sha: Sha) -> Oid:
-        found = known_commits(self._replica)
-        self.update(found)
-        return found[sha]
 
 
 def _commit(replica: Replica, oid: Oid | None) -> str:

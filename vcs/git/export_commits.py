@@ -23,18 +23,25 @@ from pyvcs.git.git_objects import (
     rank,
     write_commit,
     write_person,
-    write_tree,
 )
 from pyvcs.git.git_pack import PackStream
-from pyvcs.git.git_trees import GIT_MODES, MAX_ROWS, Oddity, TreePair, add_to_cache, is_link
+from pyvcs.git.git_trees import (
+    GIT_MODES,
+    Converted,
+    Oddity,
+    TreePair,
+    add_to_cache,
+    is_link,
+    join_entries,
+)
 from pyvcs.git.run_git import GitReader, GitRepository
 from pyvcs.objects.commit import Commit, Tag
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.partial_decode import tree_entries
+from pyvcs.objects.partial_decode import MAX_PIECES, entries_from, entry_of, tree_pieces
 from pyvcs.objects.store.tree_files import entry_at, files_of
 from pyvcs.objects.tree import MAX_DEPTH, TreeEntry
-from pyvcs.queries.git_ids import read_exported, save_exported
+from pyvcs.queries.git_ids import GitIds
 from pyvcs.replica import Replica
 from pyvcs.worktree.path_text import in_quotes
 
@@ -56,15 +63,15 @@ def exporting(
     try:
         with TemporaryFile(dir=target.folder) as file, target.objects() as git:
             pack = PackStream(file)
-            run = CommitExport(replica, target, git, pack, there, read_exported(replica))
+            run = CommitExport(replica, target, git, pack, there, GitIds(replica.store))
             yield run
             if pack.count:
                 pack.finish()
-                target.add_pack(pack)
+                target.add_pack(pack, replica.progress)
     except OSError as error:
         error.filename = error.filename or target.folder  # errors of open files don't have a name
         raise
-    save_exported(replica, run.exported)
+    run.ids.save()
 
 
 @dataclass
@@ -76,22 +83,21 @@ class CommitExport:
     git: GitReader
     pack: PackStream
     there: Collection[Sha]
-    exported: dict[Oid, Sha]
-    """Git hashes of commits that were created here or on another replica."""
+    ids: GitIds
     shas: dict[Oid, Sha] = field(default_factory=dict)
     new: set[Oid] = field(default_factory=set)
     """Commits that git did not have."""
     _pairs: dict[Oid, TreePair] = field(default_factory=dict)
     _trees: dict[tuple[Oid, tuple[Oddity, ...]], bytes] = field(default_factory=dict)
     _blobs: dict[Oid, bytes] = field(default_factory=dict)
-    _rows: dict[tuple[bytes, bytes, bytes], tuple[bytes, bytes]] = field(default_factory=dict)
+    _pieces: dict[tuple[bytes, tuple[Oddity, ...]], Converted] = field(default_factory=dict)
     _links: dict[Oid, tuple[Oddity, ...]] = field(default_factory=dict)
 
     def commit(self, oid: Oid) -> None:
         """Export a commit, unless git has it. Its parents must be exported already."""
         commit = self.replica.store.commit(oid)
         original = sha_of(commit)
-        sha = original or self.exported.get(oid)
+        sha = original or self.ids.exported_as(oid)
         self._links[oid] = self._submodules(commit)
         if sha is None or sha not in self.there:
             parents = [self.sha(parent) for parent in commit.parents]
@@ -113,12 +119,12 @@ class CommitExport:
             self.new.add(oid)
         self.shas[oid] = sha
         if original is None:
-            self.exported[oid] = sha
+            self.ids.add_exported(oid, sha)
 
     def sha(self, oid: Oid) -> Sha:
         """Return the git hash of an exported commit."""
         if oid not in self.shas:
-            known = sha_of(self.replica.store.commit(oid)) or self.exported.get(oid)
+            known = sha_of(self.replica.store.commit(oid)) or self.ids.exported_as(oid)
             if known is not None:
                 self.shas[oid] = known
             else:  # the cache of hashes was lost
@@ -212,12 +218,14 @@ class CommitExport:
         target = self.replica.store.peeled(oid)
         return target if self.replica.store.kind(target) is Kind.COMMIT else None
 
-    def _tree(self, oid: Oid, odd: tuple[Oddity, ...], before: TreePair | None) -> bytes:
+    def _tree(
+        self, oid: Oid, odd: tuple[Oddity, ...], before: TreePair | None, name: bytes = b""
+    ) -> bytes:
         """Export a tree with everything in it; return the 20 bytes of its hash."""
         found = self._trees.get((oid, odd))
         if found is None:
             body = self._body(oid, odd, {} if before is None else self._shared(before))
-            found = self._trees[oid, odd] = bytes.fromhex(self.pack.add("tree", body))
+            found = self._trees[oid, odd] = bytes.fromhex(self.pack.add("tree", body, name))
         return found
 
     def _shared(self, before: TreePair) -> dict[bytes, TreePair]:
@@ -236,24 +244,18 @@ class CommitExport:
 
         A nested folder takes three calls, so that Python can make those for MAX_DEPTH folders.
         """
-        if not odd:
-            rows = []
-            for row in tree_entries(self.replica.store.canonical(oid)):
-                found = self._rows.get(row)
-                if found is None:
-                    letter, name, inner = row
-                    entry = TreeEntry(name, Mode(letter.decode()), Oid(inner))
-                    there = self._entry(entry, (), before)
-                    found = rank(there), b"%s %s\0%s" % there
-                    add_to_cache(self._rows, row, found, MAX_ROWS)
-                rows.append(found)
-            rows.sort()  # git sorts folders differently if one name starts with another
-            return b"".join([row for _, row in rows])
-        raw = next((each.raw for each in odd if not each.path and each.raw), None)
-        entries: list[Row] = []
-        for entry in self.replica.store.tree(oid):
-            entries.append(self._entry(entry, odd, before))  # noqa: PERF401 - one more call
-        return write_tree(entries) if raw is None else raw
+        pieces = []
+        for raw in tree_pieces(self.replica.store.canonical(oid)):
+            piece = self._pieces.get((raw, odd))
+            if piece is None:
+                piece = []
+                for row in entries_from(raw):
+                    there = self._entry(entry_of(row), odd, before)
+                    piece.append((rank(there), b"%s %s\0%s" % there))
+                add_to_cache(self._pieces, (raw, odd), piece, MAX_PIECES)
+            pieces.append(piece)
+        original = next((each.raw for each in odd if not each.path and each.raw), None)
+        return original or join_entries(pieces)
 
     def _entry(
         self, entry: TreeEntry, odd: tuple[Oddity, ...], before: Mapping[bytes, TreePair]
@@ -264,17 +266,17 @@ class CommitExport:
         git_name = name if own is None or not own.name else own.name
         if mode is Mode.TREE:
             below = tuple(found for each in odd if (found := each.inside(name)) is not None)
-            return git_mode, git_name, self._tree(oid, below, before.get(name))
+            return git_mode, git_name, self._tree(oid, below, before.get(name), name)
         if git_mode == GITLINK:
             text = self.replica.store.blob(oid)
             return git_mode, git_name, bytes.fromhex(text[-41:-1].decode())
-        return git_mode, git_name, self._blob(oid)
+        return git_mode, git_name, self._blob(oid, name)
 
-    def _blob(self, oid: Oid) -> bytes:
+    def _blob(self, oid: Oid, name: bytes) -> bytes:
         found = self._blobs.get(oid)
         if found is None:
             store = self.replica.store
-            sha = self.pack.add_stream("blob", store.blob_size(oid), store.blob_stream(oid))
+            sha = self.pack.add_stream("blob", store.blob_size(oid), store.blob_stream(oid), name)
             found = self._blobs[oid] = bytes.fromhex(sha)
         return found
 

@@ -11,7 +11,6 @@ from pyvcs.git.export_commits import CommitExport, exporting
 from pyvcs.git.git_objects import Sha
 from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.oid import Oid
-from pyvcs.queries.git_ids import commit_by_git_id
 from pyvcs.refs.ref import ERASED_BRANCH, Refs
 from pyvcs.replica import Replica
 from pyvcs.state.git_folder import HEADS, TAGS
@@ -48,22 +47,18 @@ def export_git(
     notes = remove_clashes(refs, target.refs(HEADS, TAGS))
     with exporting(replica, target, there) as run:
         named = run.refs(refs)
-    _check_known(replica, target, named, run)
+    _check_known(target, named, run)
     target.follow(f"{HEADS}{replica.refs.position.branch}", named)
     _move_checked_out(target, named)
     target.set_refs(named)
-    if len(run.new) > len(there):  # a repack reads the whole history, so wait until it has doubled
-        target.repack()
     return Exported(len(run.new), named, tuple(notes))
 
 
-def _check_known(
-    replica: Replica, target: GitRepository, named: dict[str, Sha], run: CommitExport
-) -> None:
+def _check_known(target: GitRepository, named: dict[str, Sha], run: CommitExport) -> None:
     """Raise Refused if a branch to update has commits in git that were not imported."""
-    known = {*run.shas.values(), *run.exported.values()}
+    known = {*run.shas.values()}
     for name, sha in target.refs(HEADS).items():
-        if name not in named or sha in known or commit_by_git_id(replica, sha) is not None:
+        if name not in named or sha in known or run.ids.find(sha):
             continue
         raise Refused(
             f"{name.removeprefix(HEADS)} has commits in git that are not here: {sha[:12]}",

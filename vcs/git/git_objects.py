@@ -10,6 +10,7 @@ from typing import TypeAlias
 
 from pyvcs.errors import InvalidObject
 from pyvcs.objects.commit import Identity, Timestamp
+from pyvcs.objects.partial_decode import PIECE_ENTRIES
 
 Sha: TypeAlias = str
 """The hash of a git object: 40 hex digits."""
@@ -17,7 +18,9 @@ Sha: TypeAlias = str
 TREE, FILE, EXECUTABLE, SYMLINK, GITLINK = b"40000", b"100644", b"100755", b"120000", b"160000"
 
 _ENTRY = re.compile(rb"([0-7]+) ([^\0]+)\0(.{20})", re.DOTALL)
+_PIECE = re.compile(rb"(?:[0-7]++ [^\0]++\0.{20}){1,%d}+" % PIECE_ENTRIES, re.DOTALL)
 _PERSON = re.compile(rb"(.*?) ?<(.*?)> ?(-?[0-9]{1,19})(?: ([+-][0-9]+))?", re.DOTALL)
+_NOT_IN_NAMES = re.compile("[<>\n\0]")
 _MAX_ZONE_HOURS = 24
 
 
@@ -61,8 +64,20 @@ def read_tree(body: bytes) -> list[Row]:
     """Return the entries of a tree. Raises InvalidObject if it is damaged."""
     found: list[Row] = _ENTRY.findall(body)
     if sum([len(mode) + len(name) for mode, name, _ in found]) + 22 * len(found) != len(body):
-        raise InvalidObject("a git tree is damaged", hint="run `git fsck` there")
+        raise _damaged_tree()
     return found
+
+
+def git_tree_pieces(body: bytes) -> list[bytes]:
+    """Cut a tree like `partial_decode.tree_pieces`. Raises InvalidObject if it is damaged."""
+    found: list[bytes] = _PIECE.findall(body)
+    if sum(map(len, found)) != len(body):
+        raise _damaged_tree()
+    return found
+
+
+def _damaged_tree() -> InvalidObject:
+    return InvalidObject("a git tree is damaged", hint="run `git fsck` there")
 
 
 def rank(row: Row) -> bytes:
@@ -131,8 +146,7 @@ def message_of(content: bytes, encoding: str) -> str:
 
 def _plain(content: bytes, encoding: str) -> str:
     """Decode text without `<`, `>`, line breaks and NUL. Invalid bytes are replaced."""
-    text = message_of(content, encoding)
-    return "".join("?" if letter in "<>\n\0" else letter for letter in text)
+    return _NOT_IN_NAMES.sub("?", message_of(content, encoding))
 
 
 def _minutes(zone: bytes) -> int:

@@ -1,4 +1,4 @@
-"""Write a git pack, for `git index-pack`. Each object is whole: `git repack` finds the deltas.
+"""Write a git pack, for `git index-pack`. Objects are whole: `git pack-objects` finds the deltas.
 
 Source.      gitformat-pack(5): a header with the number of objects; for each object, its kind and
              size in 7-bit groups and a zlib stream; and the SHA-1 of all this.
@@ -15,6 +15,8 @@ from struct import pack
 from pyvcs.git.git_objects import Sha
 
 _KINDS = {"commit": 1, "tree": 2, "blob": 3, "tag": 4}
+_LEVEL = 1  # git compresses everything again
+_NAME_BYTES = 16  # git groups objects by this many at the end of their names
 
 
 class PackStream:
@@ -22,27 +24,37 @@ class PackStream:
 
     def __init__(self, file: BufferedRandom) -> None:
         self.file = file
-        self.count = 0
+        self._lines: list[bytes] = []
         file.write(self._header())
+
+    @property
+    def count(self) -> int:
+        """The number of objects."""
+        return len(self._lines)
+
+    def listing(self) -> bytes:
+        """Return the input of `git pack-objects`: hash and name of each object, newest first."""
+        return b"".join(reversed(self._lines))
 
     def _header(self) -> bytes:
         return b"PACK" + pack(">II", 2, self.count)
 
-    def add(self, kind: str, content: bytes) -> Sha:
-        """Add an object, and return its hash."""
-        return self.add_stream(kind, len(content), [content])
+    def add(self, kind: str, content: bytes, name: bytes = b"") -> Sha:
+        """Add an object, and return its hash. Objects of the same `name` are probably similar."""
+        return self.add_stream(kind, len(content), [content], name)
 
-    def add_stream(self, kind: str, size: int, content: Iterable[bytes]) -> Sha:
+    def add_stream(self, kind: str, size: int, content: Iterable[bytes], name: bytes = b"") -> Sha:
         """Add an object of `size` bytes that need not fit in memory, and return its hash."""
         digest = sha1(b"%s %d\0" % (kind.encode(), size), usedforsecurity=False)
-        compressor = zlib.compressobj()
+        compressor = zlib.compressobj(_LEVEL)
         self.file.write(_object_header(_KINDS[kind], size))
         for piece in content:
             digest.update(piece)
             self.file.write(compressor.compress(piece))
         self.file.write(compressor.flush())
-        self.count += 1
-        return digest.hexdigest()
+        sha = digest.hexdigest()
+        self._lines.append(b"%s %s\n" % (sha.encode(), name[-_NAME_BYTES:].replace(b"\n", b"")))
+        return sha
 
     def finish(self) -> None:
         """Complete the pack, and go back to the beginning of the file."""

@@ -2,14 +2,18 @@
 
 A submodule becomes a file that names its commit. Names that our trees don't allow are replaced.
 These changes, and unusual modes, are recorded as `Oddity` values in the commit, so that an export
-restores the original tree.
+restores the original tree. Trees are converted in pieces, each only once: see `tree_pieces`.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import TypeVar
+from itertools import chain
+from operator import itemgetter
+from typing import NamedTuple, TypeAlias, TypeVar
+
+from blake3 import blake3
 
 from pyvcs.errors import InvalidObject
 from pyvcs.git.git_objects import (
@@ -19,14 +23,17 @@ from pyvcs.git.git_objects import (
     TREE,
     Row,
     are_in_order,
+    git_tree_pieces,
     read_tree,
 )
 from pyvcs.git.run_git import GitReader
-from pyvcs.objects.kind import Mode
+from pyvcs.objects import codec
+from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.partial_decode import MAX_PIECES
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.store_writer import MAX_CHUNK, StoreWriter
-from pyvcs.objects.tree import MAX_DEPTH, Tree, TreeEntry, are_plain, check_name, folded
+from pyvcs.objects.tree import MAX_DEPTH, TreeEntry, are_plain, check_name, folded
 
 _Key = TypeVar("_Key")
 _Value = TypeVar("_Value")
@@ -37,8 +44,9 @@ LINK_TEXT = b"Subproject commit %s\n"
 _MODES = {spelled: mode for mode, spelled in GIT_MODES.items()}
 _KINDS = {0o04: Mode.TREE, 0o12: Mode.SYMLINK}
 _MAX_REMEMBERED = 1_000_000
-MAX_ROWS = 50_000
-"""Tree entries to remember, because most entries of a tree are also in the tree before."""
+
+Converted: TypeAlias = list[tuple[bytes, bytes]]
+"""Entries of a tree: the key that each is sorted by, and its bytes."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,6 +91,14 @@ class TreePair:
                 yield entry, TreePair(sha, entry.oid, inside)
 
 
+class _Piece(NamedTuple):
+    """Some entries of a git tree: their modes and names there, our entries, and the oddities."""
+
+    listing: bytes
+    entries: Converted
+    odd: list[Oddity]
+
+
 class TreeImport:
     """Imports trees and files, each only once, up to a limit of remembered ones."""
 
@@ -92,7 +108,8 @@ class TreeImport:
         self._writer = writer
         self._trees: dict[bytes, TreePair] = {}
         self._blobs: dict[bytes, Oid] = {}
-        self._plain: dict[Row, TreeEntry] = {}  # most entries are the same as in the parent
+        self._pieces: dict[bytes, _Piece] = {}
+        self._regular: dict[bytes, bool] = {}  # by the hash of a listing
 
     def tree(self, sha: bytes, depth: int = 0, before: TreePair | None = None) -> TreePair:
         """Import a tree with everything in it. `depth` is the number of folders above it.
@@ -120,38 +137,58 @@ class TreeImport:
 
     def _tree(self, sha: bytes, depth: int, before: Mapping[bytes, TreePair]) -> TreePair:
         body = self._git.read(sha.hex(), "tree")
-        rows = read_tree(body)
-        names = [name for _, name, _ in rows]
-        ours = names if are_plain(names) else allowed_names(names)
-        entries: list[TreeEntry] = []
-        odd: list[Oddity] = []
-        for row, own in zip(rows, ours, strict=True):
-            entry = self._plain.get(row)
-            if entry is None or own != entry[0]:
-                mode, name, inner = row
-                kind, oid, inside = self._entry(mode, inner, depth, before.get(name))
-                entry = TreeEntry(own, kind, oid)
-                if inside:
-                    odd += [each.below(own) for each in inside]
-                if mode not in _MODES or name != own:
-                    odd.append(Oddity(own, mode, name if name != own else b""))
-                elif not inside:
-                    add_to_cache(self._plain, row, entry, MAX_ROWS)
-            entries.append(entry)
-        if not are_in_order(rows):
-            odd.append(Oddity(b"", raw=body))
-        return TreePair(sha, self._writer.put(Tree.of(entries)), tuple(odd))
+        pieces = []
+        for raw in git_tree_pieces(body):
+            piece = self._pieces.get(raw)
+            if piece is None:
+                rows = read_tree(raw)
+                piece = self._convert(rows, _names(rows), depth, before)
+                add_to_cache(self._pieces, raw, piece, MAX_PIECES)
+            pieces.append(piece)
+        if not self._is_regular(body, pieces):
+            rows = read_tree(body)
+            pieces = [self._convert(rows, allowed_names(_names(rows)), depth, before)]
+            if not are_in_order(rows):
+                pieces[0].odd.append(Oddity(b"", raw=body))
+        ours = join_entries([piece.entries for piece in pieces])
+        oid = self._writer.put_canonical(Kind.TREE, codec.header(Kind.TREE, len(ours)) + ours)
+        return TreePair(sha, oid, tuple([each for piece in pieces for each in piece.odd]))
 
-    def _entry(
-        self, mode: bytes, sha: bytes, depth: int, before: TreePair | None
-    ) -> tuple[Mode, Oid, tuple[Oddity, ...]]:
-        kind = _MODES.get(mode) or nearest_mode(mode)
-        if kind is Mode.TREE:
-            found = self.tree(sha, depth + 1, before)
-            return kind, found.oid, found.odd
-        if kind is None:
-            return Mode.FILE, self._writer.put(LINK_TEXT % sha.hex().encode()), ()
-        return kind, self._blobs.get(sha) or self._blob(sha), ()
+    def _is_regular(self, body: bytes, pieces: Sequence[_Piece]) -> bool:
+        """Return whether a git tree is in order, and ours can have all its names."""
+        key = blake3(b"".join([piece.listing for piece in pieces])).digest()
+        found = self._regular.get(key)
+        if found is None:
+            rows = read_tree(body)
+            names = _names(rows)
+            found = are_in_order(rows) and (are_plain(names) or allowed_names(names) == names)
+            add_to_cache(self._regular, key, found, _MAX_REMEMBERED)
+        return found
+
+    def _convert(
+        self,
+        rows: Sequence[Row],
+        names: Sequence[bytes],
+        depth: int,
+        before: Mapping[bytes, TreePair],
+    ) -> _Piece:
+        """Import some entries with everything in them, under these names."""
+        entries: list[tuple[bytes, Mode, Oid]] = []
+        odd: list[Oddity] = []
+        for (mode, name, sha), own in zip(rows, names, strict=True):
+            kind = _MODES.get(mode) or nearest_mode(mode)
+            if kind is Mode.TREE:
+                found = self.tree(sha, depth + 1, before.get(name))
+                entries.append((own, kind, found.oid))
+                odd += [each.below(own) for each in found.odd]
+            elif kind is None:
+                entries.append((own, Mode.FILE, self._writer.put(LINK_TEXT % sha.hex().encode())))
+            else:
+                entries.append((own, kind, self._blobs.get(sha) or self._blob(sha)))
+            if mode not in _MODES or name != own:
+                odd.append(Oddity(own, mode, name if name != own else b""))
+        listing = b"".join([b"%s %s\0" % row[:2] for row in rows])
+        return _Piece(listing, [*zip(names, codec.encode_entries(entries), strict=True)], odd)
 
     def _blob(self, sha: bytes) -> Oid:
         """Import a file; return its oid. Large files are copied in pieces."""
@@ -164,6 +201,15 @@ class TreeImport:
             found = self._writer.put_stream(body, size)
         add_to_cache(self._blobs, sha, found, _MAX_REMEMBERED)
         return found
+
+
+def _names(rows: Iterable[Row]) -> list[bytes]:
+    return [name for _, name, _ in rows]
+
+
+def join_entries(pieces: Iterable[Converted]) -> bytes:
+    """Return the body of a tree. Git sorts folders differently if one name starts with another."""
+    return b"".join(map(itemgetter(1), sorted(chain.from_iterable(pieces), key=itemgetter(0))))
 
 
 def is_link(text: bytes) -> bool:

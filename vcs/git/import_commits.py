@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 
 from pyvcs.conflicts.unresolved import unresolved_by
 from pyvcs.errors import InvalidObject, ObjectMissing, Refused, Usage
@@ -28,27 +29,29 @@ from pyvcs.objects.commit import Commit, CommitFacts, Tag
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
-from pyvcs.queries.git_ids import read_exported, save_exported
+from pyvcs.queries.git_ids import GitIds
 from pyvcs.refs.ref import check_ref_name
 from pyvcs.replica import Replica
 from pyvcs.state.git_folder import HEAD, HEADS, TAGS
 
-_PACK_OBJECTS = 100_000
-"""Objects in a pack before it is published and a new one begins. Limits memory use and loss."""
+_MIN_PACK_OBJECTS, _MAX_PACK_OBJECTS = 1_000, 100_000
+"""A pack is published when it has as many objects as all before it, within these limits. So a
+process that is killed loses at most half of its work, and there are few packs to search."""
 
 
 @contextmanager
 def importing(
-    replica: Replica, source: GitRepository, known: dict[Sha, Oid]
+    replica: Replica, source: GitRepository, known: Mapping[Sha, Oid] | None = None
 ) -> Iterator[CommitImport]:
-    """Yield an import from git. `known` are the commits that are here already.
+    """Yield an import from git. `known` are some commits that are here, and need no search.
 
     Packs are published one by one, even if the import fails, and before any ref points to them.
     Commits are written after everything that they refer to, so the next import can continue there.
     """
     with source.objects() as git, StoreWriter(replica.store) as writer:
         trees = TreeImport(git, replica.store, writer)
-        run = CommitImport(replica, source, git, writer, trees, known, read_exported(replica))
+        ids = GitIds(replica.store)
+        run = CommitImport(replica, source, git, writer, trees, ids, dict(known or {}))
         try:
             yield run
         except BaseException:
@@ -57,7 +60,6 @@ def importing(
                     run.keep()
             raise
         run.keep()
-    save_exported(replica, run.exported)
 
 
 @dataclass
@@ -69,32 +71,70 @@ class CommitImport:
     git: GitReader
     writer: StoreWriter
     trees: TreeImport
+    ids: GitIds
     known: dict[Sha, Oid]
-    exported: dict[Oid, Sha]
-    """Git hashes of commits that were created here or on another replica."""
+    """The commits that were found or imported so far."""
     recent: dict[Oid, tuple[Clock, tuple[Oid, ...]]] = field(default_factory=dict)
     facts: dict[Oid, CommitFacts] = field(default_factory=dict)
     count: int = 0
+    published: int = 0
+    """The number of objects in the packs so far."""
 
-    def all(self, order: Sequence[Sha]) -> None:
-        """Import the commits that are not known yet, parents first."""
-        self.source.fetch_missing([sha for sha in order if sha not in self.known])
-        for number, sha in enumerate(order):
-            if sha not in self.known:
-                try:
-                    self.commit(sha)
-                except ObjectMissing as error:
-                    raise ObjectMissing(
-                        f"{error.message}, but the commit {sha} needs it", hint=error.hint
-                    ) from None
-                self.replica.progress("importing commits", number + 1, len(order))
-                if self.writer.count >= _PACK_OBJECTS:
-                    self.keep()
+    def all(self, tips: Collection[Sha]) -> None:
+        """Import the new commits that these commits and tags reach."""
+        order = self._new_commits(self.source.commits(tips, "--no-walk"))
+        self.source.fetch_missing(order)
+        for number, sha in enumerate(order, 1):
+            try:
+                self.commit(sha)
+            except ObjectMissing as error:
+                raise ObjectMissing(
+                    f"{error.message}, but the commit {sha} needs it", hint=error.hint
+                ) from None
+            if self.writer.count >= min(max(self.published, _MIN_PACK_OBJECTS), _MAX_PACK_OBJECTS):
+                self.keep()
+            self.replica.progress("importing commits", number, len(order))
+
+    def _new_commits(self, tips: Sequence[Sha]) -> list[Sha]:
+        """Return the ancestors of `tips` that are not here, parents first, and read no others.
+
+        Raises Refused if git lacks some, because it is a shallow clone.
+        """
+        order: list[Sha] = []
+        seen: set[Sha] = set()
+        waiting = [(sha, False) for sha in tips]
+        while waiting:
+            sha, is_entered = waiting.pop()
+            if is_entered:
+                order.append(sha)
+            elif sha not in seen and not self._is_known(sha):
+                seen.add(sha)
+                self.replica.progress("counting commits", len(seen), None)
+                parents = read_commit(self.git.read(sha, "commit")).parents
+                if sha in self._shallow and not all(map(self._is_known, parents)):
+                    raise Refused(
+                        f"{self.source.called} is a shallow clone,"
+                        f" without the commits before {sha[:12]}",
+                        hint="run `git fetch --unshallow` there",
+                    )
+                waiting += [(sha, True), *((parent, False) for parent in reversed(parents))]
+        return order
+
+    @cached_property
+    def _shallow(self) -> set[Sha]:
+        return self.source.shallow_commits()
+
+    def _is_known(self, sha: Sha) -> bool:
+        if sha not in self.known:
+            self.known.update(self.ids.find(sha))
+        return sha in self.known
 
     def keep(self) -> None:
         """Publish the new objects, and begin another pack."""
         fresh = [oid for oid in self.facts if not self.replica.store.has(oid)]
+        self.published += self.writer.count
         self.writer.next_pack()
+        self.ids.save()
         self.replica.history.graph.extend(fresh, self.facts)
         self.count += len(fresh)
         self.facts.clear()
@@ -106,13 +146,7 @@ class CommitImport:
         git = read_commit(raw)
         if not git.tree:
             raise InvalidObject(f"the commit {sha} has no tree", hint="run `git fsck` there")
-        try:
-            parents = [self.known[parent] for parent in git.parents]
-        except KeyError:  # git did not list it
-            raise Refused(
-                f"{self.source.called} is a shallow clone, without the commits before {sha[:12]}",
-                hint="run `git fetch --unshallow` there",
-            ) from None
+        parents = [self.known[parent] for parent in git.parents]
         before = self._tree_before(git, parents)
         imported = self.trees.tree(bytes.fromhex(git.tree), before=before)
         commit = exported_commit(raw, git, imported, parents, self._merged(git))
@@ -126,7 +160,7 @@ class CommitImport:
         oid = self.writer.put(commit)
         self.known[sha] = oid
         if sha_of(commit) is None:
-            self.exported[oid] = sha
+            self.ids.add_exported(oid, sha)
         self.recent[oid] = commit.clock, commit.conflicts
         self.facts[oid] = commit.facts
 
@@ -186,8 +220,6 @@ class CommitImport:
             return self.known[sha], Kind.COMMIT
         kind, size, body = self.git.begin(sha)
         raw = body.read(size)
-        if kind == "commit":  # one that was imported earlier
-            return self.known[sha], Kind.COMMIT
         if kind != "tag":
             raise InvalidObject(f"it is a {kind}")
         git = read_commit(raw)

@@ -12,7 +12,7 @@ from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.repack import merge_packs, packs_out_of_order
 from pyvcs.operations.heads import rewritten, without_branch
-from pyvcs.queries.git_ids import known_commits
+from pyvcs.queries.git_ids import GitIds, index_packs
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.state.git_folder import HEADS, TAGS
@@ -49,18 +49,16 @@ def import_git(
     and Refused if both sides have commits but none in common, unless `allow_unrelated` is set.
     """
     refs = {**_wanted(source, branches), **source.refs(TAGS)}
-    order = source.commits(refs.values())
     with replica.transaction("git import", Scope.MAINTENANCE) as tx:
         tx.recover_checkout()
         old = tx.refs
-        known = known_commits(replica)
-        with importing(replica, source, known) as run:
-            run.all(order)
+        with importing(replica, source) as run:
+            run.all(refs.values())
             found, notes = run.refs(refs)
         if not (
             allow_unrelated
             or are_related(replica, found.values())
-            or _has_our_commits(source, replica, known)
+            or _has_our_commits(source, replica)
         ):
             raise unrelated()
         new, kept = with_changes_of_git(replica, old, {}, found)
@@ -70,23 +68,26 @@ def import_git(
         replica.shared.add(replica.shared.held_back(replace(new, tags=theirs, private=frozenset())))
         keys = packs_out_of_order(replica.store)
         merge_packs(replica.store, keys, heads=new.shared_heads(), progress=replica.progress)
+        index_packs(replica.store)  # now, so that the next command need not
     heads, tags = (
         tuple(sorted(name.removeprefix(kind) for name in found if name.startswith(kind)))
         for kind in (HEADS, TAGS)
     )
-    return Imported(run.count, heads, tags, (*notes, *kept, *_remote_branches(source, known)))
+    return Imported(run.count, heads, tags, (*notes, *kept, *_remote_branches(source, replica)))
 
 
-def _has_our_commits(source: GitRepository, replica: Replica, known: Mapping[Sha, Oid]) -> bool:
+def _has_our_commits(source: GitRepository, replica: Replica) -> bool:
     """Return whether any branch or tag of git has a commit of ours. New ones may have a root of
     their own, like `gh-pages`."""
     there = source.commits({**source.refs(HEADS), **source.refs(TAGS)}.values())
-    return are_related(replica, [known[sha] for sha in there if sha in known])
+    ids = GitIds(replica.store)
+    return are_related(replica, [oid for sha in there for oid in ids.find(sha).values()])
 
 
-def _remote_branches(source: GitRepository, known: Collection[Sha]) -> list[str]:
+def _remote_branches(source: GitRepository, replica: Replica) -> list[str]:
     """Return a note about skipped branches that git only knows from its remotes."""
-    remote = [name for name, sha in source.refs(REMOTES).items() if sha not in known]
+    ids = GitIds(replica.store)
+    remote = [name for name, sha in source.refs(REMOTES).items() if not ids.find(sha)]
     names = some_of([name.removeprefix(REMOTES) for name in remote], limit=3)
     hint = "to import one, create a local branch: `git branch NAME REMOTE/NAME`"
     return [f"remote branches are skipped: {names}; {hint}"] if remote else []

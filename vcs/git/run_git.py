@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import os
+import re
 import subprocess
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
+from tempfile import TemporaryDirectory, TemporaryFile
 from typing import IO, Self
 
 from pyvcs.errors import GitFailed, InvalidObject, NotARepository, ObjectMissing, Refused
 from pyvcs.git.git_objects import Sha
 from pyvcs.git.git_pack import PackStream
+from pyvcs.objects.progress import Progress, quiet
 from pyvcs.state.git_process import git_environment, git_failed, try_git
 from pyvcs.state.programs import command_line, find_program
 
@@ -21,6 +24,9 @@ _FETCH_OBJECTS = (
 """Fetches objects by their hashes, and moves no ref. Source: git's partial-clone.txt."""
 
 _NONE_FOUND = (b"not a git repository", b"in a work tree", b"cannot use bare repository")
+
+_PACK_OBJECTS = ("pack-objects", "--progress", "--no-reuse-object", "--delta-base-offset")
+_PROGRESS = re.compile(r"([A-Za-z ]+): +\d+% \((\d+)/(\d+)\)")
 
 _MAX_LOOSE = 100
 """The default of git's `transfer.unpackLimit`."""
@@ -87,15 +93,20 @@ class GitRepository:
         _, found, _ = self.attempt("symbolic-ref", "--quiet", "HEAD")
         return os.fsdecode(found).strip() or None
 
-    def commits(self, tips: Iterable[Sha], *, without: Iterable[Sha] = ()) -> list[Sha]:
-        """Return the commits that commits and tags reach, parents first, always in the same order.
+    def commits(self, tips: Iterable[Sha], *options: str) -> list[Sha]:
+        """Return the commits that commits and tags reach, with options of `git rev-list`.
 
-        Those that `without` reaches are skipped, and so are tags of files and missing objects.
+        Tags of files and missing objects are skipped.
         """
-        asked = "\n".join([*tips, *(f"^{sha}" for sha in without)]).encode()
-        order = ("--topo-order", "--reverse")
-        listed = self.run("rev-list", *order, "--ignore-missing", "--stdin", stdin=asked)
+        asked = "\n".join(tips).encode()
+        listed = self.run("rev-list", *options, "--ignore-missing", "--stdin", stdin=asked)
         return listed.decode().split()
+
+    def shallow_commits(self) -> set[Sha]:
+        """Return the commits whose parents a shallow clone lacks."""
+        with suppress(FileNotFoundError), open(self.file("shallow"), "rb") as file:
+            return set(file.read().decode("ascii", "replace").split())
+        return set()
 
     def fetch_missing(self, commits: Collection[Sha]) -> None:
         """Fetch the trees and files of some commits that a partial clone lacks, all at once.
@@ -136,16 +147,51 @@ class GitRepository:
             branch = wanted if wanted in branches else branches[0]
             self.run("symbolic-ref", "HEAD", branch)
 
-    def add_pack(self, pack: PackStream) -> None:
-        """Add a finished pack. Objects of a small one become loose, as in git."""
+    def add_pack(self, pack: PackStream, progress: Progress = quiet) -> None:
+        """Add the objects of a finished pack, as deltas. Those of a small one become loose.
+
+        Git first takes the whole objects into a temporary folder, like those of a push. If this
+        process is killed, `git gc` removes that folder.
+        """
         if pack.count < _MAX_LOOSE:
             self.run("unpack-objects", "-q", stdin=pack.file)
-        else:
-            self.run("index-pack", "--stdin", stdin=pack.file)
+            return
+        objects = os.path.abspath(self.file("objects"))
+        with (
+            TemporaryDirectory(prefix="tmp_objdir-pyvcs-", dir=objects) as folder,
+            TemporaryFile(dir=folder) as listing,
+        ):
+            os.mkdir(os.path.join(folder, "info"))
+            with open(os.path.join(folder, "info", "alternates"), "wb") as file:
+                file.write(b"..\n")
+            self._run_long(("index-pack", "--stdin", "-v"), pack.file, folder, progress)
+            listing.write(pack.listing())
+            listing.seek(0)
+            words = (*_PACK_OBJECTS, os.path.join(objects, "pack", "pack"))
+            self._run_long(words, listing, folder, progress)
 
-    def repack(self) -> None:
-        """Let git store all objects as deltas, and drop none. A failure only costs space."""
-        self.attempt("repack", "-a", "-d", "-f", "--local", "--keep-unreachable", "--quiet")
+    def _run_long(
+        self, arguments: Sequence[str], stdin: IO[bytes], objects: str, progress: Progress
+    ) -> None:
+        """Run a git command on another folder of objects, and report its progress as ours."""
+        errors = ""
+        with subprocess.Popen(
+            command_line(["git", *arguments]),
+            cwd=self.folder,
+            env={**git_environment(), "GIT_OBJECT_DIRECTORY": objects},
+            stdin=stdin,
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.PIPE,
+            encoding="utf-8",  # as text, a line also ends where git returns to its start
+            errors="replace",
+        ) as process:
+            for line in process.stderr or ():
+                if match := _PROGRESS.match(line):
+                    progress(f"git: {match[1].lower()}", int(match[2]), int(match[3]))
+                elif line.strip():
+                    errors += line
+        if process.returncode:
+            raise git_failed(f"git {arguments[0]} in {self.called}", errors.encode())
 
     @contextmanager
     def objects(self) -> Iterator[GitReader]:

@@ -18,6 +18,7 @@ from pyvcs.objects.store.pack_list import PARTIAL_PREFIX
 from pyvcs.objects.store.repack import in_closures, merge_packs, packs_out_of_order
 from pyvcs.operations.bisect import BISECTION
 from pyvcs.operations.heads import reachable_heads
+from pyvcs.queries.git_ids import IDS_PREFIX, index_packs
 from pyvcs.refs.operation_log import blobs_of
 from pyvcs.replica import Replica
 from pyvcs.transaction import Scope
@@ -72,6 +73,8 @@ def collect(replica: Replica, *, prune: bool = False, expire: Timestamp | None =
         after = [pack.size for pack in store.packs.values()]
         if store.packs.keys() != before.keys():
             _renew_graph(replica)
+            if any(replica.backend.keys(IDS_PREFIX)):  # git's hashes are in use here
+                index_packs(store)
     return Collected(len(before), len(after), sum(before.values()), sum(after), pruned, expired)
 
 

@@ -1,84 +1,171 @@
-"""Find commits by their git hashes: imported commits, and exported ones."""
+"""Find commits by their git hashes: imported commits, and exported ones.
+
+Idea.        An imported commit contains its hash, and a pack never changes. So each pack gets a
+             sorted table of the hashes in it, when it is first searched. It doesn't matter how the
+             commits got there: by an import, even one that was killed, or by a sync. Only an export
+             knows the hashes of our own commits, so it saves them in tables of their own.
+Cost.        A binary search for each pack. The commits of a pack are read once in its life.
+Result.      All tables are caches with a checksum; docs/formats/git.md has their format.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+import re
+from bisect import bisect_left
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cached_property
+from itertools import takewhile
+
+from blake3 import blake3
 
 from pyvcs.errors import Ambiguous
-from pyvcs.objects.backends.base import overwrite
+from pyvcs.objects.backends.base import Backend, overwrite
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import OID_BYTES, Oid
+from pyvcs.objects.packs.pack import PackReader
 from pyvcs.objects.packs.pack_index import CODES
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.pack_list import MIN_PREFIX_DIGITS
-from pyvcs.replica import Replica
+from pyvcs.objects.store.pack_list import MIN_PREFIX_DIGITS, PACK_PREFIX, PACK_SUFFIX
 
 FIELD = "git"
 """The extra field of an imported commit that contains its git hash."""
 
-NAMES_KEY = "git-names"
+NAMES_KEY, IDS_PREFIX = "git-names", "git-ids/"
+
 _SHA_BYTES = 20
+_ROW_BYTES = _SHA_BYTES + OID_BYTES
+_CHECKSUM_BYTES = 8
 
 
-def read_exported(replica: Replica) -> dict[Oid, str]:
-    """Return the cached git hashes of exported commits."""
-    content = replica.backend.read(NAMES_KEY) or b""
-    step = OID_BYTES + _SHA_BYTES
-    whole = len(content) - len(content) % step
-    rows = (content[at : at + step] for at in range(0, whole, step))
-    return {Oid(row[:OID_BYTES]): row[OID_BYTES:].hex() for row in rows}
+class GitIds:
+    """The git hashes of the commits in a store, including commits that no ref reaches."""
+
+    def __init__(self, store: ObjectStore) -> None:
+        self._store = store
+        self._new: dict[Oid, str] = {}
+
+    def find(self, digits: str) -> dict[str, Oid]:
+        """Return the commits whose hashes begin with these lower-case hex digits, by hash."""
+        found: dict[str, Oid] = {}
+        for table in (*self._imported, self._exported[0]):
+            for row in table.starting_with(digits):
+                if self._store.has(oid := Oid(row[_SHA_BYTES:])):
+                    found[row[:_SHA_BYTES].hex()] = oid
+        return found
+
+    def exported_as(self, oid: Oid) -> str | None:
+        """Return the hash of a commit that did not come from git, if it is known."""
+        saved = (row[OID_BYTES:].hex() for row in self._exported[1].starting_with(oid.hex()))
+        return self._new.get(oid) or next(saved, None)
+
+    def add_exported(self, oid: Oid, sha: str) -> None:
+        """Note the hash of a commit that did not come from git. `find` sees it after `save`."""
+        if self.exported_as(oid) is None:
+            self._new[oid] = sha
+
+    def save(self) -> None:
+        """Save what `add_exported` has noted."""
+        if self._new:
+            pairs = [(bytes.fromhex(sha), oid) for oid, sha in self._new.items()]
+            by_sha, by_oid = self._exported
+            by_sha = by_sha.with_rows(sha + oid for sha, oid in pairs)
+            by_oid = by_oid.with_rows(oid + sha for sha, oid in pairs)
+            overwrite(self._store.backend, NAMES_KEY, _with_checksum(by_sha.rows + by_oid.rows))
+            self._exported, self._new = (by_sha, by_oid), {}
+
+    @cached_property
+    def _imported(self) -> list[_Table]:
+        return index_packs(self._store)
+
+    @cached_property
+    def _exported(self) -> tuple[_Table, _Table]:
+        """The same pairs twice: hash and oid, then oid and hash."""
+        rows = _read(self._store.backend, NAMES_KEY) or b""
+        return _Table(rows[: len(rows) // 2]), _Table(rows[len(rows) // 2 :])
 
 
-def save_exported(replica: Replica, exported: Mapping[Oid, str]) -> None:
-    """Cache the git hashes of exported commits."""
-    if exported:
-        rows = (oid + bytes.fromhex(sha) for oid, sha in sorted(exported.items()))
-        overwrite(replica.backend, NAMES_KEY, b"".join(rows))
-
-
-def commit_by_git_id(replica: Replica, prefix: str) -> Oid | None:
+def commit_by_git_id(store: ObjectStore, prefix: str) -> Oid | None:
     """Return the commit whose git hash begins with these hex digits (four or more), or None.
 
-    Reads all commits. Raises Ambiguous if several match.
+    Raises Ambiguous if several match.
     """
     digits = prefix.lower()
     if len(digits) < MIN_PREFIX_DIGITS or set(digits) - set("0123456789abcdef"):
         return None
-    known = known_commits(replica)
-    found = [sha for sha in known if sha.startswith(digits)]
+    found = GitIds(store).find(digits)
     if len(found) > 1:
-        raise Ambiguous(f"{prefix} matches {len(found)} git commits: {', '.join(found)}")
-    return known[found[0]] if found else None
+        raise Ambiguous(f"{prefix} matches {len(found)} git commits: {', '.join(sorted(found))}")
+    return next(iter(found.values()), None)
 
 
-def known_commits(replica: Replica) -> dict[str, Oid]:
-    """Return all imported and exported commits by git hash.
+@dataclass(frozen=True, slots=True)
+class _Table:
+    """Sorted rows of the same length. Each has a hash and an oid."""
 
-    Includes commits that no ref reaches, because an interrupted import leaves complete ones.
-    """
-    exported = read_exported(replica)
-    known: dict[str, Oid] = {}
-    for oid in _commits(replica.store):
-        sha = exported.get(oid) or _id_in(replica.store.canonical(oid))
-        if sha is not None:
-            known[sha] = oid
-    return known
+    rows: bytes = b""
+
+    def starting_with(self, digits: str) -> Iterator[bytes]:
+        """Yield the rows that begin with these hex digits."""
+        first = self._find(bytes.fromhex(digits + "0" * (len(digits) % 2)))
+        rows = map(self._row, range(first, len(self.rows), _ROW_BYTES))
+        return takewhile(lambda row: row.hex().startswith(digits), rows)
+
+    def with_rows(self, new: Iterable[bytes]) -> _Table:
+        """Return the table with more rows."""
+        parts, done = [], 0
+        for row in sorted(new):
+            at = self._find(row)
+            parts += [self.rows[done:at], row]
+            done = at
+        return _Table(b"".join([*parts, self.rows[done:]]))
+
+    def _find(self, key: bytes) -> int:
+        """Return the offset of the first row that is not less than `key`."""
+        return bisect_left(range(0, len(self.rows), _ROW_BYTES), key, key=self._row) * _ROW_BYTES
+
+    def _row(self, offset: int) -> bytes:
+        return self.rows[offset : offset + _ROW_BYTES]
 
 
-def _id_in(canonical: bytes) -> str | None:
-    """Return the git hash in the bytes of a commit, or None if it did not come from git."""
-    begin = canonical.find(b"\n%s " % FIELD.encode(), 0, canonical.index(b"\n\n"))
-    value = canonical[begin + len(FIELD) + 2 :].partition(b"\n")[0]
-    return None if begin < 0 else value.decode("ascii", "replace")
-
-
-def _commits(store: ObjectStore) -> Iterator[Oid]:
-    """Yield all commits in pack order, so that each block is read once."""
-    commit = CODES[Kind.COMMIT]
+def index_packs(store: ObjectStore) -> list[_Table]:
+    """Return the table of each pack. Save those that were missing, and remove outdated ones."""
+    backend, tables = store.backend, {}
     for pack in list(store.packs.values()):
-        found: list[tuple[int, int, bytes]] = []
-        for oids, places in pack.index.table():
-            rows = zip(oids, places, strict=False)
-            found += [(place[0], place[1], oid) for oid, place in rows if place[3] == commit]
-        for _, _, oid in sorted(found):
-            yield Oid(oid)
+        key = IDS_PREFIX + pack.key.removeprefix(PACK_PREFIX).removesuffix(PACK_SUFFIX)
+        rows = _read(backend, key)
+        if rows is None:
+            rows = b"".join(sorted(_rows_of(store, pack)))
+            with suppress(OSError, ValueError):  # a read-only or full disk; another process
+                backend.append(key, _with_checksum(rows), at=0, durable=False)
+        tables[key] = _Table(rows)
+    with suppress(OSError):
+        for key in {*backend.keys(IDS_PREFIX)} - {*tables}:
+            backend.delete(key)
+    return [*tables.values()]
+
+
+def _rows_of(store: ObjectStore, pack: PackReader) -> Iterator[bytes]:
+    """Yield hash and oid of each imported commit in a pack. Each block is read once."""
+    field = re.compile(rb"\n%s ([0-9a-f]{40})\n" % FIELD.encode())
+    commit = CODES[Kind.COMMIT]
+    found: list[tuple[int, bytes]] = []
+    for oids, places in pack.index.table():
+        rows = zip(oids, places, strict=True)
+        found += [(place[0], oid) for oid, place in rows if place[3] == commit]
+    for _, oid in sorted(found):
+        canonical = store.canonical(Oid(oid))
+        if match := field.search(canonical, 0, canonical.find(b"\n\n") + 1):
+            yield bytes.fromhex(match[1].decode()) + oid
+
+
+def _with_checksum(rows: bytes) -> bytes:
+    return rows + blake3(rows).digest(_CHECKSUM_BYTES)
+
+
+def _read(backend: Backend, key: str) -> bytes | None:
+    """Return the rows under a key, or None if they are missing or damaged."""
+    content = backend.read(key) or b""
+    rows = content[:-_CHECKSUM_BYTES]
+    return rows if blake3(rows).digest(_CHECKSUM_BYTES) == content[-_CHECKSUM_BYTES:] else None

@@ -172,7 +172,7 @@ def _named(replica: Replica, refs: Refs, name: str) -> Oid:
         return heads[0]
     oid = replica.store.one_by_prefix(name)
     if oid is None:
-        oid = commit_by_git_id(replica, name)
+        oid = commit_by_git_id(replica.store, name)
     if oid is None:
         raise RevisionUnknown(
             f"there is no branch, tag or commit {name!r}",

@@ -83,11 +83,6 @@ def test_both_ends_of_a_sync_know_the_total(terminal: Terminal) -> None:
     assert has_bar(screen(terminal, *pull), "receiving objects", "103")
 
 
-def test_export_and_import_count_commits(terminal: Terminal) -> None:
-    assert has_bar(screen(terminal, "git", "export", "../git"), "exporting commits", "2")
-    assert has_bar(screen(terminal, "git", "import", "../git", "../new"), "importing commits", "2")
-
-
 def test_nothing_is_shown_in_a_pipe(terminal: Terminal) -> None:
     command = [sys.executable, "-c", AT_ONCE, "clone", ".", "../clone"]
     assert not subprocess.run(command, cwd=terminal.folder, capture_output=True, check=True).stderr
@@ -98,3 +93,14 @@ def test_short_work_shows_nothing(capsys: pytest.CaptureFixture[str]) -> None:
     progress("receiving objects", 5, 10)
     progress.clear()
     assert capsys.readouterr().err == ""
+
+
+def test_an_export_and_an_import_show_their_steps_and_those_of_git(terminal: Terminal) -> None:
+    lines = screen(terminal, "git", "export", "../git")
+    assert has_bar(lines, "exporting commits", "2"), lines
+    assert has_bar(lines, "git: receiving objects", "206"), lines
+    assert has_bar(lines, "git: compressing objects", r"\d+"), lines
+    assert sorted(os.listdir(terminal.folder.parent / "git" / "objects")) == ["info", "pack"]
+    lines = screen(terminal, "git", "import", "../git", "../again")
+    assert has_bar(lines, "importing commits", "2"), lines
+    assert has_bar(lines, "packing objects", "206"), lines

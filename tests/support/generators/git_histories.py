@@ -84,6 +84,19 @@ class GitHistory:
         return dict(line.split(" ") for line in lines)
 
 
+def long_history(folder: Path, commits: int) -> GitHistory:
+    """Commits in a row, made by one process. Each has 4 new objects."""
+    git = GitHistory(folder)
+    stream = "".join(
+        f"commit refs/heads/main\ncommitter Ada <ada@example.org> {number} +0000\n"
+        f"data <<.\ncommit {number}\n.\nM 100644 inline d/{number % 3}\ndata <<.\n{number}\n.\n"
+        for number in range(commits)
+    )
+    git.git("fast-import", "--quiet", stdin=stream.encode())
+    git.git("reset", "--quiet", "--hard")
+    return git
+
+
 def odd_history(folder: Path) -> GitHistory:
     """Everything at once: see the names of the branches and tags."""
     git = GitHistory(folder)

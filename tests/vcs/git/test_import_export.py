@@ -23,7 +23,7 @@ from pyvcs.git.run_git import GitRepository
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.tree import MAX_DEPTH
 from pyvcs.operations.branch import create_branch
-from pyvcs.queries.git_ids import known_commits
+from pyvcs.queries.git_ids import GitIds
 from pyvcs.repository import Repository
 
 BOB = Identity("Bob", "bob@example.org")
@@ -58,6 +58,31 @@ def test_an_odd_history_comes_back_with_its_very_names(tmp_path: Path) -> None:
     for name in git.refs():
         if name.startswith("refs/remotes/x/"):
             assert git.git("diff", name, f"refs/heads/{name.removeprefix('refs/remotes/x/')}") == ""
+
+
+def test_versions_of_a_wide_folder_come_back(tmp_path: Path) -> None:
+    """What is odd about a folder may show only in two entries that are far apart."""
+    git = GitHistory(tmp_path / "git")
+    blob, parents = git.put("blob", b"1\n"), list[str]()
+    folder = git.git("mktree", stdin=f"100644 blob {blob}\tinside\n".encode())
+    rows = {f"a.{number:02}": f"100644 blob {blob}" for number in range(40)}
+    rows["A.00x"] = rows["a.00"]
+    for change in (
+        {"a": f"040000 tree {folder}"},  # ours has it before all files, and git after them
+        {"a.20": f"160000 commit {'1' * 40}"},
+        {"a.35": f"100755 blob {blob}"},
+        {"A.39": f"100644 blob {blob}"},
+        {"a.20": f"100644 blob {blob}"},
+    ):
+        rows |= change
+        listing = "".join(f"{row}\t{name}\n" for name, row in rows.items())
+        parents = [git.raw_commit(git.git("mktree", stdin=listing.encode()), parents)]
+    git.branch("main", parents[0])
+    replica = new(tmp_path / "ours")
+    brought(replica, git)
+    assert_whole([replica])
+    assert replica.read("main", "git-1-a.39") == replica.read("main", "a/inside") == b"1\n"
+    assert refs_of(taken_back(replica, tmp_path / "back")) == git.refs()
 
 
 def test_what_people_see_of_an_odd_history(tmp_path: Path) -> None:
@@ -110,11 +135,11 @@ def test_two_who_import_the_same_history_have_the_same_commits_and_can_sync(
 
 
 def test_neither_an_import_nor_an_export_holds_every_version_whole(tmp_path: Path) -> None:
-    """Ours lie in path order, and git repacks."""
+    """Ours lie in path order, and git finds deltas."""
     replica = new(tmp_path / "ours")
     rng = random.Random(1)
     text = rng.randbytes(20_000).hex()
-    for number in range(30):
+    for number in range(40):
         text = f"edit {number}\n{text}"
         replica.commit("edit", changes={"text": text.encode()}, author=ADA)
     git = taken_back(replica, tmp_path / "git")
@@ -331,7 +356,7 @@ def test_a_history_that_only_an_annotated_tag_reaches_is_known_again(tmp_path: P
     git.git("branch", "-D", "aside")
     replica = new(tmp_path / "ours")
     assert brought(replica, git).commits == 2
-    assert len(known_commits(replica._replica)) == 2
+    assert len(GitIds(replica._replica.store).find("")) == 2
     assert brought(replica, git).commits == 0
 
 
