@@ -23,6 +23,7 @@ from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import DAMAGED_PREFIX, ERASED_KEY, PARTIAL_PREFIX, read_oids
 from pyvcs.objects.store.repack import merge_packs
 from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.objects.store.verify_objects import verify_copy
 
 ERASING_KEY = "erasing"
 """The chunks that an erasure is dropping. Their lists may go first."""
@@ -136,7 +137,7 @@ def _drop(
         pack = store.packs[key]
         for oid, place in pack.index.by_position():
             if oid not in blobs and oid not in chunks:
-                store.verify_copy(pack, oid, place)
+                verify_copy(store, pack, oid, place)
     if keys := holders():
         raise Refused(
             f"{min(keys)} still has erased content, because it could not be removed",

@@ -5,15 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import Protocol, TypeVar
 
-from pyvcs.errors import ContentAbsent, Corrupt, InvalidObject, ObjectMissing
+from pyvcs.errors import ContentAbsent, Corrupt, InvalidObject
 from pyvcs.objects import codec
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.commit import Commit, Tag
 from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.packs.pack import PackReader, decode_chunk_list
-from pyvcs.objects.packs.pack_index import PackEntry
+from pyvcs.objects.packs.pack import decode_chunk_list
 from pyvcs.objects.store.pack_list import PackList
 from pyvcs.objects.tree import Tree
 
@@ -63,7 +62,7 @@ class ObjectReader(Protocol):
 class ObjectStore(PackList):
     """All objects of a backend.
 
-    Hashes are not verified on reading. `verify` does this, and a sync verifies received objects.
+    Hashes are not verified on reading. `verify_objects` does this, and a sync for what it receives.
     """
 
     def __init__(self, backend: Backend) -> None:
@@ -92,7 +91,7 @@ class ObjectStore(PackList):
         place, record = self.record(oid)
         if place.is_stub:
             raise ContentAbsent(f"the content of the blob {oid.short()} was erased")
-        return self._chunks(record) if place.chunked else (_blob_in(oid, record),)
+        return self.chunk_contents(record) if place.chunked else (_blob_in(oid, record),)
 
     def blob_size(self, oid: Oid) -> int:
         """Return the length of a blob in bytes, without reading it; 0 if a stub doesn't know it."""
@@ -113,7 +112,8 @@ class ObjectStore(PackList):
                 raise _nested(oid, chunk)
         return chunks
 
-    def _chunks(self, chunk_list: bytes) -> Iterator[bytes]:
+    def chunk_contents(self, chunk_list: bytes) -> Iterator[bytes]:
+        """Yield the content of each chunk in a chunk list. Raises Corrupt if one doesn't fit."""
         oid, _, chunks = decode_chunk_list(chunk_list)
         for size, chunk in chunks:
             place, record = self.record(chunk)
@@ -179,43 +179,6 @@ class ObjectStore(PackList):
             raise InvalidObject(
                 f"{oid} is a {codec.kind_of(value).value}, not a {wanted.__name__.lower()}"
             )
-        return value
-
-    def verify(self, oid: Oid) -> codec.Object | None:
-        """Verify the hash and format of an object, and return it; None for a chunked blob.
-
-        Raises Corrupt or InvalidObject if it is damaged.
-        """
-        return self._verified(oid, *self.record(oid))
-
-    def verify_copy(self, pack: PackReader, oid: Oid, place: PackEntry) -> codec.Object | None:
-        """Like `verify`, for the copy in one pack, or for any copy if this pack is gone."""
-        try:
-            record = pack.record(place, self.block_cache)
-        except ObjectMissing:  # another process has just merged this pack
-            return self.verify(oid)
-        return self._verified(oid, place, record)
-
-    def _verified(self, oid: Oid, place: PackEntry, record: bytes) -> codec.Object | None:
-        value: codec.Object | None = None
-        if place.chunked:
-            named, length, _ = decode_chunk_list(record)
-            if named == oid and (place.is_stub or oid in self.erased):
-                return None  # an erasure that was killed may have left a list without its chunks
-            digest = codec.BlobHash(length)
-            for chunk in self._chunks(record):
-                digest.update(chunk)
-            found, kind = digest.oid(), Kind.BLOB
-            if named != oid:
-                raise Corrupt(f"the chunk list of the blob {oid} belongs to {named}")
-        else:
-            found = codec.oid_of(record)
-            value = codec.decode_canonical(record)
-            kind = codec.kind_of(value)
-        if found != oid:
-            raise Corrupt(f"the object {oid} is damaged: its bytes have the hash {found}")
-        if kind is not place.kind:
-            raise Corrupt(f"{oid} is a {kind.value}, but its pack says {place.kind.value}")
         return value
 
 

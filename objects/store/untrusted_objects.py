@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Collection, Mapping
 from functools import lru_cache
+from itertools import chain
 from typing import TypeAlias
 
 from pyvcs.errors import Corrupt, InvalidObject, ObjectsLacking
@@ -16,9 +17,9 @@ from pyvcs.objects import codec
 from pyvcs.objects.codec import links
 from pyvcs.objects.commit import Commit, CommitFacts
 from pyvcs.objects.kind import Kind
-from pyvcs.objects.oid import OID_BYTES, Oid
+from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack import decode_chunk_list
-from pyvcs.objects.partial_decode import FOLDER, entries_from
+from pyvcs.objects.partial_decode import FOLDER, MAX_PIECES, entries_from, tree_pieces
 from pyvcs.objects.store.store_writer import MAX_CHUNK
 from pyvcs.objects.tree import are_plain
 
@@ -32,8 +33,8 @@ _PLAIN_COMMIT = re.compile(
     # Fields of imported commits and live edits: a line that starts with a space continues a value.
     rb"(?:(?:git[a-z-]*|request) [^\n]*+(?:\n [^\n]*+)*+\n)*+\n"
 )
-_MAX_CACHED = 16 * 1024
-"""Bytes of names in a folder. Checks of larger ones are not cached."""
+_MAX_CACHED, _MAX_PIECE = 16 * 1024, 2 * 1024
+"""Bytes of the names in a folder, and of a piece of it. Results for larger ones are not cached."""
 
 
 Links: TypeAlias = Mapping[Kind, Collection[bytes]]
@@ -76,22 +77,27 @@ def _plain_commit(canonical: bytes) -> tuple[Links, CommitFacts] | None:
 
 
 def _plain_tree(canonical: bytes) -> tuple[Links, None] | None:
-    begin = canonical.index(b"\0") + 1
-    found = entries_from(canonical, begin)
-    if not found:
+    pieces = tree_pieces(canonical)
+    if not pieces or sum(map(len, pieces)) != len(canonical) - canonical.index(b"\0") - 1:
         return None
-    letters, names, oids = zip(*found, strict=True)
+    read = _read_piece if max(map(len, pieces)) <= _MAX_PIECE else _read_piece.__wrapped__
+    names, trees, blobs = zip(*map(read, pieces), strict=True)
     joined = b"\0".join(names)
-    if len(joined) + 1 + (2 + OID_BYTES) * len(found) != len(canonical) - begin:
-        return None
     check = _are_valid if len(joined) <= _MAX_CACHED else _are_valid.__wrapped__
     if not check(joined):
         return None
-    if FOLDER not in letters:
-        return {Kind.BLOB: oids}, None
-    trees = [oid for letter, _, oid in found if letter == FOLDER]
-    blobs = [oid for letter, _, oid in found if letter != FOLDER]
-    return {Kind.TREE: trees, Kind.BLOB: blobs}, None
+    return {Kind.TREE: [*chain(*trees)], Kind.BLOB: [*chain(*blobs)]}, None
+
+
+@lru_cache(MAX_PIECES)
+def _read_piece(piece: bytes) -> tuple[bytes, list[bytes], list[bytes]]:
+    """Return the names in a piece of a tree, joined by NUL, and its folders and files."""
+    found = entries_from(piece)
+    return (
+        b"\0".join([name for _, name, _ in found]),
+        [oid for letter, _, oid in found if letter == FOLDER],
+        [oid for letter, _, oid in found if letter != FOLDER],
+    )
 
 
 @lru_cache(1024)

@@ -20,6 +20,7 @@ from pyvcs.objects.packs.pack_index import CODES, FOOTER, Order, pack_name
 from pyvcs.objects.store import path_order, store_writer
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import pack_key
+from pyvcs.objects.store.verify_objects import verify
 
 OBJECT = re.compile(r"^```object-(\w+)\n(.*?)\n```\n\noid `(\w+)`$", re.MULTILINE | re.DOTALL)
 PACK = re.compile(r"^```pack-example\n(.*?)\n```\n\nname `(\w+)`$", re.MULTILINE | re.DOTALL)
@@ -125,7 +126,7 @@ def test_the_example_of_a_pack_is_opened_and_has_the_name_that_the_page_says() -
     assert sorted(rows) == oids
     store = ObjectStore(backend)
     for oid, (said, chunk_list) in rows.items():
-        store.verify(oid)
+        verify(store, oid)
         assert store.blob(oid) == said.encode()
         assert bool(store.chunks_of(oid)) == bool(chunk_list)
     assert any(chunk_list for _, chunk_list in rows.values())

@@ -12,15 +12,15 @@ from pyvcs.history.remerge import Remerger
 from pyvcs.merge.canonical import ENGINE, canonical_merge
 from pyvcs.merge.server_merge import engine_of, server_merge
 from pyvcs.merge.virtual_bases import VirtualBases
-from pyvcs.objects.codec import Object, links
-from pyvcs.objects.commit import Commit, Tag
-from pyvcs.objects.conflict import Conflict
+from pyvcs.objects.commit import Commit, CommitFacts
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BlockCache, split_base
 from pyvcs.objects.packs.pack import PackReader
+from pyvcs.objects.packs.pack_index import PackEntry
 from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.verify_objects import verify_copy
 from pyvcs.objects.tree import Tree, display
 from pyvcs.operations.heads import best_tip, reachable_heads
 from pyvcs.refs.ref import ERASED_BRANCH, Position, Refs
@@ -28,9 +28,6 @@ from pyvcs.replica import Replica
 
 _MAX_OBJECTS = 20_000
 """Limit for cached objects of virtual bases."""
-
-_Facts = tuple[tuple[Oid, ...], int | None]
-"""The parents of a commit, and the engine version of an automatic merge."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,7 +56,7 @@ class CheckReport:
 def check(replica: Replica) -> CheckReport:
     """Check the whole repository, and return its `problems`. Damage is reported, not raised.
 
-    Verifies the hash of every copy of every object, and decodes it. Every oid in an object or ref
+    Verifies the hash of every copy of every object, and its format. Every oid in an object or ref
     must exist and have the right kind. Every automatic merge is computed again, and must be equal;
     if it names another engine, or a blob was missed then or now, a difference is a note.
     The tips must be canonical merges of the heads, and the commit graph must match the commits.
@@ -83,7 +80,7 @@ def check(replica: Replica) -> CheckReport:
     for pack in store.packs.values():
         found += _try("pack", None, partial(pack.index.verify, pack.key))
     oids = dict(store.oids())
-    commits: dict[Oid, _Facts] = {}
+    contents = _Contents(store, oids)
     unreadable: set[Oid | None] = set()
     packs = list(store.packs.values())
     done, total = 0, sum(len(pack.index) for pack in packs)
@@ -92,9 +89,7 @@ def check(replica: Replica) -> CheckReport:
         for oid, place in pack.index.by_position():  # reads each block once
             done += 1
             replica.progress("checking objects", done, total)
-            problems = list(
-                _check_copy(oid, partial(store.verify_copy, pack, oid, place), oids, commits)
-            )
+            problems = contents.check(pack, oid, place)
             if problems and damage.explains(place.block):
                 unreadable.add(oid)
             else:
@@ -105,7 +100,7 @@ def check(replica: Replica) -> CheckReport:
         notes.append(FsckFinding("erased", f"erased versions of files: {stubs:,}"))
     if not found:  # merges can be computed only if all objects are undamaged
         remaking = _Remaking(replica)
-        for oid, facts in commits.items():
+        for oid, facts in contents.commits.items():
             problems, remarks = _check_commit(replica, oid, facts, remaking)
             found += problems
             notes += remarks
@@ -196,34 +191,38 @@ class _DamagedBlocks:
             )
 
 
-def _check_copy(
-    oid: Oid,
-    verify: Callable[[], Object | None],
-    oids: Mapping[Oid, Kind],
-    commits: dict[Oid, _Facts],
-) -> Iterator[FsckFinding]:
-    """Check an object and the oids in it, and record the parents and engine of a commit."""
-    try:
-        value = verify()
-    except PyvcsError as error:
-        yield FsckFinding("object", error.message, oid)
-        return
-    if isinstance(value, Commit):
-        commits[oid] = value.parents, engine_of(value)
-    if value is not None and not isinstance(value, bytes):
-        yield from _check_links(oids, oid, value)
+class _Contents:
+    """Checks objects and the oids in them, and collects the commits."""
 
+    def __init__(self, store: ObjectStore, kinds: Mapping[Oid, Kind]) -> None:
+        self._store, self._kinds = store, kinds
+        self._oids: dict[Kind, set[bytes]] = {kind: set() for kind in Kind}
+        for oid, kind in kinds.items():
+            self._oids[kind].add(oid)
+        self.commits: dict[Oid, CommitFacts] = {}
 
-def _check_links(
-    oids: Mapping[Oid, Kind], oid: Oid, value: Tree | Commit | Tag | Conflict
-) -> Iterator[FsckFinding]:
-    """Check that everything that an object refers to exists, and has the right kind."""
-    for target, kind in links(value):
-        if target not in oids:
-            yield FsckFinding("missing", f"{oid} names {target}, which does not exist", target)
-        elif oids[target] is not kind:
-            message = f"{oid} names {target} as a {kind.value}, but it is a {oids[target].value}"
-            yield FsckFinding("kind", message, target)
+    def check(self, pack: PackReader, oid: Oid, place: PackEntry) -> list[FsckFinding]:
+        """Return the problems of the copy of an object in one pack."""
+        try:
+            links, facts = verify_copy(self._store, pack, oid, place)
+        except PyvcsError as error:
+            return [FsckFinding("object", error.message, oid)]
+        if facts is not None:
+            self.commits[oid] = facts
+        return [
+            self._wrong_link(oid, Oid(target), kind)
+            for kind, targets in links.items()
+            if not self._oids[kind].issuperset(targets)
+            for target in targets
+            if target not in self._oids[kind]
+        ]
+
+    def _wrong_link(self, oid: Oid, target: Oid, wanted: Kind) -> FsckFinding:
+        kind = self._kinds.get(target)
+        if kind is None:
+            return FsckFinding("missing", f"{oid} names {target}, which does not exist", target)
+        message = f"{oid} names {target} as a {wanted.value}, but it is a {kind.value}"
+        return FsckFinding("kind", message, target)
 
 
 def _check_refs(oids: dict[Oid, Kind], refs: Refs) -> Iterator[FsckFinding]:
@@ -263,15 +262,15 @@ class _Remaking:
 
 
 def _check_commit(
-    replica: Replica, oid: Oid, facts: _Facts, remaking: _Remaking
+    replica: Replica, oid: Oid, facts: CommitFacts, remaking: _Remaking
 ) -> tuple[list[FsckFinding], list[FsckFinding]]:
     """Check that an automatic merge matches its parents, and that the commit graph is right."""
-    parents, engine = facts
+    engine = engine_of(replica.store.commit(oid)) if facts.is_automatic else None
     found: list[FsckFinding] = []
     notes: list[FsckFinding] = []
     graph = replica.history.graph
     graph.ensure(oid)
-    if tuple(graph.parents(oid)) != parents:
+    if tuple(graph.parents(oid)) != facts.parents:
         found.append(FsckFinding("graph", f"the commit graph has wrong parents for {oid}", oid))
     made = remaking.made_of(oid) if engine == ENGINE else None
     if engine is None or made == oid:

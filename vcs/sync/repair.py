@@ -27,6 +27,7 @@ from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import DAMAGED_PREFIX, pack_key
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import apply_changes
+from pyvcs.objects.store.verify_objects import verify_copy
 from pyvcs.operations.erase.requests import lost_blobs
 from pyvcs.operations.heads import reachable_heads, with_heads
 from pyvcs.operations.remotes import address_of, is_url, open_remote
@@ -262,7 +263,7 @@ def _damaged_packs(store: ObjectStore) -> list[str]:
         try:
             pack.index.verify(key)
             for oid, entry in pack.index.by_position():
-                store.verify_copy(pack, oid, entry)
+                verify_copy(store, pack, oid, entry)
         except PyvcsError:
             found.append(key)
     return found

@@ -26,6 +26,7 @@ from pyvcs.objects.packs.pack import MAGIC, PackWriter
 from pyvcs.objects.packs.pack_index import PLAIN_BLOB, PackEntry, encode_index
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import pack_key
+from pyvcs.objects.store.verify_objects import verify
 
 NOISE = random.Random(1).randbytes(2000)
 
@@ -55,7 +56,7 @@ def test_each_version_is_read_through_those_before_it() -> None:
     assert pack.size < 2 * len(NOISE) + 2000
     for oid, record in reversed(list(zip(oids, records, strict=True))):
         assert ObjectStore(backend).canonical(oid) == record
-        store.verify(oid)
+        verify(store, oid)
     stored = [pack.stored(place.block).encoding for _, place in pack.index.by_position()]
     assert stored[1:] == [AFTER] * MAX_STEPS
 

@@ -6,6 +6,7 @@ import subprocess
 import sys
 from collections.abc import Callable
 from contextlib import suppress
+from functools import partial
 
 import pytest
 from packs import chunk_list_store, forged, index_with, read_everything, store_of
@@ -19,6 +20,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BLOCK, BLOCK_TAG, MAX_BLOCK_BYTES, compressed, decompressed
 from pyvcs.objects.packs.pack import MAGIC, PackWriter, decode_chunk_list, encode_chunk_list
 from pyvcs.objects.packs.pack_index import PackEntry, encode_index
+from pyvcs.objects.store.verify_objects import verify
 from pyvcs.objects.tree import Tree
 
 HELLO = oid_of(encode(b"hello"))
@@ -65,7 +67,7 @@ def test_an_index_that_is_not_in_order_is_refused(fanout: list[int], oids: list[
 def test_a_place_outside_the_blocks_is_refused(place: tuple[int, ...]) -> None:
     store = store_of(index_with([0] + [1] * 255, [LOW], [place]))
     with pytest.raises(Corrupt):
-        store.verify(Oid(LOW))
+        verify(store, Oid(LOW))
     with pytest.raises(Corrupt):
         store.blob(Oid(LOW))
 
@@ -81,21 +83,21 @@ def test_a_place_that_leaves_its_block_is_refused(start: int, length: int) -> No
 def test_a_kind_that_the_index_lies_about_is_refused(kind: Kind) -> None:
     store = forged(encode(b"hello"), {HELLO: PackEntry(8, 0, 12, kind)}, encoding=0)
     with pytest.raises(Corrupt):
-        store.verify(HELLO)
+        verify(store, HELLO)
 
 
 def test_an_object_under_the_oid_of_another_is_refused() -> None:
     other = oid_of(encode(b"other"))
     store = forged(encode(b"hello"), {other: PackEntry(8, 0, 12, Kind.BLOB)}, encoding=0)
     with pytest.raises(Corrupt, match="damaged"):
-        store.verify(other)
+        verify(store, other)
 
 
 def test_a_spelling_of_its_own_is_refused_by_verify_though_its_hash_is_right() -> None:
     odd = b"blob 05\0hello"
     store = forged(odd, {oid_of(odd): PackEntry(8, 0, len(odd), Kind.BLOB)}, encoding=0)
     with pytest.raises(InvalidObject):
-        store.verify(oid_of(odd))
+        verify(store, oid_of(odd))
 
 
 # -- lengths that lie ------------------------------------------------------------------------------
@@ -209,7 +211,7 @@ def test_a_chunk_list_that_does_not_add_up_is_refused(record: bytes) -> None:
     with pytest.raises(Corrupt):
         decode_chunk_list(record)
     store = chunk_list_store({Oid(HIGH): record or b"\0"}, (b"hello",))
-    for act in (store.blob, store.blob_size, store.chunks_of, store.verify):
+    for act in (store.blob, store.blob_size, store.chunks_of, partial(verify, store)):
         with pytest.raises(Corrupt):
             act(Oid(HIGH))
 
@@ -217,7 +219,12 @@ def test_a_chunk_list_that_does_not_add_up_is_refused(record: bytes) -> None:
 def test_a_chunk_list_that_names_itself_is_refused() -> None:
     oid = Oid(HIGH)
     store = chunk_list_store({oid: encode_chunk_list(oid, 5, [(5, oid)])})
-    for act in (store.blob, store.chunks_of, store.verify, lambda o: list(store.blob_stream(o))):
+    for act in (
+        store.blob,
+        store.chunks_of,
+        partial(verify, store),
+        lambda o: list(store.blob_stream(o)),
+    ):
         with pytest.raises(Corrupt, match="in chunks itself"):
             act(oid)
 
@@ -235,7 +242,7 @@ def test_chunk_lists_that_name_each_other_are_refused() -> None:
 def test_a_chunk_list_of_wrong_chunks_is_refused() -> None:
     whole = oid_of(encode(b"hellohello"))
     right = chunk_list_store({whole: encode_chunk_list(whole, 10, [(5, HELLO)] * 2)}, (b"hello",))
-    right.verify(whole)
+    verify(right, whole)
     assert right.blob(whole) == b"hellohello"
     for record in (
         encode_chunk_list(whole, 5, [(5, HELLO)]),
@@ -243,14 +250,14 @@ def test_a_chunk_list_of_wrong_chunks_is_refused() -> None:
         encode_chunk_list(HELLO, 10, [(5, HELLO)] * 2),
     ):
         with pytest.raises(Corrupt):
-            chunk_list_store({whole: record}, (b"hello",)).verify(whole)
+            verify(chunk_list_store({whole: record}, (b"hello",)), whole)
 
 
 def test_a_missing_chunk_is_named() -> None:
     whole = oid_of(encode(b"hellohello"))
     store = chunk_list_store({whole: encode_chunk_list(whole, 10, [(10, HELLO)])})
     with pytest.raises(ObjectMissing, match=str(HELLO)):
-        store.verify(whole)
+        verify(store, whole)
 
 
 def test_a_tree_is_no_chunk() -> None:

@@ -22,6 +22,7 @@ from pyvcs.objects.packs.block import BLOCK_BYTES, CACHE_BYTES, BlockCache, enco
 from pyvcs.objects.packs.pack import MAGIC, PackReader, PackWriter
 from pyvcs.objects.packs.pack_index import PackEntry, PackIndex, encode_index
 from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.verify_objects import verify
 from pyvcs.objects.tree import Tree, TreeEntry
 
 HELLO = oid_of(encode(b"hello"))
@@ -199,7 +200,7 @@ def test_a_block_that_is_added_stands_after_all_that_was_added_before() -> None:
         out.publish(f"objects/{writer.finish()}.pack")
     store = ObjectStore(backend)
     for value in (b"last", *several_blocks()):
-        store.verify(oid_of(encode(value)))
+        verify(store, oid_of(encode(value)))
 
 
 def test_an_error_in_a_thread_fails_the_writer_and_publishes_nothing(

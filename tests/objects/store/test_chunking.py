@@ -29,6 +29,7 @@ from pyvcs.objects.store.store_writer import (
     StoreWriter,
     chunks,
 )
+from pyvcs.objects.store.verify_objects import verify
 
 MIB = 1 << 20
 
@@ -105,7 +106,7 @@ def test_a_stream_that_gives_little_at_a_time_gives_the_same_blob(size: int, ste
     assert oid == oid_of(encode(content))
     assert store.blob(oid) == content
     assert bool(store.chunks_of(oid)) == (size > MAX_CHUNK)
-    store.verify(oid)
+    verify(store, oid)
 
 
 def test_a_blob_has_one_oid_however_it_is_cut() -> None:
@@ -118,7 +119,7 @@ def test_a_blob_has_one_oid_however_it_is_cut() -> None:
         chunk_list = [(len(part), writer.put(part)) for part in parts]
         writer.put_chunk_list(oid, MIB, chunk_list)
         writer.publish()
-    theirs.verify(oid)
+    verify(theirs, oid)
     assert theirs.blob(oid) == content
     assert theirs.chunks_of(oid) != ours.chunks_of(oid)
     assert b"".join(theirs.blob_stream(oid)) == content
@@ -158,7 +159,7 @@ def test_one_byte_in_the_middle_of_a_large_file_adds_little(tmp_path: Path) -> N
     added = pack_bytes(store) - before
     assert BLOCK.size < added < MIB
     assert (store.blob_size(first), store.blob_size(second)) == (20 * MIB, 20 * MIB + 1)
-    store.verify(second)
+    verify(store, second)
     put_all(store, [half + other])
     assert pack_bytes(store) - before == added
 

@@ -17,6 +17,7 @@ from pyvcs.objects.store.erase_blobs import erase_blobs, is_unfinished
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.repack import merge_packs
 from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.objects.store.verify_objects import verify_copy
 from pyvcs.objects.tree import Tree, TreeEntry
 
 SECRET = random.Random(1).randbytes(64)
@@ -42,7 +43,7 @@ def has_secret(store: ObjectStore) -> bool:
 def check(store: ObjectStore) -> None:
     for pack in store.packs.values():
         for oid, place in pack.index.items():
-            store.verify_copy(pack, oid, place)
+            verify_copy(store, pack, oid, place)
 
 
 def test_a_stub_exists_but_cannot_be_read() -> None:

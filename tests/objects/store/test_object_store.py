@@ -7,6 +7,7 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -28,6 +29,7 @@ from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import MIN_PREFIX_DIGITS, pack_key
 from pyvcs.objects.store.repack import merge_packs
 from pyvcs.objects.store.store_writer import MAX_OBJECT_BYTES, StoreWriter
+from pyvcs.objects.store.verify_objects import verify
 from pyvcs.objects.tree import Tree, TreeEntry
 
 BLOB = oid_of(encode(b"hello"))
@@ -49,7 +51,7 @@ def test_an_empty_store_has_nothing(store: ObjectStore) -> None:
     assert not store.has(BLOB)
     assert list(store.oids()) == []
     assert store.by_prefix("0000") == []
-    for ask in (store.kind, store.blob, store.value, store.verify, store.blob_size):
+    for ask in (store.kind, store.blob, store.value, partial(verify, store), store.blob_size):
         with pytest.raises(ObjectMissing, match=str(BLOB)) as caught:
             ask(BLOB)
         assert caught.value.hint
@@ -62,7 +64,7 @@ def test_what_was_put_is_read_by_another_store(values: list[Object]) -> None:
     oids = put_all(store, values)
     for reader in (store, ObjectStore(store.backend)):
         for oid, value in zip(oids, values, strict=True):
-            reader.verify(oid)
+            verify(reader, oid)
             assert reader.kind(oid) is kind_of(value)
             assert reader.canonical(oid) == encode(value)
             assert (reader.blob(oid) if isinstance(value, bytes) else reader.value(oid)) == value
@@ -112,7 +114,7 @@ def test_nothing_is_added_to_a_pack_that_is_published(store: ObjectStore) -> Non
             with pytest.raises(ValueError, match="finished"):
                 act()
         assert writer.put(b"hello") == oid
-    ObjectStore(store.backend).verify(oid)
+    verify(ObjectStore(store.backend), oid)
     assert ObjectStore(store.backend).blob(oid) == b"hello"
 
 
@@ -235,15 +237,21 @@ def test_objects_are_read_while_another_store_merges_their_packs(backend: Backen
     kept = put_all(ObjectStore(backend), [b"zero", random.Random(1).randbytes(700_000)])
     for number in range(8):
         kept += put_all(ObjectStore(backend), [b"file %d" % number])
-    for ask in ("blob", "blob_size", "chunks_of", "verify", "kind"):
+    for ask in (
+        ObjectStore.blob,
+        ObjectStore.blob_size,
+        ObjectStore.chunks_of,
+        verify,
+        ObjectStore.kind,
+    ):
         reader = ObjectStore(backend)
         before = set(reader.packs)
         writer = ObjectStore(backend)
-        put_all(writer, [b"new for " + ask.encode()])
+        put_all(writer, [b"new for " + ask.__name__.encode()])
         merge_packs(writer, list(writer.packs))
         assert before.isdisjoint(writer.packs)
         for oid in kept:
-            getattr(reader, ask)(oid)
+            ask(reader, oid)
 
 
 class ListsBetween(MemoryBackend):

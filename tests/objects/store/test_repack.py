@@ -18,6 +18,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import MANY_PACKS
 from pyvcs.objects.store.repack import merge_packs, packs_to_merge
+from pyvcs.objects.store.verify_objects import verify
 from pyvcs.objects.tree import Tree, TreeEntry
 
 sizes = st.dictionaries(st.text("abcdef", min_size=1, max_size=6), st.integers(1, 10**9))
@@ -75,7 +76,7 @@ def values_in_packs(backend: str, folder: Path) -> tuple[ObjectStore, dict[Oid, 
 def check_all(store: ObjectStore, kept: Mapping[Oid, Object]) -> None:
     """Every object is there, sound, and what it was."""
     for oid, value in kept.items():
-        store.verify(oid)
+        verify(store, oid)
         assert (store.blob(oid) if isinstance(value, bytes) else store.value(oid)) == value
 
 
@@ -180,7 +181,7 @@ def test_a_damaged_pack_is_neither_passed_on_nor_removed() -> None:
     assert set(rest).isdisjoint(store.packs)
     store.backend.delete(first)
     after = ObjectStore(store.backend)
-    after.verify(oid)
+    verify(after, oid)
     assert after.blob(oid) == noise[0]
     assert {*after.oids()} == {*store.oids()}
 

@@ -142,3 +142,16 @@ def test_outlines_of_something_else_are_refused() -> None:
         tree_and_conflicts(b"blob 0\0")
     with pytest.raises(InvalidObject):
         tree_entries(b"blob 0\0")
+
+
+@pytest.mark.parametrize(
+    "row", [b"f a20", b"t a20", b"f a15", b"f A01", b"f a99", b"f .git", b"z a20"]
+)
+@pytest.mark.parametrize("at", [0, 16, 20, 39])
+def test_a_wide_tree_is_checked_as_a_whole_even_if_its_pieces_are_known(
+    row: bytes, at: int
+) -> None:
+    rows = [b"f a%02d" % number for number in range(40)]
+    for version in (rows, [*rows[:at], row, *rows[at + 1 :]]):
+        body = b"".join(each + b"\0" + codec.oid_of(each) for each in version)
+        check_same(Kind.TREE, codec.header(Kind.TREE, len(body)) + body)

@@ -20,6 +20,7 @@ from pyvcs.objects.packs.pack_index import FOOTER, PackEntry, encode_index
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import pack_key
 from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.objects.store.verify_objects import verify
 from pyvcs.objects.tree import Tree, TreeEntry
 
 
@@ -106,7 +107,7 @@ def read_everything(store: ObjectStore) -> list[tuple[Oid, Object]]:
         raise error
     found: list[tuple[Oid, Object]] = []
     for oid, kind in store.oids():
-        store.verify(oid)
+        verify(store, oid)
         found.append((oid, store.blob(oid) if kind is Kind.BLOB else store.value(oid)))
     return found
 
