@@ -14,6 +14,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from large_sync import catch_up, clone_by_path, serve_clone
 from packs import megabytes, sizes
 from timing import ENVIRONMENT, LONG, PYVCS, QUICK, Contestant, cpu_times, in_turn, row, run
 from wide_history import write_wide_history
@@ -139,7 +140,15 @@ def import_few(pair: Pair) -> None:
     )
 
 
-MEASUREMENTS: list[Callable[[Pair], None]] = [export_all, fsck, show_by_git_id, import_few]
+MEASUREMENTS: list[Callable[[Pair], None]] = [
+    export_all,
+    fsck,
+    show_by_git_id,
+    import_few,
+    serve_clone,
+    clone_by_path,
+    catch_up,
+]
 """What follows the import. Each may create folders in `root`, which are removed afterwards."""
 
 

@@ -17,7 +17,7 @@ import tempfile
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -61,10 +61,16 @@ def serve_pyvcs(folder: Path) -> Iterator[Served]:
     repository.commit("start", changes={f"{n}.txt": b"0\n" for n in range(max(WRITERS))})
     add = [*PYVCS, "-C", os.fspath(folder), "token", "add", "writers"]
     token = subprocess.run(add, capture_output=True, text=True, check=True).stdout.strip()
-    command = [*PYVCS, "serve", "--http", "127.0.0.1:0", "--max-rate", "1000000", folder]
-    with _running(command) as process:
+    with serving(folder, "--max-rate", "1000000") as served:
+        yield replace(served, token=token)
+
+
+@contextmanager
+def serving(folder: Path, *options: str) -> Iterator[Served]:
+    """Serve a repository over HTTP."""
+    with _running([*PYVCS, "serve", "--http", "127.0.0.1:0", *options, folder]) as process:
         assert process.stdout is not None
-        yield Served(process, process.stdout.readline().strip(), token)
+        yield Served(process, process.stdout.readline().strip())
 
 
 @contextmanager
