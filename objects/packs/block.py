@@ -44,6 +44,9 @@ BASE = struct.Struct("<QII")
 CACHE_BYTES = 32 * 1024 * 1024
 """Size of the cache of decompressed blocks."""
 
+BASES_BYTES = (MAX_STEPS + 1) * BLOCK_BYTES
+"""Size of a cache that is enough to read a pack in its order: one block, and its bases."""
+
 
 class Base(NamedTuple):
     """The object that a block is compressed after.

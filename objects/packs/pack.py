@@ -22,6 +22,7 @@ from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.objects.packs.block import (
     BLOCK,
     BLOCK_BYTES,
+    CACHE_BYTES,
     MAX_BLOCK_BYTES,
     MAX_STEPS,
     Base,
@@ -73,7 +74,7 @@ class PackWriter:
     the pack has the same bytes for any number of processors.
     """
 
-    def __init__(self, out: BackendWriter) -> None:
+    def __init__(self, out: BackendWriter, *, cache_bytes: int = CACHE_BYTES) -> None:
         self.out = out
         self._offset = out.write(MAGIC)
         self._content = _Block()
@@ -83,7 +84,7 @@ class PackWriter:
         """All added objects, except those in blocks that are not written yet."""
         self._pending: set[Oid] = set()  # these others
         self._is_open = True
-        self._cache = BlockCache()  # of blocks that were read back
+        self._cache = BlockCache(cache_bytes)  # of blocks that were read back
 
     def add(self, oid: Oid, kind: Kind, record: bytes, *, chunked: bool = False) -> None:
         """Add an object that is not in the pack yet.
@@ -126,9 +127,7 @@ class PackWriter:
         if base is not None:
             found = self.entries[base]
             after = self._base_at(found), self.read_back(found)
-        content = bytes(row.buffer)
-        self._cache.put(_WRITTEN, self._offset, content)
-        self._write(encode_block(content, after=after), row.oids)
+        self._write(encode_block(row.buffer, after=after), row.oids)
 
     def add_after(
         self, base: Oid, frame: bytes, length: int, objects: Mapping[Oid, Record]

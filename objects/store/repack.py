@@ -10,7 +10,7 @@ from blake3 import blake3
 from pyvcs.errors import Corrupt
 from pyvcs.objects.backends.files_in_use import unless_in_use
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.packs.block import BlockCache
+from pyvcs.objects.packs.block import BASES_BYTES, BlockCache
 from pyvcs.objects.packs.pack import PackReader, PackWriter, decode_chunk_list
 from pyvcs.objects.packs.pack_index import CHUNK_LIST, CODES, STUB_BYTES, Closure, Order
 from pyvcs.objects.progress import Progress, quiet
@@ -20,7 +20,7 @@ from pyvcs.objects.store.path_order import PathOrder, Place, Row
 
 _GROWTH = 2
 
-_HELD_BYTES = 128 * 1024 * 1024
+_HELD_BYTES = 16 * 1024 * 1024
 """This much of a new pack is collected at a time. With more, old blocks are opened less often."""
 
 _WORDS = {code: kind.value.encode() + b" " for kind, code in CODES.items()}
@@ -78,7 +78,7 @@ def merge_packs(
     """
     packs = {key: store.packs[key] for key in keys}
     while packs:
-        merge = _Merge(packs.values(), keep, store.erased)
+        merge = _Merge(packs.values(), keep, store)
         try:
             name = merge.write(store, heads, after, progress)
         except _Damaged as damage:
@@ -131,11 +131,11 @@ class _Merge:
         self,
         packs: Iterable[PackReader],
         keep: Callable[[Oid], bool] | None,
-        erased: Collection[bytes],
+        store: ObjectStore,
     ) -> None:
-        self._erased = erased
+        self._erased: Collection[bytes] = store.erased
         self.left_out = 0
-        self._cache = BlockCache()
+        self._cache = store.block_cache
         self._places: dict[bytes, Place] = {}
         self._copies: list[tuple[bytes, Place]] = []
         for pack in packs:
@@ -167,10 +167,10 @@ class _Merge:
         if not self._places:
             return ""
         for oid, place in self._copies:
-            self._read(oid, place)
+            self._read(oid, place, self._cache)
         order = PathOrder(self._places, self._record)
         with store.backend.writer() as out:
-            writer = PackWriter(out)
+            writer = PackWriter(out, cache_bytes=BASES_BYTES)
             self._add_rows(writer, order.reached_by(heads), progress)
             is_closed = all(in_closures(after, Oid(oid)) for oid in order.outside)
             last = after[-1].index.digest if after else None
@@ -189,13 +189,13 @@ class _Merge:
                 progress("packing objects", len(writer.entries), len(self._places))
 
     def _record(self, oid: bytes) -> bytes:
-        return self._read(oid, self._places[oid])
+        return self._read(oid, self._places[oid], self._cache)
 
-    def _read(self, oid: bytes, place: Place) -> bytes:
+    def _read(self, oid: bytes, place: Place, cache: BlockCache) -> bytes:
         """Return the stored bytes of an object. Raises _Damaged if they are wrong."""
         pack, (offset, start, length, code) = place
         try:
-            record = pack.block(offset, self._cache)[start : start + length]
+            record = pack.block(offset, cache)[start : start + length]
             is_right = (
                 decode_chunk_list(record)[0] == oid
                 if code == CHUNK_LIST
@@ -211,7 +211,8 @@ class _Merge:
         """Return many objects. Each old block is opened only once."""
         places = self._places
         ordered = sorted(oids, key=lambda oid: (places[oid][0].key, places[oid][1]))
-        return {oid: self._record(oid) for oid in ordered}
+        cache = BlockCache(BASES_BYTES)
+        return {oid: self._read(oid, places[oid], cache) for oid in ordered}
 
     def _parts(self, rows: Iterable[Row]) -> Iterator[list[Row]]:
         """Split the groups into lists whose objects have about _HELD_BYTES."""

@@ -16,13 +16,7 @@ from contextlib import suppress
 
 from pyvcs.errors import Corrupt, ObjectMissing
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.packs.block import (
-    BLOCK_BYTES,
-    MAX_STEPS,
-    BlockCache,
-    encode_block,
-    split_base,
-)
+from pyvcs.objects.packs.block import BASES_BYTES, BlockCache, encode_block, split_base
 from pyvcs.objects.packs.pack import PackReader
 from pyvcs.sync.protocol.blocks import MAX_BASES_BYTES, Bases, thin_block
 
@@ -63,7 +57,7 @@ class _Numbered:
     def __init__(self, pack: PackReader, first: int) -> None:
         self._pack = pack
         self._first = first
-        self._cache = BlockCache(MAX_STEPS * BLOCK_BYTES)  # the bases of the current block
+        self._cache = BlockCache(BASES_BYTES)
         end = pack.index.closure.end
         self._positions = sorted(
             _position(block, start)
