@@ -6,6 +6,7 @@ import os
 import time
 from bisect import bisect_left
 from typing import TYPE_CHECKING
+from urllib.request import urlopen
 
 from packs import megabytes, sizes
 from server import serving
@@ -34,6 +35,7 @@ def serve_clone(pair: Pair) -> None:
             times.append(time.perf_counter())
 
     with serving(pair.ours, "--public-read") as served:
+        urlopen(served.url + "healthz").close()  # it has started
         before, start = served.cpu_seconds(), time.perf_counter()
         Repository.clone(served.url, pair.root / "copy", bare=True, progress=progress)
         ours = Times([1000 * (served.cpu_seconds() - before)], peak=served.peak_mib())
@@ -60,7 +62,7 @@ def catch_up(pair: Pair) -> None:
     pair.copy("pyvcs behind", "pyvcs copy")
     pair.copy("git behind", "copy")
     ours = fetch_ours(Repository.open(pair.root / "pyvcs copy"), Repository.open(pair.ours))
-    git = fetch_git(pair.root / "copy", pair.root)
+    git = fetch_git(pair.root / "copy", pair.root / "copy")
     sizes(f"{name}, sent", sum(ours[:2]) / 1e6, sum(git[:2]) / 1e6, 1.0)
     before = megabytes(pair.root / "pyvcs behind/objects")
     pair.compare(
