@@ -42,4 +42,4 @@ def growth_kib(folder: Path, mib: int) -> int:
 
 def test_a_large_file_travels_in_little_memory(tmp_path: Path) -> None:
     need_peak_memory()
-    assert growth_kib(tmp_path / "large", 100) < 50 * 1024
+    assert growth_kib(tmp_path / "large", 180) < 90 * 1024  # each end has a cache of 32 MiB
