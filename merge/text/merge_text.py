@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from itertools import chain
+from io import BytesIO
+from itertools import chain, tee
 from typing import TypeAlias
 
 from pyvcs.merge.result import Chunk, ChunkKind, ConflictKind, Merged, Suggestion
@@ -17,7 +18,6 @@ from pyvcs.merge.text.lines import (
     end_lines,
     line_ending,
     merge_line_endings,
-    split_lines,
     with_line_ending,
 )
 from pyvcs.objects.arguments import check_bytes, check_choice, check_type
@@ -101,13 +101,13 @@ def merge_lines(
     resolve: Resolve | None,
 ) -> Sequence[Chunk[bytes]]:
     """Return the chunks of the merge that `merge_text` writes."""
-    b, o, t = map(split_lines, (base, ours, theirs))
+    b, o, t = _shared_lines((base, ours, theirs))
     merged = diff3(base=b, ours=o, theirs=t)
     if not merged.is_clean:
         newline = merge_line_endings(base=base, ours=ours, theirs=theirs)
         converted = [with_line_ending(text, newline) for text in (base, ours, theirs)]
         if newline != MIXED and converted != [base, ours, theirs]:
-            b, o, t = map(split_lines, converted)
+            b, o, t = _shared_lines(converted)
             merged = diff3(base=b, ours=o, theirs=t)
     chunks = merged.chunks
     if resolve is not None:
@@ -119,6 +119,12 @@ def merge_lines(
         for chunk in chunks
     )
     return tuple(chain.from_iterable(parts))
+
+
+def _shared_lines(texts: Iterable[bytes]) -> list[list[bytes]]:
+    """Return the lines of each text. Equal lines are one object, which saves most of the memory."""
+    known: dict[bytes, bytes] = {}
+    return [[*map(known.setdefault, *tee(BytesIO(text)))] for text in texts]
 
 
 def resolve_conflicts(
