@@ -12,6 +12,7 @@ from typing import Literal
 
 from pyvcs.errors import CannotWrite, InvalidDocument, NotJson, OverLimit
 from pyvcs.merge.documents.node import Node, stream_of
+from pyvcs.merge.documents.reparse import reparse
 from pyvcs.merge.documents.write_document import (
     FormatValue,
     edited_parts,
@@ -45,19 +46,19 @@ class DocumentFormat:
     """
 
     name: Literal["json", "jsonl", "yaml", "toml", "ini"]
-    parse: Callable[[bytes, JsonStyle | None, SideValue], Document]
+    parse: Callable[[bytes, Document | None, SideValue], Document]
     marks: Callable[[str], Counter[str]]
     formatting: Callable[[JsonStyle], tuple[FormatValue, str]]
     is_strict: bool = False
     unescape: Callable[[bytes], bytes] = bytes
 
     def read(
-        self, content: bytes, like: JsonStyle | None = None, value: SideValue = ABSENT
+        self, content: bytes, like: Document | None = None, value: SideValue = ABSENT
     ) -> Document:
         """Parse a document. Raises NotJson if it is invalid.
 
-        Settings of the style that the content doesn't show are taken from `like`. If the `value` is
-        known, JSON isn't parsed again.
+        `like` is another version. It has the settings of the style that the content doesn't show,
+        and text that needn't be parsed again. If the `value` is known, JSON isn't parsed again.
         """
         return self.parse(content, like, value)
 
@@ -92,7 +93,7 @@ class Document:
 
     def read_like(self, content: bytes) -> Document:
         """Parse another version of the same file. Raises NotJson if it is invalid."""
-        found = self.format.read(content)
+        found = self.format.read(content, self)
         return found.as_stream() if self.is_stream else found
 
 
@@ -101,14 +102,22 @@ def node_format(
     parse: Callable[[str], Node],
     marks: Callable[[str], Counter[str]],
     format_value: FormatValue,
+    validate: Callable[[str], object] | None = None,
 ) -> DocumentFormat:
-    """Return a format whose parser returns the positions of all values."""
+    """Return a format whose parser returns the positions of all values.
 
-    def read(content: bytes, _like: JsonStyle | None, _value: SideValue) -> Document:
+    With `validate`, a version is only parsed where it differs from another one: see `reparse`.
+    """
+
+    def read(content: bytes, like: Document | None, _value: SideValue) -> Document:
         try:
-            node = parse(decode_text(content))
+            text = decode_text(content)
         except UnicodeDecodeError as error:
             raise InvalidDocument(f"not UTF-8 at byte {error.start:,}, but elsewhere") from None
+        if like and validate:
+            node = reparse(text, like.node(USUAL), parse=parse, validate=validate)
+        else:
+            node = parse(text)
         check_depth(node.value)
         return Document(
             content, node.text, node.value, USUAL, found, lambda _: node, node.is_stream
@@ -159,10 +168,10 @@ def _as_written(value: Json, *documents: Document) -> Json:
         {
             key
             for key, member in zip(node.value, node.members, strict=True)
-            if member.node.members and not member.node.is_flow
+            if member.node.content and not member.node.is_flow
         }
         for node in shown
-        if isinstance(node.value, dict) and node.members
+        if isinstance(node.value, dict) and node.content
     ]
     gone = set.intersection(*arrays) if len(arrays) == len(shown) else set()
     return {key: each for key, each in value.items() if each != [] or key not in gone}

@@ -35,19 +35,26 @@ def numbered(members: Iterable[tuple[str, T]]) -> dict[str, T]:
     >>> numbered([("a", 1), ("b", 1), ("a", 2)])
     {'a': 1, 'b': 1, 'a\\x002': 2}
     """
-    times: Counter[str] = Counter()
+    times: dict[str, int] = {}
     found: dict[str, T] = {}
     for key, value in members:
-        times[key] += 1
+        times[key] = times.get(key, 0) + 1
         found[f"{key}\0{times[key]}" if times[key] > 1 else key] = value
     return found
 
 
 def duplicate_keys(value: Json) -> set[str]:
     """Return the keys that an object in the value contains several times."""
-    objects = (item for item in all_values(value) if isinstance(item, dict))
-    marked = {key for item in objects for key in item if "\0" in key}
-    return {_NUMBER.sub("", key) for key in marked if _NUMBER.search(key)}
+    keys: set[str] = set()
+    rest = [value]
+    while rest:  # `all_values` takes twice as long
+        item = rest.pop()
+        if type(item) is dict:
+            keys.update(item)
+            rest += item.values()
+        elif type(item) is list:
+            rest += item
+    return {_NUMBER.sub("", key) for key in keys if "\0" in key and _NUMBER.search(key)}
 
 
 def new_duplicate_keys(base: Json, ours: Json, theirs: Json, result: Json) -> list[str]:

@@ -163,23 +163,23 @@ _make_scanner: Any = scanner.make_scanner
 _scan: Final = _make_scanner(JSONDecoder(parse_int=_nothing, parse_float=_nothing))
 
 
-def _read_json(content: bytes, like: JsonStyle | None, value: SideValue) -> Document:
+def _read_json(content: bytes, like: Document | None, value: SideValue) -> Document:
     return _document(JSON, content, like, value)
 
 
-def _read_jsonc(content: bytes, like: JsonStyle | None, value: SideValue) -> Document:
+def _read_jsonc(content: bytes, like: Document | None, value: SideValue) -> Document:
     return _document(JSONC, content, like, value)
 
 
 def _document(
-    form: DocumentFormat, content: bytes, like: JsonStyle | None, value: SideValue
+    form: DocumentFormat, content: bytes, like: Document | None, value: SideValue
 ) -> Document:
     text = decode_json(content)
     plain = text if form is JSON else _without_comments(text)
     if value is ABSENT:
         value = parse_value(content if form is JSON else plain.encode())
     bom = text.startswith("\ufeff")
-    style = style_of(plain[bom:], bom=bom, like=like)
+    style = style_of(plain[bom:], bom=bom, like=like.style if like else None)
     text = text[bom:].replace("\r\n", "\n")
     return Document(content, text, value, style, form, partial(_indented, form, text, value, style))
 
@@ -204,7 +204,7 @@ def _without_comments(text: str) -> str:
     return without_comments(text)
 
 
-def _read_lines(content: bytes, like: JsonStyle | None, _value: SideValue) -> Document:
+def _read_lines(content: bytes, like: Document | None, _value: SideValue) -> Document:
     values: list[Json] = []
     body = content.removeprefix(BOM_UTF8)
     lines = body.removesuffix(b"\n").split(b"\n") if body else []
@@ -217,7 +217,7 @@ def _read_lines(content: bytes, like: JsonStyle | None, _value: SideValue) -> Do
             raise NotJson(f"line {number:,}: {error}") from None
     text = decode_json(body)
     first, line_end, _ = text.partition("\n")
-    style = style_of(first + line_end, bom=False, like=like or COMPACT)
+    style = style_of(first + line_end, bom=False, like=like.style if like else COMPACT)
     text = text.replace("\r\n", "\n")
     return Document(content, text, values, style, JSONL, lambda _: _lines(text, values))
 
@@ -239,12 +239,14 @@ def _lines(text: str, value: Json) -> Node:
         node = _node(text, record, end - len(line.lstrip(_SPACE)), end, parse)
         members.append(Member(start, start, node, end))
         start = end + 1
-    return Node(text, value, 0, members[-1].end if members else 0, tuple(members))
+    if not members:
+        return Node(text, value, 0, 0)
+    return Node(text, value, 0, members[-1].end, lambda _: members)
 
 
 def _node(text: str, value: Json, start: int, end: int, parse: Content) -> Node:
     has_members = value and isinstance(value, (dict, list))
-    return Node(text, value, start, end, parse if has_members else (), True)
+    return Node(text, value, start, end, parse if has_members else None, True)
 
 
 def _members(plain: str, container: Node) -> Iterator[Member]:
@@ -295,7 +297,7 @@ JSONL = DocumentFormat("jsonl", _read_lines, lambda _: Counter(), _formatting, i
 def escaped(form: DocumentFormat) -> DocumentFormat:
     """Return the format for documents with duplicate keys or invalid values, such as NaN."""
 
-    def read(content: bytes, like: JsonStyle | None, value: SideValue) -> Document:
+    def read(content: bytes, like: Document | None, value: SideValue) -> Document:
         return replace(form.read(escape_json(content), like, value), format=found)
 
     found = replace(form, parse=read, is_strict=False, unescape=unescape_json)

@@ -5,7 +5,8 @@ The readers of all formats return this tree, and `write_document` writes a merge
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from itertools import repeat
 from typing import NamedTuple, TypeAlias
 
 from pyvcs.merge.json.value import Json
@@ -26,24 +27,26 @@ class Member(NamedTuple):
 
 
 Members: TypeAlias = tuple[Member, ...]
-Content: TypeAlias = Members | Callable[["Node"], Iterable[Member]]
+Content: TypeAlias = "Layout | Callable[[Node], Iterable[Member]] | None"
 
 
 class Node(NamedTuple):
     """A value and its position: `text[start:end]`.
 
     `is_flow`: a container is written between brackets, with commas between its members. Otherwise,
-    each member starts on a new line, at `column`. `content` are the members, or a function that
-    parses them when they are needed. With `is_stream`, they are the documents of a YAML file.
+    each member starts on a new line, at `column`. `content` returns the members, if there are any.
+    With `is_stream`, they are the documents of a YAML file. Two values have the same `scope` if
+    nothing between them changes the meaning of later text, as an anchor of YAML does.
     """
 
     text: str
     value: Json
     start: int
     end: int
-    content: Content = ()
+    content: Content = None
     is_flow: bool = False
     column: int = 0
+    scope: bytes = b""
     is_stream: bool = False
 
     @property
@@ -53,7 +56,59 @@ class Node(NamedTuple):
 
     def each_member(self) -> Iterable[Member]:
         """Return the members one by one, without keeping them."""
-        return self.content if isinstance(self.content, tuple) else self.content(self)
+        return self.content(self) if self.content else ()
+
+
+class Shape(NamedTuple):
+    """A member without its value, and with positions from its start. Many have the same shape."""
+
+    label_end: int
+    value_start: int
+    value_end: int
+    end: int
+    content: Content
+    is_flow: bool
+    column: int
+    scope: bytes
+
+    @classmethod
+    def of(cls, member: Member) -> Shape:
+        """Return the shape of a member."""
+        at, label_end, (_, _, start, stop, content, is_flow, column, scope, _), end = member
+        return cls(label_end - at, start - at, stop - at, end - at, content, is_flow, column, scope)
+
+    def member(self, text: str, at: int, value: Json) -> Member:
+        """Return the member that starts at a position."""
+        label_end, start, stop, end, content, is_flow, column, scope = self
+        node = Node(text, value, at + start, at + stop, content, is_flow, column, scope)
+        return Member(at, at + label_end, node, at + end)
+
+
+class Layout(NamedTuple):
+    """The content of a container: where its members start, from its own start, and their shapes.
+
+    It needs far less memory than the members, and fits the container wherever that has moved.
+    """
+
+    offsets: tuple[int, ...]
+    shapes: tuple[Shape, ...]
+
+    def __call__(self, container: Node) -> Iterator[Member]:
+        """Return the members of the container."""
+        text, value, start = container.text, container.value, container.start
+        assert isinstance(value, (dict, list))
+        values = value.values() if isinstance(value, dict) else value
+        starts = (start + offset for offset in self.offsets)
+        return map(Shape.member, self.shapes, repeat(text), starts, values)
+
+
+def layout_of(members: Collection[Member], start: int, known: dict[Shape, Shape]) -> Layout | None:
+    """Return the content of a container that starts at a position; None if it has no members.
+
+    `known` collects the shapes of a text, so that equal ones are kept once.
+    """
+    shapes = tuple([known.setdefault(shape, shape) for shape in map(Shape.of, members)])
+    return Layout(tuple([member.start - start for member in members]), shapes) if shapes else None
 
 
 def stream_of(documents: Sequence[Node]) -> Node:
@@ -61,7 +116,7 @@ def stream_of(documents: Sequence[Node]) -> Node:
     members = tuple(Member(each.start, each.start, each, each.end) for each in documents)
     values = [each.value for each in documents]
     text, start, end = documents[0].text, members[0].start, members[-1].end
-    return Node(text, values, start, end, members, is_stream=True)
+    return Node(text, values, start, end, layout_of(members, start, {}), is_stream=True)
 
 
 def column_of(text: str, place: int) -> int:
@@ -69,11 +124,12 @@ def column_of(text: str, place: int) -> int:
     return place - text.rfind("\n", 0, place) - 1
 
 
-def table(text: str, members: dict[str, Member], end: int) -> Node:
+def table(text: str, members: dict[str, Member], end: int, known: dict[Shape, Shape]) -> Node:
     """Return a mapping with these members, each on a new line. An empty one ends at `end`."""
     if not members:
         return Node(text, {}, end, end)
     found = tuple(members.values())
     value: dict[str, Json] = {name: member.node.value for name, member in members.items()}
     start = found[0].start
-    return Node(text, value, start, found[-1].end, found, column=column_of(text, start))
+    content = layout_of(found, start, known)
+    return Node(text, value, start, found[-1].end, content, column=column_of(text, start))

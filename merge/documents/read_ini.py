@@ -19,7 +19,7 @@ from collections import Counter
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.documents.document import node_format
 from pyvcs.merge.documents.duplicate_keys import numbered
-from pyvcs.merge.documents.node import Member, Node, table
+from pyvcs.merge.documents.node import Member, Node, Shape, table
 from pyvcs.merge.json.value import Json
 
 _BLANK = re.compile(r"(?:[ \t]*(?:[#;!][^\n]*)?\n)*(?:[ \t]*[#;!][^\n]*\Z|[ \t]+\Z)?")
@@ -35,6 +35,7 @@ _COMMENT = re.compile(r"(?m)^[ \t]*[#;!][^\n]*")
 def read_ini(text: str) -> Node:
     """Parse a text. Raises InvalidDocument for invalid lines."""
     top: list[tuple[str, Member]] = []
+    shapes: dict[Shape, Shape] = {}
     place = 0
     while (place := _end(_BLANK, text, place)) < len(text):
         header = _HEADER.match(text, place)
@@ -45,9 +46,9 @@ def read_ini(text: str) -> Node:
         place = _read_pairs(text, header.end(), section)
         first: dict[bytes, str] = {}  # programs that know sections ignore the case of keys
         section = [(first.setdefault(_lower(key.encode()), key), each) for key, each in section]
-        node = table(text, numbered(section), header.end())
+        node = table(text, numbered(section), header.end(), shapes)
         top.append((header[1], Member(header.start(), header.end(), node, node.end)))
-    return table(text, numbered(top), 0)
+    return table(text, numbered(top), 0, shapes)
 
 
 def _read_pairs(text: str, start: int, members: list[tuple[str, Member]]) -> int:

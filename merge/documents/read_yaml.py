@@ -11,12 +11,13 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Callable
+from hashlib import blake2b
 from typing import Any, TypeAlias
 
 from pyvcs.errors import CannotWrite, InvalidDocument, NotJson, OverLimit
 from pyvcs.merge.documents.document import node_format
 from pyvcs.merge.documents.duplicate_keys import numbered
-from pyvcs.merge.documents.node import Member, Node, column_of, stream_of
+from pyvcs.merge.documents.node import Member, Node, Shape, column_of, layout_of, stream_of
 from pyvcs.merge.json.value import (
     Json,
     JsonStyle,
@@ -118,9 +119,13 @@ def _fold(text: str, body: str) -> str:
 
 def read_yaml(text: str) -> Node:
     """Parse a text. Raises NotJson if it is not YAML, or exceeds a limit."""
+    _check_directives(text)
+    return _Reader(text).document()
+
+
+def _check_directives(text: str) -> None:
     if sum(map(len, _DIRECTIVE.findall(text))) > MAX_DIRECTIVES_LENGTH:
         raise OverLimit(f"the %TAG lines have more than {MAX_DIRECTIVES_LENGTH:,} characters")
-    return _Reader(text).document()
 
 
 def has_libyaml() -> bool:
@@ -151,6 +156,10 @@ class _Reader:
         except yaml.YAMLError as error:  # the parser in Python checks all characters at once
             raise _not_yaml(error) from None
         self._anchors: Counter[str] = Counter()
+        self._scope = b""
+        """A hash of the tag directives of this document, and of its anchors so far."""
+        self._keys: dict[str, str] = {}  # one string for all equal keys
+        self._shapes: dict[Shape, Shape] = {}
 
     def document(self) -> Node:
         """Read the text. Raises InvalidDocument if it is not YAML."""
@@ -165,6 +174,7 @@ class _Reader:
         while not isinstance(event := self._next(), self._yaml.StreamEndEvent):
             if isinstance(event, self._yaml.DocumentStartEvent):
                 self._anchors.clear()
+                self._scope = repr(event.tags).encode()
                 documents.append(self._value(self._next(), 0))
         if not documents:
             raise InvalidDocument("the file has no YAML document")
@@ -172,37 +182,39 @@ class _Reader:
 
     def _value(self, event: Event, depth: int) -> Node:
         """Return the value that starts with an event."""
-        start, end = event.start_mark.index, event.end_mark.index
+        start, end, scope = event.start_mark.index, event.end_mark.index, self._scope
         if event.anchor:
             if isinstance(event, self._yaml.AliasEvent):
                 if event.anchor not in self._anchors:
                     raise InvalidDocument(f"the alias *{event.anchor} has no anchor")
                 count = self._anchors[event.anchor]
                 which = f"\0{count}\0" if count > 1 else ""
-                return Node(self._text, _ALIAS + event.anchor + which, start, end)
+                return Node(self._text, _ALIAS + event.anchor + which, start, end, scope=scope)
             self._anchors[event.anchor] += 1
+            self._scope = blake2b(scope + event.anchor.encode(), digest_size=16).digest()
         if isinstance(event, self._yaml.ScalarEvent):
-            return Node(self._text, _scalar(event), start, self._scalar_end(event, start, end))
+            end = self._scalar_end(event, start, end)
+            return Node(self._text, _scalar(event), start, end, scope=scope)
         check_level(depth + 1)
         if isinstance(event, self._yaml.MappingStartEvent):
-            return self._mapping(event, depth + 1)
-        return self._sequence(event, depth + 1)
+            return self._mapping(event, depth + 1, scope)
+        return self._sequence(event, depth + 1, scope)
 
-    def _mapping(self, opening: Event, depth: int) -> Node:
+    def _mapping(self, opening: Event, depth: int, scope: bytes) -> Node:
         names: list[str] = []
         members: list[Member] = []
         while not isinstance(event := self._next(), self._yaml.MappingEndEvent):
             key = self._value(event, depth)
             name = key.value if isinstance(key.value, str) else self._text[key.start : key.end]
-            if key.members or self._text[key.start : key.start + 1] in ("?", ""):
+            if key.content or self._text[key.start : key.start + 1] in ("?", ""):
                 raise InvalidDocument("a key is not a scalar")
             node = self._value(self._next(), depth)
-            names.append(name)
+            names.append(self._keys.setdefault(name, name))
             members.append(Member(key.start, key.end, node, self._member_end(opening, node)))
-        values = (member.node.value for member in members)
-        return self._container(numbered(zip(names, values, strict=True)), members, opening, event)
+        value = numbered(zip(names, (member.node.value for member in members), strict=True))
+        return self._container(value, members, opening, event, scope)
 
-    def _sequence(self, opening: Event, depth: int) -> Node:
+    def _sequence(self, opening: Event, depth: int, scope: bytes) -> Node:
         value: list[Json] = []
         members: list[Member] = []
         place = opening.start_mark.index
@@ -215,17 +227,18 @@ class _Reader:
             value.append(node.value)
             members.append(Member(start, label_end, node, self._member_end(opening, node)))
             place = members[-1].end
-        return self._container(value, members, opening, event)
+        return self._container(value, members, opening, event, scope)
 
     def _container(
-        self, value: Json, members: list[Member], opening: Event, closing: Event
+        self, value: Json, members: list[Member], opening: Event, closing: Event, scope: bytes
     ) -> Node:
         start, end = opening.start_mark.index, closing.end_mark.index
         if not opening.flow_style and members:
             end = members[-1].end
         column = column_of(self._text, members[0].start) if members else 0
         flow = bool(opening.flow_style)
-        return Node(self._text, value, start, end, tuple(members), flow, column)
+        content = layout_of(members, start, self._shapes)
+        return Node(self._text, value, start, end, content, flow, column, scope)
 
     def _dash(self, place: int) -> int:
         """Return the position of the next dash in a block sequence, after comments and spaces."""
@@ -238,7 +251,7 @@ class _Reader:
 
     def _member_end(self, opening: Event, node: Node) -> int:
         """Return the end of a member, with a comment on its last line unless it is in brackets."""
-        if opening.flow_style or (node.members and not node.is_flow):
+        if opening.flow_style or (node.content and not node.is_flow):
             return node.end
         rest = _REST_OF_LINE.match(self._text, node.end)
         assert rest is not None
@@ -295,4 +308,4 @@ def _reads_as(text: str, value: Json) -> bool:
         return False
 
 
-YAML = node_format("yaml", read_yaml, _yaml_marks, _format_yaml_value)
+YAML = node_format("yaml", read_yaml, _yaml_marks, _format_yaml_value, _check_directives)
