@@ -175,7 +175,7 @@ def test_a_request_names_no_private_file(ann: Terminal) -> None:
     ann.run("rm", "layoffs")
     ann.commit("no plan", {})
     ann.run("erase", "--text", "--yes", stdin=SECRET)
-    assert ann.run("log", "--oneline", ERASED_BRANCH).out.endswith("2 versions of 'd/conf'\n")
+    assert ann.run("log", "--oneline", ERASED_BRANCH).out.endswith("'d/conf' and other files\n")
 
 
 def test_undo_brings_nothing_back_and_goes_on(ann: Terminal) -> None:

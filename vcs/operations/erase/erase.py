@@ -8,7 +8,7 @@ Invariant.   No tip and no file of the working tree loses content. Every stub is
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from pyvcs.errors import REPAIR, Corrupt, IdentityUnknown, NotFound, PyvcsError, Refused, Usage
@@ -19,6 +19,7 @@ from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.erase_blobs import erase_blobs, is_unfinished
 from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.tree_files import entry_at
 from pyvcs.objects.tree import display
 from pyvcs.operations.erase import find_blobs
 from pyvcs.operations.erase.out_of_reach import copies_elsewhere, places_with
@@ -30,6 +31,9 @@ from pyvcs.refs.ref import ERASED_BRANCH
 from pyvcs.replica import Replica
 from pyvcs.transaction import Scope
 from pyvcs.worktree.path_text import in_quotes, some_of
+
+_MAX_NAMED = 3
+"""Files that the subject of a request names."""
 
 _NOBODY = Identity("pyvcs", "pyvcs@localhost")
 """Lists what a server without a user.name has erased."""
@@ -207,13 +211,12 @@ def _only_local(replica: Replica, blobs: Collection[Oid]) -> set[Oid]:
     """Return the other versions of these files that are in the history of no branch or tag."""
     paths = {path for oid, path in find_blobs.all_files(replica) if oid in blobs}
     found = _with_content(replica.store, find_blobs.versions_at(replica, paths))
-    history = _files_in_history(replica, reachable_heads(replica.refs))
-    return found.difference(oid for oid, _ in history)
+    commits = _history(replica, reachable_heads(replica.refs))
+    return found.difference(oid for oid, _ in find_blobs.files_of_commits(replica.store, commits))
 
 
-def _files_in_history(replica: Replica, heads: Iterable[Oid]) -> Iterable[find_blobs.Found]:
-    commits = replica.history.missing(wants=replica.store.commits_of(heads), haves=())
-    return find_blobs.files_of_commits(replica.store, commits)
+def _history(replica: Replica, heads: Iterable[Oid]) -> Sequence[Oid]:
+    return replica.history.missing(wants=replica.store.commits_of(heads), haves=())
 
 
 def _with_content(store: ObjectStore, oids: Iterable[Oid]) -> set[Oid]:
@@ -252,8 +255,8 @@ def _carry_out(
     with replica.transaction("erase", Scope.MAINTENANCE) as tx:
         store.refresh()
         _check_unchanged(replica, blobs, lost=lost)
-        if to_list:
-            subject = _subject(replica, to_list, secret, lost=lost)
+        if listed := [version for version in plan.erased if version.oid in to_list]:
+            subject = _subject(replica, listed, secret, lost=lost)
             commit_request(replica, tx, to_list, subject=subject, author=author, asks=not lost)
         replica.backend.delete(virtual_base_cache.KEY)
         chunks = erase_blobs(store, blobs, for_good=not lost, progress=replica.progress)
@@ -268,10 +271,17 @@ def _check_unchanged(replica: Replica, blobs: set[Oid], *, lost: bool) -> None:
         raise Refused("nothing was erased, because some of it is in use now", hint="try again")
 
 
-def _subject(replica: Replica, blobs: Collection[Oid], secret: bytes | None, *, lost: bool) -> str:
+def _subject(
+    replica: Replica, versions: Collection[Version], secret: bytes | None, *, lost: bool
+) -> str:
     """Return the subject of a request. Everyone gets it, so it names only shared files."""
-    shared = _files_in_history(replica, replica.refs.shared_heads())
-    paths = {path for oid, path in shared if oid in blobs and not (secret and secret in path)}
-    versions = f"{len(blobs):,} {'lost ' * lost}version{'s' * (len(blobs) != 1)}"
-    names = some_of([display(path) for path in sorted(paths)], 3)
-    return f"erase {versions}" + (f" of {names}" if paths else "")
+    trees = [*map(replica.history.graph.tree, _history(replica, replica.refs.shared_heads()))]
+    paths = sorted({path for version in versions for path in version.paths})
+    names = [
+        display(path)
+        for path in paths[:_MAX_NAMED]
+        if not (secret and secret in path) and any(entry_at(replica.store, x, path) for x in trees)
+    ]
+    count = f"{len(versions):,} {'lost ' * lost}version{'s' * (len(versions) != 1)}"
+    more = " and other files" * (len(paths) > len(names))
+    return f"erase {count}" + (f" of {', '.join(names)}{more}" if names else "")

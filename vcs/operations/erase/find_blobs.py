@@ -16,7 +16,7 @@ from typing import TypeAlias
 from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.partial_decode import FOLDER, Row, tree_entries, tree_of
+from pyvcs.objects.partial_decode import FOLDER, Row, tree_and_conflicts, tree_entries, tree_of
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import entries_of_many, merged_files
 from pyvcs.queries.snapshot import WorktreeSnapshot
@@ -64,7 +64,9 @@ def files_below(store: ObjectStore, tops: Iterable[Found]) -> Iterator[Found]:
 
 def files_of_commits(store: ObjectStore, commits: Collection[Oid]) -> Iterator[Found]:
     """Yield the files of some commits, and the sides of their conflicts."""
-    conflicts = {oid for commit in commits for oid in store.commit(commit).conflicts}
+    conflicts = {
+        oid for commit in commits for oid in tree_and_conflicts(store.canonical(commit))[1]
+    }
     sides = [side for oid in filter(store.has, conflicts) for side in _sides(store, oid)]
     return files_below(store, [*_trees(store, commits), *sides])
 
