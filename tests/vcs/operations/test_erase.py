@@ -125,17 +125,17 @@ def test_no_request_destroys_what_is_in_use(tmp_path: Path) -> None:
 
 
 def test_keeps_what_a_tip_is_merged_from(tmp_path: Path) -> None:
-    files = ("1\n2\n3\n", "one\n2\n3\n", "1\n2\nthree\n")
-    repository = merged_branches(tmp_path, *({"f": text} for text in files))
+    base, ours, theirs = "1\n2\n3\n", "one\n2\n3\n", "1\n2\nthree\n"
+    repository = merged_branches(tmp_path, {"f": base}, {"f": ours}, {"f": theirs})
     repository.delete_branch("topic")
     done = repository.erase(["f"])
-    assert [each.size for each in done.erased] == [len(files[0])]
+    assert [each.size for each in done.erased] == [len(base)]
     assert sorted(str(each.kept_by) for each in done.kept) == [*["a head of main"] * 2, "main"]
 
 
 def test_erases_the_sides_of_closed_conflicts_but_no_short_value(tmp_path: Path) -> None:
-    values = ("0", "true", f'"{SECRET}"')
-    repository = merged_branches(tmp_path, *({"c.json": f'{{"key": {x}}}'} for x in values))
+    base, ours, theirs = (json.dumps({"key": value}) for value in (0, True, SECRET))
+    repository = merged_branches(tmp_path, {"c.json": base}, {"c.json": ours}, {"c.json": theirs})
     repository.delete_branch("topic")
     with pytest.raises(Refused, match="main has"):
         repository.erase(text=SECRET.encode())
