@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator
 
 import click
 
@@ -24,7 +25,8 @@ from pyvcs.cli.parser.parameters import (
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write
 from pyvcs.errors import Usage
-from pyvcs.git.merge_driver import IN_CONFLICT, MergedForGit, merge_for_git
+from pyvcs.git.merge_driver import IN_CONFLICT, MergedForGit, merge_for_git, new_hints
+from pyvcs.merge.text.conflict_markers import STYLES, Style
 from pyvcs.state.atomic_write import replace_file
 from pyvcs.worktree.path_text import some_of
 
@@ -135,6 +137,12 @@ def uninstall_driver(session: Session, is_global: bool) -> None:
     show_default=True,
     help="Labels of the conflict markers.",
 )
+@click.option(
+    "--style",
+    type=click.Choice(STYLES),
+    help="The style of conflict markers, instead of git's merge.conflictStyle.",
+)
+@click.option("-o", "--output", metavar="OUT", help="Write the result to OUT, not to OURS.")
 @click.pass_obj
 def driver(
     session: Session,
@@ -144,6 +152,8 @@ def driver(
     path: str,
     marker_size: int,
     labels: tuple[str, str, str],
+    style: Style | None,
+    output: str | None,
 ) -> int:
     """Merge three files for git, and write the result to OURS.
 
@@ -155,54 +165,51 @@ def driver(
       pyvcs git driver %O %A %B --path %P --marker-size %L
     """
     versions = [_read(session.resolve_path(each)) for each in (base, ours, theirs)]
-    done = merge_for_git(versions, path=path, marker_size=marker_size, labels=labels)
+    done = merge_for_git(
+        versions, path=path, top=session.folder, marker_size=marker_size, labels=labels, style=style
+    )
     if done.content is not None:
-        replace_file(session.resolve_path(ours), done.content)
-    for error in done.errors:
-        info(f"pyvcs: {error}")
+        replace_file(session.resolve_path(output or ours), done.content)
+    for line in _results(path, done):
+        info(f"pyvcs: {line}")
+    for hint in new_hints([*_hints(os.fsencode(path), done)], session.folder):
+        info(hint)
+    return DONE if done.is_clean else IN_CONFLICT
+
+
+def _results(path: str, done: MergedForGit) -> Iterator[str]:
+    """Yield what happened to a file: rules, conflicts, failed checks, and suggestions."""
+    conflicts, name = done.merged.conflicts, os.fsencode(path)
     if done.merged.settled:
         rules = " and ".join(sorted({each.rule for each in done.merged.settled}))
         places = [each.pointer or "the top" for each in done.merged.settled]
-        info(f"pyvcs: resolved {path} by {rules} at {some_of(places, limit=3)}")
+        yield f"resolved {path} by {rules} at {some_of(places, limit=3)}"
     if done.merged.note:
-        info(f"pyvcs: {path}: {done.merged.note}")
-    conflicts, name = done.merged.conflicts, os.fsencode(path)
+        yield f"{path}: {done.merged.note}"
     if conflicts:
         places = [each.pointer or "the top" for each in conflicts if each.pointer is not None]
         where = f" at {some_of(places, limit=3)}" if places else ""
-        info(f"pyvcs: conflict in {path}{where}")
-    if conflicts or done.accepted:
-        _tell_checks(name, done)
-        _tell_suggestions(path, done)
-    for hint in refresh_hints([name], [name] if conflicts else []):
-        info(hint)
-    return IN_CONFLICT if conflicts else DONE
-
-
-def _tell_checks(path: bytes, done: MergedForGit) -> None:
-    """Print the checks that failed, even if a suggestion corrected the file."""
-    for line in check_lines(path, [*done.accepted, *done.merged.conflicts]):
-        info(f"pyvcs: failed check: {line}")
-    for hint in check_hints(path, done.merged.conflicts):
-        info(f"{hint}, then `git add` it")
-
-
-def _tell_suggestions(path: str, done: MergedForGit) -> None:
-    """Print each suggestion that was accepted, and the first few of the others."""
-    name = os.fsencode(path)
+        yield f"conflict in {path}{where}"
+    for line in check_lines(name, [*done.accepted, *conflicts]):
+        yield f"failed check: {line}"
     for each in done.accepted:
         assert each.suggestion is not None
-        info(f"pyvcs: {accepted_line(name, each.pointer, each.suggestion)}")
-    lines = [
-        f"pyvcs: {place_text(name, each.pointer)}: suggested {suggestion_line(each.suggestion)}"
-        for each in done.merged.conflicts
+        yield accepted_line(name, each.pointer, each.suggestion)
+    yield from [
+        f"{place_text(name, each.pointer)}: suggested {suggestion_line(each.suggestion)}"
+        for each in conflicts
         if each.suggestion
-    ]
-    for line in lines[:MAX_SUGGESTIONS]:
-        info(line)
-    if lines:
-        which = "it" if len(lines) == 1 else f"all {len(lines)}"
-        info(f"hint: `pyvcs resolve --suggested` accepts {which}")
+    ][:MAX_SUGGESTIONS]
+
+
+def _hints(path: bytes, done: MergedForGit) -> Iterator[str]:
+    """Yield what you should do next, or change in your settings."""
+    conflicts = done.merged.conflicts
+    yield from (f"pyvcs: {error}" for error in done.errors)
+    yield from (f"{hint}, then `git add` it" for hint in check_hints(path, conflicts))
+    if count := sum(each.suggestion is not None for each in conflicts):
+        yield f"hint: `pyvcs resolve --suggested` accepts {'it' if count == 1 else f'all {count}'}"
+    yield from refresh_hints([path], [path] if conflicts else [])
 
 
 def _read(path: str) -> bytes:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from typing import Any, TypeVar
+from typing import TypeVar
 
 from pyvcs.errors import InvalidDocument, NotJson, OverLimit
 from pyvcs.merge.documents.document import Document, DocumentFormat, replace_value
@@ -12,11 +12,7 @@ from pyvcs.merge.documents.json_text import JSON, JSONC, JSONL, escaped
 from pyvcs.merge.documents.read_ini import INI
 from pyvcs.merge.documents.read_toml import TOML
 from pyvcs.merge.file_format import format_of
-from pyvcs.merge.json.equality import ValueKeys
-from pyvcs.merge.json.pointer import resolve_pointer, set_pointer
-from pyvcs.merge.json.value import ABSENT, Json, SideValue, parse_json
-from pyvcs.merge.merged_file import MergedFile
-from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.json.value import Json
 
 T = TypeVar("T")
 
@@ -88,45 +84,3 @@ def document_with(path: bytes, content: bytes, value: Json, like: Iterable[bytes
     show how to write the value.
     """
     return replace_value(parse_document(path, content), value, like).content
-
-
-def versions_in_conflict(path: bytes, merged: MergedFile) -> list[bytes] | None:
-    """Return base, ours and theirs of a document, merged everywhere except at the conflicts.
-
-    If these merge by lines, markers only surround the values in conflict, even if both sides
-    changed neighbouring lines. Returns None if a conflict doesn't tell the sides apart, because it
-    is about lines, or inside a list whose order is in conflict, too.
-    """
-    conflicts = merged.conflicts
-    lists = tuple(f"{each.pointer}/" for each in conflicts if each.kind is ConflictKind.ORDER)
-    for each in conflicts:
-        if each.pointer is None or each.ours == each.theirs or each.pointer.startswith(lists):
-            return None
-    try:
-        versions = [read_document(path, merged.content)] * 3
-        for each in reversed(conflicts):  # so that removing an item moves no other place
-            sides = (each.base, each.ours, each.theirs)
-            values: list[SideValue] = [
-                ABSENT if side is None else parse_json(side).value for side in sides
-            ]
-            if each.kind is ConflictKind.ORDER:
-                shown = [resolve_pointer(version, each.pointer or "") for version in versions]
-                values = [_with_items(*one, values) for one in zip(shown, values, strict=True)]
-            versions = [
-                set_pointer(document, each.pointer or "", value)
-                for document, value in zip(versions, values, strict=True)
-            ]
-        return [document_with(path, merged.content, version) for version in versions]
-    except (NotJson, KeyError):
-        return None
-
-
-def _with_items(items: Any, side: Any, sides: Iterable[Any]) -> list[Json]:
-    """Return a list in which the items whose order is in conflict are those of one side."""
-    keys = ValueKeys()
-    wanted = {keys.of(item) for each in sides for item in each}
-    places = {key: n for n, key in enumerate(map(keys.of, items)) if key in wanted}
-    start, end = min(places.values(), default=0), max(places.values(), default=0) + 1
-    if len(places) != end - start:
-        raise KeyError("these items are not next to each other")
-    return [*items[:start], *side, *items[end:]]

@@ -98,6 +98,14 @@ def write_blocks(text: Text, *, style: Style = "diff3", min_length: int = MARKER
     length = marker_length(chain(plain, *quoted), min_length)
     if 4 * length * (len(text) - len(plain)) > MAX_MARKER_BYTES:
         raise MarkersTooLong(f"the markers would have more than {MAX_MARKER_BYTES:,} bytes")
+    return write_markers(text, style=style, length=length)
+
+
+def write_markers(text: Text, *, style: Style, length: int) -> bytes:
+    """Return a text with markers of exactly this length, as git writes them.
+
+    Lines of the content may look like these markers, so pyvcs never stores such a text.
+    """
     out: list[bytes] = []
     for part in text:
         if isinstance(part, Block):

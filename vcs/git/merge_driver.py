@@ -7,20 +7,20 @@ little, and runs git only if there is a conflict.
 from __future__ import annotations
 
 import os
-from collections.abc import Collection, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
 from functools import partial
 
 from pyvcs.errors import InvalidConfig, InvalidRules
-from pyvcs.merge.documents.read_document import versions_in_conflict
-from pyvcs.merge.driver import merge_file
-from pyvcs.merge.file_format import format_of
+from pyvcs.merge.driver import merge_versions
+from pyvcs.merge.json.marks import Mark, Marks
 from pyvcs.merge.json.value_rules import FileRules
-from pyvcs.merge.merged_file import FileConflict, MergedFile
+from pyvcs.merge.merged_file import FileConflict, FileVersion, MergedFile, MergedVersion
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind
 from pyvcs.merge.rules.rules import BUILTIN, rules_for_path
 from pyvcs.merge.suggestions.checks import with_checks
-from pyvcs.merge.suggestions.names import SETTING, accepted_names, is_changelog
+from pyvcs.merge.suggestions.names import SETTING, accepted_names
 from pyvcs.merge.text.conflict_markers import Labels, Style
 from pyvcs.state.config import load_config
 from pyvcs.state.load_merge_rules import rules_at
@@ -30,7 +30,7 @@ IN_CONFLICT = 10
 """Exit code for a conflict. Not 1, because Python exits with 1 if it can't import pyvcs."""
 
 RULES_FILE = ".pyvcs.toml"
-_AS_TEXT = FileRules(driver="text")
+_OPERATIONS = (b"rebase-merge", b"rebase-apply", b"sequencer")
 _STYLES: tuple[Style, ...] = ("merge", "diff3", "zdiff3")
 
 
@@ -60,22 +60,26 @@ def merge_for_git(
     top: str = os.curdir,
     marker_size: int = 7,
     labels: tuple[str, str, str] = ("base", "ours", "theirs"),
+    style: Style | None = None,
     accept: Collection[str] | None = None,
 ) -> MergedForGit:
     """Merge base, ours and theirs by the rules of the working tree `top`.
 
     Accepts the suggestions that `accept` names, by default those of the setting `merge.accept`.
-    Conflicts look as in git: they have markers, in the style of `merge.conflictStyle`. A file
-    that failed a check has none.
+    Conflicts look as in git: they have markers, by default in the style of `merge.conflictStyle`.
+    A file that failed a check has none.
     """
     name = os.fsencode(path)
     rules, errors = _rules_for(name, top)
     # Git passes an empty base if both sides added the file.
     base, ours, theirs = versions[0] or None, versions[1], versions[2]
     checked = partial(with_checks, name, base=base, ours=ours, theirs=theirs, rules=rules)
-    merged = checked(merge_file(name, base=base, ours=ours, theirs=theirs, rules=rules))
+    merge = partial(_merge, name, versions, rules, _labels(labels))
+    done = merge("diff3")
+    merged = checked(done.file)
     if merged.is_clean:
         return MergedForGit(merged.content, merged, errors)
+    from pyvcs.merge.git_markers import GitMarkers
     from pyvcs.merge.suggestions.suggest_file import accept_suggestions, with_suggestions
 
     if accept is None:
@@ -85,40 +89,39 @@ def merge_for_git(
     rest, accepted = accept_suggestions(name, merged, accept, like=(ours, theirs))
     if all(each.kind is ConflictKind.CHECK for each in rest.conflicts):
         return MergedForGit(rest.content, checked(rest), errors, accepted)
-    narrowed = versions_in_conflict(name, rest)
-    if narrowed is None:  # only the original lines can show the conflicts, so all stay open
-        rest, accepted = merged, ()
-    rules = rules if merged.format == "text" else _AS_TEXT
-    markers = _labels(labels), conflict_style(top), marker_size
-    content = _with_markers(name, narrowed or versions, rules, *markers)
-    return MergedForGit(content, rest, errors, accepted)
+    if merged.format == "binary":
+        return MergedForGit(None, merged, errors)
+    markers = GitMarkers(_labels(labels), style or conflict_style(top), marker_size)
+    if done.marks:
+        marks = tuple(_after_accepting(done.marks, merged.conflicts, accepted))
+        if content := markers.around_items(name, merged.content, marks, versions):
+            return MergedForGit(content, rest, errors, accepted)
+    # Only the original lines can show the conflicts, so all stay open.
+    if merged.conflicts[0].kind in TEXT_KINDS:
+        return MergedForGit(markers.around_blocks(merge(markers.style).text), merged, errors)
+    return MergedForGit(markers.around_lines(versions), merged, errors)
 
 
-def _with_markers(
-    name: bytes,
-    versions: Sequence[bytes],
-    rules: FileRules,
-    labels: Labels,
-    style: Style,
-    marker_size: int,
-) -> bytes | None:
-    """Return versions that are in conflict as one text with markers; None if they are binary."""
-    base, ours, theirs = versions
-    merge = partial(
-        merge_file,
-        name,
-        ours=ours,
-        theirs=theirs,
-        labels=labels,
-        style=style,
-        marker_length=marker_size,
+def _merge(
+    name: bytes, versions: Sequence[bytes], rules: FileRules, labels: Labels, style: Style
+) -> MergedVersion:
+    base, ours, theirs = map(FileVersion, versions)
+    old = base if base.content else None
+    return merge_versions(
+        name, base=old, ours=ours, theirs=theirs, rules=rules, markers=labels, style=style
     )
-    shown = merge(base=base or None, rules=rules)
-    if shown.format == "binary":
-        return None
-    if not any(each.kind in TEXT_KINDS for each in shown.conflicts):
-        shown = merge(base=None, rules=_AS_TEXT)  # the lines don't conflict: show all changes
-    return shown.content
+
+
+def _after_accepting(
+    marks: Marks, conflicts: Sequence[FileConflict], accepted: Sequence[FileConflict]
+) -> Iterator[Mark]:
+    """Yield the marks of some conflicts. All sides of an accepted one are its suggestion."""
+    for mark, conflict in zip(marks, conflicts, strict=True):
+        if conflict.suggestion is None or conflict not in accepted:
+            yield mark
+        elif not mark.is_order:  # its list already shows the suggestion
+            side = mark.base._replace(value=conflict.suggestion.value)
+            yield mark._replace(base=side, sides=(side, side))
 
 
 def _accepted_names(top: str) -> tuple[frozenset[str], tuple[str, ...]]:
@@ -151,10 +154,7 @@ def _rules_for(name: bytes, top: str) -> tuple[FileRules, tuple[str, ...]]:
             found = rules_at(place)
         except InvalidRules as invalid:
             errors = (f"{RULES_FILE} is ignored: {invalid}",)
-    rules = rules_for_path(found, name)
-    if rules.driver == "auto" and format_of(name) is None and not is_changelog(name):
-        rules = replace(rules, driver="json")  # gitattributes say so; invalid JSON merges as text
-    return rules, errors
+    return rules_for_path(found, name), errors
 
 
 def _labels(given: Sequence[str]) -> Labels:
@@ -170,3 +170,24 @@ def conflict_style(top: str) -> Style:
 
     _, wanted, _ = GitRepository(top).attempt("config", "merge.conflictStyle")
     return next((style for style in _STYLES if style.encode() == wanted.strip()), "merge")
+
+
+def new_hints(hints: Sequence[str], top: str = os.curdir) -> list[str]:
+    """Return the hints that the current rebase or series of cherry-picks has not shown yet.
+
+    They are recorded in git's folder for that operation, which git removes at its end.
+    """
+    if not hints:
+        return []
+    from pyvcs.git.run_git import GitRepository
+
+    _, found, _ = GitRepository(top).attempt("rev-parse", "--absolute-git-dir")
+    for name in _OPERATIONS if found else ():
+        path = os.path.join(found.removesuffix(b"\n"), name, b"pyvcs-hints")
+        with suppress(OSError), open(path, "a+b") as file:
+            file.seek(0)
+            shown = file.read().splitlines()
+            new = [hint for hint in hints if os.fsencode(hint) not in shown]
+            file.writelines(os.fsencode(hint) + b"\n" for hint in new)
+            return new
+    return [*hints]

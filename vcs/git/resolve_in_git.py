@@ -22,7 +22,8 @@ from pyvcs.operations.accept import NO_SUGGESTION, UNFIT_SUGGESTION, Acceptance
 from pyvcs.state.atomic_write import replace_file
 
 _FILE_MODES = (b"100644", b"100755")
-_LABEL = re.compile(rb"(?m)^([<|>])\1{6,}.*$")
+_LABEL = re.compile(rb'(?m)^([<|>])\1{6,}.*$|"([<|>])\2{6,} (?:[^"\\]|\\[^n])*')
+"""A marker with its label: on a line of its own, or in a string of a notebook."""
 
 Stages = Mapping[int, tuple[bytes, str]]
 """The mode and hash of base (1), ours (2) and theirs (3)."""
@@ -112,7 +113,7 @@ def _is_unedited(git: GitRepository, name: str, versions: Sequence[bytes], new: 
 
 
 def _without_labels(content: bytes) -> bytes:
-    return _LABEL.sub(rb"\1", content)
+    return _LABEL.sub(rb"\1\2", content)
 
 
 def _read(path: str) -> bytes:

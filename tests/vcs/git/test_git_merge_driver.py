@@ -236,7 +236,7 @@ def test_a_conflict_always_has_markers(tmp_path: Path) -> None:
     git = three_versions(tmp_path / "git", *versions, name="package-lock.json")
     install(git)
     assert attempt(git, "merge", "topic")[0] == 1
-    assert (git.folder / "package-lock.json").read_text().count("<<<<<<< ") == 2
+    assert (git.folder / "package-lock.json").read_text().count("<<<<<<< ") == 1
 
 
 @pytest.mark.parametrize(
@@ -268,6 +268,46 @@ def test_markers_have_the_length_and_the_labels_of_git(
         f"{'>' * size} {theirs}",
         "}",
     ]
+
+
+def test_git_finds_the_markers_below_an_underlined_heading(tmp_path: Path) -> None:
+    versions = (b"Changelog\n=========\n\n- %s text\n" % word for word in (b"Old", b"A", b"B"))
+    git = three_versions(tmp_path / "git", *versions, name="CHANGES.rst")
+    install(git)
+    assert "pyvcs: conflict in CHANGES.rst" in attempt(git, "merge", "topic")[1]
+    assert attempt(git, "diff", "--check")[1].count("leftover conflict marker") == 3
+
+
+@pytest.mark.parametrize("way", ["merge", "rebase", "cherry-pick"])
+def test_both_sides_can_be_kept_in_a_linked_worktree_with_crlf(tmp_path: Path, way: str) -> None:
+    def hooks(*names: str) -> list[dict[str, object]]:
+        return [{"repo": name, "hooks": [{"id": "check"}]} for name in names]
+
+    versions = map(spelled, (hooks("a"), hooks("a", "b"), hooks("a", "c")))
+    git = three_versions(tmp_path / "git", *versions, beside={".gitattributes": b"* eol=crlf\n"})
+    install(git, "--private")
+    git.git("worktree", "add", "--quiet", "../linked")
+    git.folder = tmp_path / "linked"
+    assert attempt(git, "-c", "merge.conflictStyle=zdiff3", way, "topic")[0] == 1
+    content = (git.folder / "a.json").read_bytes()
+    both = re.sub(rb"(?m)^[<|=>]{7}.*\r\n", b"", content)
+    names = "abc" if way == "rebase" else "acb"
+    assert (b"||||||| " in content, both) == (True, spelled(hooks(*names)).replace(b"\n", b"\r\n"))
+
+
+def test_a_rebase_shows_a_hint_once(tmp_path: Path) -> None:
+    def lock(names: str) -> bytes:
+        return spelled({"lockfileVersion": 3, "packages": {name: {} for name in sorted(names)}})
+
+    name = "package-lock.json"
+    git = three_versions(tmp_path / "git", lock("a"), lock("ab"), lock("ac"), name=name)
+    git.commit({name: lock("acd")})
+    install(git, "--private")
+    git.git("worktree", "add", "--quiet", "../linked")
+    for git.folder in (tmp_path / "linked", tmp_path / "git"):
+        code, said = attempt(git, "rebase", "topic")
+        assert (code, said.count("hint: `npm install`")) == (0, 1), said
+        assert (git.folder / name).read_bytes() == lock("abcd")
 
 
 def test_rules_come_from_the_repository(tmp_path: Path) -> None:
