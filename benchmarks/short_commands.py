@@ -12,10 +12,11 @@ from functools import partial
 from pathlib import Path
 
 from programs import ALL, begin, installed, make_files, path_of
-from timing import PYVCS, SHORT, Contestant, cpu_times, in_turn, row, run
+from timing import EVERY, LONG, PYVCS, SHORT, Contestant, cpu_times, in_turn, row, run
 
 FILES = 50
 COMMITS = 12
+DOCUMENTS = 200
 SIDES = {"base": {}, "ours": {"key3": "ours"}, "theirs": {"key40": "theirs"}}
 
 
@@ -66,6 +67,29 @@ def driver_beside_status(folder: Path, repository: Path) -> None:
         row(f"git driver, {ending}, CPU time", found, 1.5)
 
 
+def many_documents(root: Path) -> None:
+    """Measure a `git merge` of documents that both sides changed, in different lines."""
+    options = {"git": None, "pyvcs": [], "only-conflicts": ["--only-conflicts"]}
+    contestants = []
+    for name, chosen in options.items():
+        folder = root / f"merge-{name}"
+        folder.mkdir()
+        run(["git", "init", "-q"], folder)
+        for side, changes in SIDES.items():
+            run(["git", "checkout", "-qb", side, *["base"] * bool(changes)], folder)
+            for number in range(DOCUMENTS):
+                value = {f"key{n}": f"value {number}" for n in range(50)} | changes
+                (folder / f"{number}.json").write_text(json.dumps(value, indent=2), "utf-8")
+            for command in ALL["git"].first:
+                run(command, folder)
+        if chosen is not None:
+            run([*PYVCS, "git", "install-driver", "--private", *chosen], folder)
+        back = partial(run, ["git", "checkout", "-q", "--detach", "ours"], folder)
+        merge = ["git", "merge", "-q", "-m", "merged", "theirs"]
+        contestants.append(Contestant(name, folder, [merge], back, 1 if chosen == [] else EVERY))
+    row(f"git merge, {DOCUMENTS} documents, CPU time", cpu_times(in_turn(contestants, LONG)))
+
+
 def main() -> None:
     """Run all measurements."""
     with tempfile.TemporaryDirectory(prefix="pyvcs-bench-") as top:
@@ -76,6 +100,7 @@ def main() -> None:
             make_repository(name, folder, root / "files")
         beside_mercurial(folders)
         driver_beside_status(root, folders["pyvcs"])
+        many_documents(root)
 
 
 if __name__ == "__main__":

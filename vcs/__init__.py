@@ -21,8 +21,10 @@ if TYPE_CHECKING:
     from pyvcs.git.git_source import is_git_url
     from pyvcs.git.import_history import Imported
     from pyvcs.git.install_merge_driver import (
+        DriverStatus,
         Installed,
         install_merge_driver,
+        merge_driver_status,
         uninstall_merge_driver,
     )
     from pyvcs.git.replay import Replayed, Replays, Timing, Verdict, replay_merges
@@ -61,7 +63,7 @@ if TYPE_CHECKING:
     from pyvcs.operations.undo import Undone
     from pyvcs.queries.blame import Blamed
     from pyvcs.queries.branches import Branch, Head
-    from pyvcs.queries.diff import FileDiff, LineCounts
+    from pyvcs.queries.diff import FileDiff, LineCounts, diff_files
     from pyvcs.queries.grep import FoundLine
     from pyvcs.queries.log import LogEntry, LogFilter
     from pyvcs.queries.revision import Range, Revision
@@ -115,6 +117,7 @@ __all__ = [
     "Contents",
     "Document",
     "DocumentConflict",
+    "DriverStatus",
     "Erasure",
     "ErasureRequest",
     "Exported",
@@ -189,6 +192,7 @@ __all__ = [
     "WorktreeUpdate",
     "__version__",
     "accept_suggestions_in_git",
+    "diff_files",
     "git_conflicts",
     "git_worktree",
     "import_from_git",
@@ -197,6 +201,7 @@ __all__ = [
     "is_bucket",
     "is_git_url",
     "is_url",
+    "merge_driver_status",
     "new_key",
     "prepare_watch",
     "read_bundle",
@@ -216,8 +221,10 @@ _HOMES = {
     "pyvcs.git.export_history": ["Exported"],
     "pyvcs.git.import_history": ["Imported"],
     "pyvcs.git.install_merge_driver": [
+        "DriverStatus",
         "Installed",
         "install_merge_driver",
+        "merge_driver_status",
         "uninstall_merge_driver",
     ],
     "pyvcs.git.replay": ["Replayed", "Replays", "Timing", "Verdict", "replay_merges"],
@@ -257,7 +264,7 @@ _HOMES = {
     "pyvcs.operations.undo": ["Undone"],
     "pyvcs.queries.blame": ["Blamed"],
     "pyvcs.queries.branches": ["Branch", "Head"],
-    "pyvcs.queries.diff": ["FileDiff", "LineCounts"],
+    "pyvcs.queries.diff": ["FileDiff", "LineCounts", "diff_files"],
     "pyvcs.queries.grep": ["FoundLine"],
     "pyvcs.queries.log": ["LogEntry", "LogFilter"],
     "pyvcs.queries.revision": ["Range", "Revision"],

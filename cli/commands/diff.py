@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Sequence
 
 import click
 
+import pyvcs
 from pyvcs import FileDiff, Oid, Repository
 from pyvcs.cli.commands.scripting import names_a_file, print_stored
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
@@ -34,6 +36,9 @@ from pyvcs.errors import Usage
     shell_complete=complete("revisions", "paths"),
 )
 @form_options
+@click.option(
+    "--no-index", is_flag=True, help="Compare the files A and B; this implies --exit-code."
+)
 @click.option("--exit-code", is_flag=True, help="Exit with 1 if there are changes.")
 @click.option("--quiet", "is_quiet", is_flag=True, help="Like --exit-code, and print nothing.")
 @click.option("--json", "as_json", is_flag=True, help="Print the changed paths as JSON.")
@@ -44,6 +49,7 @@ def diff(
     /,
     arguments: tuple[str, ...],
     color: str,
+    no_index: bool,
     exit_code: bool,
     is_quiet: bool,
     as_json: bool,
@@ -60,9 +66,13 @@ def diff(
     \b
     Example:
       pyvcs diff main topic -- locale/
+      pyvcs diff --no-index old.yaml new.yaml
     """
     paint = paint_for(session, color)
-    found = _differences(session, arguments, after)
+    if no_index:
+        found, exit_code = _two_files(session, [*arguments, *(after or ())]), True
+    else:
+        found = _differences(session, arguments, after)
     if is_quiet:
         return CONFLICTS if found else DONE
     with pager(session):
@@ -71,6 +81,14 @@ def diff(
         else:
             print_files(found, Form(**form), paint)
     return CONFLICTS if exit_code and found else DONE
+
+
+def _two_files(session: Session, paths: Sequence[str]) -> list[FileDiff]:
+    if len(paths) != 2:
+        raise Usage("--no-index compares two files", hint="pyvcs diff --no-index A B")
+    old, new = (path if path == os.devnull else session.resolve_path(path) for path in paths)
+    found = pyvcs.diff_files(old, new, names=(paths[0].lstrip("/"), paths[1].lstrip("/")))
+    return [found] if found else []
 
 
 def _differences(

@@ -140,7 +140,6 @@ _OPTIONS = (
     ("describe", "--all", "leave it out: `pyvcs branch --contains REV` lists branches"),
     ("diff", "--cached --staged", _STAGED),
     ("diff", "--merge-base", "write A...B"),
-    ("diff", "--no-index", "use `diff -u` of your system"),
     ("diff", "-G -S", "use `pyvcs log -S TEXT`"),
     ("diff", "-R", "name the commits in the other order: `pyvcs diff HEAD REV`"),
     (_REPORTS, "--color-words", "use `--word-diff`"),

@@ -1,7 +1,7 @@
 """The merge driver for git: merge three files.
 
 See gitattributes(5), "Defining a custom merge driver". Git runs it for each file, so it imports
-little, and runs git only if there is a conflict.
+little, and runs git only if there is a conflict or a hint.
 """
 
 from __future__ import annotations

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import dataclass, replace
 from functools import partial
@@ -14,6 +15,7 @@ from pyvcs.merge.sequence.matching import matched_runs
 from pyvcs.merge.text.lines import split_lines
 from pyvcs.merge.text.unified_diff import unified_lines
 from pyvcs.objects.arguments import FilePath
+from pyvcs.objects.codec import encode, oid_of
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
@@ -153,6 +155,55 @@ class FileDiff:
         old, new = (side[1].short() if side else "0" * 12 for side in (self.before, self.after))
         if old != new:
             yield f"index {old}..{new}\n"
+
+
+class _PlainFiles(FileDiff):
+    """Two files outside a repository. Their names may differ, although neither was renamed."""
+
+    __slots__ = ()
+
+    @property
+    def word(self) -> str:
+        """The kind of change: added, deleted, mode or modified."""
+        return FileDiff(self.path, self.before, self.after, self.old, self.new, 0, 0).word
+
+    def headers(self) -> Iterator[str | bytes]:
+        """Yield the header lines, without oids: no repository has them."""
+        return (line for line in super().headers() if line[:6] not in ("rename", "index "))
+
+
+def diff_files(
+    old: FilePath,
+    new: FilePath,
+    *,
+    names: tuple[FilePath, FilePath] | None = None,
+    modes: tuple[Mode, Mode] = (Mode.FILE, Mode.FILE),
+) -> FileDiff | None:
+    r"""Compare two files, without a repository. Returns None if they are equal.
+
+    `os.devnull` stands for a missing file. `names` replace the paths in the result, and decide the
+    format. Raises OSError if a file can't be read.
+
+    >>> _ = Path("new.json").write_text('{"price": 6}')
+    >>> [change] = pyvcs.diff_files("soup.json", "new.json").json_changes()
+    >>> change.operation.path
+    '/price'
+    """
+    (before, was), (after, now) = map(_read_file, (old, new), modes)
+    if before == after:
+        return None
+    source, path = map(os.fsencode, names or (old, new))
+    path = source if after is None else path
+    other = None if before is None or source == path else source
+    return _PlainFiles(path, before, after, lambda: was, lambda: now, len(was), len(now), other)
+
+
+def _read_file(path: FilePath, mode: Mode) -> tuple[File | None, bytes]:
+    if os.fsdecode(path) in (os.devnull, "/dev/null"):  # git says this on Windows, too
+        return None, b""
+    with open(path, "rb") as file:
+        content = file.read()
+    return (mode, oid_of(encode(content))), content
 
 
 def diff(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 import re
 from pathlib import Path
 from random import Random
@@ -227,3 +228,20 @@ def test_show_prints_a_file_or_folder_of_a_commit(tmp_path: Path) -> None:
     assert terminal.run("show", "main:d/a").out == terminal.run("cat", "HEAD:d/a").out
     assert terminal.run("show", ":/first").out.startswith("commit ")
     assert terminal.run("show", "HEAD:x", check=False).code == 4
+
+
+def test_two_files_are_compared_without_a_repository(tmp_path: Path) -> None:
+    person = Terminal(tmp_path)
+    for name, text in {"a.yaml": "k: 1\n", "b.yaml": "k: 2\n", "a": "x\n", "b": "y\n"}.items():
+        person.write(name, text)
+
+    def compare(*words: str) -> tuple[int, str]:
+        done = person.run("diff", "--no-index", *words, check=False)
+        return done.code, done.out
+
+    assert compare("a.yaml", "b.yaml") == (1, "diff --git a/a.yaml b/b.yaml\n~ /k: 1 -> 2\n")
+    assert compare("--", "a", "b")[1].endswith("--- a/a\n+++ b/b\n@@ -1 +1 @@\n-x\n+y\n")
+    assert compare("a", "./a") == (0, "")
+    assert '"change": "modified"' in compare("--json", "a.yaml", "b.yaml")[1]
+    assert compare("--name-status", os.devnull, "b") == (1, "A\tb\n")
+    assert [compare(*words)[0] for words in (["a"], ["a", "missing"], ["a", "."])] == [2, 9, 9]

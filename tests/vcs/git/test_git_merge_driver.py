@@ -310,6 +310,23 @@ def test_a_rebase_shows_a_hint_once(tmp_path: Path) -> None:
         assert (git.folder / name).read_bytes() == lock("abcd")
 
 
+def test_with_only_conflicts_pyvcs_merges_what_git_cannot(tmp_path: Path) -> None:
+    git = two_branches(tmp_path / "git")
+    install(git, "--only-conflicts")
+    assert attempt(git, "merge", "topic", "-m", "merged")[0] == 0
+    assert_merged(git)
+
+
+@pytest.mark.parametrize(("option", "code"), [("--only-conflicts", 0), ("--no-only-conflicts", 1)])
+def test_with_only_conflicts_a_duplicate_key_passes(tmp_path: Path, option: str, code: int) -> None:
+    base = b"a: 1\nb: 1\n"
+    git = three_versions(tmp_path / "git", base, base + b"k: 2\n", b"k: 3\n" + base, name="a.yml")
+    install(git, "--only-conflicts")
+    install(git, option)
+    assert attempt(git, "merge", "topic", "-m", "merged")[0] == code
+    assert ((git.folder / "a.yml").read_bytes() == b"k: 3\n" + base + b"k: 2\n") == (code == 0)
+
+
 def test_rules_come_from_the_repository(tmp_path: Path) -> None:
     rules = b"""version = 1
 [[file]]
@@ -422,6 +439,7 @@ def test_what_is_no_json_merges_as_git_does(tmp_path: Path) -> None:
 )
 def test_git_asks_for_all_that_is_merged_as_json(tmp_path: Path, name: str) -> None:
     git = GitHistory(tmp_path / "git")
+    git.commit({name: b"{}"})
     install(git)
     assert format_of(name.encode())
     assert git.git("check-attr", "merge", name) == f"{name}: merge: pyvcs"

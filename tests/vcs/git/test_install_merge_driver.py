@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import json
 import os
+import shlex
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -129,6 +132,83 @@ def test_committed_patterns_stay(git: GitHistory, options: tuple[str, ...]) -> N
     assert git.git("status", "--porcelain") == ""
 
 
+@pytest.mark.parametrize("options", [(), ("--pattern", "a.*"), ("--diff", "--only-conflicts")])
+def test_installing_again_changes_no_commit(git: GitHistory, options: tuple[str, ...]) -> None:
+    driver(git, "install-driver", *options)
+    config, path = (git.folder / ".git/config").read_text(), git.folder / ".gitattributes"
+    git.commit({}, "patterns")
+    git.commit({path.name: b"*.x text\r\n" + path.read_bytes().replace(b"\n", b"\r\n")})
+    for commit in ("main", "main~1", "main~2"):
+        git.git("checkout", "--quiet", commit)
+        for again in (options, ()):
+            said = driver(git, "install-driver", *again).out
+            assert ("no files use it" in said) == (commit == "main~2")
+            assert git.git("status", "--porcelain") == ""
+    assert (git.folder / ".git/config").read_text() == config
+
+
+def test_rare_formats_get_a_line_only_if_the_project_has_them(git: GitHistory) -> None:
+    driver(git, "install-driver")
+    assert len((git.folder / ".gitattributes").read_bytes().splitlines()) == 12
+    driver(git, "uninstall-driver")
+    git.commit(dict.fromkeys(["d/x.arb", "y.arb", "NEWS", "uv.lock", ".gitignore"], b"\n"))
+    driver(git, "install-driver")
+    lines = (git.folder / ".gitattributes").read_text().splitlines()
+    assert lines[11:-1] == ["*.arb merge=pyvcs", "NEWS merge=pyvcs"]
+    assert json.loads(driver(git, "driver-status", "--json").out)["other_files"] == []
+
+
+def test_the_status_says_why_the_driver_is_not_active(git: GitHistory) -> None:
+    def status() -> str:
+        done = driver(git, "driver-status", check=False)
+        assert done.code == done.out.startswith("not active")
+        return done.out
+
+    assert status() == "not active: the driver is not installed\n"
+    driver(git, "install-driver", "--pattern", "*.yaml", "--only-conflicts")
+    assert "no tracked file has its attribute\npyvcs could also merge 1 file:\n  a.json" in status()
+    git.commit({"d/b.yaml": b"", "c.py": b""})
+    assert json.loads(driver(git, "driver-status", "--json").out) == {
+        "active": True,
+        "python": sys.executable,
+        "runs": True,
+        "only_conflicts": True,
+        "diff": False,
+        "files": ["d/b.yaml"],
+        "other_files": ["a.json"],
+    }
+    command = git.git("config", "merge.pyvcs.driver")
+    gone = command.replace(shlex.quote(sys.executable), "'/is gone/python'")
+    git.git("config", "merge.pyvcs.driver", gone)
+    assert status().startswith("not active: /is gone/python can't start pyvcs")
+
+
+def test_git_diff_shows_every_kind_of_change(git: GitHistory) -> None:
+    git.commit({"gone.json": b"[1]\n", "old.yaml": b"a: 1\nb: 2\nc: 3\n", "same.json": b"[2]\n"})
+    config = (git.folder / ".git/config").read_text()
+    driver(git, "install-driver", "--private", "--diff")
+    git.git("mv", "same.json", "moved.json")
+    changes = {"gone.json": None, "old.yaml": None, "new.yaml": b"a: 1\nb: 2\nc: 4\n"}
+    git.commit({**changes, "a.json": VALUES[1], "-n.json": b"{}\n"})
+    assert git.git("diff", "main~1", "main").splitlines() == [
+        *("diff --git a/-n.json b/-n.json", "new file mode 100644"),
+        *("--- /dev/null", "+++ b/-n.json", "@@ -0,0 +1 @@", "+{}"),
+        *("diff --git a/a.json b/a.json", "~ /a: 1 -> 5"),
+        *("diff --git a/gone.json b/gone.json", "deleted file mode 100644"),
+        *("--- a/gone.json", "+++ /dev/null", "@@ -1 +0,0 @@", "-[1]"),
+        *("diff --git a/same.json b/moved.json", "rename from same.json", "rename to moved.json"),
+        *("diff --git a/old.yaml b/new.yaml", "~ /c: 3 -> 4"),
+    ]
+    assert "\x1b[" in git.git("-c", "color.ui=always", "diff", "main~1", "a.json")
+    gone = git.git("config", "diff.pyvcs.command").replace(sys.executable, "/gone/python")
+    assert '+  "a": 5,' in git.git("-c", f"diff.pyvcs.command={gone}", "diff", "main~1", "a.json")
+    driver(git, "install-driver", "--no-diff")
+    assert '+  "a": 5,' in git.git("diff", "main~1", "a.json")
+    driver(git, "install-driver", "--diff")
+    driver(git, "uninstall-driver")
+    assert (git.folder / ".git/config").read_text() == config
+
+
 def test_who_has_no_driver_gets_gits_own_merge(git: GitHistory) -> None:
     driver(git, "install-driver")
     git.commit({}, "attributes")
@@ -144,6 +224,8 @@ def test_who_has_no_driver_gets_gits_own_merge(git: GitHistory) -> None:
 def test_it_is_installed_in_one_place_at_a_time(git: GitHistory) -> None:
     driver(git, "install-driver", "--private", "--pattern", "*.x")
     driver(git, "install-driver")
+    assert not (git.folder / ".gitattributes").exists()
+    driver(git, "install-driver", "--pattern", "*.json")
     assert not (git.folder / ".git/info/attributes").exists()
     assert merge_attribute(git, "a.json") == "pyvcs"
 

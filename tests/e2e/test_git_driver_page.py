@@ -1,0 +1,91 @@
+"""docs/git-driver.md as it stands, with the real git, jj and mergiraf."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shlex
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+from git_histories import ENVIRON, GitHistory
+from house import ROOT
+from terminal import Terminal
+from transcripts import check
+
+PAGE = (ROOT / "docs" / "git-driver.md").read_text(encoding="utf-8")
+
+
+def block(language: str) -> str:
+    (found,) = re.findall(rf"^```{language}\n(.*?)^```", PAGE, re.DOTALL | re.MULTILINE)
+    return str(found)
+
+
+def at(git: GitHistory) -> Terminal:
+    person = Terminal(git.folder)
+    person.environ.update({**git.environ, "PATH": person.environ["PATH"]})
+    return person
+
+
+def diverged(folder: Path, files: dict[str, tuple[str, str, str]]) -> GitHistory:
+    """Commit base, ours on main, and theirs on topic."""
+    git = GitHistory(folder)
+    for number, switch in ((0, []), (2, ["-c", "topic"]), (1, ["main"])):
+        if switch:
+            git.git("switch", "--quiet", *switch)
+        git.commit({name: versions[number].encode() for name, versions in files.items()})
+    return git
+
+
+MENU = ('{\n  "a": 1\n}\n', '{\n  "a": 1,\n  "b": 2\n}\n', '{\n  "a": 1,\n  "c": 3\n}\n')
+
+
+def test_the_session_runs_as_it_is_shown(tmp_path: Path) -> None:
+    git = GitHistory(tmp_path / "git")
+    git.commit({"menu.json": b'{\n  "monday": "stew",\n  "tuesday": "rice"\n}\n'})
+    check(PAGE, at(git))
+
+
+def test_pyvcs_gets_the_documents_and_mergiraf_the_code(tmp_path: Path) -> None:
+    code = ("f(1, 2, 3)\n", "f(7, 2, 3)\n", "f(1, 2, 9)\n")
+    git = diverged(tmp_path / "git", {"menu.json": MENU, "a.py": code})
+    home = {"XDG_CONFIG_HOME": tmp_path / "home", "GIT_CONFIG_GLOBAL": tmp_path / "config"}
+    git.environ = {**ENVIRON, **{key: os.fspath(path) for key, path in home.items()}}
+    (tmp_path / "home/git").mkdir(parents=True)
+    (tmp_path / "home/git/attributes").write_text(block("gitattributes"))
+    git.git(*shlex.split(block("sh"))[1:])
+    at(git).run("git", "install-driver")
+    found = git.git("check-attr", "merge", "menu.json", "a.py")
+    assert found == "menu.json: merge: pyvcs\na.py: merge: mergiraf"
+    if shutil.which("mergiraf") is None:
+        pytest.skip("git chooses the right drivers, but mergiraf is not installed")
+    git.git("merge", "topic", "-m", "merged")
+    assert json.loads((git.folder / "menu.json").read_text()) == {"a": 1, "b": 2, "c": 3}
+    assert (git.folder / "a.py").read_text() == "f(7, 2, 9)\n"
+
+
+@pytest.mark.skipif(shutil.which("jj") is None, reason="jj is not installed")
+def test_jj_resolves_what_merges_by_value_and_keeps_real_conflicts(tmp_path: Path) -> None:
+    real = ("v: 1\nw: 1\n", "v: 2\nw: 1\n", "v: 3\nw: 4\n")
+    git = diverged(tmp_path / "git", {"a.yaml": real, "menu.json": MENU})
+    config = tmp_path / "jj.toml"
+    config.write_text(f'user = {{name = "Ada", email = "ada@example.org"}}\n{block("toml")}')
+    environ = {**at(git).environ, "JJ_CONFIG": os.fspath(config), "HOME": os.fspath(tmp_path)}
+
+    def jj(*words: str) -> str:
+        done = subprocess.run(
+            ["jj", *words], cwd=git.folder, env=environ, capture_output=True, text=True, check=False
+        )
+        assert done.returncode == 0, done.stderr
+        return done.stdout
+
+    jj("git", "init", "--colocate")
+    jj("new", "main", "topic")
+    assert jj("resolve", "--list").count("2-sided conflict") == 2
+    jj("resolve", "--tool", "pyvcs")
+    assert jj("resolve", "--list").split() == ["a.yaml", "2-sided", "conflict"]
+    assert json.loads((git.folder / "menu.json").read_text()) == {"a": 1, "b": 2, "c": 3}
+    assert re.search(r"v: 2.*v: 3.*>>>>>>> .*\nw: 4\n$", jj("file", "show", "a.yaml"), re.DOTALL)
