@@ -56,7 +56,7 @@ def _metadata_conflict(versions: Sequence[dict[str, Any]], show: ShowConflict) -
     """Yield a cell that shows what differs outside the cells, if anything does."""
     rests = [_without("cells", version) for version in versions]
     if not equal_values(rests[1], rests[2]):
-        texts = [dump_json(rest, JsonStyle(indent=" ")).rstrip() + b"\n" for rest in rests]
+        texts = [dump_json(rest, JsonStyle(indent=" ")).rstrip(b"\n") + b"\n" for rest in rests]
         yield _raw_cell(show(texts))
 
 
