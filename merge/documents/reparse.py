@@ -141,9 +141,9 @@ def _cuts(node: Node, runs: Sequence[_Run]) -> Iterator[_Cut]:
     if not isinstance(layout, Layout):
         return
     starts, (keys, values) = [node.start + each for each in layout.offsets], _parts(node.value)
-    for run, (first, *rest) in _by_run(starts, runs):
-        has_one_scope = rest[1:] and layout.shapes[first].scope == layout.shapes[rest[-1]].scope
-        if run and has_one_scope and (lines := _lines(node, starts[rest[0]], starts[rest[-1]])):
+    rows = groupby(range(len(starts)), lambda n: (_run_at(starts[n], runs), layout.shapes[n].scope))
+    for (run, _), (first, *rest) in rows:
+        if run and rest[1:] and (lines := _lines(node, starts[rest[0]], starts[rest[-1]])):
             part = slice(first, rest[-1] + 1)
             moved = [start + run.shift for start in starts[part]]
             row = _Row(moved, [*layout.shapes[part]], keys[part], values[part])
@@ -153,16 +153,10 @@ def _cuts(node: Node, runs: Sequence[_Run]) -> Iterator[_Cut]:
             yield from _cuts(layout.shapes[n].member(node.text, starts[n], values[n]).node, runs)
 
 
-def _by_run(
-    starts: Sequence[int], runs: Sequence[_Run]
-) -> Iterator[tuple[_Run | None, Iterator[int]]]:
-    """Group the indices of positions by the run that they are in."""
-
-    def run_of(n: int) -> _Run | None:
-        found = bisect_right(runs, starts[n], key=attrgetter("start"))
-        return runs[found - 1] if found and starts[n] < runs[found - 1].end else None
-
-    return groupby(range(len(starts)), run_of)
+def _run_at(place: int, runs: Sequence[_Run]) -> _Run | None:
+    """Return the run that has a position of the old text."""
+    found = bisect_right(runs, place, key=attrgetter("start"))
+    return runs[found - 1] if found and place < runs[found - 1].end else None
 
 
 def _lines(parent: Node, second: int, last: int) -> tuple[int, int] | None:

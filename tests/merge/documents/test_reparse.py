@@ -71,6 +71,7 @@ def test_unchanged_lines_may_get_another_meaning(name: str) -> None:
 RECORDS = {
     "map.yaml": ("", "item{n}:\n  price: {price}\n  tags: [a, b]\n"),
     "list.yaml": ("x: &x {}\nitems:\n", "- id: {n}\n  price: {price}\n  <<: *x\n"),
+    "anchors.yaml": ("", "- {anchor}[{n}, {price}]\n"),
     "stream.yaml": ("", "---\nid: &x {n}\nprice: {price}\n"),
     "tables.toml": ("", "[item{n}]\nprice = {price}\ntags = [1, 2]\n"),
     "array.toml": ("", "[[item]]\nid = {n}\n[item.size]\nprice = {price}\n"),
@@ -82,7 +83,9 @@ def test_a_merge_parses_unchanged_text_once(path: str) -> None:
     head, record = RECORDS[path]
 
     def text(*edited: int) -> bytes:
-        records = (record.format(n=n, price=int(n in edited)) for n in range(80))
+        records = (
+            record.format(n=n, price=int(n in edited), anchor="&x " * (n == 40)) for n in range(80)
+        )
         return (head + "".join(records)).encode()
 
     def values_parsed(work: Callable[[], object]) -> int:
