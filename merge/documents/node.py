@@ -5,9 +5,8 @@ The readers of all formats return this tree, and `write_document` writes a merge
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-from itertools import repeat
-from typing import NamedTuple, TypeAlias
+from collections.abc import Callable, Collection, Iterable, Sequence
+from typing import Any, NamedTuple, TypeAlias
 
 from pyvcs.merge.json.value import Json
 
@@ -26,7 +25,6 @@ class Member(NamedTuple):
     end: int
 
 
-Members: TypeAlias = tuple[Member, ...]
 Content: TypeAlias = "Layout | Callable[[Node], Iterable[Member]] | None"
 
 
@@ -50,9 +48,10 @@ class Node(NamedTuple):
     is_stream: bool = False
 
     @property
-    def members(self) -> Members:
+    def members(self) -> Sequence[Member]:
         """The members of a container, in the order of `value`."""
-        return tuple(self.each_member())
+        found = self.each_member()
+        return found if isinstance(found, Sequence) else tuple(found)
 
     def each_member(self) -> Iterable[Member]:
         """Return the members one by one, without keeping them."""
@@ -93,13 +92,27 @@ class Layout(NamedTuple):
     offsets: tuple[int, ...]
     shapes: tuple[Shape, ...]
 
-    def __call__(self, container: Node) -> Iterator[Member]:
+    def __call__(self, container: Node) -> Sequence[Member]:
         """Return the members of the container."""
-        text, value, start = container.text, container.value, container.start
+        return _LaidOut(self, container)
+
+
+class _LaidOut(Sequence[Member]):
+    """The members of a layout. Each one is made when it is asked for, and isn't kept."""
+
+    def __init__(self, layout: Layout, container: Node) -> None:
+        self._offsets, self._shapes = layout
+        self._text, value, self._start = container[:3]
         assert isinstance(value, (dict, list))
-        values = value.values() if isinstance(value, dict) else value
-        starts = (start + offset for offset in self.offsets)
-        return map(Shape.member, self.shapes, repeat(text), starts, values)
+        self._values = [*value.values()] if isinstance(value, dict) else value
+
+    def __len__(self) -> int:
+        return len(self._shapes)
+
+    def __getitem__(self, n: Any) -> Any:
+        if isinstance(n, slice):
+            return [self[each] for each in range(len(self))[n]]
+        return self._shapes[n].member(self._text, self._start + self._offsets[n], self._values[n])
 
 
 def layout_of(members: Collection[Member], start: int, known: dict[Shape, Shape]) -> Layout | None:
