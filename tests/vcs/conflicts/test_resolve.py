@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import re
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -12,6 +13,7 @@ from people import ADA, commit, files_in, merged_branches, new_repository, root_
 
 from pyvcs.conflicts.open_conflict import SideName, open_conflicts
 from pyvcs.errors import NotFound, Refused, Usage
+from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.operations.files import restore
 from pyvcs.operations.resolve import resolve
 from pyvcs.repository import Repository
@@ -322,6 +324,24 @@ def test_the_conflicts_of_a_hidden_file_stay_only_if_its_name_is_taken(
     name, _ = open_conflicts(repository._replica)
     resolve(repository._replica, b"A.json", take="ours" if name.ours.label == kept else "theirs")
     commit(repository, {})
+    assert places(repository) == left
+
+
+@pytest.mark.parametrize(("edited", "left"), [("same", []), ("v", [("x.json", "/v")])])
+def test_a_resolved_conflict_is_open_again_if_the_next_tip_shows_its_other_side(
+    tmp_path: Path, edited: str, left: list[tuple[str, str]]
+) -> None:
+    sides = ({"x.json": json.dumps({"v": value, "same": 0})} for value in (0, 1, 2))
+    repository = merged_branches(tmp_path, *sides)
+    shown, store = json.loads(files_in(tmp_path)["x.json"]), repository._replica.store
+    merge = store.commit(repository.tip())
+    content = json.dumps({**shown, edited: 3 - shown["v"]}).encode()
+    child = store.commit(repository.commit("next", changes={"x.json": content}, author=ADA))
+    with StoreWriter(store) as writer:  # as a merge of other heads has it
+        other = writer.put(replace(child, conflicts=merge.conflicts))
+        writer.publish()
+    resolve(repository._replica, b"x.json")
+    repository.switch(str(other), detach=True)
     assert places(repository) == left
 
 
