@@ -103,9 +103,11 @@ def _choose_answer(world: World, asked: list[Listed]) -> tuple[list[str], int | 
 
 
 def _is_path_taken(asked: list[Listed], state: State) -> bool:
-    """Return whether another file is where a side has a new file. It must not be replaced."""
+    """Return whether another file is, or may go, where a side has a new file. It must stay."""
     moves = (each for each in asked if each.kind == "location")
-    return any(path in state.files for each in moves for path in each.other_paths)
+    renamed = (path for x in asked if x.kind == "rename/rename" for path in x.other_paths)
+    taken = {*state.files, *renamed}
+    return any(path in taken for each in moves for path in each.other_paths)
 
 
 def _check_tokens(
