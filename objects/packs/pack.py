@@ -127,7 +127,9 @@ class PackWriter:
         if base is not None:
             found = self.entries[base]
             after = self._base_at(found), self.read_back(found)
-        self._write(encode_block(row.buffer, after=after), row.oids)
+        content = bytes(row.buffer)
+        self._cache.put(_WRITTEN, self._offset, content)
+        self._write(encode_block(content, after=after), row.oids)
 
     def add_after(
         self, base: Oid, frame: bytes, length: int, objects: Mapping[Oid, Record]

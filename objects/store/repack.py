@@ -20,8 +20,10 @@ from pyvcs.objects.store.path_order import PathOrder, Place, Row
 
 _GROWTH = 2
 
-_HELD_BYTES = 16 * 1024 * 1024
-"""This much of a new pack is collected at a time. With more, old blocks are opened less often."""
+_PASSES = 16
+_MIN_HELD, _MAX_HELD = 16 * 1024 * 1024, 128 * 1024 * 1024
+"""A new pack is collected in _PASSES parts, of at least and at most this many bytes. Larger parts
+take more memory, but each part opens the old blocks again."""
 
 _WORDS = {code: kind.value.encode() + b" " for kind, code in CODES.items()}
 
@@ -215,13 +217,15 @@ class _Merge:
         return {oid: self._read(oid, places[oid], cache) for oid in ordered}
 
     def _parts(self, rows: Iterable[Row]) -> Iterator[list[Row]]:
-        """Split the groups into lists whose objects have about _HELD_BYTES."""
+        """Split the groups into lists whose objects are held in memory together."""
+        total = sum([fields[2] for _, fields in self._places.values()])
+        held = min(max(total // _PASSES, _MIN_HELD), _MAX_HELD)
         part: list[Row] = []
         size = 0
         for row in rows:
             part.append(row)
             size += sum([self._places[oid][1][2] for oid in row[0]])
-            if size >= _HELD_BYTES:
+            if size >= held:
                 yield part
                 part, size = [], 0
         if part:
