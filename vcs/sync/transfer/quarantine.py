@@ -373,4 +373,5 @@ def _as_received() -> Iterator[None]:
     try:
         yield
     except Corrupt as error:
-        raise RemoteProtocolError(f"the other side sent damaged data: {error.message}") from None
+        message = f"the other side sent damaged data: {error.message}"
+        raise RemoteProtocolError(message, hint=_FSCK_HINT) from None

@@ -2,10 +2,11 @@
 
 Idea.        `closures_within` finds blocks that hold only wanted objects, in an order in which they
              may be sent. Only the reference to a base differs on the wire: there it is a number.
-Cost.        Sorts the index, and opens each block to find damage. No object is decoded or
-             compressed. Memory: a number for each object.
+Cost.        Sorts the index, and reads each block. Memory: a number for each object.
 Result.      Blocks, and the heads that the receiver then has. `missing_objects` finds the rest.
 Source.      git's verbatim reuse of packs, which needs a bitmap of the reachable objects.
+Not handled. No block is opened, which would take most of the time. So only the receiver finds a
+             flipped bit, and the clone fails until the sender is repaired.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ from contextlib import suppress
 
 from pyvcs.errors import Corrupt, ObjectMissing
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.packs.block import BASES_BYTES, BlockCache, encode_block, split_base
+from pyvcs.objects.packs.block import BlockCache, encode_block, split_base
 from pyvcs.objects.packs.pack import PackReader
 from pyvcs.sync.protocol.blocks import MAX_BASES_BYTES, Bases, thin_block
 
@@ -35,7 +36,7 @@ class StoredBlocks:
         """An estimate of the number of objects."""
 
     def blocks(self) -> Iterator[bytes]:
-        """Yield the blocks. Stop early if one is damaged, or if a gc has just removed its pack."""
+        """Yield the blocks. Stop early at a damaged header, or if a gc removes the pack."""
         with suppress(Corrupt, ObjectMissing):
             for pack in self._chain:
                 closure = _Numbered(pack, self.count)
@@ -57,7 +58,6 @@ class _Numbered:
     def __init__(self, pack: PackReader, first: int) -> None:
         self._pack = pack
         self._first = first
-        self._cache = BlockCache(BASES_BYTES)
         end = pack.index.closure.end
         self._positions = sorted(
             _position(block, start)
@@ -75,14 +75,13 @@ class _Numbered:
             yield self._on_the_wire(offset), self._first + done
 
     def _on_the_wire(self, offset: int) -> bytes:
-        content = self._pack.block(offset, self._cache)
         stored = self._pack.stored(offset)
         frame, base = split_base(stored, self._pack.key)
         if base is None:
             return stored.encoded()
         number = self._number_at(offset - base.distance, base.start)
         if number is None or base.length > MAX_BASES_BYTES:
-            return encode_block(content)
+            return encode_block(self._pack.block(offset, BlockCache()))
         return thin_block(stored.length, Bases(numbers=(number,)), frame.payload)
 
     def number_of(self, oid: Oid) -> int | None:
