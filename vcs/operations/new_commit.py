@@ -147,15 +147,21 @@ def put_commit(
             files[path] = (content.mode, store_file(worktree, writer, content))
         else:
             files[path] = content
-        if (file := files[path]) is not content and file and file[1] in store.erased:
-            raise Refused(
-                f"{in_quotes(path)} has content that was erased here, so it can't be committed",
-                hint="change the file, or remove it",
-            )
+        if files[path] is not content:
+            check_not_erased(replica, path, files[path])
     commit = _unsigned(replica, info, apply_changes(store, writer, tree, files))
     if _is_nothing(before, commit, files, amends=info.onto not in info.parents):
         raise nothing_to_commit()
     return _finished(replica, info, commit), files
+
+
+def check_not_erased(replica: Replica, path: bytes, file: File | None) -> None:
+    """Raise Refused if the store has kept only a stub of a file that you have written."""
+    if file is not None and file[1] in replica.store.erased:
+        raise Refused(
+            f"{in_quotes(path)} has content that was erased here, so it can't be committed",
+            hint="change the file, or remove it",
+        )
 
 
 def nothing_to_commit() -> NothingToCommit:

@@ -17,7 +17,7 @@ from pyvcs.objects.commit import Timestamp
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at, differences
 from pyvcs.operations.heads import with_heads, without_branch
-from pyvcs.operations.new_commit import CommitInfo, write_commit
+from pyvcs.operations.new_commit import CommitInfo, check_not_erased, write_commit
 from pyvcs.operations.rewrite.pick import Pick, Picked, advanced, commit_pick, patch_of, pick
 from pyvcs.queries.revision import resolve_revision
 from pyvcs.queries.snapshot import WorktreeSnapshot
@@ -69,6 +69,8 @@ def stash(replica: Replica, message: str | None = None) -> Stash:
         if not (changes or at.resolved):
             raise NothingToCommit("nothing to stash: no changes since the last commit")
         update = replica.updater.plan_files(here, {x.path: x.before for x in changes.values()})
+        for path, file in update.old_files.items():
+            check_not_erased(replica, path, file)
         message = message or f"WIP after {here.short()} {replica.store.commit(here).subject}"
         conflicts = unresolved_in_commit(replica, at, changes)
         extra = ((_FIELD, (at.branch or "HEAD").encode()),)
