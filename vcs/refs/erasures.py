@@ -10,10 +10,12 @@ import re
 from collections.abc import Iterable
 from typing import Protocol
 
+from pyvcs.errors import InvalidObject
 from pyvcs.objects import codec
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import Tree
+from pyvcs.refs.ref import ERASED_BRANCH
 
 SIGNERS_SETTING = "erase.allowedSigners"
 """The file with the keys whose requests to erase this replica accepts without asking."""
@@ -32,14 +34,21 @@ def listed_blobs(objects: _Reader, heads: Iterable[Oid]) -> frozenset[Oid]:
     """Return the blobs that these heads of the branch of erasures list.
 
     All their ancestors count, so no commit can take a blob off the list, and leave stubs that
-    nobody accepts. Other files mean nothing. The empty blob is never listed: the list needs it.
+    nobody accepts. The empty blob is never listed: the list needs it. Raises InvalidObject if a
+    commit holds anything else: nobody could remove that, even if it stopped all syncs.
     """
     waiting = list(heads)
     seen = set(waiting)
     names: set[bytes] = set()
     while waiting:
-        commit = objects.commit(waiting.pop())
-        names.update(entry.name for entry in objects.tree(commit.tree).entries)
+        commit = objects.commit(oid := waiting.pop())
+        entries = objects.tree(commit.tree).entries
+        if commit.conflicts or any(entry.oid != _EMPTY for entry in entries):
+            raise InvalidObject(
+                f"the commit {oid.short()} is not a list of erased files, so it can't be on the"
+                f" branch {ERASED_BRANCH}"
+            )
+        names.update(entry.name for entry in entries)
         waiting += set(commit.parents) - seen
         seen.update(commit.parents)
     return frozenset(Oid.from_hex(x.decode()) for x in names if _NAME.fullmatch(x)) - {_EMPTY}

@@ -13,7 +13,7 @@ import errno
 from collections.abc import Collection, Iterable, Sequence
 from fnmatch import fnmatchcase
 
-from pyvcs.errors import Refused
+from pyvcs.errors import InvalidObject, Refused
 from pyvcs.history.commit_history import CommitHistory
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.oid import Oid
@@ -26,6 +26,8 @@ from pyvcs.state.state_file import StateFile
 SHARED_KEY = "shared"
 PROTECTED_KEY = "remote-protected"
 PROTECT_SETTING = "branch.protect"
+
+_ONLY_ERASE = "only `pyvcs erase` changes that branch"
 
 
 class SharedCommits:
@@ -98,7 +100,7 @@ class SharedCommits:
                 raise protected or self._needs_force(Removal(name, lost))
 
     def _check_erasures(self, before: Refs, after: Refs) -> None:
-        """Raise Refused unless the branch of erasures only grows. Stubs need it everywhere."""
+        """Raise Refused unless the branch of erasures is a list that only grows. Stubs need it."""
         old, new = before.branch(ERASED_BRANCH), after.branch(ERASED_BRANCH)
         if ERASED_BRANCH in after.private or (
             old != new and (new.deleted or self._history.missing(wants=old.oids, haves=new.oids))
@@ -106,8 +108,15 @@ class SharedCommits:
             raise Refused(
                 f"the branch {ERASED_BRANCH} lists erased files: it is always shared, and its"
                 " commits can't be removed",
-                hint="only `pyvcs erase` changes it",
+                hint=_ONLY_ERASE,
             )
+        if old != new:
+            from pyvcs.refs.erasures import listed_blobs
+
+            try:
+                listed_blobs(self._store, new.oids)
+            except InvalidObject as error:
+                raise Refused(error.message, hint=_ONLY_ERASE) from None
 
     def _protection(self, name: str, config: Config) -> Refused | None:
         """Return the error for removing commits from a branch or tag, if it is protected."""

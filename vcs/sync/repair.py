@@ -28,6 +28,7 @@ from pyvcs.objects.store.pack_list import DAMAGED_PREFIX, pack_key
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import apply_changes
 from pyvcs.objects.store.verify_objects import verify_copy
+from pyvcs.operations.erase.find_blobs import blobs_in_use
 from pyvcs.operations.erase.requests import lost_blobs
 from pyvcs.operations.heads import reachable_heads, with_heads
 from pyvcs.operations.remotes import address_of, is_url, open_remote
@@ -42,7 +43,7 @@ from pyvcs.sync.transfer.merge_refs import Offer, merge_refs, offered_refs, want
 from pyvcs.sync.transfer.reachable_objects import incomplete
 from pyvcs.sync.transfer.receive import object_receiver
 from pyvcs.sync.transfer.send import blocks_from
-from pyvcs.sync.transfer.stubs import erasure_heads, only_erasures
+from pyvcs.sync.transfer.stubs import erasure_heads, only_erasures, stubs_here
 from pyvcs.sync.transports.open_url import token_for
 from pyvcs.transaction import Scope, Transaction
 from pyvcs.worktree.changes import oid_of_file, store_file
@@ -234,7 +235,7 @@ def _take_erasures(replica: Replica, other: Replica) -> None:
 def _wanted(replica: Replica, other: Replica) -> set[Oid]:
     """Return missing objects that `other` has; for a lost commit maybe its ancestors.
 
-    If there are none, return the lost blobs for which we have stubs.
+    If there are none, return the stubs that their content should replace.
     """
 
     def exists(oid: Oid) -> bool:
@@ -247,8 +248,10 @@ def _wanted(replica: Replica, other: Replica) -> set[Oid]:
 
 
 def _lost(replica: Replica) -> set[Oid]:
+    """Return the stubs of lost blobs, and those in use that were not erased here."""
     with suppress(ObjectMissing, Corrupt):  # the list may be lost, too
-        return lost_blobs(replica)
+        received = {*filter(replica.store.wants, stubs_here(replica))}
+        return lost_blobs(replica).union(blobs_in_use(replica, received) if received else ())
     return set()
 
 

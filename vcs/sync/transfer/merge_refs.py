@@ -25,6 +25,7 @@ from pyvcs.refs.ref import (
 from pyvcs.refs.removals import changed
 from pyvcs.refs.shared_commits import matches, protected_patterns
 from pyvcs.replica import Replica
+from pyvcs.sync.transfer.stubs import erasure_heads, listed_here
 
 
 def offered_refs(replica: Replica) -> Refs:
@@ -112,9 +113,12 @@ def merge_refs(replica: Replica, refs: Refs, *offers: Offer) -> Refs:
 
     `Ref.join` merges the heads of each branch. Its tip is computed again, and a better one is taken
     if it is offered. A branch with a head that the receiver has lost stays as it is. A private
-    branch makes room for a shared one of its name.
+    branch makes room for a shared one of its name. Raises InvalidObject if their branch of erasures
+    is not a list.
     """
     for offer in offers:
+        if not erasure_heads(refs).issuperset(erasure_heads(offer.refs)):
+            listed_here(replica, offer.refs)
         refs = _make_room(replica, refs, offer.refs)
     merged = _without_private_heads(refs)
     for theirs, may_only_add in offers:

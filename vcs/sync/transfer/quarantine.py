@@ -287,7 +287,8 @@ class ObjectReceiver:
                 raise InvalidObject(f"the other side has a branch whose head is a {kind.value}")
         earlier = (oid for oid, _ in self.partial.oids() if self.partial.is_stub(oid))
         stubs = {*self._stubs, *earlier}
-        if stubs and (wrong := self._wrong_stubs(stubs, erasures)):
+        has_new_list = not self.commits.keys().isdisjoint(erasures)  # reading checks it
+        if (stubs or has_new_list) and (wrong := self._wrong_stubs(stubs, erasures)):
             self.partial.remove()  # or each later attempt would fail
             raise InvalidObject(
                 f"the other side withheld the content of {min(wrong)}, which is not a blob that"

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from absent_blobs import has_bytes, list_as_erased, make_absent, oid_of_blob
 from liars import with_entry
+from people import ADA
 from replicas import Team, assert_whole
 from storage_remotes import clone_of, sync_with
 from wires import run_session
@@ -19,6 +20,8 @@ from pyvcs.objects.backends.storage import MemoryStorage
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.erase_blobs import erase_blobs
 from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.operations.erase.requests import commit_request
+from pyvcs.operations.heads import with_heads
 from pyvcs.refs.ref import ERASED_BRANCH, Ref
 from pyvcs.sync.protocol.permissions import Rights
 from pyvcs.sync.protocol.ref_digest import BRANCH, NamedRef
@@ -181,6 +184,33 @@ def test_a_repair_fills_the_stub_of_a_lost_blob_but_not_of_an_erased_one() -> No
     copy_missing(new._replica, bob._replica)
     assert new.read("main~1", "film") == LARGE
     assert not has_bytes(new, SECRET)
+
+
+def test_a_repair_brings_the_file_of_a_tip_that_a_peer_has_withheld() -> None:
+    team = Team(3)
+    ann, eve, new = team.replicas
+    team.commit(0, {"work": SMALL})
+    eve.sync(ann)
+    work = [oid_of_blob(SMALL)]
+    with eve._replica.transaction("erase") as tx:
+        commit_request(eve._replica, tx, work, subject="junk", author=ADA, asks=True)
+    erase_blobs(eve._replica.store, work)
+    new.sync(eve)
+    copy_missing(new._replica, ann._replica)
+    assert new.read("main", "work") == SMALL
+    assert copy_missing(eve._replica, ann._replica) == 0
+
+
+def test_nothing_but_a_list_gets_on_the_branch_that_nobody_can_clean() -> None:
+    team, eve, bob = leaked()
+    replica = eve._replica
+    known = [bob.tip()]  # so no new object shows the lie
+    with replica.transaction("erase") as tx:
+        tx.record(with_heads(replica, tx.refs, ERASED_BRANCH, known), "junk")
+    for other in (bob, team.joins()):
+        with pytest.raises(InvalidObject, match="is not a list"):
+            other.sync(eve)
+        assert ERASED_BRANCH not in other._replica.refs.tips
 
 
 @pytest.mark.parametrize("key", [None, new_key()], ids=["plain", "encrypted"])
