@@ -31,6 +31,12 @@ def side_of_mark(mark: Mark, item: OpenConflict, side: ConflictSide) -> Side:
     return (mark.base, *mark.sides)[index]
 
 
+def has_erased_side(replica: Replica, item: OpenConflict) -> bool:
+    """Return whether the content of the base or of a side of a conflict is absent."""
+    sides = (item.conflict.base, *item.conflict.sides)
+    return any(side.oid and replica.store.is_stub(side.oid) for side in sides)
+
+
 def _mark(objects: ObjectReader, item: OpenConflict) -> Mark:
     found = load_marks(objects, {item.oid: item.conflict}, item.document())
     if not found:

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from pyvcs.conflicts.answers import side_text
+from pyvcs.conflicts.answers import has_erased_side, side_text
 from pyvcs.conflicts.moved_files import has_markers
 from pyvcs.conflicts.open_conflict import OpenConflict, conflicts_of, open_conflicts
 from pyvcs.conflicts.origins import origin
@@ -75,7 +75,7 @@ def conflict_values(replica: Replica, revision: Revision | None = None) -> list[
             _value(replica, item, item.theirs),
             found.get(item.oid),
             tuple(_value(replica, item, side) for side in item.others),
-            any(x.oid and store.is_stub(x.oid) for x in (item.conflict.base, *item.conflict.sides)),
+            has_erased_side(replica, item),
         )
         for item in items
     ]

@@ -6,7 +6,7 @@ import posixpath
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
 
-from pyvcs.errors import InvalidObject, Refused, Usage, WouldOverwrite
+from pyvcs.errors import ContentAbsent, InvalidObject, Refused, Usage, WouldOverwrite
 from pyvcs.objects.arguments import FilePath
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File, commit_differences
@@ -92,6 +92,8 @@ def _files_to_restore(
         matches = [path for path in target if is_below(path, asked)]
         if not matches and not snapshot.is_committed(asked):
             raise unknown_path(asked)
+        if not matches and asked in snapshot.worktree.erased:
+            raise ContentAbsent(f"this version of {in_quotes(asked)} was erased")
         for path in matches:
             change = snapshot.changes.get(path)
             is_new = change is not None and change.before is None and target[path] is None

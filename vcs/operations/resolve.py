@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import groupby
 
-from pyvcs.conflicts.answers import side_of_mark, text_with_side, value_with_side
+from pyvcs.conflicts.answers import has_erased_side, side_of_mark, text_with_side, value_with_side
 from pyvcs.conflicts.edited_files import EditedFiles, document_name
 from pyvcs.conflicts.moved_files import has_markers
 from pyvcs.conflicts.open_conflict import (
@@ -250,7 +250,8 @@ def _edit_document(
         for item in items:
             mark = (edited.marks(old) or {}).get(item.oid)
             if mark is None or not fits(document, mark):
-                raise NotJson("the value there is not one of the sides")
+                why = "the value there is not one of the sides"
+                raise NotJson("a side was erased" if has_erased_side(replica, item) else why)
             if take is None:
                 given = ABSENT if value is None else parse_json(value).value
                 choices.append((mark._replace(kind=ConflictKind.VALUE), Side(given, "")))

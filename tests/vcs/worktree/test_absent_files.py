@@ -80,7 +80,9 @@ def test_other_readers(terminal: Terminal, tmp_path: Path) -> None:
 def test_a_file_that_is_left_out_is_not_deleted(terminal: Terminal) -> None:
     terminal.run("switch", "old")
     assert not (terminal.folder / "conf.json").exists()
-    assert "conf.json (erased" in terminal.run("status").out
+    assert "(they stay in your commits):\n  conf.json (erased" in terminal.run("status").out
+    assert "was erased" in terminal.run("restore", "conf.json", check=False).err
+    terminal.run("restore", ".")
     terminal.write("notes", "stashed\n")
     terminal.run("stash")
     terminal.run("stash", "pop")
