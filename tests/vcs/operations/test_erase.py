@@ -133,15 +133,51 @@ def test_keeps_what_a_tip_is_merged_from(tmp_path: Path) -> None:
     assert sorted(str(each.kept_by) for each in done.kept) == [*["a head of main"] * 2, "main"]
 
 
-def test_erases_the_sides_of_closed_conflicts_but_no_short_value(tmp_path: Path) -> None:
-    base, ours, theirs = (json.dumps({"key": value}) for value in (0, True, SECRET))
+def test_erases_the_sides_of_closed_conflicts_and_names_short_values(tmp_path: Path) -> None:
+    base, ours, theirs = (json.dumps({"key": value}) for value in (4711, False, SECRET))
     repository = merged_branches(tmp_path, {"c.json": base}, {"c.json": ours}, {"c.json": theirs})
     repository.delete_branch("topic")
     with pytest.raises(Refused, match="main has"):
         repository.erase(text=SECRET.encode())
     commit(repository, {"c.json": '{"key": null}'})
-    assert min(each.size for each in repository.erase(["c.json"]).erased) > len("true")
+    done = repository.erase(["c.json"])
+    assert min(each.size for each in done.erased) > len("false")
     assert not has_secret(tmp_path)
+    assert "stay in old conflicts: 'c.json' at '/key'" in done.notes[0]
+    assert [each.size for each in repository.erase(text=b"4711").erased] == [4]
+
+
+def test_a_value_that_the_tip_has_is_in_use_and_can_be_a_side_again(tmp_path: Path) -> None:
+    base, ours, theirs = ({"c.yaml": f"mode: {x}\n"} for x in ("staging", "production", SECRET))
+    repository = merged_branches(tmp_path, {**base}, {**ours}, {**theirs})
+    repository.resolve_conflicts("c.yaml", take="ours")
+    resolved = commit(repository, {})
+    repository.delete_branch("topic")
+    repository.erase(["c.yaml"])
+    assert not has_secret(tmp_path)
+    commit(repository, {"c.yaml": "mode: one\n"})
+    repository.commit("two", changes={"c.yaml": b"mode: two\n"}, onto=resolved)
+    repository.merge()
+    assert [each.base for each in repository.conflicts()] == ["production"]
+
+
+def test_finds_a_text_as_json_writes_it(tmp_path: Path) -> None:
+    secret = f'ä"{SECRET}'
+    base, ours, theirs = (f"key: {x}\n".encode() for x in ("a", "b", secret))
+    repository = merged_branches(tmp_path, {"c.yaml": base}, {"c.yaml": ours}, {"c.yaml": theirs})
+    repository.delete_branch("topic")
+    commit(repository, {"c.yaml": "key: c\n", "c.json": json.dumps([secret])})
+    commit(repository, {"c.json": None})
+    repository.erase(text=secret.encode())
+    assert not has_secret(tmp_path)
+
+
+def test_a_stash_refuses_erased_content_and_keeps_all_edits(ann: Terminal) -> None:
+    ann.run("erase", "--yes", "notes")
+    ann.write("notes", "old notes\n")
+    ann.write("new", "my work")
+    assert "erased here" in ann.run("stash", check=False).err
+    assert (ann.read("notes"), ann.read("new")) == ("old notes\n", "my work")
 
 
 def test_finds_a_text_across_two_chunks_and_frees_the_space(tmp_path: Path) -> None:
@@ -169,6 +205,13 @@ def test_erased_content_is_not_committed_again(tmp_path: Path, content: bytes) -
     assert files_with(tmp_path, content[:64]) == ["again"]
 
 
+def test_no_file_is_committed_to_the_list(ann: Terminal) -> None:
+    ann.run("erase", "--yes", "d")
+    ann.run("switch", ERASED_BRANCH)
+    ann.write("junk", "junk")
+    assert "only `pyvcs erase`" in ann.run("commit", "-m", "junk", check=False).err
+
+
 def test_a_request_names_no_private_file(ann: Terminal) -> None:
     ann.run("switch", "-c", "private")
     ann.commit("plan", {"layoffs": f"all of them, {SECRET}"})
@@ -180,11 +223,14 @@ def test_a_request_names_no_private_file(ann: Terminal) -> None:
 
 def test_undo_brings_nothing_back_and_goes_on(ann: Terminal) -> None:
     ann.write("notes", f"an edit with {SECRET}")
-    ann.run("restore", "notes")
+    ann.write("d/conf", "my work")
+    ann.run("restore", ".")
     ann.run("erase", "--text", "--yes", stdin=SECRET)
     assert "doesn't come back" in ann.run("undo").err
-    ann.run("undo", check=False)
-    assert ann.read("notes") == "new notes\n"
+    assert "your edit of 'notes' was erased" in ann.run("undo").err
+    assert (ann.read("notes"), ann.read("d/conf")) == ("new notes\n", "my work")
+    ann.run("redo")
+    assert ann.read("d/conf") == "key=\n"
     assert not has_secret(ann.folder)
     ann.run("clone", ".", "../new")
     ann.run("fsck")

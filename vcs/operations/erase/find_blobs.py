@@ -9,16 +9,23 @@ Not handled. Renames: a file is found under the names that you give.
 
 from __future__ import annotations
 
+import json
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
+from contextlib import suppress
 from typing import TypeAlias
 
+from pyvcs.errors import Corrupt, NotFound, NotJson
+from pyvcs.merge.documents.read_document import read_document
+from pyvcs.merge.json.pointer import resolve_pointer
+from pyvcs.merge.json.value import ABSENT, dump_json
+from pyvcs.objects import codec
 from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import FOLDER, Row, tree_and_conflicts, tree_entries, tree_of
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.tree_files import entries_of_many, merged_files
+from pyvcs.objects.store.tree_files import content_at, entries_of_many, merged_files
 from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.refs.operation_log import blobs_of
 from pyvcs.replica import Replica
@@ -26,8 +33,8 @@ from pyvcs.worktree.changes import oid_of_file
 from pyvcs.worktree.files import is_below
 
 MIN_VALUE_BYTES = 6
-"""Shorter values in conflicts, like `true`, stay: their oids give them away, and later conflicts
-need them."""
+"""Shorter values in conflicts, like `false` or `12`, stay, and are named. Equal values are one
+blob, so all later conflicts would lack them; and anyone can guess them from their oids."""
 
 Found: TypeAlias = tuple[Oid, bytes]
 """A blob or a tree, and its path."""
@@ -104,49 +111,76 @@ def _saved(replica: Replica) -> Iterator[Found]:
 def versions_at(replica: Replica, paths: Collection[bytes]) -> set[Oid]:
     """Return every blob that was at or below one of these paths."""
     store, entry_at = replica.store, entries_of_many(replica.store)
-
-    def is_meant(path: bytes) -> bool:
-        return any(is_below(path, each) for each in paths)
-
     trees = _trees(store, stored(store, Kind.COMMIT))
     tops = [(entry.oid, b"") for tree, _ in trees for x in paths if (entry := entry_at(tree, x))]
-    tops += [found for found in _saved(replica) if is_meant(found[1])]
-    for oid in stored(store, Kind.CONFLICT):
-        conflict = store.conflict(oid)
-        if any(map(is_meant, conflict.paths)):
-            tops += [side for side in _sides(store, oid) if not _is_short(store, conflict, side[0])]
+    tops += [found for found in _saved(replica) if _is_meant(found[1], paths)]
+    for oid in _conflicts_at(store, paths):
+        short = _short_values(store, store.conflict(oid))
+        tops += [side for side in _sides(store, oid) if side[0] not in short]
     return {oid for oid, _ in files_below(store, tops)}
 
 
-def _is_short(store: ObjectStore, conflict: Conflict, side: Oid) -> bool:
-    is_value = conflict.pointer is not None and store.has(side)
-    return is_value and store.blob_size(side) < MIN_VALUE_BYTES
+def with_short_values(store: ObjectStore, paths: Collection[bytes]) -> list[Conflict]:
+    """Return the conflicts at or below these paths that have a value which `versions_at` skips."""
+    conflicts = map(store.conflict, _conflicts_at(store, paths))
+    return [conflict for conflict in conflicts if _short_values(store, conflict)]
+
+
+def _conflicts_at(store: ObjectStore, paths: Collection[bytes]) -> Iterator[Oid]:
+    for oid in stored(store, Kind.CONFLICT):
+        if any(_is_meant(path, paths) for path in store.conflict(oid).paths):
+            yield oid
+
+
+def _is_meant(path: bytes, paths: Collection[bytes]) -> bool:
+    return any(is_below(path, each) for each in paths)
+
+
+def _short_values(store: ObjectStore, conflict: Conflict) -> set[Oid]:
+    here = (x for x in _values(conflict) if store.has(x) and not store.is_stub(x))
+    return {oid for oid in here if store.blob_size(oid) < MIN_VALUE_BYTES}
+
+
+def _values(conflict: Conflict) -> set[Oid]:
+    sides = () if conflict.pointer is None else (conflict.base, *conflict.sides)
+    return {side.oid for side in sides if side.oid is not None}
 
 
 def blobs_with(replica: Replica, text: bytes) -> set[Oid]:
     """Return the blobs that contain a text. A chunk counts only if it is a file, too."""
-    store = replica.store
+    store, texts = replica.store, spellings(text)
     blobs = stored(store, Kind.BLOB)
     found: set[Oid] = set()
     for done, oid in enumerate(blobs):
         replica.progress("searching files", done, len(blobs))
-        if not store.is_stub(oid) and contains(store.blob_stream(oid), text):
+        if not store.is_stub(oid) and contains(store.blob_stream(oid), texts):
             found.add(oid)
     if chunks := found.intersection(chunk for oid in found for chunk in store.chunks_of(oid)):
         found -= chunks.difference(oid for oid, _ in all_files(replica))
     return found
 
 
-def contains(pieces: Iterable[bytes], text: bytes) -> bool:
-    """Return whether a text is in some content, even if it is spread over several pieces.
+def spellings(text: bytes) -> set[bytes]:
+    """Return a text, and how JSON writes it, as in the values of conflicts and the operation log.
 
-    >>> contains([b"a se", b"c", b"ret"], b"secret")
+    >>> sorted(map(len, spellings(b'a "b"')))
+    [5, 7]
+    """
+    string = text.decode("utf-8", "surrogateescape")
+    quoted = (json.dumps(string, ensure_ascii=only_ascii) for only_ascii in (True, False))
+    return {text, *(each[1:-1].encode("utf-8", "surrogateescape") for each in quoted)}
+
+
+def contains(pieces: Iterable[bytes], texts: Collection[bytes]) -> bool:
+    """Return whether one of some texts is in content, even if it is spread over several pieces.
+
+    >>> contains([b"a se", b"c", b"ret"], [b"secret"])
     True
     """
-    window = b""
+    window, longest = b"", max(map(len, texts))
     for piece in pieces:
-        window = window[-len(text) :] + piece
-        if text in window:
+        window = window[-longest:] + piece
+        if any(text in window for text in texts):
             return True
     return False
 
@@ -161,24 +195,38 @@ def lost_blobs(replica: Replica) -> set[Oid]:
 def blobs_in_use(replica: Replica, blobs: Collection[Oid]) -> dict[Oid, str]:
     """Return those of some blobs that must stay, each with what has it.
 
-    These are in the tip of a branch or stash, in its open conflicts, or in the working tree.
+    These are in the tip of a branch or stash, in its open conflicts, or in the working tree. The
+    value of an old conflict is in use if a tip has it at that place: it is the base of the next.
     """
+    conflicts = map(replica.store.conflict, stored(replica.store, Kind.CONFLICT))
+    with_values = [each for each in conflicts if any(oid in blobs for oid in _values(each))]
     found: dict[Oid, str] = {}
-    for holder, oids in _holders(replica):
+    for holder, oids in _holders(replica, with_values):
         found = dict.fromkeys((oid for oid in oids if oid in blobs), holder) | found
     return found
 
 
-def _holders(replica: Replica) -> Iterator[tuple[str, Iterable[Oid]]]:
+def _holders(replica: Replica, places: Collection[Conflict]) -> Iterator[tuple[str, Iterable[Oid]]]:
     store, refs = replica.store, replica.refs
     for name, tip in sorted(refs.tips.items()):
         yield name, (oid for oid, _ in files_of_commits(store, [tip]))
+        yield name, _values_at(store, store.commit(tip).tree, places)
         if len(heads := refs.branch(name).oids) > 1:
             yield f"a head of {name}", _merged_versions(store, tip, heads)
     if replica.has_worktree:
         commits = [] if refs.position.commit is None else [refs.position.commit]
         yield "your working tree", (oid for oid, _ in files_of_commits(store, commits))
         yield "your working tree", _edits(replica)
+
+
+def _values_at(store: ObjectStore, tree: Oid, places: Collection[Conflict]) -> Iterator[Oid]:
+    """Yield the blobs for the values that a tree has where these conflicts were."""
+    for path in {each.path for each in places}:
+        with suppress(NotJson, NotFound, Corrupt):  # it may be lost
+            document = read_document(path, content_at(store, tree, path) or b"")
+            for pointer in {each.pointer or "" for each in places if each.path == path}:
+                if (value := resolve_pointer(document, pointer)) is not ABSENT:
+                    yield codec.oid_of(codec.encode(dump_json(value)))
 
 
 def _merged_versions(store: ObjectStore, tip: Oid, heads: Collection[Oid]) -> Iterator[Oid]:

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import json
 import os
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.store.pack_list import PACK_SUFFIX
-from pyvcs.operations.erase.find_blobs import contains, stored
+from pyvcs.operations.erase.find_blobs import contains, spellings, stored, with_short_values
 from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.refs.ref_store import LOG_KEY
 from pyvcs.replica import Replica
@@ -34,30 +33,41 @@ def copies_elsewhere(replica: Replica) -> Iterator[str]:
     yield "backups, bundles and other people's copies may still have it: change the secret"
 
 
+def short_values_at(replica: Replica, paths: Collection[bytes]) -> Iterator[str]:
+    """Yield a sentence about the values that erasing these paths leaves in conflicts, if any."""
+    conflicts = with_short_values(replica.store, paths)
+    if places := {f"{in_quotes(each.path)} at {each.pointer!r}" for each in conflicts}:
+        yield (
+            f"short values stay in old conflicts: {some_of(sorted(places), _MAX_NAMED)};"
+            " `pyvcs erase --text` erases one, but others can still guess it from its id"
+        )
+
+
 def places_with(replica: Replica, text: bytes) -> Iterator[str]:
     """Yield a sentence for each place besides blobs that has a text."""
     store, backend = replica.store, replica.backend
     for kind, where in _OBJECTS.items():
         if found := [x.short() for x in stored(store, kind) if text in store.canonical(x)]:
             yield "the text stays in " + where.format(some_of(found, _MAX_NAMED))
-    escaped = json.dumps(text.decode("utf-8", "surrogateescape"))[1:-1].encode()
+    texts = spellings(text)
     for key in backend.keys(""):
-        content = b"" if key.endswith(PACK_SUFFIX) else backend.read(key) or b""
-        if key == LOG_KEY and escaped in content:
+        if key.endswith(PACK_SUFFIX) or not contains([backend.read(key) or b""], texts):
+            continue
+        if key == LOG_KEY:
             yield "the text stays in the operation log: `pyvcs gc --prune=now` empties it"
-        elif text in content:
+        else:
             yield f"the text stays in the file `{key}` of the repository"
-    if replica.has_worktree and (edited := [*_edited_files_with(replica, text)]):
+    if replica.has_worktree and (edited := [*_edited_files_with(replica, texts)]):
         yield f"the text stays in your uncommitted files: {some_of(edited, _MAX_NAMED)}"
 
 
-def _edited_files_with(replica: Replica, text: bytes) -> Iterator[str]:
+def _edited_files_with(replica: Replica, texts: Collection[bytes]) -> Iterator[str]:
     snapshot = WorktreeSnapshot(replica, replica.refs.position.commit)
     for path, change in snapshot.changes.items():
         found = change.found
         if (
             found
             and found.mode.is_file
-            and contains(snapshot.worktree.stream(found).pieces(), text)
+            and contains(snapshot.worktree.stream(found).pieces(), texts)
         ):
             yield in_quotes(path)
