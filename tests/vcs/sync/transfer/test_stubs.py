@@ -204,7 +204,7 @@ def test_a_repair_brings_the_file_of_a_tip_that_a_peer_has_withheld() -> None:
 def test_nothing_but_a_list_gets_on_the_branch_that_nobody_can_clean() -> None:
     team, eve, bob = leaked()
     replica = eve._replica
-    known = [bob.tip()]  # so no new object shows the lie
+    known = bob._replica.refs.branch("main").oids  # so no new object shows the lie
     with replica.transaction("erase") as tx:
         tx.record(with_heads(replica, tx.refs, ERASED_BRANCH, known), "junk")
     for other in (bob, team.joins()):
