@@ -29,6 +29,7 @@ class Listed:
     theirs: int | None
     other_paths: tuple[str, ...]
     """The paths of the sides that have the file elsewhere."""
+    has_erased_side: bool
 
 
 def resolve(world: World, name: str) -> None:
@@ -60,7 +61,8 @@ def resolve(world: World, name: str) -> None:
             any(x.kind == "name" for x in listed) and "not in the working" in outcome.done.err
         )
         is_alias = "the same name on this disk" in outcome.done.err
-        if _is_path_taken(asked, before) or is_hidden or is_alias:
+        is_erased = any(x.has_erased_side for x in asked) and "erased" in outcome.done.err
+        if _is_path_taken(asked, before) or is_hidden or is_alias or is_erased:
             if MARKER.search(before.text(chosen.path)):
                 return  # nobody keeps the file as it is
             outcome = checked(world, name, "resolve", *place, removes=True)
@@ -76,12 +78,16 @@ def _listed(world: World, name: str) -> list[Listed]:
         store = repository._replica.store
         return tokens(world.versions.text(store, Oid.from_hex(side["oid"])) if is_blob else "")
 
+    def is_erased(side: Any) -> bool:
+        return bool(side["oid"]) and repository._replica.store.is_stub(Oid.from_hex(side["oid"]))
+
     with Repository.open(name) as repository:
         return [
             Listed(
                 *(each["oid"], each["path"], each["pointer"], each["kind"]),
                 *(tuple(map(in_side, each["sides"])), each["ours"], each["theirs"]),
                 tuple({side["path"] for side in each["sides"]} - {None, each["path"]}),
+                any(map(is_erased, each["sides"])),
             )
             for each in world.shell.json(name, "conflicts")
         ]
