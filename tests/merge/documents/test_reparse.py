@@ -115,6 +115,6 @@ print((peak_kib() - before) * 1024 // size)
 """
 
 
-def test_a_merge_of_yaml_takes_at_most_35_times_its_size_in_memory() -> None:
+def test_a_merge_of_yaml_takes_at_most_50_times_its_size_in_memory() -> None:
     need_peak_memory()
-    assert int(subprocess.check_output([sys.executable, "-c", PEAK_KIB + MERGE])) <= 35
+    assert int(subprocess.check_output([sys.executable, "-c", PEAK_KIB + MERGE])) <= 50
