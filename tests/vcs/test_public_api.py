@@ -83,7 +83,7 @@ def test_every_public_function_and_method_has_an_example() -> None:
 
 def test_help_shows_each_method_under_its_name_without_the_core() -> None:
     text = pydoc.plain(pydoc.render_doc(pyvcs.Repository))
-    assert "rm(self, paths: " in text
+    assert "rm(self,paths:" in "".join(text.replace("|", "").split())  # 3.13 wraps signatures
     assert "Remove files at `paths`" in text
     assert "(replica: " not in text.replace("Repository(replica: ", "")
     assert list(inspect.signature(pyvcs.Repository.in_memory().gc).parameters) == [
