@@ -19,6 +19,8 @@ from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.operations.gc import collect
 from pyvcs.repository import Repository
 
+pytestmark = pytest.mark.skipif(not hasattr(os, "fork"), reason="the worker needs os.fork")
+
 WORKER = """
 import os, shutil, signal, sys
 

@@ -47,6 +47,7 @@ def merges_of(python: str) -> dict[str, str]:
     return dict(json.loads(subprocess.run(command, capture_output=True, check=True).stdout))
 
 
+@pytest.mark.skipif(os.name == "nt", reason="it looks for Pythons by their names on POSIX")
 def test_every_python_merges_to_the_same_bytes() -> None:
     pythons = other_pythons()
     if len(pythons) < 2:

@@ -10,6 +10,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.skipif(not hasattr(os, "fork"), reason="the simulation needs os.fork")
+
 PROFILES = 16
 """Seeds that differ by this number have the same profile, see `profiles.py`."""
 

@@ -7,6 +7,7 @@ import http.client
 import json
 import os
 import socket
+import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -97,7 +98,7 @@ def test_clients_that_never_read_do_not_keep_the_server_from_stopping(there: Rep
         assert not any("timeout graceful shutdown" in line for line in server.said)
 
 
-@pytest.mark.skipif(not os.path.exists("/proc/self/status"), reason="no /proc to ask")
+@pytest.mark.skipif(sys.platform != "linux", reason="only Linux has /proc/PID/status")
 def test_blocks_that_unpack_to_much_more_share_the_memory(there: Repository) -> None:
     """Eight clients send 2 KB each, which become 63 MiB each, and 660 MiB if all come at once."""
     token = new_token(there)
