@@ -224,20 +224,22 @@ def test_a_reader_that_goes_away_ends_it_quietly(terminal: Terminal) -> None:
     for number in range(300):
         terminal.write(f"many/{number}", "x" * 100)
     terminal.run("commit", "-m", "many files " + "x" * 60_000)
-    done = subprocess.run(
-        f"{sys.executable} -m pyvcs show | head -n 1; exit ${{PIPESTATUS[0]}}",
+    with subprocess.Popen(
+        [sys.executable, "-m", "pyvcs", "show"],
         cwd=terminal.folder,
         env=terminal.environ,
-        shell=True,
-        executable="/bin/bash",
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    assert done.stderr == ""
-    assert done.returncode == exit_codes.BROKEN_PIPE
+        stdout=subprocess.PIPE,
+        stderr=subprocess.PIPE,
+    ) as process:
+        assert process.stdout is not None
+        assert process.stderr is not None
+        assert process.stdout.readline()
+        process.stdout.close()
+        assert process.stderr.read() == b""
+    assert process.returncode == exit_codes.BROKEN_PIPE
 
 
+@pytest.mark.skipif(os.name == "nt", reason="cmd.exe can't close a stream")
 @pytest.mark.parametrize("closed", [">&-", "2>&-", "<&-", "<&- >&- 2>&-"])
 @pytest.mark.parametrize("words", ["status", "commit -m more", "nonsense"])
 def test_streams_that_are_closed_lead_nowhere(terminal: Terminal, words: str, closed: str) -> None:

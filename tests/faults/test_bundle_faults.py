@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import os
 import random
-import select
 import subprocess
 import sys
 from pathlib import Path
 
 from peak_memory import PEAK_KIB, need_peak_memory
 from people import commit, new_repository
+from processes import kill_within
 from replicas import assert_whole
 from terminal import NO_BYTECODE, Terminal
 
@@ -52,9 +52,7 @@ def test_killed_while_taking_in_it_leaves_all_or_nothing(tmp_path: Path) -> None
         child = pyvcs(folder, "bundle", "apply", path)
         while child.poll() is None and not any((folder / ".pyvcs").glob("tmp-*")):
             pass  # it begins to write
-        assert child.stdout is not None
-        select.select([child.stdout], [], [], rng.uniform(0, 0.06) if number < 5 else 0)
-        child.kill()
+        kill_within(child, rng.uniform(0, 0.06) if number < 5 else 0)
         child.communicate()
         assert bob.tip() in (None, tip)
         seen.add(bob.tip())
@@ -98,9 +96,7 @@ def test_a_killed_writer_leaves_no_half_bundle(tmp_path: Path) -> None:
         child = pyvcs(tmp_path / "ada", "bundle", "create", os.fspath(path))
         while child.poll() is None and not any(tmp_path.glob(".pyvcs-*")):
             pass  # it begins to write
-        assert child.stdout is not None
-        select.select([child.stdout], [], [], rng.uniform(0, 0.03))
-        child.kill()
+        kill_within(child, rng.uniform(0, 0.03))
         child.communicate()
         if path.exists():
             ada.verify_bundle(path)

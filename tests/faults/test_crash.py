@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import os
 import random
-import select
-import signal
 import subprocess
 import sys
 from pathlib import Path
 
 from people import ADA, commit, files_in, new_repository, write
+from processes import kill_within
 
 from pyvcs.errors import NothingToCommit
 from pyvcs.operations.fsck import check
@@ -46,8 +45,7 @@ def run_and_kill(folder: Path, start: int, wait_for: int, rng: random.Random) ->
     )
     assert child.stdout is not None
     lines = [child.stdout.readline().decode() for _ in range(wait_for)]
-    select.select([child.stdout], [], [], rng.uniform(0, 0.03))
-    child.send_signal(signal.SIGKILL)
+    kill_within(child, rng.uniform(0, 0.03))
     rest = child.stdout.read().decode()
     child.wait()
     child.stdout.close()

@@ -4,14 +4,13 @@ from __future__ import annotations
 
 import os
 import random
-import select
-import signal
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 from people import commit, files_in, new_repository
+from processes import kill_within
 from replicas import assert_whole
 from terminal import NO_BYTECODE, Terminal
 
@@ -93,8 +92,7 @@ def test_a_process_that_is_killed_in_a_sync_harms_nobody(tmp_path: Path, seed: i
         child = start(tmp_path / "r0", stick, 1000, number)
         assert child.stdout is not None
         told = [int(child.stdout.readline()) for _ in range(rng.randrange(1, 3))]
-        select.select([child.stdout], [], [], rng.uniform(0, 0.03))
-        child.send_signal(signal.SIGKILL)
+        kill_within(child, rng.uniform(0, 0.03))
         told += [int(line) for line in child.stdout.read().split()]
         child.stdout.close()
         child.wait()

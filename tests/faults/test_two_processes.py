@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -81,7 +80,7 @@ def test_the_second_process_goes_on_when_the_first_is_done(tmp_path: Path) -> No
 def test_a_lock_left_by_a_killed_process_is_none(tmp_path: Path) -> None:
     repository = new_repository(tmp_path)
     with hold(tmp_path) as child:
-        child.send_signal(signal.SIGKILL)
+        child.kill()
         child.wait()
     content = (tmp_path / ".pyvcs" / "lock").read_text()
     assert f"process {child.pid}" in content  # its words are still there, its lock is not

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import os
 import subprocess
-import sys
 import threading
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Self
 
 from people import root_of
+from processes import STOPPABLE_PYVCS, ask_to_stop
 
 from pyvcs.replica import Replica
 from pyvcs.repository import Repository
@@ -31,9 +31,10 @@ class Server:
         address: str = "127.0.0.1:0",
         within: Sequence[str] = (),
     ) -> None:
-        command = [sys.executable, "-m", "pyvcs", "serve", "--http", address, *options]
+        command = [*STOPPABLE_PYVCS, "serve", "--http", address, *options]
         self.process = subprocess.Popen(
             [*within, *command, os.fspath(folder)],
+            stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
             text=True,
@@ -54,7 +55,7 @@ class Server:
 
     def stop(self) -> int:
         """Ask it to end, and wait; its exit code."""
-        self.process.terminate()
+        ask_to_stop(self.process)
         return self._ended()
 
     def kill(self) -> None:
@@ -65,10 +66,9 @@ class Server:
     def _ended(self) -> int:
         code = self.process.wait(60)
         self._reader.join(60)
-        assert self.process.stdout is not None
-        assert self.process.stderr is not None
-        self.process.stdout.close()
-        self.process.stderr.close()
+        for pipe in (self.process.stdin, self.process.stdout, self.process.stderr):
+            assert pipe is not None
+            pipe.close()
         return code
 
     def _read(self) -> None:

@@ -11,7 +11,7 @@ from terminal import NO_BYTECODE, Done, Terminal
 from pyvcs.cli import exit_codes
 
 INTERRUPTED = """
-import os, signal, sys
+import signal, sys
 moment, watched, count = int(sys.argv[1]), sys.argv[2].split(), 0
 
 def watch(event, arguments):
@@ -19,7 +19,7 @@ def watch(event, arguments):
     if event in watched:
         count += 1
         if count == moment:
-            os.kill(os.getpid(), signal.SIGINT)
+            signal.raise_signal(signal.SIGINT)
 
 from pyvcs.cli.main import run
 signal.signal(signal.SIGINT, signal.default_int_handler)  # what runs in the background ignores it

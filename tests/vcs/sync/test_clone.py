@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import random
-import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -79,7 +78,7 @@ def test_a_clone_that_is_killed_leaves_a_repository_that_is_whole_or_none(tmp_pa
         marks = ("refs", "commit-graph", "stat-cache", "format", "replica", "operations")
         while child.poll() is None and not (target / ".pyvcs" / marks[number]).exists():
             pass
-        child.send_signal(signal.SIGKILL)
+        child.kill()
         child.wait()
         try:
             bob = Repository.open(os.fspath(target), search=False)

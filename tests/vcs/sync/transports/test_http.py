@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import http.client
 import os
-import signal
 import socket
 import subprocess
 import sys
@@ -16,6 +15,7 @@ import pytest
 import trustme
 from people import commit, files_in, new_repository, root_of
 from ports import reserved_ports
+from processes import ask_to_stop
 from servers import Server, new_token
 from terminal import Terminal
 from transport_contract import Reach, TransportContract
@@ -313,7 +313,7 @@ def test_a_running_turn_may_end_when_the_server_stops(there: Repository) -> None
             )
             # The server says 100 when the turn has begun to be read.
             assert client.recv(100).startswith(b"HTTP/1.1 100")
-            server.process.send_signal(signal.SIGTERM)
+            ask_to_stop(server.process)
             client.sendall(body)
             said = b"".join(iter(lambda: client.recv(65536), b""))
         assert said.startswith(b"HTTP/1.1 200")
