@@ -14,6 +14,8 @@ from contextlib import suppress
 from threading import Thread
 from typing import Self
 
+from blake3 import blake3
+
 from pyvcs.errors import Corrupt, InvalidObject, ObjectMissing
 from pyvcs.objects.backends.base import Backend, BackendWriter, View
 from pyvcs.objects.backends.files_in_use import CAN_MAP
@@ -77,6 +79,7 @@ class PackWriter:
     def __init__(self, out: BackendWriter, *, cache_bytes: int = CACHE_BYTES) -> None:
         self.out = out
         self._offset = out.write(MAGIC)
+        self._hash = blake3(MAGIC)
         self._content = _Block()
         self._structure = _Block()
         self._full: list[tuple[Thread, _Block]] = []
@@ -161,6 +164,7 @@ class PackWriter:
         self._is_open = False  # an interrupt from here on would leave an incomplete block or index
         offset = self._offset
         self._offset += self.out.write(block)
+        self._hash.update(block)
         entries, new = self.entries, tuple.__new__  # faster, as a clone adds all its objects here
         for oid, (start, length, kind, chunked) in objects.items():
             entries[oid] = new(PackEntry, (offset, start, length, kind, chunked))
@@ -198,6 +202,10 @@ class PackWriter:
     def size(self) -> int:
         """The number of bytes that were written."""
         return self._offset
+
+    def closure(self, heads: Iterable[Oid], after: bytes | None = None) -> Closure:
+        """Return the blocks that were written so far as the closure of some heads."""
+        return Closure(tuple(heads), self._offset, after, self._hash.digest())
 
     def finish(self, *, order: Order = Order.AS_WRITTEN, closure: Closure = NO_CLOSURE) -> str:
         """Write the remaining blocks and the index; return the pack's name, a hash of its index.
@@ -352,6 +360,15 @@ class PackReader:
             missing = BLOCK.size + stored - len(raw)
             raw += self._backend.read_range(self.key, offset + len(raw), missing)
         return StoredBlock(encoding, length, raw[BLOCK.size : BLOCK.size + stored])
+
+    def verify_closure(self) -> None:
+        """Raise Corrupt if a byte of the closure is damaged. This opens no block."""
+        closure, found = self.index.closure, blake3()
+        for start in range(0, closure.end, BLOCK_BYTES):
+            length = min(BLOCK_BYTES, closure.end - start)
+            found.update(self._backend.read_range(self.key, start, length))
+        if found.digest() != closure.checksum:
+            raise Corrupt(f"a block of {self.key} is damaged")
 
 
 def decode_chunk_list(record: bytes) -> tuple[Oid, int, list[tuple[int, Oid]]]:

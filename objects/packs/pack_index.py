@@ -33,7 +33,7 @@ _DIGEST_BYTES = 32
 
 MAGIC = b"pyvcsIX\x01"
 _ENTRY = struct.Struct("<QIII")
-_CLOSURE = struct.Struct("<Q32s")
+_CLOSURE = struct.Struct("<Q32s32s")
 _FANOUT = struct.Struct("<256I")
 KINDS = tuple(Kind)
 CHUNKED = 0x80
@@ -84,11 +84,13 @@ class Closure(NamedTuple):
     They hold nothing else, and each object once. What an object refers to is in the same block or
     an earlier one. So whoever may see the heads can get these blocks as they are. With `after`, the
     digest of another pack, they may lack what its closure has, or one that it comes after.
+    `checksum` is the BLAKE3 hash of the pack up to `end`.
     """
 
     heads: tuple[Oid, ...] = ()
     end: int = 0
     after: bytes | None = None
+    checksum: bytes = b""
 
 
 NO_CLOSURE = Closure()
@@ -117,7 +119,8 @@ def encode_index(
     index = b"".join([_FANOUT.pack(*fanout), *oids, *rows])
     heads = sorted(closure.heads) if len(closure.heads) <= MAX_HEADS else []
     if heads:
-        index += b"".join([_CLOSURE.pack(closure.end, closure.after or b""), *heads])
+        index += _CLOSURE.pack(closure.end, closure.after or b"", closure.checksum)
+        index += b"".join(heads)
     index += FOOTER.pack(MAGIC, len(oids), order, len(heads), offset, b"")[:-_DIGEST_BYTES]
     return index + blake3(index).digest()
 
@@ -177,10 +180,10 @@ class PackIndex:
         data = self._view[self._entries + self._count * _ENTRY.size : -FOOTER.size]
         if not data:
             return NO_CLOSURE
-        end, after = _CLOSURE.unpack_from(data)
+        end, after, checksum = _CLOSURE.unpack_from(data)
         starts = range(_CLOSURE.size, len(data), OID_BYTES)
         heads = tuple(Oid(data[at : at + OID_BYTES]) for at in starts)
-        return Closure(heads, end, after if any(after) else None)
+        return Closure(heads, end, after if any(after) else None, checksum)
 
     def closure_has(self, oid: Oid) -> bool:
         """Return whether an object is in the blocks of the closure."""

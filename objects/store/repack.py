@@ -12,7 +12,7 @@ from pyvcs.objects.backends.files_in_use import unless_in_use
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BASES_BYTES, BlockCache
 from pyvcs.objects.packs.pack import PackReader, PackWriter, decode_chunk_list
-from pyvcs.objects.packs.pack_index import CHUNK_LIST, CODES, STUB_BYTES, Closure, Order
+from pyvcs.objects.packs.pack_index import CHUNK_LIST, CODES, STUB_BYTES, Order
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import MANY_PACKS, pack_key
@@ -176,7 +176,7 @@ class _Merge:
             self._add_rows(writer, order.reached_by(heads), progress)
             is_closed = all(in_closures(after, Oid(oid)) for oid in order.outside)
             last = after[-1].index.digest if after else None
-            closure = Closure(tuple(heads) if is_closed else (), writer.size, last)
+            closure = writer.closure(heads if is_closed else (), last)
             self._add_rows(writer, order.rest(), progress)
             key = pack_key(writer.finish(order=Order.BY_PATH, closure=closure))
             out.publish(key)

@@ -340,7 +340,7 @@ class ObjectReceiver:
         pack = self._pack
         if pack is None or self._relied or self._has_erased(pack) or len(pack.entries) < self.count:
             return NO_CLOSURE
-        return Closure(tuple(map(Oid, self._heads)), pack.size)
+        return pack.closure(map(Oid, self._heads))
 
     def _has_erased(self, pack: PackWriter) -> bool:
         return any(map(pack.has, self._store.erased))

@@ -2,11 +2,10 @@
 
 Idea.        `closures_within` finds blocks that hold only wanted objects, in an order in which they
              may be sent. Only the reference to a base differs on the wire: there it is a number.
-Cost.        Sorts the index, and reads each block. Memory: a number for each object.
+Cost.        Sorts the index, and reads each block twice: first for the checksum of the closure,
+             which is far quicker than opening the blocks. Memory: a number for each object.
 Result.      Blocks, and the heads that the receiver then has. `missing_objects` finds the rest.
 Source.      git's verbatim reuse of packs, which needs a bitmap of the reachable objects.
-Not handled. No block is opened, which would take most of the time. So only the receiver finds a
-             flipped bit, and the clone fails until the sender is repaired.
 """
 
 from __future__ import annotations
@@ -36,9 +35,10 @@ class StoredBlocks:
         """An estimate of the number of objects."""
 
     def blocks(self) -> Iterator[bytes]:
-        """Yield the blocks. Stop early at a damaged header, or if a gc removes the pack."""
+        """Yield the blocks. Stop early at a damaged closure, or if a gc removes the pack."""
         with suppress(Corrupt, ObjectMissing):
             for pack in self._chain:
+                pack.verify_closure()
                 closure = _Numbered(pack, self.count)
                 for block, count in closure.blocks():
                     self.count = count

@@ -15,7 +15,7 @@ from pyvcs.objects import codec
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.packs.pack import PackWriter
-from pyvcs.objects.packs.pack_index import CODES, Closure
+from pyvcs.objects.packs.pack_index import CODES
 from pyvcs.operations.branch import create_branch
 from pyvcs.repository import Repository
 from pyvcs.sync.peer_cache import PeerCache
@@ -88,7 +88,7 @@ def forged(ada: Repository, change: str) -> bytes:
                 oid = codec.oid_of(record)
             objects.append((oid, kind, record))
         writer.add_row([(oid, CODES[kind], record) for oid, kind, record in objects])
-        writer.finish(closure=Closure(ada.heads(), writer.size))
+        writer.finish(closure=writer.closure(ada.heads()))
         out.publish("pack")
     return backend.read("pack") or b""
 
