@@ -72,7 +72,6 @@ def has_a_head_that_is_no_commit(sender: Repository) -> None:
     ("lie", "error", "told"),
     [
         (names_what_is_here_as_a_folder, InvalidObject, "as a tree, but it is a blob"),
-        (has_other_bytes, InvalidObject, "did not send the object 7979"),
         (has_a_tree_of_another_form, InvalidObject, "order"),
         (has_other_chunks, Corrupt, "sent bytes with the hash"),
         (has_chunks_of_another_length, InvalidObject, "is not a chunk"),
@@ -95,9 +94,12 @@ def test_a_lie_is_found_and_nothing_of_it_kept(
     assert (here._replica.refs, list(here._replica.store.oids())) == before
 
 
-def test_a_branch_with_a_missing_file_is_left_out() -> None:
+@pytest.mark.parametrize("damage", [lacks_a_file, has_other_bytes])
+def test_a_branch_with_a_missing_or_damaged_file_is_left_out(
+    damage: Callable[[Repository], None],
+) -> None:
     here, there = two_replicas({"a": b"2"})
-    lacks_a_file(there)
+    damage(there)
     before = here._replica.refs, list(here._replica.store.oids())
     assert "lost commits of main" in here.sync(there, push=False).notes[0]
     assert "main could not be sent" in there.sync(here, pull=False).notes[0]

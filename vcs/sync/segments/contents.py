@@ -33,7 +33,6 @@ from pyvcs.sync.segments.segment import (
 )
 from pyvcs.sync.transfer.merge_refs import heads_of, merge_known, offered_refs, tips_of
 from pyvcs.sync.transfer.missing_objects import MissingObjects
-from pyvcs.sync.transfer.reachable_objects import checked_record
 from pyvcs.sync.transfer.receive import object_receiver
 from pyvcs.sync.transfer.send import blocks_to_send
 from pyvcs.sync.transfer.stubs import erasure_heads, listed_here, only_erasures
@@ -145,9 +144,7 @@ def _check_objects(
         replica.store, replica.history, common, (), thin=False, listed=listed, withheld=withheld
     )
     found = (oid for oid, _ in missing.objects(heads))
-    return {
-        oid for oid in found if checked_record(replica.store, oid)[0].is_stub or oid in withheld
-    }
+    return {oid for oid in found if missing.record(oid)[0].is_stub}
 
 
 def _write_packs(files: StorageFiles, blocks: Iterable[bytes]) -> tuple[dict[str, int], bytes]:

@@ -26,6 +26,7 @@ from pyvcs.objects.packs.pack_index import PackEntry
 from pyvcs.objects.partial_decode import FOLDER, Row, tree_and_conflicts, tree_entries
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.sync.protocol.blocks import ShortOid, short
+from pyvcs.sync.transfer.reachable_objects import checked_record
 from pyvcs.sync.transfer.stubs import as_stub
 
 LARGE = 4096
@@ -92,10 +93,10 @@ class MissingObjects:
                 yield from self._any_object(oid)
 
     def record(self, oid: Oid) -> tuple[PackEntry, bytes]:
-        """Return a stored object. Most were just read, and are cached."""
+        """Return a stored object; most were just read. Raises Corrupt if it has another hash."""
         found = self._records.get(oid)
         if found is None:
-            found = self._store.record(oid)
+            found = checked_record(self._store, oid)
             if oid in self._withheld or (oid in self._listed and oid in self._store.erased):
                 found = as_stub(oid, *found)
             self._record_bytes += len(found[1])

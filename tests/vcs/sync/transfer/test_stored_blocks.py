@@ -18,7 +18,8 @@ from wires import run_session
 from pyvcs.history.closures import closures_within
 from pyvcs.objects.backends.base import overwrite
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.packs.block import AFTER, BLOCK
+from pyvcs.objects.packs.block import AFTER, BLOCK, BlockCache, compressed
+from pyvcs.objects.packs.pack import PackReader
 from pyvcs.objects.packs.pack_index import FOOTER
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.erase_blobs import erase_blobs
@@ -26,6 +27,7 @@ from pyvcs.objects.store.pack_list import ERASED_KEY
 from pyvcs.operations.gc import reached_from
 from pyvcs.operations.heads import with_heads
 from pyvcs.repository import Repository
+from pyvcs.sync.protocol.blocks import Bases, thin_block
 from pyvcs.sync.transfer.receive import object_receiver
 from pyvcs.sync.transfer.send import blocks_to_send
 
@@ -270,18 +272,47 @@ def test_a_stub_is_not_sent_in_place_of_content_that_came_later() -> None:
     assert has_bytes(here, SECRET)
 
 
-def test_a_flipped_bit_does_not_move_the_end_of_a_closure() -> None:
-    _, there = with_secret()
+def flip_bit(there: Repository, position: int) -> PackReader:
+    """Damage a byte of the only pack, and return the pack."""
     store = there._replica.store
-    ((key, _),) = store.packs.items()
+    (key,) = store.packs
     pack = bytearray(store.backend.read(key) or b"")
-    pack[-FOOTER.size - 32 - 32 - 1] ^= 1
+    pack[position] ^= 1
     store.backend.delete(key)
     store.refresh()
     store.backend.swap(key, expected=None, new=bytes(pack))
     store.refresh()
-    assert store.packs[key].index.closure.end > len(pack)
-    assert closures_within(store, there._replica.history, shared(there)) == []
+    store.block_cache = BlockCache()
+    return store.packs[key]
+
+
+def test_a_flipped_bit_does_not_move_the_end_of_a_closure() -> None:
+    _, there = with_secret()
+    pack = flip_bit(there, -FOOTER.size - 3 * 32 - 1)
+    assert pack.index.closure.end > pack.size
+    assert closures_within(there._replica.store, there._replica.history, shared(there)) == []
+
+
+def test_healthy_branches_are_cloned_although_a_block_is_damaged() -> None:
+    team = Team(1)
+    there, head = team.replicas[0], team.commit(0, {"a": b"1"})
+    there.create_branch("healthy")
+    there.share_branch("healthy")
+    team.commit(0, {"b": SECRET})
+    team.commit(0, {"b": b"2"})
+    there.gc()
+    flip_bit(there, there._replica.store.record(oid_of_blob(SECRET))[0].block + BLOCK.size + 20)
+    here = team.joins()
+    run_session(here._replica, there._replica)
+    assert here._replica.refs.tips == {"healthy": head}
+
+
+def test_a_thin_block_without_bases_is_stored_readably() -> None:
+    here, record = Repository.in_memory()._replica, b"blob 4\0thin"
+    with object_receiver(here) as receiver:
+        receiver.add(thin_block(len(record), Bases(), compressed(record)))
+        receiver.publish()
+    assert here.store.blob(oid_of_blob(b"thin")) == b"thin"
 
 
 def test_a_clone_goes_on_if_a_gc_removes_the_pack_meanwhile() -> None:
