@@ -40,9 +40,11 @@ def record(name: str, folder: Path) -> None:
 
 
 def packed(name: str, folder: Path) -> None:
-    """Pack git's objects now, because git would otherwise do it in the background."""
+    """Run gc: git would otherwise do it in the background, and then ours has to, too."""
     if name.startswith("git"):
         run(["git", "gc", "-q"], folder)
+    elif name == "pyvcs":
+        run([*PYVCS, "gc"], folder)
 
 
 def two_branches(name: str, folder: Path, files: Path) -> None:
