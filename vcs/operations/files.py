@@ -153,8 +153,9 @@ def move(
     Returns the old and new path of each.
 
     Edits move along. Raises WouldOverwrite if a new path exists, PathUnknown if an old path has no
-    files that pyvcs records, and Refused if a folder would be moved into itself; then nothing was
-    moved. `undo` moves the files back. Ignored files stay where they are.
+    files that pyvcs records, and Refused if a folder would be moved into itself, or a file can't be
+    checked out here; then nothing was moved. `undo` moves the files back. Ignored files stay
+    where they are.
 
     >>> repository.mv(["notes.txt"], "bread.txt")
     [(b'notes.txt', b'bread.txt')]
@@ -169,6 +170,11 @@ def move(
         for source, _ in moves:
             if not (below := snapshot.below(source)):
                 raise snapshot.unknown(source)
+            if worktree.look(source) is None and not worktree.is_folder(source):
+                raise Refused(
+                    f"{in_quotes(source)} can't be checked out here, so it can't be moved",
+                    hint="`pyvcs status` says why; move it on a replica that has it",
+                )
             paths += below
         update = replica.updater.plan_moves(refs.position.commit, moves, paths)
         tx.commit(refs, logged_command("mv", (*selected, target)), update)

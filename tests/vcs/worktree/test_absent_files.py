@@ -82,6 +82,7 @@ def test_a_file_that_is_left_out_is_not_deleted(terminal: Terminal) -> None:
     assert not (terminal.folder / "conf.json").exists()
     assert "(they stay in your commits):\n  conf.json (erased" in terminal.run("status").out
     assert "was erased" in terminal.run("restore", "conf.json", check=False).err
+    assert "can't be moved" in terminal.run("mv", "conf.json", "moved", check=False).err
     terminal.run("restore", ".")
     terminal.write("notes", "stashed\n")
     terminal.run("stash")
