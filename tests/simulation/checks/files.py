@@ -60,6 +60,8 @@ def check_conflicts(world: World, version: Version) -> None:
             world.fault("crash", f"the merge of {path} failed")
         if path not in version.files:  # another conflict hides the file
             continue
+        if any(side.oid in world.model.listed for side in (conflict.base, *conflict.sides)):
+            continue  # a replica that can't read the sides can't follow their place
         if not pointer or (document := parse(path, version.text(path))) is None:
             continue
         is_elsewhere = sides & tokens(document) and not sides & tokens(value_at(document, pointer))
