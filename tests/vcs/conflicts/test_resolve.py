@@ -331,10 +331,10 @@ def test_the_conflicts_of_a_hidden_file_stay_only_if_its_name_is_taken(
 def test_a_resolved_conflict_is_open_again_if_the_next_tip_shows_its_other_side(
     tmp_path: Path, edited: str, left: list[tuple[str, str]]
 ) -> None:
-    sides = ({"x.json": json.dumps({"v": value, "same": 0})} for value in (0, 1, 2))
-    repository = merged_branches(tmp_path, *sides)
+    base, ours, theirs = (json.dumps({"v": value, "same": 0}) for value in (0, 1, 2))
+    repository = merged_branches(tmp_path, {"x.json": base}, {"x.json": ours}, {"x.json": theirs})
     shown, store = json.loads(files_in(tmp_path)["x.json"]), repository._replica.store
-    merge = store.commit(repository.tip())
+    merge = store.commit(repository._replica.refs.tips["main"])
     content = json.dumps({**shown, edited: 3 - shown["v"]}).encode()
     child = store.commit(repository.commit("next", changes={"x.json": content}, author=ADA))
     with StoreWriter(store) as writer:  # as a merge of other heads has it
