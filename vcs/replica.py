@@ -346,7 +346,11 @@ class Replica:
     def timestamp(self) -> Timestamp:
         """Return the current time, with the time zone of this machine."""
         seconds = self.now_ms() // 1000
-        return Timestamp(seconds, (time.localtime(seconds).tm_gmtoff or 0) // 60)
+        try:
+            offset = time.localtime(seconds).tm_gmtoff or 0
+        except OSError:  # Windows has time zones only for the years 1970 to 3000
+            offset = 0
+        return Timestamp(seconds, offset // 60)
 
 
 class _Closed:

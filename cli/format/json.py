@@ -43,8 +43,10 @@ def time_shape(time: Timestamp) -> str:
     """Return a time as ISO 8601 with its offset, or as seconds if the calendar doesn't reach it."""
     try:
         zone = timezone(timedelta(minutes=time.offset))
-        return datetime.fromtimestamp(time.seconds, zone).isoformat()
-    except (OverflowError, ValueError, OSError):
+        # On Windows, `fromtimestamp` knows only the years 1970 to 3000.
+        since_1970 = timedelta(seconds=time.seconds, minutes=time.offset)
+        return (datetime(1970, 1, 1, tzinfo=zone) + since_1970).isoformat()
+    except (OverflowError, ValueError):
         return f"@{time.seconds} {time.zone}"
 
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable
-from time import gmtime, localtime, strftime, struct_time
+from collections.abc import Collection, Iterable
+from time import gmtime, localtime, strftime
 from typing import TYPE_CHECKING
 
 from pyvcs.merge.file_format import REFRESH
@@ -12,11 +12,21 @@ from pyvcs.worktree.path_text import conflict_line, path_text, some_of
 if TYPE_CHECKING:  # the git driver loads no repository
     from pyvcs import Commit, Conflict, Oid, TagEntry, Timestamp
 
+_SECONDS_IN_400_YEARS = 146_097 * 24 * 3600
+"""After this time, the calendar repeats."""
+
 
 def time_text(time: Timestamp) -> str:
-    """Return a time as git shows it: `Mon Nov 2 09:26:22 2026 +0000`."""
-    date = _date(gmtime, time.seconds + 60 * time.offset, "%a %b %e %H:%M:%S %Y")
-    return f"{(date or f'@{time.seconds}').replace('  ', ' ')} {time.zone}"
+    """Return a time as git shows it: `Mon Nov 2 09:26:22 2026 +0000`.
+
+    `datetime` is slow to import, and `gmtime` knows only the years 1970 to 3000 on Windows.
+    """
+    cycles, seconds = divmod(time.seconds + 60 * time.offset, _SECONDS_IN_400_YEARS)
+    moment = gmtime(seconds)
+    year = moment.tm_year + 400 * cycles
+    if not 1 <= year <= 9999:
+        return f"@{time.seconds} {time.zone}"
+    return strftime(f"%a %b {moment.tm_mday} %H:%M:%S {year} {time.zone}", moment)
 
 
 def names_text(branches: Collection[str], tags: Collection[TagEntry] = ()) -> str:
@@ -29,19 +39,11 @@ def names_text(branches: Collection[str], tags: Collection[TagEntry] = ()) -> st
 def when_text(milliseconds: int) -> str:
     """Return a time in the local time zone: `2026-11-23 09:26:22`."""
     seconds = milliseconds // 1000
-    return _date(localtime, seconds, "%Y-%m-%d %H:%M:%S") or f"@{seconds}"
-
-
-def _date(clock: Callable[[int], struct_time], seconds: int, form: str) -> str | None:
-    """Return a formatted date, or None if its year is not between 1 and 9999.
-
-    This avoids importing `datetime`, which is slow.
-    """
     try:
-        moment = clock(seconds)
+        moment = localtime(seconds)
     except (OverflowError, ValueError, OSError):
-        return None
-    return strftime(form, moment) if 1 <= moment.tm_year <= 9999 else None
+        return f"@{seconds}"
+    return strftime("%Y-%m-%d %H:%M:%S", moment) if 1 <= moment.tm_year <= 9999 else f"@{seconds}"
 
 
 def commit_lines(oid: Oid, commit: Commit, names: str = "") -> list[str]:

@@ -62,14 +62,12 @@ def _ago(word: str) -> timedelta | None:
 
 
 def _calendar(word: str) -> datetime | None:
-    """Parse a date; return None if it doesn't exist or this machine can't represent it."""
+    """Parse a date; return None if it doesn't exist."""
     from email.utils import parsedate_to_datetime  # loads much of `email` and `socket`
 
     for read in (datetime.fromisoformat, parsedate_to_datetime):
         try:
-            found = read(word)
-            found.timestamp()
-        except (ValueError, TypeError, OverflowError, OSError):
+            return read(word)
+        except (ValueError, TypeError, OverflowError):
             continue
-        return found
     return None
