@@ -110,13 +110,13 @@ def _probe(folder: bytes) -> Limit:
             Limit.MODES: not _keeps_modes(path),
             Limit.SYMLINKS: _IS_WINDOWS or not _makes_symlinks(stem + b"link"),
         }
-    if can_create(whole):
+    if _can_create(whole):
         with _new_file(whole):
             found[Limit.SPELLING] |= os.path.lexists(decomposed)
             found[Limit.COMPOSITION] = os.path.basename(decomposed) in os.listdir(folder)
     # Other systems allow more names on the disks of Windows, but a stick may get there next.
     is_of_windows = found[Limit.SPELLING] and found[Limit.MODES]
-    found[Limit.NAMES] = _IS_WINDOWS or is_of_windows or not can_create(stem + b"?")
+    found[Limit.NAMES] = _IS_WINDOWS or is_of_windows or not _can_create(stem + b"?")
     return Limit(sum(limit.value for limit, applies in found.items() if applies))
 
 
@@ -134,7 +134,17 @@ def _new_file(path: bytes) -> Iterator[bytes]:
         os.unlink(path)
 
 
-def can_create(path: bytes) -> bool:
+def allows_name(folder: bytes, name: bytes) -> bool:
+    """Try out a name in the folder of a repository. Raises OSError if the disk can't tell."""
+    empty = temporary_path(folder)
+    os.mkdir(empty)
+    try:
+        return _can_create(system_path(os.path.join(empty, b""), name))
+    finally:
+        os.rmdir(empty)
+
+
+def _can_create(path: bytes) -> bool:
     """Return whether the disk allows the name of a free path. Raises OSError if it can't tell."""
     try:
         os.close(os.open(path, _NEW, 0o666))

@@ -191,13 +191,12 @@ class Worktree:
             except OSError as error:
                 if error.errno in IMPOSSIBLE:
                     return str(error.strerror)
-        # APFS refuses characters that it doesn't know yet, but only when a file is created.
-        text = path.decode("utf-8", "surrogateescape")
-        for character in {each for each in text if not each.isascii()} if self.limits else ():
-            name = character.encode("utf-8", "surrogateescape")
+        # APFS refuses characters that it doesn't know yet, but only when a file is created. Windows
+        # learns only then that a network disk limits a name in bytes.
+        for name in path.split(b"/") if self.limits else ():
             with suppress(OSError):
-                if not disk.can_create(disk.temporary_path(self.aside) + name):
-                    return "a character that the disk does not allow"
+                if not name.isascii() and not disk.allows_name(self.aside, name):
+                    return "a name that the disk does not allow"
         return None
 
     # -- the files -----------------------------------------------------------------------------

@@ -183,6 +183,8 @@ class FileWriter:
                 _rename(self._staged[path], path, name, directory)
                 del self._staged[path]
         except FileNotFoundError:
+            if found is None and self._worktree.refusal(path):
+                return  # some systems report an impossible name as a missing one
             raise _edited(path) from None
         except OSError as error:
             if error.errno in IMPOSSIBLE and found is None:

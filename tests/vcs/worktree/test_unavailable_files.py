@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
@@ -32,6 +33,9 @@ def two(folder: Path) -> tuple[Repository, Repository]:
 
 @pytest.mark.parametrize("path", [LONG, f"d/{LONG}", f"{LONG}/d"])
 def test_a_name_that_is_too_long_stops_nobody(tmp_path: Path, path: str) -> None:
+    with suppress(OSError):
+        (tmp_path / LONG).touch()
+        pytest.skip("this disk counts characters, not bytes")
     ada, bob = two(tmp_path)
     culprit = ada.commit("long", changes={path: b"x", "d/b": b"2"}, author=ADA)
     commit(bob, {"c": "3"})
