@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import sys
 from collections.abc import Collection, Iterable
 from typing import TypeAlias, TypeVar
 
@@ -51,15 +52,21 @@ def check_choice(name: str, value: object, choices: Collection[object]) -> None:
 def path_bytes(name: str, path: FilePath) -> bytes:
     """Return a path as bytes."""
     try:
-        return os.fsencode(path)
+        found = os.fspath(path)
     except TypeError:
         kind = type(path).__name__
         raise TypeError(f"{name} must be str, bytes or os.PathLike, not {kind}") from None
+    if isinstance(found, bytes):
+        return found
+    return found.encode(sys.getfilesystemencoding(), "surrogateescape")
 
 
 def path_text(path: bytes) -> str:
-    """Return a path as text. `path_bytes` converts it back to the same bytes."""
-    return os.fsdecode(path)
+    """Return a path as text. `path_bytes` converts it back to the same bytes.
+
+    A commit may have any bytes in a path, and on Windows, `os.fsdecode` refuses all but UTF-8.
+    """
+    return path.decode(sys.getfilesystemencoding(), "surrogateescape")
 
 
 def check_several(name: str, values: Iterable[Item], *types: type) -> list[Item]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from collections.abc import Iterator
 from contextlib import suppress
+from pathlib import Path
 
 import click
 
@@ -95,8 +96,7 @@ def _import_target(session: Session, source: str, directory: str | None) -> str 
 
 
 def _is_inside(folder: str, top: str) -> bool:
-    top = os.path.realpath(top)
-    return os.path.commonpath([os.path.realpath(folder), top]) == top
+    return Path(folder).resolve().is_relative_to(Path(top).resolve())
 
 
 def _report(imported: Imported) -> None:

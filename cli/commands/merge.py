@@ -227,7 +227,7 @@ def _run_tool(tool: str, item: OpenConflict, contents: Mapping[str, bytes]) -> b
     The command runs in a shell. The variables BASE, OURS, THEIRS and MERGED are paths of files; in
     a document, they contain only the value in conflict. Raises Refused if its exit code is not 0.
     """
-    name = os.fsdecode(item.conflict.path.rpartition(b"/")[2])
+    name = item.conflict.path.rpartition(b"/")[2].decode(errors="replace")
     suffix = os.path.splitext(name)[1] if item.conflict.pointer is None else ".json"
     suffix = suffix if suffix[1:].isalnum() else ""  # a batch file would run what follows `&`
     with tempfile.TemporaryDirectory(prefix="pyvcs-") as folder:

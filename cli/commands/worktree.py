@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING
 
@@ -10,7 +9,7 @@ import click
 
 from pyvcs import DEFAULT_REMOTE
 from pyvcs.cli.format.colour import Paint, paint_for
-from pyvcs.cli.format.json import status_shape
+from pyvcs.cli.format.json import path_shape, status_shape
 from pyvcs.cli.format.status import erasure_lines, porcelain_lines, porcelain_path, removal_lines
 from pyvcs.cli.format.text import (
     conflict_lines,
@@ -76,7 +75,7 @@ def status(
     elif short or porcelain or nul:
         is_stable = porcelain or nul
         paint = paint_for(session, "never" if is_stable else "auto")
-        show = os.fsdecode if nul else porcelain_path if is_stable else path_text
+        show = path_shape if nul else porcelain_path if is_stable else path_text
         lines = porcelain_lines(found, branch=branch, show=show, paint=paint)
         write_pieces(line + ("\0" if nul else "\n") for line in lines)
     else:

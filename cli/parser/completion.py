@@ -123,7 +123,7 @@ def _files(repository: Repository, revision: str, path: str) -> list[str]:
     """Return the entries of the folder that the typed path is in."""
     folder = path[: path.rfind("/") + 1]
     return [
-        f"{revision}:{folder}{os.fsdecode(entry.name)}" + "/" * (entry.mode is pyvcs.Mode.TREE)
+        f"{revision}:{folder}{_text(entry.name)}" + "/" * (entry.mode is pyvcs.Mode.TREE)
         for entry in repository.ls_tree(revision, folder)
     ]
 
@@ -141,7 +141,11 @@ def _settings(session: Session, _beginning: str) -> Iterable[str]:
 
 
 def _paths(items: Iterable[Change | Conflict]) -> list[str]:
-    return [os.fsdecode(from_here(each.path)) for each in items]
+    return [_text(from_here(each.path)) for each in items]
+
+
+def _text(path: bytes) -> str:
+    return path.decode("utf-8", "surrogateescape")
 
 
 _NAMES: dict[str, Callable[[Session, str], Iterable[str]]] = {

@@ -5,6 +5,7 @@ from __future__ import annotations
 import dataclasses
 import gc
 import json
+import os
 import typing
 import weakref
 from collections.abc import Callable
@@ -115,7 +116,11 @@ MISSING: list[tuple[type[pyvcs.PyvcsError], Callable[[Repository], object]]] = [
     (PathUnknown, lambda r: r.commit("x", changes={"C:/a": b""}, author=ADA)),
     (PathUnknown, lambda r: r.commit("x", changes={"gone": None, "new": b""}, author=ADA)),
     (Refused, lambda r: r.commit("x", changes={"a": None, "new": b""}, author=ADA)),
-    (Usage, lambda r: r.commit("x", changes={"a\\b": b""}, author=ADA)),
+    pytest.param(
+        Usage,
+        lambda r: r.commit("x", changes={"a\\b": b""}, author=ADA),
+        marks=pytest.mark.skipif(os.name == "nt", reason="a backslash separates folders here"),
+    ),
     (Usage, lambda r: r.commit("x", changes={"c": b"1", Path("c"): b"2"}, author=ADA)),
     (NotFound, lambda r: r.commit("x", changes={"c": b""}, resolved=["/typo"], author=ADA)),
     (NothingToCommit, lambda r: r.commit("x", paths=[])),
@@ -279,3 +284,11 @@ def test_a_repository_that_is_no_longer_used_frees_its_memory_at_once(tmp_path: 
         assert store() is None
     finally:
         gc.enable()
+
+
+@pytest.mark.parametrize("path", ["aux.c", "d/nul", "etc.", "why?", "caf\udce9"])
+def test_every_system_reads_names_that_windows_refuses(path: str) -> None:
+    repository = Repository.in_memory()
+    repository.commit("odd", changes={path: b"x"}, author=ADA)
+    assert repository.files() == [path]
+    assert repository.read("main", path) == b"x"

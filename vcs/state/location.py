@@ -14,7 +14,7 @@ from pyvcs.errors import (
     PathUnknown,
     UnsupportedFormat,
 )
-from pyvcs.objects.arguments import FilePath, path_bytes
+from pyvcs.objects.arguments import FilePath, path_bytes, path_text
 from pyvcs.objects.backends.base import Backend, overwrite
 from pyvcs.objects.clock import REPLICA_BYTES, ReplicaId, new_replica_id
 from pyvcs.state.git_folder import is_tracked
@@ -169,7 +169,7 @@ class RepositoryLocation:
             )
         try:
             os.makedirs(self.folder, exist_ok=True)
-        except (FileExistsError, NotADirectoryError):
+        except (FileExistsError, NotADirectoryError, FileNotFoundError):  # the last one on Windows
             raise NotARepository(
                 f"{self.name} is not a folder", hint="choose a new or existing folder"
             ) from None
@@ -221,27 +221,31 @@ def path_in_repository(
     >>> path_in_repository(None, "./notes//today.txt")
     b'notes/today.txt'
     """
-    text = os.fsdecode(path_bytes(name, path.as_posix() if hasattr(path, "as_posix") else path))
+    text = path_text(path_bytes(name, path.as_posix() if hasattr(path, "as_posix") else path))
     top = os.path.abspath(os.fsdecode(root or b"/the repository"))
-    whole = os.path.abspath(os.path.join(top, start, text))
-    inside = os.path.relpath(whole, top)
-    if _is_above(inside):  # maybe because of a symlink on the way
+    whole = os.path.normpath(os.path.join(top, start, text))
+    inside = _path_below(top, whole)
+    if inside is None:  # maybe because of a symlink on the way
         folder, last = os.path.split(whole)
-        inside = os.path.relpath(
-            os.path.join(os.path.realpath(folder), last), os.path.realpath(top)
-        )
+        inside = _path_below(os.path.realpath(top), os.path.join(os.path.realpath(folder), last))
     is_of_windows = os.name != "nt" and text[1:3] in (":/", ":\\")
-    if _is_above(inside) or is_of_windows:
+    if inside is None or is_of_windows:
         where = "" if root is None else f" {top}"
         raise PathUnknown(
             f"{text!r} is outside the repository{where}",
             hint="paths are relative to the repository, as 'notes/today.txt'",
         )
-    return b"" if inside == os.curdir else os.fsencode(inside.replace(os.sep, "/"))
+    return path_bytes(name, inside.replace(os.sep, "/"))
 
 
-def _is_above(path: str) -> bool:
-    return path == os.pardir or path.startswith(os.pardir + os.sep)
+def _path_below(top: str, path: str) -> str | None:
+    """Return a normalized path relative to `top`, or None if it is outside.
+
+    On Windows, `relpath` fails for another drive and for `aux.c`, and turns `etc.` into `etc`.
+    """
+    prefix = os.path.join(top, "")
+    is_below = os.path.normcase((path + os.sep)[: len(prefix)]) == os.path.normcase(prefix)
+    return path[len(prefix) :] if is_below else None
 
 
 def is_repository(folder: bytes) -> bool:

@@ -6,10 +6,10 @@ later, and you may delete a file that was erased after it was checked out.
 
 from __future__ import annotations
 
-import os
 from collections.abc import Collection
 from typing import TypeAlias
 
+from pyvcs.objects.arguments import path_bytes, path_text
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.oid import Oid
 from pyvcs.state.state_file import StateFile
@@ -19,8 +19,10 @@ AbsentFile: TypeAlias = tuple[bytes, Oid]
 
 ABSENT_FILES = StateFile[frozenset[AbsentFile]](
     "absent-files",
-    lambda files: {"files": sorted([os.fsdecode(path), str(oid)] for path, oid in files)},
-    lambda document: frozenset((os.fsencode(x), Oid.from_hex(y)) for x, y in document["files"]),
+    lambda files: {"files": sorted([path_text(path), str(oid)] for path, oid in files)},
+    lambda document: frozenset(
+        (path_bytes("path", x), Oid.from_hex(y)) for x, y in document["files"]
+    ),
     frozenset,
     repair_hint="delete it; then `pyvcs restore` the erased files that count as deleted",
 )
