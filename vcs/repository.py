@@ -85,10 +85,10 @@ class Repository:
     >>> repository = pyvcs.Repository.init(".")
     >>> repository.config.set("user.name", "Ada")
     >>> repository.config.set("user.email", "ada@example.org")
-    >>> _ = Path("notes.txt").write_text("fresh bread\n")
-    >>> _ = Path("soup.json").write_text('{"price": 4}\n')
+    >>> _ = Path("notes.txt").write_bytes(b"fresh bread\n")
+    >>> _ = Path("soup.json").write_bytes(b'{"price": 4}\n')
     >>> first = repository.commit("opening day")
-    >>> _ = Path("soup.json").write_text('{"price": 5}\n')
+    >>> _ = Path("soup.json").write_bytes(b'{"price": 5}\n')
     >>> second = repository.commit("new price")
     """
 

@@ -59,7 +59,7 @@ def commit(
     Raises NothingToCommit if nothing changed, IdentityUnknown without an author, PathUnknown for
     an unknown path, and Refused if the commit to amend is shared.
 
-    >>> _ = Path("tea.txt").write_text("green\n")
+    >>> _ = Path("tea.txt").write_bytes(b"green\n")
     >>> third = repository.commit("add tea")
     >>> fourth = repository.commit("no notes", changes={"notes.txt": None}, onto=third)
     >>> repository.files(fourth)

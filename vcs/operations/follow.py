@@ -88,7 +88,7 @@ def edits_in_the_way(replica: Replica) -> tuple[bytes, ...]:
     r"""Return the edited files that keep the working tree from moving to the tip of its branch.
 
     >>> _ = repository.commit("closed", changes={"notes.txt": None})
-    >>> _ = Path("notes.txt").write_text("old bread\n")
+    >>> _ = Path("notes.txt").write_bytes(b"old bread\n")
     >>> repository.edits_in_the_way()
     (b'notes.txt',)
     """

@@ -232,7 +232,7 @@ def diff(
 def diff_changes(replica: Replica, changes: Iterable[Change]) -> list[FileDiff]:
     r"""Return changes of the working tree, as `status` lists them, with their contents.
 
-    >>> _ = Path("notes.txt").write_text("old bread\n")
+    >>> _ = Path("notes.txt").write_bytes(b"old bread\n")
     >>> [file] = repository.diff_changes(repository.status().changes)
     >>> file.old(), file.new()
     (b'fresh bread\n', b'old bread\n')

@@ -134,18 +134,16 @@ def test_wrong_usage_is_named(terminal: Terminal, options: list[str], message: s
 
 
 @pytest.mark.parametrize("place", range(3))
-@pytest.mark.parametrize(
-    ("name", "message"), [("nowhere", "No such file"), ("folder", "Is a directory")]
-)
-def test_an_input_that_cannot_be_read_is_named(
-    terminal: Terminal, place: int, name: str, message: str
-) -> None:
+@pytest.mark.parametrize("name", ["nowhere", "folder"])
+def test_an_input_that_cannot_be_read_is_named(terminal: Terminal, place: int, name: str) -> None:
     names = write(terminal, LINES)
     (terminal.folder / "folder").mkdir()
     names[place] = name
     done = terminal.run("merge-file", *names, "-o", "out", check=False)
     assert (done.code, done.out) == (9, "")
-    assert f"error: {name}: {message}" in done.err
+    with pytest.raises(OSError, match=name) as refused:  # Windows has other words for a folder
+        (terminal.folder / name).read_bytes()
+    assert f"error: {name}: {refused.value.strerror}" in done.err
     assert not (terminal.folder / "out").exists()
 
 

@@ -8,6 +8,7 @@ What else is typed is the business of the terminal.
 
 from __future__ import annotations
 
+import os
 import re
 import shlex
 from collections.abc import Iterator
@@ -38,8 +39,9 @@ def steps(document: str) -> Iterator[Step]:
 
 
 def matches(shown: str, printed: str) -> bool:
-    """Whether the output is what a document shows."""
+    """Whether the output is what a document shows. Its `/` may be the separator of this system."""
     pattern = re.escape(shown).replace(re.escape("..."), "[^\n]*")
+    pattern = pattern.replace("/", f"(?:/|{re.escape(os.sep)})")
     return re.fullmatch(pattern, printed) is not None
 
 

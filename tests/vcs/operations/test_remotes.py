@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import os
+import re
 from pathlib import Path
 
 import pytest
@@ -16,8 +18,8 @@ from pyvcs.operations.remotes import add_remote, address_of, open_remote
     [
         ("https://example.org/notes", "https://example.org/notes"),
         ("s3://shelf/notes", "s3://shelf/notes"),
-        ("../other", "{here}/../other"),
-        ("/srv/notes", "/srv/notes"),
+        ("../other", "{here}{sep}../other"),
+        (os.path.abspath("/srv/notes"), os.path.abspath("/srv/notes")),
     ],
 )
 def test_only_a_relative_path_starts_at_the_repository(
@@ -25,13 +27,14 @@ def test_only_a_relative_path_starts_at_the_repository(
 ) -> None:
     here = new_repository(tmp_path)
     add_remote(here._replica, "desk", url)
-    assert address_of(here._replica, "desk") == address.format(here=tmp_path)
+    assert address_of(here._replica, "desk") == address.format(here=tmp_path, sep=os.sep)
     assert address_of(here._replica, url) == url
 
 
 def test_a_remote_on_a_drive_that_is_not_connected_is_named(tmp_path: Path) -> None:
     here = new_repository(tmp_path)
-    add_remote(here._replica, "stick", "/media/stick/notes")
-    with pytest.raises(NotARepository, match="'stick' is at /media/stick/notes") as error:
+    stick = os.path.abspath("/media/stick/notes")
+    add_remote(here._replica, "stick", stick)
+    with pytest.raises(NotARepository, match=f"'stick' is at {re.escape(stick)}") as error:
         open_remote(here._replica, "stick")
     assert "connect it" in error.value.hint

@@ -255,7 +255,8 @@ def test_an_encrypted_bucket_shows_no_names_and_needs_its_key(
     assert machines.open("two").files() == ["a"]
     stored = machines.stored()
     assert not any(b"a secret" in content or b"main" in content for content in stored.values())
-    assert {path.stat().st_mode & 0o777 for path in tmp_path.glob("*/pyvcs/*")} == {0o700}
+    if os.name != "nt":  # which has no permissions of POSIX
+        assert {path.stat().st_mode & 0o777 for path in tmp_path.glob("*/pyvcs/*")} == {0o700}
     for wrong, why in (("", "you gave no key"), (pyvcs.new_key(), "is wrong")):
         monkeypatch.setenv("PYVCS_KEY", wrong)
         with pytest.raises(Refused, match=why):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import random
+import re
 import shutil
 from dataclasses import replace
 from pathlib import Path
@@ -68,7 +69,7 @@ def test_a_damaged_file_is_told_as_whose_it_is(tmp_path: Path, name: str) -> Non
         lambda: here.sync("origin"),
         lambda: Repository.clone(there, os.fspath(tmp_path / "new")),
     ):
-        with pytest.raises(Corrupt, match=f"^{there}.* `{name}`") as caught:
+        with pytest.raises(Corrupt, match=f"^{re.escape(there)}.* `{name}`") as caught:
             act()
         assert "there" in caught.value.hint
 

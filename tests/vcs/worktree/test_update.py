@@ -33,6 +33,8 @@ from pyvcs.worktree import replace_files
 def repository(
     tmp_path: Path, request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch
 ) -> Repository:
+    if request.param == "with dir_fd" and not replace_files.HAS_DIR_FD:
+        pytest.skip("this system has no dir_fd")
     monkeypatch.setattr(replace_files, "HAS_DIR_FD", request.param == "with dir_fd")
     made = new_repository(tmp_path / "here")
     commit(made, {"a": "one", "d/b": "two", "d/c": "three", "z": "four"})
