@@ -116,11 +116,6 @@ MISSING: list[tuple[type[pyvcs.PyvcsError], Callable[[Repository], object]]] = [
     (PathUnknown, lambda r: r.commit("x", changes={"C:/a": b""}, author=ADA)),
     (PathUnknown, lambda r: r.commit("x", changes={"gone": None, "new": b""}, author=ADA)),
     (Refused, lambda r: r.commit("x", changes={"a": None, "new": b""}, author=ADA)),
-    pytest.param(
-        Usage,
-        lambda r: r.commit("x", changes={"a\\b": b""}, author=ADA),
-        marks=pytest.mark.skipif(os.name == "nt", reason="a backslash separates folders here"),
-    ),
     (Usage, lambda r: r.commit("x", changes={"c": b"1", Path("c"): b"2"}, author=ADA)),
     (NotFound, lambda r: r.commit("x", changes={"c": b""}, resolved=["/typo"], author=ADA)),
     (NothingToCommit, lambda r: r.commit("x", paths=[])),
@@ -284,6 +279,12 @@ def test_a_repository_that_is_no_longer_used_frees_its_memory_at_once(tmp_path: 
         assert store() is None
     finally:
         gc.enable()
+
+
+@pytest.mark.skipif(os.name == "nt", reason="a backslash separates folders here")
+def test_refuses_a_path_with_the_separator_of_windows() -> None:
+    with pytest.raises(Usage):
+        shop().commit("x", changes={"a\\b": b""}, author=ADA)
 
 
 @pytest.mark.parametrize("path", ["aux.c", "d/nul", "etc.", "why?", "caf\udce9"])
