@@ -15,6 +15,10 @@ from drawn_edits import edits_disputed, edits_made, edits_replaced, edits_shown
 from fleet import Fleet
 from replicas import assert_whole
 
+pytestmark = pytest.mark.skipif(
+    os.name == "nt", reason="the fleet uses sockets as file descriptors, which needs POSIX"
+)
+
 SIZE, ROUNDS, AT_ONCE = (16, 20, 1000) if "PYVCS_SOAK" in os.environ else (3, 8, 8)
 
 

@@ -4,14 +4,10 @@ from __future__ import annotations
 
 import os
 import select
-import signal
 import subprocess
 import sys
 import time
 from typing import Any
-
-KILLED = 1 if sys.platform == "win32" else -signal.SIGKILL
-"""The exit code of a process after `Popen.kill`."""
 
 _CTRL_C_AT_END_OF_INPUT = """
 import os, runpy, signal, threading

@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 import os
 import random
+import select
+import signal
 import subprocess
 import sys
 from collections import Counter
@@ -16,7 +18,6 @@ from typing import Self
 from drawn_edits import first_files
 from lossy_link import LossyLink, nothing
 from people import ADA
-from processes import KILLED, kill_within
 
 from pyvcs.repository import Repository
 
@@ -50,7 +51,6 @@ class Member:
         self._start()
 
     def _start(self) -> None:
-        self._is_killed = False
         self.process = subprocess.Popen(
             [sys.executable, SCRIPT, self.folder],
             stdin=subprocess.PIPE,
@@ -63,7 +63,7 @@ class Member:
     def tell(self, *order: object) -> None:
         """Give an order; `hear` waits for what came of it. One who was killed hears nothing."""
         assert self.process.stdin is not None
-        with suppress(OSError):  # a broken pipe, which is EINVAL on Windows
+        with suppress(BrokenPipeError):
             self.process.stdin.write(json.dumps(order) + "\n")
             self.process.stdin.flush()
 
@@ -74,37 +74,33 @@ class Member:
         if line.endswith("\n"):
             answer: dict[str, str] = json.loads(line)
             return answer
-        self._check_killed()
+        code = self.process.wait()
+        assert code == -signal.SIGKILL, f"replica {self.number} ended with code {code}"
         return None
 
     def kill_within(self, seconds: float) -> None:
         """Kill the process while it works, or when it is just done."""
-        self._is_killed = True
-        kill_within(self.process, seconds)
-        self.process.wait()
+        assert self.process.stdout is not None
+        select.select([self.process.stdout], [], [], seconds)
+        self.kill()
 
     def kill(self) -> None:
         """Kill the process, and see it gone."""
-        self._is_killed = True
         self.process.kill()
         self.process.wait()
 
     def revive(self) -> None:
         """Start the process again if it was killed."""
-        if self.process.poll() is None:
+        code = self.process.poll()
+        if code is None:
             return
-        self._check_killed()
+        assert code == -signal.SIGKILL, f"replica {self.number} ended with code {code}"
         self._close()
         self._start()
 
-    def _check_killed(self) -> None:
-        code = self.process.wait()  # on Windows, a crash has the same code
-        assert self._is_killed, f"replica {self.number} ended by itself, with code {code}"
-        assert code == KILLED, f"replica {self.number} ended with code {code}"
-
     def _close(self) -> None:
         for pipe in (self.process.stdin, self.process.stdout):
-            with suppress(OSError):  # a broken pipe, which is EINVAL on Windows
+            with suppress(BrokenPipeError):
                 if pipe is not None:
                     pipe.close()
 
