@@ -14,7 +14,7 @@ import httpx
 import pytest
 from people import ADA, new_repository, root_of
 from servers import Server, new_token
-from waiting import wait_until
+from waiting import PATIENCE_SECONDS, wait_until
 
 from pyvcs.repository import Repository
 from pyvcs.sync.protocol.permissions import READ_ONLY, Rights
@@ -211,17 +211,19 @@ def test_a_hundred_listeners_hear_of_an_edit(ada: httpx.Client) -> None:
 
     async def edit_among(number: int) -> list[str]:
         options: Any = {"limits": httpx.Limits(max_connections=None), "timeout": 60}
-        async with httpx.AsyncClient(
-            base_url=ada.base_url, headers=ada.headers, **options
-        ) as client:
-            tasks = [asyncio.create_task(listen(client)) for _ in range(number)]
-            for _ in range(number):
+        async with (
+            httpx.AsyncClient(base_url=ada.base_url, headers=ada.headers, **options) as client,
+            asyncio.TaskGroup() as group,
+        ):
+            tasks = []
+            for _ in range(number):  # one by one, or a slow client sends its headers too late
+                tasks.append(group.create_task(listen(client)))
                 await ready.acquire()
             await asyncio.to_thread(edit, ada, "1", read(ada)["rev"], replace("/title", "Dock"))
-            return await asyncio.gather(*tasks)
+        return [task.result() for task in tasks]
 
     ready = asyncio.Semaphore(0)
-    assert asyncio.run(asyncio.wait_for(edit_among(100), 60)) == ["Dock"] * 100
+    assert asyncio.run(asyncio.wait_for(edit_among(100), PATIENCE_SECONDS)) == ["Dock"] * 100
 
 
 def test_a_document_of_10_mb_is_edited(ada: httpx.Client, repository: Repository) -> None:
