@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 
 sync_api = pytest.importorskip("playwright.sync_api")
+sync_api.expect.set_options(timeout=60_000)  # its own 5 seconds are too few on a busy machine
 CHROMIUM = shutil.which("chromium")
 GO = """hash => new Promise(done => {
   if (location.hash === hash) done();
@@ -57,7 +58,7 @@ class Person:
         return self.page.locator(f'.member [data-kind][data-pointer="{pointer}"]')
 
     def sees(self, pointer: str, value: str) -> None:
-        sync_api.expect(self.field(pointer)).to_have_value(value, timeout=60_000)
+        sync_api.expect(self.field(pointer)).to_have_value(value)
 
     def sees_state(self, text: str) -> None:
-        sync_api.expect(self.page.locator("#state")).to_contain_text(text, timeout=60_000)
+        sync_api.expect(self.page.locator("#state")).to_contain_text(text)

@@ -118,13 +118,13 @@ def test_an_edit_made_offline_merges_and_a_conflict_is_settled_for_all(
     ada.sees_state("merged later")
     ada.context.set_offline(False)
     for page in (ada.page, bob.page, tab):
-        sync_api.expect(page.locator(".conflict")).to_contain_text("Pier", timeout=60_000)
+        sync_api.expect(page.locator(".conflict")).to_contain_text("Pier")
     for person in people:
         person.sees("/cards/0/text", "scrape")
         person.sees("/cards/1/text", "row")
     bob.page.click('.sides > div:has-text("Pier") button')
     for page in (ada.page, bob.page, tab):
-        sync_api.expect(page.locator(".conflict")).to_have_count(0, timeout=60_000)
+        sync_api.expect(page.locator(".conflict")).to_have_count(0)
     ada.sees("/title", "Pier")
     assert board_of(repository)["title"] == "Pier"
     assert repository._replica.store.commit(repository.resolve("main")).conflicts == ()
@@ -143,9 +143,9 @@ def test_a_suggestion_waits_until_a_person_accepts_it(
     wait_until(lambda: board_of(repository)["title"] == "Old north Pier", "the title")
     ada.context.set_offline(False)
     suggestion = bob.page.locator(".suggestion")
-    sync_api.expect(suggestion).to_contain_text("New north Pier", timeout=60_000)
+    sync_api.expect(suggestion).to_contain_text("New north Pier")
     suggestion.get_by_text("Accept").click()
-    sync_api.expect(ada.page.locator(".conflict")).to_have_count(0, timeout=60_000)
+    sync_api.expect(ada.page.locator(".conflict")).to_have_count(0)
     ada.sees("/title", "New north Pier")
     assert repository.conflicts() == []
 
@@ -163,7 +163,7 @@ def test_edits_of_a_version_that_was_undone_can_still_be_copied(
     ada.context.set_offline(False)
     ada.sees("/title", "Harbour")
     refused = ada.page.locator("section:has-text('Not saved')")
-    sync_api.expect(refused).to_contain_text("a long story", timeout=60_000)
+    sync_api.expect(refused).to_contain_text("a long story")
 
 
 def test_the_history_of_a_value_says_that_it_needs_the_server(
@@ -214,7 +214,7 @@ def test_a_page_that_was_opened_offline_loads_once_there_is_a_network(
     ada, _ = people
     ada.context.set_offline(True)
     ada.go("#/")
-    sync_api.expect(ada.page.locator("main")).to_contain_text("You are offline", timeout=60_000)
+    sync_api.expect(ada.page.locator("main")).to_contain_text("You are offline")
     ada.context.set_offline(False)
     ada.page.locator(".graph li").first.wait_for()
 
@@ -272,9 +272,9 @@ def test_a_file_that_the_other_deleted_can_be_let_go(
     repository.commit("away", changes={"board.json": None}, onto=seen, author=ADA)
     ada.field("/title").fill("Pier")
     conflict = ada.page.locator(".conflict")
-    sync_api.expect(conflict).to_contain_text("the other deleted it", timeout=60_000)
+    sync_api.expect(conflict).to_contain_text("the other deleted it")
     ada.page.click('.sides > div:has-text("(nothing)") button')
-    sync_api.expect(conflict).to_have_count(0, timeout=60_000)
+    sync_api.expect(conflict).to_have_count(0)
     ada.sees_state("has no file 'board.json'")
     assert repository.files() == []
 
@@ -290,9 +290,9 @@ def test_a_file_that_both_renamed_gets_one_name_with_a_click(
     for person in people:
         person.go("#/file/quay.json")
         conflict = person.page.locator(".conflict")
-        sync_api.expect(conflict).to_contain_text("Both sides renamed this file", timeout=60_000)
+        sync_api.expect(conflict).to_contain_text("Both sides renamed this file")
     ada.page.click('.sides > div:has-text("pier.json") button')
-    sync_api.expect(ada.page.locator("h1")).to_have_text("pier.json", timeout=60_000)
+    sync_api.expect(ada.page.locator("h1")).to_have_text("pier.json")
     ada.sees("/title", "Harbour")
     bob.sees_state("has no file 'quay.json'")
     assert repository.files() == ["pier.json"]
@@ -324,7 +324,7 @@ def test_a_list_of_files_that_comes_late_leaves_an_unfinished_word(
     for route in late:
         route.continue_()
     bob.page.unroute("**/api/documents")
-    sync_api.expect(bob.page.locator("#files")).to_contain_text("pier.json", timeout=60_000)
+    sync_api.expect(bob.page.locator("#files")).to_contain_text("pier.json")
     keyboard.send("Input.insertText", {"text": "港"})
     wait_until(lambda: board_of(repository)["title"] == "Harbour港", "the whole word")
     repository.commit("no pier", changes={"pier.json": None}, author=ADA)
@@ -343,7 +343,7 @@ def test_an_input_method_loses_no_edit_of_the_other(
     keyboard.send("Input.insertText", {"text": "港"})
     for person in people:
         conflict = person.page.locator(".conflict")
-        sync_api.expect(conflict).to_contain_text("Harbour港", timeout=60_000)
+        sync_api.expect(conflict).to_contain_text("Harbour港")
         sync_api.expect(conflict).to_contain_text("Pier")
     bob.sees("/cards/0/text", "scrape")
 
@@ -389,7 +389,7 @@ def test_a_document_that_is_not_json_for_a_while_is_shown_as_text(
     text = repository.read("main", "board.json")
     repository.commit("half", changes={"board.json": text[:20]}, author=ADA)
     whole = ada.page.locator("textarea.whole")
-    sync_api.expect(whole).to_have_value(text[:20].decode(), timeout=60_000)
+    sync_api.expect(whole).to_have_value(text[:20].decode())
     repository.commit("whole", changes={"board.json": text}, author=ADA)
     ada.sees("/title", "Harbour")
 
