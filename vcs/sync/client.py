@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
-from pyvcs.errors import ConnectionLost, Refused, RemoteProtocolError
+from pyvcs.errors import ConnectionLost, ObjectsLacking, Refused, RemoteProtocolError
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.progress import BYTES
@@ -82,6 +82,8 @@ class _Response:
     acks: Acknowledgments | None = None
     resumed: tuple[bytes, ...] = ()
     refs: list[NamedRef] = field(default_factory=list)
+    is_lacking: bool = False
+    """Whether its objects build on others that we lack."""
 
 
 class Client:
@@ -136,21 +138,22 @@ class Client:
     def _pull(
         self, peer: PeerCache | None, ours: _LocalRefs
     ) -> tuple[FetchResult, _Response, Acknowledgments, list[Oid]]:
+        """Fetch. The cached `peer` is only a guess: if it was wrong, ask again without it."""
         with object_receiver(self._replica) as receiver:
             haves = self._haves(peer, ours)
-            response = self._send(self._request(peer, ours, haves, receiver), receiver)
-            if response.acks is not None and response.acks.status is Status.MORE:
-                haves = self._haves(None, ours)
-                response = self._send(self._request(None, ours, haves, receiver), receiver)
+            request = self._request(peer, ours, haves, receiver)
+            response = self._send(request, receiver, may_lack=peer is not None)
             acks = response.acks
             if acks is None:
                 raise RemoteProtocolError("the other side did not answer the request")
-            if acks.status is not Status.READY:
-                raise unrelated()
-            received = FetchResult()
-            if self._options.pull and response.refs:
-                received = publish(self._replica, receiver, refs_of(response.refs))
-            return received, response, acks, haves
+            if peer is None or not (response.is_lacking or acks.status is Status.MORE):
+                if acks.status is not Status.READY:
+                    raise unrelated()
+                received = FetchResult()
+                if self._options.pull and response.refs:
+                    received = publish(self._replica, receiver, refs_of(response.refs))
+                return received, response, acks, haves
+        return self._pull(None, ours)
 
     def _haves(self, peer: PeerCache | None, ours: _LocalRefs) -> list[Oid]:
         store = self._replica.store
@@ -271,7 +274,9 @@ class Client:
 
     # -- one round trip --------------------------------------------------------------------------
 
-    def _send(self, request: Iterable[Message], receiver: ObjectReceiver) -> _Response:
+    def _send(
+        self, request: Iterable[Message], receiver: ObjectReceiver, *, may_lack: bool = False
+    ) -> _Response:
         response = _Response()
         for event in self._events(request):
             if isinstance(event, Hello):
@@ -288,10 +293,15 @@ class Client:
                 response.resumed = event.objects
             elif isinstance(event, RefStates):
                 response.refs += event.refs
-            elif isinstance(event, Block):
+            elif isinstance(event, Block) and not response.is_lacking:
                 if not self._options.pull:
                     raise RemoteProtocolError("the other side sent objects that were not requested")
-                receiver.add(event.content, event.total)
+                try:
+                    receiver.add(event.content, event.total)
+                except ObjectsLacking:
+                    if not may_lack:
+                        raise
+                    response.is_lacking = True
         return response
 
     def _events(self, request: Iterable[Message]) -> Iterator[Event]:

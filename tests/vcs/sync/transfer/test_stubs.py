@@ -13,7 +13,7 @@ from memory_storage import MemoryStorage
 from people import ADA
 from replicas import Team, assert_whole
 from storage_remotes import clone_of, sync_with
-from wires import run_session
+from wires import Wire, run_session
 
 from pyvcs import Repository, init_folder, new_key
 from pyvcs.errors import ConnectionLost, InvalidObject, Refused
@@ -23,6 +23,7 @@ from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.operations.erase.requests import commit_request
 from pyvcs.operations.heads import with_heads
 from pyvcs.refs.ref import ERASED_BRANCH, Ref
+from pyvcs.sync.client import Client
 from pyvcs.sync.protocol.permissions import Rights
 from pyvcs.sync.protocol.ref_digest import BRANCH, NamedRef
 from pyvcs.sync.repair import copy_missing
@@ -67,6 +68,19 @@ def test_a_peer_that_has_not_accepted_keeps_its_bytes_and_sends_none_back(
     assert not has_bytes(ann, SECRET)
     assert bob._replica.store.blob(oid_of_blob(SECRET + rest)) == SECRET + rest
     assert_whole([ann, bob])
+
+
+@both_sizes
+def test_a_peer_that_has_lost_our_list_since_the_last_sync_builds_on_no_stub(rest: bytes) -> None:
+    team, ann, bob = leaked(rest)
+    team.replicas[1] = restored = team.joins()
+    restored.sync(bob)
+    edit = team.commit(1, {"conf": b"x" + rest})
+    for peer in (bob, restored):
+        Client(ann._replica, Wire(peer._replica, name="one address"), SyncOptions()).run()
+    assert ann.read(edit, "conf") == b"x" + rest
+    assert not has_bytes(ann, SECRET)
+    assert_whole([ann, restored])
 
 
 @both_sizes
