@@ -73,6 +73,7 @@ def test_a_peer_that_has_not_accepted_keeps_its_bytes_and_sends_none_back(
 @both_sizes
 def test_a_peer_that_has_lost_our_list_since_the_last_sync_builds_on_no_stub(rest: bytes) -> None:
     team, ann, bob = leaked(rest)
+    bob.create_branch("old")  # so that the cached heads are enough to find a common commit
     team.replicas[1] = restored = team.joins()
     restored.sync(bob)
     edit = team.commit(1, {"conf": b"x" + rest})
