@@ -92,6 +92,7 @@ class InvalidConfig(PyvcsError):
 
 
 REPAIR = "run `repair()`, with `source=REMOTE` if another replica may have it"
+INSTALL = "in the checkout of pyvcs, run `uv tool install '.[{0}]'` or `pip install '.[{0}]'`"
 
 
 class Corrupt(PyvcsError):

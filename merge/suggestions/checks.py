@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
+from pyvcs.errors import INSTALL
 from pyvcs.merge.file_format import format_of, is_lock_file
 from pyvcs.merge.json.value_rules import NO_RULES, FileRules
 from pyvcs.merge.merged_file import FileConflict, MergedFile
@@ -72,7 +73,6 @@ def _schema_faults(
     try:
         from pyvcs.merge.suggestions.check_schema import schema_faults
     except ImportError:
-        install = "`uv tool install '.[schema]'` or `pip install '.[schema]'`"
-        return [(None, f"to check its schema, run in the checkout of pyvcs: {install}")]
+        return [(None, f"its schema can't be checked: {INSTALL.format('schema')}")]
     broken = schema_faults(schema, file_format, sides=sides, merged=merged)
     return [(pointer, f"it breaks its schema: {why}") for pointer, why in broken]

@@ -20,7 +20,15 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qs
 
-from pyvcs.errors import ConnectionLost, InvalidConfig, NotFound, PyvcsError, Refused, Usage
+from pyvcs.errors import (
+    INSTALL,
+    ConnectionLost,
+    InvalidConfig,
+    NotFound,
+    PyvcsError,
+    Refused,
+    Usage,
+)
 from pyvcs.objects.backends.base import check_key
 from pyvcs.objects.backends.storage import FileInfo, check_size
 
@@ -29,10 +37,7 @@ try:
     from obstore import exceptions
     from obstore.store import from_url
 except ModuleNotFoundError:
-    raise Refused(
-        "object storage needs the library obstore",
-        hint="in the checkout of pyvcs, run `uv tool install '.[s3]'` or `pip install '.[s3]'`",
-    ) from None
+    raise Refused("object storage needs the library obstore", hint=INSTALL.format("s3")) from None
 
 if TYPE_CHECKING:
     from obstore.store import ClientConfig, ObjectStore, RetryConfig

@@ -8,7 +8,7 @@ import threading
 from collections.abc import Callable, Collection
 from functools import partial
 
-from pyvcs.errors import Refused
+from pyvcs.errors import INSTALL, Refused
 from pyvcs.objects.arguments import FilePath, check_several, path_bytes
 from pyvcs.server.limits import Limits
 from pyvcs.server.tokens import has_tokens
@@ -80,10 +80,7 @@ class HttpServer:
             from pyvcs.server.api import Api
             from pyvcs.server.app import create_app
         except ModuleNotFoundError as error:
-            hint = (
-                "in the checkout of pyvcs, run `uv tool install '.[server]'`"
-                " or `pip install '.[server]'`"
-            )
+            hint = INSTALL.format("server")
             raise Refused(f"the HTTP server needs {error.name}", hint=hint) from None
         self._folder = folder = os.fsdecode(path_bytes("path", path))
         replica = open_replica(folder)

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, TypeVar
 
 from blake3 import blake3
 
-from pyvcs.errors import Corrupt, NotARepository, Refused, UnsupportedFormat, Usage
+from pyvcs.errors import INSTALL, Corrupt, NotARepository, Refused, UnsupportedFormat, Usage
 from pyvcs.objects.backends.storage import Storage
 from pyvcs.state.location import FORMAT_KEY, OLD_FOLDER_MARK, STORAGE_FORMAT
 
@@ -228,8 +228,6 @@ def _cipher(key: bytes, salt: bytes) -> ChaCha20Poly1305:
         from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
     except ModuleNotFoundError:
         raise Refused(
-            "encryption needs the library cryptography",
-            hint="in the checkout of pyvcs, run `uv tool install '.[encrypt]'`"
-            " or `pip install '.[encrypt]'`",
+            "encryption needs the library cryptography", hint=INSTALL.format("encrypt")
         ) from None
     return ChaCha20Poly1305(blake3(salt, key=key).digest())
