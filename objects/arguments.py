@@ -61,7 +61,7 @@ def path_bytes(name: str, path: FilePath) -> bytes:
     return found.encode(sys.getfilesystemencoding(), "surrogateescape")
 
 
-def path_text(path: bytes) -> str:
+def path_str(path: bytes) -> str:
     """Return a path as text. `path_bytes` converts it back to the same bytes.
 
     A commit may have any bytes in a path, and on Windows, `os.fsdecode` refuses all but UTF-8.

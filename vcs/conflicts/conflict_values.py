@@ -16,7 +16,7 @@ from pyvcs.conflicts.suggested import suggestions_for
 from pyvcs.conflicts.unresolved import sorted_conflicts
 from pyvcs.merge.json.value import ABSENT
 from pyvcs.merge.result import Suggestion
-from pyvcs.objects.arguments import FilePath, path_text
+from pyvcs.objects.arguments import FilePath, path_str
 from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
@@ -68,7 +68,7 @@ def conflict_values(replica: Replica, revision: Revision | None = None) -> list[
     return [
         ConflictValues(
             str(item.conflict.kind),
-            path_text(item.conflict.path),
+            path_str(item.conflict.path),
             item.conflict.pointer,
             _value(replica, item, item.conflict.base),
             _value(replica, item, item.ours),

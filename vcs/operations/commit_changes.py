@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, TypeAlias
 from pyvcs.conflicts.unresolved import unresolved_after
 from pyvcs.errors import NotFound, PathUnknown, PyvcsError, Refused, RevisionUnknown, Usage
 from pyvcs.objects import codec
-from pyvcs.objects.arguments import check_type, path_text
+from pyvcs.objects.arguments import check_type, path_str
 from pyvcs.objects.commit import NONCE, Commit, Identity
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
@@ -241,7 +241,7 @@ def _check_removals(
             raise Refused(
                 f"{display(path)} is a folder",
                 hint="to remove it, add each of its files with the value None;"
-                f" `Repository.files(folder={path_text(path)!r})` lists them",
+                f" `Repository.files(folder={path_str(path)!r})` lists them",
             )
         if entry is None and b"\\" in path:
             raise Usage(f"{display(path)} has a backslash", hint="write '/' between folders")

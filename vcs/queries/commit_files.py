@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator
 from typing import Any
 
 from pyvcs.errors import ContentAbsent, PathUnknown
-from pyvcs.objects.arguments import FilePath, path_text
+from pyvcs.objects.arguments import FilePath, path_str
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
@@ -52,7 +52,7 @@ def list_files(
     if commit is None:
         return []
     tree, prefix = _folder_in(replica, commit, where), where + b"/" if where else b""
-    return sorted(path_text(path) for path, _ in listed_files(replica.store, tree, prefix))
+    return sorted(path_str(path) for path, _ in listed_files(replica.store, tree, prefix))
 
 
 def _folder_in(replica: Replica, commit: Oid, folder: bytes) -> Oid:

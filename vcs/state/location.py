@@ -35,7 +35,7 @@ from pyvcs.errors import (
     PathUnknown,
     UnsupportedFormat,
 )
-from pyvcs.objects.arguments import FilePath, path_bytes, path_text
+from pyvcs.objects.arguments import FilePath, path_bytes, path_str
 from pyvcs.objects.backends.base import Backend, overwrite
 from pyvcs.objects.clock import REPLICA_BYTES, ReplicaId, new_replica_id
 from pyvcs.state.git_folder import is_tracked
@@ -242,7 +242,7 @@ def path_in_repository(
     >>> path_in_repository(None, "./notes//today.txt")
     b'notes/today.txt'
     """
-    text = path_text(path_bytes(name, path.as_posix() if hasattr(path, "as_posix") else path))
+    text = path_str(path_bytes(name, path.as_posix() if hasattr(path, "as_posix") else path))
     top = os.path.abspath(os.fsdecode(root or b"/the repository"))
     whole = os.path.normpath(os.path.join(top, start, text))
     inside = _path_below(top, whole)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import TypeAlias
 
-from pyvcs.objects.arguments import path_bytes, path_text
+from pyvcs.objects.arguments import path_bytes, path_str
 from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.oid import Oid
 from pyvcs.state.state_file import StateFile
@@ -19,7 +19,7 @@ AbsentFile: TypeAlias = tuple[bytes, Oid]
 
 ABSENT_FILES = StateFile[frozenset[AbsentFile]](
     "absent-files",
-    lambda files: {"files": sorted([path_text(path), str(oid)] for path, oid in files)},
+    lambda files: {"files": sorted([path_str(path), str(oid)] for path, oid in files)},
     lambda document: frozenset(
         (path_bytes("path", x), Oid.from_hex(y)) for x, y in document["files"]
     ),

@@ -51,12 +51,12 @@ def from_here(path: bytes) -> bytes:
 
 
 def path_text(path: bytes) -> str:
-    """Return the same as text, quoted if it has special characters."""
+    """Return a path for people: relative to the current folder, and quoted if necessary."""
     return quoted_path(from_here(path))
 
 
 def in_quotes(path: bytes) -> str:
-    """Return the same for a sentence, such as `'menu.json' already exists`."""
+    """Return a path for a sentence, such as `'menu.json' already exists`."""
     text = path_text(path)
     return text if text.startswith('"') else f"'{text}'"
 
