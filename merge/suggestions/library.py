@@ -29,7 +29,7 @@ from pyvcs.objects.arguments import FilePath, path_bytes
 
 
 def merge_json(
-    *, base: Any, ours: Any, theirs: Any, rules: FileRules | Mapping[str, Any] = NO_RULES
+    *, base: Any, ours: Any, theirs: Any, rules: FileRules | Mapping[str, Any] | None = None
 ) -> MergedJson:
     """Merge JSON values, made of dict, list, str, int, float, bool, None (and Number).
 
@@ -51,6 +51,7 @@ def merge_json(
     >>> [(each.suggestion.name, each.suggestion.value) for each in merged.conflicts]
     [('words', 'a blue bike')]
     """
+    rules = NO_RULES if rules is None else rules
     merged = engine_merge_json(base=base, ours=ours, theirs=theirs, rules=rules)
     if merged.is_clean:
         return merged
@@ -62,7 +63,7 @@ def merge_json_text(
     base: bytes | None,
     ours: bytes,
     theirs: bytes,
-    rules: FileRules | Mapping[str, Any] = NO_RULES,
+    rules: FileRules | Mapping[str, Any] | None = None,
     syntax: Literal["json", "jsonc", "jsonl"] = "json",
 ) -> MergedJsonText:
     """Merge JSON documents as `merge_json` does, and keep their formatting.
@@ -76,6 +77,7 @@ def merge_json_text(
     >>> merge_json_text(base=base, ours=ours, theirs=theirs).content
     b'{ "a": 2, "b": 3 }'
     """
+    rules = NO_RULES if rules is None else rules
     merged = engine_merge_json_text(base=base, ours=ours, theirs=theirs, rules=rules, syntax=syntax)
     if merged.is_clean:
         return merged

@@ -40,6 +40,11 @@ def test_a_wrong_type_is_named(name: str, call: Callable[[], object]) -> None:
         call()
 
 
+def test_none_means_no_rules() -> None:
+    assert merge.merge_json(base=1, ours=2, theirs=1, rules=None).value == 2
+    assert merge.merge_json_text(base=b"1", ours=b"2", theirs=b"1", rules=None).content == b"2"
+
+
 WHEN: Any = {"trips": [{"day": date(2026, 5, 1)}]}
 
 
