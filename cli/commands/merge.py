@@ -15,7 +15,7 @@ from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.conflict import advice, open_conflict_shape, side_line, side_lines
 from pyvcs.cli.format.json import conflict_shape, merge_shape
 from pyvcs.cli.format.suggestion import accepted_line, suggestion_line, suggestion_shape
-from pyvcs.cli.format.text import conflict_lines, refresh_hints
+from pyvcs.cli.format.text import RESOLVE_HINT, conflict_lines, refresh_hints
 from pyvcs.cli.hooks import hook_after_move
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import git_defaults, number, quiet_option
@@ -86,7 +86,7 @@ def merge(session: Session, others: tuple[str, ...], message: str | None, as_jso
     if not as_json:
         _tell_lock_files(session, outcome, merged, failed)
     if outcome.conflicts and not as_json:
-        info("hint: edit the files or use `pyvcs resolve`, then `pyvcs commit`")
+        info(RESOLVE_HINT)
     return CONFLICTS if outcome.conflicts else DONE
 
 

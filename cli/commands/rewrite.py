@@ -10,7 +10,7 @@ from pyvcs import Oid, Picked, Picking, Repository, Rewritten, Stash
 from pyvcs.cli.commit_message import given_message
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import Shape, conflict_shape, oid_shape, time_shape
-from pyvcs.cli.format.text import conflict_lines
+from pyvcs.cli.format.text import RESOLVE_HINT, conflict_lines
 from pyvcs.cli.hooks import ask_hook, checked_message, hook_after_move
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.groups import Group
@@ -204,7 +204,7 @@ def _report_rewritten(session: Session, done: Rewritten, as_json: bool) -> int:
     _print_picked(session, done.made, done.skipped, as_json)
     first = next((each.oid for each in done.made if each.conflicts), None)
     if done.conflicts:
-        info("hint: edit the files or use `pyvcs resolve`, then `pyvcs commit`")
+        info(RESOLVE_HINT)
         if first is not None:
             info(f"hint: then `pyvcs squash --into {first.short()}` resolves it where it began")
     elif first is not None:

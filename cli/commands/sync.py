@@ -17,7 +17,7 @@ from pyvcs.cli.format.json import (
     request_shape,
 )
 from pyvcs.cli.format.status import erasure_lines, sync_warnings
-from pyvcs.cli.format.text import counted, some_paths
+from pyvcs.cli.format.text import RESOLVE_HINT, counted, some_paths
 from pyvcs.cli.hooks import around_sync
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import git_defaults, quiet_option, seconds, unrelated_option
@@ -261,13 +261,16 @@ def print_update(session: Session, report: SyncReport) -> None:
     here, read = repository.head().branch, repository.read_conflicts
     moved = [(move.branch, move.after) for move in report.pulled.moved if move.after is not None]
     there = {branch: read(repository.read_commit(tip).conflicts) for branch, tip in moved}
-    lines = []
+    lines, is_here = [], False
     for conflict in report.conflicts:
         on = [name for name, found in there.items() if conflict in found]
         where = "" if here in on or not on else f" (on {', '.join(on)})"
         lines.append(f"Conflict: {conflict_line(conflict)}{where}")
+        is_here |= not where
     for line in dict.fromkeys(lines):  # three sides have two conflicts at one place
         write_warning(line)
+    if is_here and report.followed and repository.root is not None:
+        info(RESOLVE_HINT)
 
 
 def print_received(what: str, received: FetchResult) -> None:

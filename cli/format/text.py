@@ -12,6 +12,8 @@ from pyvcs.worktree.path_text import conflict_line, path_text, some_of
 if TYPE_CHECKING:  # the git driver loads no repository
     from pyvcs import Commit, Conflict, Oid, TagEntry, Timestamp
 
+RESOLVE_HINT = "hint: edit the files or use `pyvcs resolve`, then `pyvcs commit`"
+
 _SECONDS_IN_400_YEARS = 146_097 * 24 * 3600
 """After this time, the calendar repeats."""
 
