@@ -79,6 +79,8 @@ def branch(
         raise Usage(
             "use only one of --delete, --share, --restore and --move; --force needs --delete"
         )
+    if as_json and (share or restore or show_current):
+        raise Usage("--json can't be combined with --share, --restore or --show-current")
     name, start = (*names, None, None)[:2]
     if delete:
         _delete_branches(repository, names, force, as_json)
@@ -315,6 +317,8 @@ def tag(
         return _verify_tags(session.repository, names, as_json)
     if (delete or restore) and (not names or message or (restore and (delete or force))):
         raise Usage("--delete and --restore take names, and nothing else")
+    if restore and as_json:
+        raise Usage("--json can't be combined with --restore")
     if restore:
         _restore(session.repository, [f"tag:{name}" for name in names])
         return DONE

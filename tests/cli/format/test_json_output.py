@@ -144,6 +144,15 @@ def test_prints_the_fields_that_the_document_names(terminal: Terminal, command: 
     assert fields <= named
 
 
+@pytest.mark.parametrize(
+    "line",
+    ["branch --share side", "branch --restore main", "branch --show-current", "tag --restore v1"],
+)
+def test_what_has_no_json_form_is_refused(terminal: Terminal, line: str) -> None:
+    done = terminal.run(*line.split(), "--json", check=False)
+    assert (done.code, done.out) == (2, "")
+
+
 def test_every_command_with_json_is_in_the_document() -> None:
     shown = {name.split()[0] for name in FIELDS} | {"git"}  # `git replay` has a test of its own
     has_json = {
