@@ -19,7 +19,7 @@ class ConflictKind(StrEnum):
     ADD_ADD = "add/add"  # both sides added the path, with different contents
     MODIFY_DELETE = "modify/delete"  # one side changed the file, the other deleted it
     FILE_DIRECTORY = "file/directory"  # a file on one side, a directory on the other
-    MODE = "mode"  # both sides changed the mode, differently
+    MODE = "mode"  # both sides added the file, one of them as executable
     TYPE = "type"  # a file on one side, a symbolic link on the other
     RENAME_RENAME = "rename/rename"  # both sides renamed the file, differently
     RENAME_DELETE = "rename/delete"  # one side renamed the file, the other deleted it

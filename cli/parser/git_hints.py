@@ -32,7 +32,7 @@ COMMANDS = {
     "difftool": "`pyvcs cat REV:PATH` prints one side for any tool",
     "fast-export": "`pyvcs git export FOLDER` writes a git repository",
     "fast-import": "`pyvcs git import SOURCE FOLDER` reads a git repository",
-    "fetch": "`pyvcs sync --pull --no-merge` gets new commits, and doesn't change your files",
+    "fetch": "`pyvcs sync --pull --no-merge` gets new commits, and only fast-forwards your files",
     "filter-branch": _NO_FILTER,
     "filter-repo": _NO_FILTER,
     "for-each-ref": "`pyvcs branch` and `pyvcs tag` list them, with --json for scripts",

@@ -54,8 +54,7 @@ def update_worktree(replica: Replica, *, merge: bool = True) -> WorktreeUpdate:
 
     Edited files that the tip changed, too, are merged, and stay uncommitted. If one of them has a
     conflict, nothing changes: the working tree stays on its commit, and the next commit there
-    becomes another head of the branch. Without `merge`, neither edits nor several `heads_since` are
-    merged.
+    becomes another head of the branch. Without `merge`, neither edits nor several heads are merged.
     """
     if not replica.has_worktree or not replica.refs.is_behind:
         return UP_TO_DATE
