@@ -19,9 +19,11 @@ Not handled. Addresses that came from other peers are only used if they match a 
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
+from ipaddress import IPv4Address
 from random import Random
 from threading import Event
 from typing import Self
@@ -41,6 +43,7 @@ MAX_BACKOFF_SECONDS = 60.0
 LEARN_KEY = "gossip.learn"
 
 _PORTS = {"http": 80, "https": 443}
+_IP_PATTERN = re.compile(r"[0-9][0-9.*]*")
 
 
 @dataclass(frozen=True, slots=True)
@@ -191,16 +194,15 @@ def backoff_seconds(failures: int, every: float) -> float:
 
 @dataclass(frozen=True, slots=True)
 class AddressPattern:
-    """A scheme, a host where `*` matches any letters, and a port, or None for any port.
+    """A scheme, a host where `*` matches any characters, and a port, or None for any port.
+
+    A pattern of IP addresses, such as `10.7.*`, matches no name: anyone can get `10.7.example.org`.
 
     >>> boats = AddressPattern.parse("https://*.boats.example")
     >>> boats.matches("https://ada.boats.example/notes")
     True
     >>> boats.matches("https://evil.example/ada.boats.example")
     False
-
-    Without them, anyone who can write to the shared list could make a server connect to any
-    address, even on its own machine and network.
     """
 
     scheme: str
@@ -225,6 +227,8 @@ class AddressPattern:
         try:
             found = urlsplit(address)
             port = found.port or _PORTS.get(found.scheme)
+            if _IP_PATTERN.fullmatch(self.host):
+                IPv4Address(found.hostname or "")  # raises ValueError for a name
         except ValueError:
             return False
         return (
