@@ -103,8 +103,17 @@ def sync(
     if watch and (not (pull and push) or no_merge or repack):
         raise Usage("--watch can't be combined with --pull, --push, --no-merge or --repack")
     if watch:
+        from pyvcs.cli.service.watch import watch_peers
+
         session.repository.share_branch(*share)
-        return _watch(session, remote, every, commits, verify, allow_unrelated)
+        return watch_peers(
+            session,
+            None if remote is None else session.remote(remote),
+            every=every,
+            commits=commits,
+            verify=verify,
+            allow_unrelated=allow_unrelated,
+        )
     if commits:
         raise Usage("--commit needs --watch", hint="`pyvcs commit`, then `pyvcs sync`")
     place = _place(session, remote)
@@ -125,22 +134,6 @@ def sync(
     else:
         _print(session, report, pull=pull, push=push, heads=no_merge)
     return finish(session, report)
-
-
-def _watch(
-    session: Session,
-    remote: str | None,
-    every: float,
-    commits: bool,
-    verify: bool,
-    allow_unrelated: bool,
-) -> int:
-    from pyvcs.cli.service.watch import watch_peers
-
-    place = None if remote is None else session.remote(remote)
-    return watch_peers(
-        session, place, every=every, commits=commits, verify=verify, allow_unrelated=allow_unrelated
-    )
 
 
 def _place(session: Session, remote: str | None) -> str:

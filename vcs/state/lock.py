@@ -1,9 +1,8 @@
 """The lock of a repository: only one process at a time changes it.
 
-This is a lock of the operating system on the file `lock`; the content of the file only says who
-holds it. So there are no stale locks: the system releases the lock of a killed process. Readers
-don't lock. Another thread of the same process has to wait, too. A forked child shares the lock
-until it closes the file or exits.
+This is a lock on the file `lock`, see `file_lock`; the content of the file only says who holds it.
+Readers don't lock. Another thread of the same process has to wait, too. A forked child shares the
+lock until it closes the file or exits.
 """
 
 from __future__ import annotations
