@@ -19,6 +19,7 @@ from waiting import PATIENCE_SECONDS
 from pyvcs import Limits, Repository
 from pyvcs.errors import Refused
 from pyvcs.live.document import Document
+from pyvcs.sync.follower import Follower
 from pyvcs.sync.protocol.permissions import Rights
 from pyvcs.sync.transports.http import announced_tips
 
@@ -61,7 +62,14 @@ def test_a_follower_only_syncs_if_either_side_has_news(
     here: Repository, there: Repository, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("pyvcs.live.document.POLL_SECONDS", 0.001)
-    mine, idle = here.document("a.json", author=ADA), here.document("a.json", author=ADA)
+    mine, sync_if_due = here.document("a.json", author=ADA), Follower.sync_if_due
+    rounds: list[Follower] = []
+
+    async def counted(follower: Follower) -> None:
+        await sync_if_due(follower)
+        rounds.append(follower)
+
+    monkeypatch.setattr(Follower, "sync_if_due", counted)
 
     async def work() -> None:
         async with following(mine):
@@ -69,9 +77,8 @@ def test_a_follower_only_syncs_if_either_side_has_news(
             await until(lambda: mine["n"] == 1)
             mine["n"] = 2
             await until(lambda: json.loads(there.read("main", "a.json")) == {"n": 2})
-            for _ in range(100):  # each takes as long as a round of the follower
-                await asyncio.sleep(0.001)
-                await asyncio.to_thread(idle.poll)
+            rounds.clear()
+            await until(lambda: len(rounds) > 100)  # a request in each would exceed the limit
             set_number(there, 3)
             await until(lambda: mine["n"] == 3)
 
