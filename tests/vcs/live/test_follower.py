@@ -59,7 +59,10 @@ async def following(document: Document) -> AsyncIterator[None]:
 
 
 def test_a_follower_only_syncs_if_either_side_has_news(
-    here: Repository, there: Repository, monkeypatch: pytest.MonkeyPatch
+    here: Repository,
+    there: Repository,
+    monkeypatch: pytest.MonkeyPatch,
+    caplog: pytest.LogCaptureFixture,
 ) -> None:
     monkeypatch.setattr("pyvcs.live.document.POLL_SECONDS", 0.001)
     mine, sync_if_due = here.document("a.json", author=ADA), Follower.sync_if_due
@@ -79,6 +82,7 @@ def test_a_follower_only_syncs_if_either_side_has_news(
             await until(lambda: json.loads(there.read("main", "a.json")) == {"n": 2})
             rounds.clear()
             await until(lambda: len(rounds) > 100)  # a request in each would exceed the limit
+            assert "tries again" not in caplog.text
             set_number(there, 3)
             await until(lambda: mine["n"] == 3)
 
