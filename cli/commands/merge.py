@@ -198,6 +198,7 @@ def resolve(
         raise Usage("name a PATH, or `.` for all", hint="`pyvcs conflicts` lists the conflicts")
     take = sides[0] if sides else None
     repository, asked = session.repository, session.paths(paths)
+    before = [] if take is None else repository.open_conflicts(paths=asked)
     if tool is None:
         content = None if value is None else value.encode("utf-8", "surrogateescape")
         done = repository.resolve_conflicts(*asked, pointer=pointer, take=take, value=content)
@@ -206,13 +207,20 @@ def resolve(
     if done and (take, value, tool) == (None, None, None):
         info("note: without a side such as --ours, what the file has now is the answer")
     _print(session, done, take, as_json=as_json)
-    return DONE if take is None else _tell_open(session, paths, pointer)
+    return DONE if take is None else _tell_open(session, paths, pointer, before)
 
 
-def _tell_open(session: Session, paths: tuple[str, ...], pointer: str | None) -> int:
-    """Name the conflicts that an answer has left open, and return the exit code."""
-    found = session.repository.open_conflicts(paths=session.paths(paths))
-    left = [item.conflict for item in found if pointer in (None, item.conflict.pointer)]
+def _tell_open(
+    session: Session, paths: tuple[str, ...], pointer: str | None, before: list[OpenConflict]
+) -> int:
+    """Name the conflicts that an answer has left open, and return the exit code.
+
+    Those that were at the paths `before` count, too, because the answer may have moved their file.
+    """
+    repository, asked = session.repository, {item.oid for item in before}
+    asked |= {item.oid for item in repository.open_conflicts(paths=session.paths(paths))}
+    found = (item.conflict for item in repository.open_conflicts() if item.oid in asked)
+    left = [conflict for conflict in found if pointer in (None, conflict.pointer)]
     for conflict in left:
         info(f"Still open, with {len(conflict.sides)} sides: {conflict_line(conflict)}")
     if left:

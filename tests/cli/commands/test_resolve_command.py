@@ -90,6 +90,27 @@ def test_a_conflict_of_three_replicas_is_listed_once(tmp_path: Path) -> None:
     assert ada.read("x.json") == '{"v": 3}\n'
 
 
+def test_a_conflict_that_stays_open_is_named_after_the_answer_moved_it(tmp_path: Path) -> None:
+    ada, bob, cid = (Terminal(tmp_path / name) for name in ("ada", "bob", "cid"))
+    ada.run("init")
+    ada.commit("0", {"old/other": "other\n"})
+    for other in (bob, cid):
+        other.run("clone", str(ada.folder), ".")
+    ada.run("mv", "old", "new")
+    ada.run("commit", "-m", "move")
+    dan = Terminal(tmp_path / "dan")
+    dan.run("clone", str(bob.folder), ".")
+    for number, each in enumerate((bob, cid, dan)):
+        each.commit("add", {"old/f": f"{number}\n"})
+    for other in (cid, dan, ada):
+        bob.run("sync", str(other.folder), check=False)
+    (path,) = {each["path"] for each in json.loads(bob.run("conflicts", "--json").out)}
+    done = bob.run("resolve", path, "--theirs", check=False)
+    assert not (bob.folder / path).exists()
+    assert done.code == 1
+    assert "Still open, with 3 sides" in done.err
+
+
 def test_of_several_paths_all_are_resolved_or_none(terminal: Terminal) -> None:
     done = terminal.run("resolve", "x.json", "nowhere", "--ours", check=False)
     assert done.code == 4
