@@ -74,6 +74,28 @@ def base_lines(text: Text) -> Lines:
     return lines_with(text, (block.base for block in blocks_of(text)))
 
 
+def with_edited_bases(text: Text, *, base: bytes, label: bytes) -> Text:
+    r"""Return a text in which each edit of the base of a block is another side, with `label`.
+
+    Only sides merge, so the edit would be lost. It has a line that the file `base` lacks.
+
+    >>> block = Block(Side(b"", (b"o\n", b"new\n")), (Side(b"x", (b"a\n",)), Side(b"y", ())))
+    >>> [side.label for side in with_edited_bases([block], base=b"o\n", label=b"z")[0].sides]
+    [b'x', b'z', b'y']
+    """
+    known = {line.rstrip(CRLF) for line in split_lines(base)}
+
+    def with_side(block: Block) -> Block:
+        shown = block.base or _NOTHING
+        old = tuple(line for line in shown.lines if line.rstrip(CRLF) in known)
+        if old == shown.lines:
+            return block
+        *first, last = block.sides
+        return Block(shown._replace(lines=old), (*first, Side(label, shown.lines), last))
+
+    return [with_side(part) if isinstance(part, Block) else part for part in text]
+
+
 def spelled_out(text: Text, label: bytes) -> dict[Lines, bytes]:
     """Return plain versions of a text, with labels, that together have all sides of its blocks.
 

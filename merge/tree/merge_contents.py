@@ -16,7 +16,7 @@ from collections.abc import Hashable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import NamedTuple, TypeVar
 
-from pyvcs.errors import MergeFailed, NotJson
+from pyvcs.errors import MarkersTooLong, MergeFailed, NotJson
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.merge.driver import as_text, merge_versions
 from pyvcs.merge.file_format import format_of
@@ -28,8 +28,8 @@ from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.merged_file import FileVersion, MergedVersion
 from pyvcs.merge.result import TEXT_KINDS, WHOLE_FILE_KINDS, ConflictKind
 from pyvcs.merge.sides import join_labels, marker_label, merge_sides
-from pyvcs.merge.text.blocks import base_lines, read_blocks, spelled_out
-from pyvcs.merge.text.conflict_markers import Labels, Text, commits_in, has_markers
+from pyvcs.merge.text.blocks import base_lines, read_blocks, spelled_out, with_edited_bases
+from pyvcs.merge.text.conflict_markers import Labels, Text, commits_in, has_markers, write_blocks
 from pyvcs.merge.tree.side import LOCAL_ERRORS, MAX_MERGE_BYTES, Objects, marker_commits
 from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.kind import Mode
@@ -138,7 +138,11 @@ class _Merge:
         if content is None or not unplaced:
             return None if content is None else FileVersion(content)
         commits = marker_commits(unplaced)
-        plain = [part for part in read_blocks(content, commits) if isinstance(part, bytes)]
+        text = read_blocks(content, commits)
+        plain = [part for part in text if isinstance(part, bytes)]
+        if len(plain) < len(text) and (edited := self._with_edited_bases(file, text)) != text:
+            with suppress(MarkersTooLong):  # then the sides become whole files
+                content = write_blocks(edited)
         if plain != [content] and not any(has_markers(part, commits) for part in plain):
             unplaced[:] = [each for each in unplaced if each.pointer is not None]
         if all(each.pointer is None for each in unplaced):
@@ -151,6 +155,15 @@ class _Merge:
             marks = load_marks(self._objects, dict(enumerate(unplaced)), document)
         unplaced[:] = [each for n, each in enumerate(unplaced) if n not in marks]
         return FileVersion(content, tuple(marks.values()), commits, anchor if marks else None)
+
+    def _with_edited_bases(self, file: StoredFile, text: Text) -> Text:
+        """Return the text of a version, with a side for each edit of the base of a block."""
+        oids = (each.base.oid for each in file.conflicts if each.kind in TEXT_KINDS)
+        bases = [self._objects.blob_up_to(oid, MAX_MERGE_BYTES) for oid in oids if oid]
+        if None in bases:
+            return text
+        label = _with_authors(self._objects, file.label).encode("utf-8", "surrogateescape")
+        return with_edited_bases(text, base=b"\n".join(filter(None, bases)), label=label)
 
     def _kept(self) -> list[Conflict]:
         base, ours, theirs = self._unplaced

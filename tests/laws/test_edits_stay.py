@@ -1,12 +1,14 @@
-"""An edit stays with the item it was made in: no clean merge mixes two of them."""
+"""An edit stays where it was made: with its item, or between the markers of a conflict."""
 
 from __future__ import annotations
 
 from random import Random
 from typing import Any
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+from replicas import Team, assert_whole
 
 from pyvcs.merge.json.merge_json import merge_json
 
@@ -48,3 +50,38 @@ def test_no_item_gets_the_edit_of_another(seed: int) -> None:
         for field in FIELDS:
             made = {side[field] for side in (one, other) if side[field] != old[field]}
             assert found[field] in (made or {old[field]})
+
+
+TEXT = b"top\n1\n2\n%s\n3\n"
+ELSEWHERE = {
+    "another line": lambda shown: shown.replace(b"top", b"TOP"),
+    "a side": lambda shown: shown.replace(b"side 0", b"SIDE 0"),
+    "the base": lambda shown: shown.replace(b"old", b"OLD"),
+    "an answer": lambda _: TEXT % b"ANSWER",
+}
+
+
+@pytest.mark.parametrize("replaced", [0, 1])
+@pytest.mark.parametrize("other", ELSEWHERE)
+def test_no_edit_between_markers_is_lost(other: str, replaced: int) -> None:
+    """Insert or replace each line of a conflict with three sides, while another person edits."""
+    for at in range(3, 13):
+        team = Team(3)
+        ann, bob, cid = team.replicas
+        team.commit(0, {"f": TEXT % b"old"})
+        for number in (1, 2):
+            team.replicas[number].sync(ann)
+        for number in range(3):
+            team.commit(number, {"f": TEXT % (b"side %d" % number)})
+        for peer in (cid, bob):
+            ann.sync(peer)
+        shown = ann.read("main", "f")
+        lines = shown.splitlines(keepends=True)
+        lines[at : at + replaced] = [b"MINE\n"]
+        theirs = ELSEWHERE[other](shown)
+        team.commit(0, {"f": b"".join(lines)})
+        team.commit(1, {"f": theirs})
+        ann.sync(bob)
+        written = {b"MINE", *theirs.splitlines()} - {*shown.splitlines()}
+        assert written <= {*ann.read("main", "f").splitlines()}
+        assert_whole([ann])
