@@ -23,7 +23,7 @@ class Editor:
 
     def token(self) -> str:
         self._last += 1
-        return f"t{self._last}q"
+        return f"t{self._last:04}q"  # long enough not to be in a hash by chance
 
     def new_file(self, path: str) -> File:
         """Return a file of the kind that its name says."""
