@@ -1,6 +1,7 @@
 # CONTRIBUTING.md says what each target does, and what it needs.
 
 PYTHON ?= python3
+SCRATCH_PYTHON ?= .venv/bin/python
 JOBS ?= auto
 SEEDS ?= 0:120
 
@@ -8,11 +9,12 @@ PRODUCT = vcs merge objects cli
 LINTED = $(PRODUCT) tests benchmarks docs examples browser
 PYTEST = .venv/bin/pytest -q -n $(JOBS) --dist worksteal
 INSTALL = .venv/bin/python -m pip install --quiet --quiet --disable-pip-version-check
-SCRATCH = .venv/bin/uv venv --quiet --clear --python .venv/bin/python build/scratch && \
+SCRATCH = .venv/bin/uv venv --quiet --clear --python $(SCRATCH_PYTHON) build/scratch && \
   .venv/bin/uv pip install --quiet --compile-bytecode --python build/scratch
 
 # Tests start thousands of Pythons: without bytecode, each of them compiles pyvcs.
-unexport PYTHONDONTWRITEBYTECODE
+# Without buffers, they would not see what happens if output can't be written.
+unexport PYTHONDONTWRITEBYTECODE PYTHONUNBUFFERED
 
 .PHONY: test demo test-s3 test-azure test-windows browser test-browser oldest check docs pin site \
   bench simulate oracle fuzz soak clean FORCE
@@ -42,8 +44,8 @@ test-browser: browser .venv/with-test
 	PYVCS_BROWSER=$(CURDIR)/build/browser .venv/bin/pytest -q tests/browser
 oldest: .venv/with-dev
 	$(SCRATCH) --resolution lowest-direct --editable '.[test]'
-	build/scratch/bin/pytest -q -n $(JOBS) $(addprefix tests/,cli/test_help.py cli/parser merge/rules \
-	  merge/json/test_json_patch.py objects/backends objects/packs vcs/server vcs/state vcs/sync/transports)
+	build/scratch/bin/pytest -q -n $(JOBS) $(addprefix tests/,cli/test_help.py cli/parser merge objects \
+	  laws/test_pinned_results.py vcs/server vcs/state vcs/sync/transports)
 
 check: .venv/with-dev
 	.venv/bin/ruff check --quiet $(LINTED)

@@ -33,7 +33,7 @@ PIECE_ENTRIES = 16
 MAX_PIECES = 4096
 """Pieces of trees in a cache. Their entries take about 20 MB."""
 
-_PIECE = re.compile(rb"(?:[fxlt] [^\0]++\0.{%d}){1,%d}+" % (OID_BYTES, PIECE_ENTRIES), re.DOTALL)
+_PIECE = re.compile(rb"(?>[fxlt] [^\0]++\0.{%d}){1,%d}+" % (OID_BYTES, PIECE_ENTRIES), re.DOTALL)
 
 
 def _commit_head(canonical: bytes) -> re.Match[bytes]:

@@ -35,19 +35,19 @@ from pyvcs.merge.json.value import (
 
 # Unclosed strings and comments match up to their end, so that the search never goes back. The text
 # between two comments, or two such commas, is a single match: documents may have a million strings.
-_STRING = r'"[^"\\\n]*+(?:\\.[^"\\\n]*+)*+"?+'
+_STRING = r'"[^"\\\n]*+(?>\\.[^"\\\n]*+)*+"?+'
 _BLANKS = r"[ \t\r\n]*+"
-_COMMENTS = rf'(?:[^"/]++|{_STRING}|/(?![/*]))++' + r"|(//[^\n]*+|/\*(?s:.*?)(?:\*/|\Z))"
-_COMMAS = rf'(?:[^",\[{{]++|{_STRING}|[\[{{](?:{_BLANKS},)?+|,(?!{_BLANKS}[\]}}]))++|(,)'
+_COMMENTS = rf'(?>[^"/]++|{_STRING}|/(?![/*]))++' + r"|(//[^\n]*+|/\*(?s:.*?)(?:\*/|\Z))"
+_COMMAS = rf'(?>[^",\[{{]++|{_STRING}|[\[{{](?>{_BLANKS},)?+|,(?!{_BLANKS}[\]}}]))++|(,)'
 
 _SCALAR = (
-    rb"(?:true|false|null|-?(?:0|[1-9][0-9]*+)(?:\.[0-9]++)?+(?:[eE][-+]?[0-9]++)?+)(?![-+.$\w])"
+    rb"(?:true|false|null|-?(?:0|[1-9][0-9]*+)(?>\.[0-9]++)?+(?>[eE][-+]?[0-9]++)?+)(?![-+.$\w])"
 )
 _NAME = rb"[^{}<>\"\\\x00-\x1f]*+"
 _WORD = rb"'[^'\"\\\x00-\x1f]*+'|\$\{%b\}|\{\{%b\}\}|<%b>|[-+.$\w]++" % (_NAME, _NAME, _NAME)
 # Unclosed strings match, too, so that the search never goes back.
 _TOKEN = re.compile(
-    rb'(?P<text>"[^"\\]*+(?:\\(?s:.)[^"\\]*+)*+"?+)(?P<colon>[ \t\r\n]*+:)?+'
+    rb'(?P<text>"[^"\\]*+(?>\\(?s:.)[^"\\]*+)*+"?+)(?>(?P<colon>[ \t\r\n]*+:))?+'
     rb"|//[^\n]*+|/\*(?s:.*?)(?:\*/|\Z)|" + _SCALAR + rb"|(?P<word>" + _WORD + rb")"
     rb"|(?P<bracket>[{}])"
 )
@@ -65,9 +65,9 @@ _ESCAPED = re.compile(
 _SPACE = " \t\r\n"
 _MARGIN = re.compile(r"\n[ \t]+")
 _BEFORE_ITEM = re.compile(r"[ \t\r\n,]*+()")
-_BEFORE_VALUE = re.compile(r'[ \t\r\n,]*+("(?:[^"\\]|\\.)*+"[ \t\r\n]*+:[ \t\r\n]*+)')
+_BEFORE_VALUE = re.compile(r'[ \t\r\n,]*+("(?>[^"\\]|\\.)*+"[ \t\r\n]*+:[ \t\r\n]*+)')
 _COMMENTS_ON_LINE = re.compile(
-    r",?+(?:[ \t]*+/\*(?:[^*\n]|\*(?!/))*+\*/)*+[ \t]*+(?://[^\n]*+|(?<=/)(?=\n))|"
+    r",?+(?>[ \t]*+/\*(?>[^*\n]|\*(?!/))*+\*/)*+[ \t]*+(?://[^\n]*+|(?<=/)(?=\n))|"
 )
 
 

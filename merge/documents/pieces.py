@@ -17,9 +17,9 @@ from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.match_items import match_lists
 from pyvcs.merge.json.value import Json, check_size
 
-_COMMENT = r"(?:(?:#|//)[^\n]*|/\*(?:[^*]|\*(?!/))*+\*/[ \t]*)"
+_COMMENT = r"(?:(?:#|//)[^\n]*|/\*(?>[^*]|\*(?!/))*+\*/[ \t]*)"
 # A search passes over each comment as a whole, also over those of INI, so it never starts in one.
-_COMMENT_LINES = re.compile(rf"(?<=\n)[ \t]*+((?:{_COMMENT}\n[ \t]*+)++)|{_COMMENT}|[;!].*")
+_COMMENT_LINES = re.compile(rf"(?<=\n)[ \t]*+((?>{_COMMENT}\n[ \t]*+)++)|{_COMMENT}|[;!].*")
 _ANY_COMMENT = re.compile(rf"(?<=\n)[ \t]*+{_COMMENT}\n|{_COMMENT}|([;!].*)")
 
 

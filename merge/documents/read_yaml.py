@@ -29,8 +29,8 @@ from pyvcs.merge.json.value import (
 from pyvcs.merge.sequence.matching import matched_runs
 
 _BLOCK = re.compile(
-    r"(?P<style>(?:[&!][^ \t\n]*+[ \t\n]++)*+[|>])(?P<flags>[-+1-9]*)(?P<comment>.*)"
-    r"(?P<body>(?: *+\n)*+(?P<margin> *)(?s:.*))"
+    r"(?P<style>(?>[&!][^ \t\n]*+[ \t\n]++)*+[|>])(?P<flags>[-+1-9]*)(?P<comment>.*)"
+    r"(?P<body>(?> *+\n)*+(?P<margin> *)(?s:.*))"
 )
 _WORD = re.compile(r"[^ \t\n]+")
 

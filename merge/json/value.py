@@ -33,16 +33,16 @@ _PLAIN = re.compile(r"(?:0|-?[1-9][0-9]{0,14})|-?(?:0|[1-9][0-9]{0,14})\.[0-9]{1
 
 _GRAMMAR = re.compile(r"(-?)(0|[1-9][0-9]*)(?:\.([0-9]+))?(?:[eE]([+-]?[0-9]+))?")
 
-_STRING = r'"(?:[^"\\]|\\.)*+"'
+_STRING = r'"(?>[^"\\]|\\.)*+"'
 _FIRST_PLACE = re.compile(r"[ \t\r\n]*+[\[{]([ \t\r\n]*+)(?![\]} \t\r\n])")
 _FIRST_KEY = re.compile(
     r"[^\"{]*+(?:" + _STRING + r"[^\"{]*+)*?\{\s*+" + _STRING + r"(\s*:\s*)", re.ASCII
 )
-_FIRST_COMMA = re.compile(r"(?:[^\",]|" + _STRING + r")*+,([ \t]*)")
+_FIRST_COMMA = re.compile(r"(?>[^\",]|" + _STRING + r")*+,([ \t]*)")
 _SCALAR_LIST = re.compile(
     _STRING + r"|\[([ \t\r\n]*+)(?:" + _STRING + r"|[-a-zA-Z0-9.+]++)(,[ \t]*)?"
 )
-_SLASH = re.compile(r"(?<!\\)(?:\\\\)*+\\/")
+_SLASH = re.compile(r"(?<!\\)(?>\\\\)*+\\/")
 
 
 MAX_DEPTH = 100

@@ -292,11 +292,11 @@ def _conflicts(content: bytes, length: int) -> Iterator[tuple[int, int, Block]]:
     A side consists of lines that are not markers, so matching takes linear time.
     """
     label = rb"(?: [^\r\n]*)?\r?"
-    lines = rb"\n(?:(?!(?:<|\||=|>){%d})[^\n]*\n)*+" % length
+    lines = rb"\n(?>(?!(?:<|\||=|>){%d})[^\n]*\n)*+" % length
     pattern = re.compile(
         rb"^<{%d}" % length + label + lines
         + rb"(?:\|{%d}" % length + label + lines + rb")?"
-        + rb"(?:={%d} [^\r\n]*\r?" % length + lines + rb")*+"
+        + rb"(?>={%d} [^\r\n]*\r?" % length + lines + rb")*+"
         + rb"={%d}\r?" % length + lines
         + rb">{%d}" % length + label + rb"(?:\n|\Z)",
         re.MULTILINE,

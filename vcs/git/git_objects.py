@@ -18,7 +18,7 @@ Sha: TypeAlias = str
 TREE, FILE, EXECUTABLE, SYMLINK, GITLINK = b"40000", b"100644", b"100755", b"120000", b"160000"
 
 _ENTRY = re.compile(rb"([0-7]+) ([^\0]+)\0(.{20})", re.DOTALL)
-_PIECE = re.compile(rb"(?:[0-7]++ [^\0]++\0.{20}){1,%d}+" % PIECE_ENTRIES, re.DOTALL)
+_PIECE = re.compile(rb"(?>[0-7]++ [^\0]++\0.{20}){1,%d}+" % PIECE_ENTRIES, re.DOTALL)
 _PERSON = re.compile(rb"(.*?) ?<(.*?)> ?(-?[0-9]{1,19})(?: ([+-][0-9]+))?", re.DOTALL)
 _NOT_IN_NAMES = re.compile("[<>\n\0]")
 _MAX_ZONE_HOURS = 24
