@@ -13,7 +13,11 @@ _MEMORY = "close other programs, or raise the limit (`ulimit -v`), and try again
 
 def main(arguments: Sequence[str] | None = None) -> NoReturn:
     """Run pyvcs with these arguments (by default those of the process), and exit."""
-    sys.exit(run(arguments))
+    code = run(arguments)
+    from pyvcs.cli.terminal.output import discard_unwritten
+
+    discard_unwritten()
+    sys.exit(code)
 
 
 def run(arguments: Sequence[str] | None = None) -> int:
@@ -34,7 +38,7 @@ def _run(words: Sequence[str]) -> int:
     from pyvcs.cli import exit_codes
     from pyvcs.cli.hints import with_options
     from pyvcs.cli.root import invoke
-    from pyvcs.cli.terminal.output import discard, flush, is_broken_pipe, prepare
+    from pyvcs.cli.terminal.output import flush, is_broken_pipe, prepare
     from pyvcs.errors import PyvcsError
 
     try:
@@ -46,7 +50,6 @@ def _run(words: Sequence[str]) -> int:
         return _fail(error.message, with_options(error.hint), exit_codes.code_of(error))
     except OSError as error:
         if is_broken_pipe(error):
-            discard()  # to avoid a second error at exit
             return exit_codes.BROKEN_PIPE
         path = "" if error.filename is None else f"{os.fsdecode(error.filename)}: "
         hint = "check this path, and try again" if path else "try again"

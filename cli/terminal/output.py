@@ -104,12 +104,13 @@ def is_broken_pipe(error: OSError) -> bool:
     return isinstance(error, BrokenPipeError) or (os.name == "nt" and is_so_on_windows)
 
 
-def discard() -> None:
-    """Discard all output from now on, and what is in the buffers: its reader is gone."""
-    nowhere = os.open(os.devnull, os.O_WRONLY)
-    os.dup2(nowhere, sys.stdout.fileno())
-    os.close(nowhere)
-    flush()
+def discard_unwritten() -> None:
+    """Drop output that can't be written. Python would try again at exit, and then exit with 120."""
+    for stream in (sys.stdout, sys.stderr):
+        try:
+            stream.flush()
+        except OSError:
+            os.dup2(os.open(os.devnull, os.O_WRONLY), stream.fileno())
 
 
 def write_pieces(pieces: Iterable[str | bytes]) -> None:
