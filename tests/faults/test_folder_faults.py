@@ -136,7 +136,7 @@ def test_a_folder_that_cannot_be_written_is_read_all_the_same(tmp_path: Path) ->
     theirs = commit(ada, {"a": "1"})
     ada.sync(os.fspath(stick))
     script = 'set -e; mount --bind "$1" "$1"; mount -o remount,bind,ro "$1"; shift; exec "$@"'
-    if subprocess.run(["unshare", "-m", "true"], check=False, capture_output=True).returncode:
+    if subprocess.run(["sh", "-c", "unshare -m true"], check=False, capture_output=True).returncode:
         pytest.skip("this machine lets nobody mount, so that nothing is read-only")
     terminal = Terminal(tmp_path / "r1")
 

@@ -102,11 +102,13 @@ def test_a_conflict_that_stays_open_is_named_after_the_answer_moved_it(tmp_path:
     dan.run("clone", str(bob.folder), ".")
     for number, each in enumerate((bob, cid, dan)):
         each.commit("add", {"old/f": f"{number}\n"})
-    for other in (cid, dan, ada):
+    for other in (cid, dan):
         bob.run("sync", str(other.folder), check=False)
-    (path,) = {each["path"] for each in json.loads(bob.run("conflicts", "--json").out)}
-    done = bob.run("resolve", path, "--theirs", check=False)
-    assert not (bob.folder / path).exists()
+    bob.write("unrelated", "")
+    bob.run("commit", "-m", "on top of the conflict", check=False)
+    ada.run("sync", str(bob.folder), check=False)
+    done = ada.run("resolve", "new/f", "--theirs", check=False)
+    assert (ada.folder / "old/f").exists()
     assert done.code == 1
     assert "Still open, with 3 sides" in done.err
 
