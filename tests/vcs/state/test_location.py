@@ -82,9 +82,8 @@ def test_a_file_named_format_is_no_repository(tmp_path: Path, others: Files) -> 
 
 def test_a_repository_that_git_checked_out_is_never_used(tmp_path: Path) -> None:
     terminal = Terminal(tmp_path / "project")
-    terminal.type_line(
-        "git init -q; touch a; git add a; git -c user.name=A -c user.email=a@b commit -qm a"
-    )
+    git(terminal.folder, "init", "-q")
+    terminal.type_line("touch a; git add a; git -c user.name=A -c user.email=a@b commit -qm a")
     for folder in (".pyvcs", "docs/.pyvcs", "bare"):
         plant(terminal.folder / folder, tmp_path / "ran")
     git(terminal.folder, "add", "--force", ".")
@@ -98,9 +97,8 @@ def test_a_repository_that_git_checked_out_is_never_used(tmp_path: Path) -> None
 
 def test_a_repository_that_git_pulls_later_changes_nothing(tmp_path: Path) -> None:
     terminal = Terminal(tmp_path / "project")
-    terminal.type_line(
-        "git init -q; touch a; git add a; git -c user.name=A -c user.email=a@b commit -qm a"
-    )
+    git(terminal.folder, "init", "-q")
+    terminal.type_line("touch a; git add a; git -c user.name=A -c user.email=a@b commit -qm a")
     terminal.run("git", "import", ".")
     for folder in (".pyvcs", "docs/.pyvcs"):
         plant(terminal.folder / folder, tmp_path / "ran")
