@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from random import Random
 from typing import Any
 
@@ -53,7 +54,7 @@ def test_no_item_gets_the_edit_of_another(seed: int) -> None:
 
 
 TEXT = b"top\n1\n2\n%s\n3\n"
-ELSEWHERE = {
+ELSEWHERE: dict[str, Callable[[bytes], bytes]] = {
     "another line": lambda shown: shown.replace(b"top", b"TOP"),
     "a side": lambda shown: shown.replace(b"side 0", b"SIDE 0"),
     "the base": lambda shown: shown.replace(b"old", b"OLD"),
