@@ -15,6 +15,7 @@ from pyvcs.objects.kind import Mode
 
 TOKEN = re.compile(r"t\d+q")
 MARKER = re.compile(r"^(<{7,}|>{7,}|\|{7,}|={7,})( |$)", re.MULTILINE)
+BLOCK = re.compile(r"^<{7,}.*?^>{7,}", re.MULTILINE | re.DOTALL)
 _BASE_LINES = re.compile(r"^\|{7,}.*?^(?=={7,})", re.MULTILINE | re.DOTALL)
 
 RULES, COUNTER = ".pyvcs.toml", "counter.json"

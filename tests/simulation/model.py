@@ -8,6 +8,7 @@ from typing import Any
 from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.oid import Oid
 from simulation.contents import (
+    BLOCK,
     MARKER,
     TOKEN,
     Files,
@@ -56,6 +57,8 @@ class Model:
         """Note that somebody changed the text of a file."""
         self.removed |= tokens(old) - tokens(new)
         self.moved |= _moved(old, new)
+        if not MARKER.search(new):  # two people may keep a line of a conflict at two places
+            self.copied |= tokens(*BLOCK.findall(without_base(old)))
         for token, home in homes_in(parse(path, new) if is_document(path) else None).items():
             self.homes.setdefault(token, home)
 
