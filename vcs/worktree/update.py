@@ -168,7 +168,7 @@ class WorktreeUpdater:
         """Plan to change each file from the first version to the second. Both are in the store.
 
         `committed` has them as the checked out commit does. Raises WouldOverwrite if a file has
-        other content.
+        other content. Files that already have the second version are logged, so `redo` leaves them.
         """
         self._worktree.expect(files)
         planned = []
@@ -180,7 +180,8 @@ class WorktreeUpdater:
                     hint="move it away, and try again",
                 )
             planned.append(Replacement(path, found, current, after))
-        return FileUpdate(planned, NO_FILES, committed=committed)
+        absorbed = (each for each in planned if each.found and each.before == each.after)
+        return FileUpdate(planned, _changes(absorbed), committed=committed)
 
     @contextmanager
     def applying(self, update: FileUpdate, last_operation: Callable[[], int]) -> Iterator[None]:

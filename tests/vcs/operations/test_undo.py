@@ -79,6 +79,19 @@ def test_switching_and_merging_move_the_files_back(tmp_path: Path) -> None:
     assert "topic" in repository._replica.refs.tips
 
 
+def test_redo_leaves_a_file_that_undo_did_not_have_to_change(tmp_path: Path) -> None:
+    repository = new_repository(tmp_path)
+    commit(repository, {"a": "1\n", "b": "1\n"})
+    write(tmp_path, {"a": "mine\n", "b": "mine\n"})
+    repository.restore(["a", "b"])
+    write(tmp_path, {"a": "mine\n"})
+    for _ in range(2):
+        repository.undo()
+        assert files_in(tmp_path) == {"a": b"mine\n", "b": b"mine\n"}
+        repository.redo()
+        assert files_in(tmp_path) == {"a": b"mine\n", "b": b"1\n"}
+
+
 def test_what_restore_and_resolve_wrote_over_comes_back(tmp_path: Path) -> None:
     repository = new_repository(tmp_path)
     commit(repository, {"a": "1\n"})
