@@ -129,19 +129,17 @@ class WorktreeUpdater:
                 planned.append(Replacement(path, found, before, after))
             writer.publish()
         _check_spellings(self._worktree, planned)
-        logged = {**_changes(planned), **self._removed_while_absent(planned, committed)}
-        return FileUpdate(planned, logged, committed=committed)
+        return FileUpdate(planned, self._logged(planned, cache), committed=committed)
 
-    def _removed_while_absent(
-        self, planned: Sequence[Replacement], committed: Mapping[bytes, File | None]
-    ) -> FileChanges:
-        """Return the removals of erased files that are left out: the disk doesn't show them."""
-        return {
-            path: (file, None)
-            for path, found, _, after in planned
-            if (found, after) == (None, None) and (file := committed[path])
-            if self._store.is_stub(file[1]) and not self._worktree.is_deleted(path, file)
-        }
+    def _logged(self, planned: Sequence[Replacement], cache: StatCache) -> FileChanges:
+        """Return the changes for `undo`. An erased file that is left out counts as being there."""
+        logged = dict(_changes(planned))
+        for path, found, _, after in planned:
+            if found is None and (cached := cache.get(path)) and self._store.is_stub(cached.oid):
+                file = cached.mode, cached.oid
+                if not self._worktree.is_deleted(path, file):
+                    logged[path] = file, after
+        return logged
 
     def plan_edits(self, commit: Oid, to: Oid) -> FileUpdate:
         """Plan to make the changes from `commit` to `to` as edits: `commit` stays checked out.
@@ -151,7 +149,8 @@ class WorktreeUpdater:
         update = self.plan_checkout(commit, to, merge=True)
         assert update.checkout is not None
         self._save_edits(update.checkout)
-        return FileUpdate(update.replacements, _changes(update.replacements))
+        logged = self._logged(update.replacements, update.checkout.cache)
+        return FileUpdate(update.replacements, logged)
 
     def plan_moves(
         self, commit: Oid | None, moves: Sequence[tuple[bytes, bytes]], paths: Iterable[bytes]

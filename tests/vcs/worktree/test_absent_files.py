@@ -173,6 +173,15 @@ def test_the_removal_of_an_erased_file_is_undone(terminal: Terminal) -> None:
     assert "D conf.json" in terminal.run("status").out
 
 
+def test_a_version_in_place_of_an_erased_file_is_undone(terminal: Terminal) -> None:
+    terminal.run("switch", "old")
+    terminal.run("restore", "--source", "main", "conf.json")
+    terminal.run("undo")
+    assert json.loads(terminal.run("status", "--json").out)["changes"] == []
+    terminal.run("redo")
+    assert "M conf.json" in terminal.run("status").out
+
+
 def test_redo_leaves_out_an_erased_file_that_replaces_an_edit(terminal: Terminal) -> None:
     terminal.run("switch", "old")
     terminal.write("conf.json", NEW)
