@@ -113,6 +113,26 @@ def test_a_conflict_that_stays_open_is_named_after_the_answer_moved_it(tmp_path:
     assert "Still open, with 3 sides" in done.err
 
 
+def test_a_file_that_keeps_its_other_name_is_not_moved_to_a_folder_too(tmp_path: Path) -> None:
+    terminal = Terminal.init(tmp_path)
+    terminal.commit("0", {"first": "text\n", "old/other": "other\n"})
+    for branch, *paths in [
+        ("name", "first", "old/second"),
+        ("folder", "old", "new"),
+        ("mine", "first", "own"),
+    ]:
+        terminal.run("switch", "-c", branch, "main")
+        terminal.run("mv", *paths)
+        terminal.run("commit", "-m", branch)
+    terminal.run("switch", "name")
+    terminal.run("merge", "folder", check=False)
+    terminal.run("switch", "mine")
+    terminal.run("merge", "name", check=False)
+    terminal.run("resolve", "new/second", "--ours")
+    assert [*tmp_path.glob("*/second")] == []
+    assert terminal.read("own") == "text\n"
+
+
 def test_of_several_paths_all_are_resolved_or_none(terminal: Terminal) -> None:
     done = terminal.run("resolve", "x.json", "nowhere", "--ours", check=False)
     assert done.code == 4
