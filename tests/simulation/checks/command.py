@@ -112,10 +112,11 @@ def _check_undo(world: World, name: str, outcome: Outcome) -> None:
 
 
 def _healed(world: World, old: State, new: State) -> State:
-    """Return `old` with each tip of `new` that merges the same heads and misses fewer blobs."""
+    """Return `old` with each tip of `new` that is a better merge of the same heads."""
     commits, tips = world.versions.commits, dict(old.refs.tips)
     for name in tips.keys() & new.refs.tips.keys():
         then, now = commits[tips[name]], commits[new.refs.tips[name]]
-        if now.is_canonical and now.parents == then.parents and now.missed < then.missed:
+        is_better = (now.engine or 0, -now.missed) > (then.engine or 0, -then.missed)
+        if now.is_canonical and now.parents == then.parents and is_better:
             tips[name] = new.refs.tips[name]
     return replace(old, refs=replace(old.refs, tips=tips))
