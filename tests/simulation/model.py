@@ -65,7 +65,10 @@ class Model:
     def note_decisions(self, version: Version, files: Files) -> None:
         """Note that edited files may decide conflicts of a version, and drop their other sides."""
         decided = [each for each in version.conflicts if _is_decided(each, version, files)]
-        self.removed |= version.in_sides(decided) - Version(files, {}).shown
+        for conflict in decided:
+            path = conflict.path.decode()  # a copy in another file doesn't keep a side
+            there = {path: files[path]} if conflict.pointer and path in files else files
+            self.removed |= version.in_sides([conflict]) - Version(there, {}).shown
 
     def note_going_back(self, name: str) -> None:
         """Note that a replica may no longer have what it has synced."""
