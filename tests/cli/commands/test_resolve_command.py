@@ -23,6 +23,16 @@ def terminal(tmp_path: Path) -> Terminal:
     return terminal
 
 
+def replicas(folder: Path, files: dict[str, str], *names: str) -> list[Terminal]:
+    """Ada's repository with one commit, and a clone for each name."""
+    ada, *others = (Terminal(folder / name) for name in ("ada", *names))
+    ada.run("init")
+    ada.commit("0", files)
+    for other in others:
+        other.run("clone", str(ada.folder), ".")
+    return [ada, *others]
+
+
 def test_sides_are_explained_by_the_subjects_of_their_commits(terminal: Terminal) -> None:
     lines = terminal.run("conflicts", "x.json").out.splitlines()
     assert lines[0] == "value: x.json at /v"
@@ -62,11 +72,7 @@ def test_a_conflict_moves_with_its_list_item(tmp_path: Path) -> None:
 
 
 def test_a_conflict_of_three_replicas_is_listed_once(tmp_path: Path) -> None:
-    ada, bob, cid = (Terminal(tmp_path / name) for name in ("ada", "bob", "cid"))
-    ada.run("init")
-    ada.commit("0", {"x.json": '{"v": 0}\n'})
-    for other in (bob, cid):
-        other.run("clone", str(ada.folder), ".")
+    ada, bob, cid = replicas(tmp_path, {"x.json": '{"v": 0}\n'}, "bob", "cid")
     for number, each in enumerate((ada, bob, cid), 1):
         each.write("x.json", f'{{"v": {number}}}\n')
         each.run("commit", "-m", str(number))
@@ -91,15 +97,9 @@ def test_a_conflict_of_three_replicas_is_listed_once(tmp_path: Path) -> None:
 
 
 def test_a_conflict_that_stays_open_is_named_after_the_answer_moved_it(tmp_path: Path) -> None:
-    ada, bob, cid = (Terminal(tmp_path / name) for name in ("ada", "bob", "cid"))
-    ada.run("init")
-    ada.commit("0", {"old/other": "other\n"})
-    for other in (bob, cid):
-        other.run("clone", str(ada.folder), ".")
+    ada, bob, cid, dan = replicas(tmp_path, {"old/other": "other\n"}, "bob", "cid", "dan")
     ada.run("mv", "old", "new")
     ada.run("commit", "-m", "move")
-    dan = Terminal(tmp_path / "dan")
-    dan.run("clone", str(bob.folder), ".")
     for number, each in enumerate((bob, cid, dan)):
         each.commit("add", {"old/f": f"{number}\n"})
     for other in (cid, dan):
