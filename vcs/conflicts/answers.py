@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
 from pyvcs.conflicts.open_conflict import Answer, OpenConflict, checked_out, our_side
@@ -13,8 +13,8 @@ from pyvcs.merge.json.value import ABSENT, SideValue, dump_json
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.sides import marker_label
 from pyvcs.merge.text import conflict_markers
-from pyvcs.merge.text.blocks import read_blocks
-from pyvcs.merge.text.conflict_markers import Block, commits_in, write_blocks
+from pyvcs.merge.text.blocks import read_blocks, with_edited_bases
+from pyvcs.merge.text.conflict_markers import Block, Text, commits_in, write_blocks
 from pyvcs.merge.tree.merge_contents import load_marks
 from pyvcs.merge.tree.side import marker_commits
 from pyvcs.objects.conflict import ConflictSide
@@ -68,7 +68,7 @@ def text_with_side(replica: Replica, content: bytes, item: OpenConflict, take: A
     """Return a text with one side, or all, in place of each block of a conflict.
 
     A block stays if the answer names none of its sides: `theirs` among three or more, or the number
-    of a side that has no part in it.
+    of a side that has no part in it. `both` also takes a base that somebody has edited.
     """
     before = checked_out(replica)
     text = [*read_blocks(content, marker_commits([item.conflict]))]
@@ -78,6 +78,8 @@ def text_with_side(replica: Replica, content: bytes, item: OpenConflict, take: A
     ]
     if answered == text:
         return content
+    if take == "both":
+        answered = [*_with_edits(replica, item, text, answered)]
     result = write_blocks(answered)
     last = item.theirs if take == "both" else item.side(take)
     if isinstance(text[-1], Block) and last and last.oid and not replica.store.is_stub(last.oid):
@@ -87,6 +89,20 @@ def text_with_side(replica: Replica, content: bytes, item: OpenConflict, take: A
             if result.endswith(end + ending):
                 return result.removesuffix(ending)
     return result
+
+
+def _with_edits(
+    replica: Replica, item: OpenConflict, text: Text, answered: Text
+) -> Iterator[bytes | Block]:
+    """Yield the answered parts of a text, and after each block its base, if that was edited."""
+    oid = item.conflict.base.oid
+    edited = text  # an erased base must not come back as an edit
+    if oid is None or not replica.store.is_stub(oid):
+        edited = with_edited_bases(text, base=replica.store.blob(oid) if oid else b"", label=b"")
+    for part, with_side, taken in zip(text, edited, answered, strict=True):
+        yield taken
+        if isinstance(part, Block) and part.base and with_side != part:
+            yield from part.base.lines
 
 
 def _answered(

@@ -14,7 +14,7 @@ from pyvcs.merge.merged_file import FileConflict
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind, Suggestion
 from pyvcs.merge.suggestions.suggest_file import suggest_at_pointer
 from pyvcs.merge.suggestions.suggest_text import suggest_text
-from pyvcs.merge.text.blocks import blocks_of, merge_blocks, read_blocks
+from pyvcs.merge.text.blocks import blocks_of, merge_blocks, read_blocks, with_edited_bases
 from pyvcs.merge.text.conflict_markers import Labels, write_blocks
 from pyvcs.merge.tree.side import marker_commits
 from pyvcs.objects.oid import Oid
@@ -65,7 +65,8 @@ def _suggest(
         return None
     # Keep what was edited since the merge.
     marked = merge_blocks(base=[base or b""], ours=[one], theirs=[other], labels=Labels())
-    edited = read_blocks(read(conflict.path) or b"", marker_commits([conflict]))
+    shown = read_blocks(read(conflict.path) or b"", marker_commits([conflict]))
+    edited = with_edited_bases(shown, base=base or b"", label=b"")
     now = merge_blocks(base=marked, ours=edited, theirs=[suggestion.value], labels=Labels())
     content = write_blocks(now)
     return (

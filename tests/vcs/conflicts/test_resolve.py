@@ -213,6 +213,21 @@ def test_an_edit_of_the_working_tree_is_kept_when_a_side_is_taken(tmp_path: Path
     assert files_in(tmp_path)["t"].endswith(b"precious\n")
 
 
+def test_both_sides_include_an_edit_of_the_base_between_the_markers(tmp_path: Path) -> None:
+    repository = text_conflict(tmp_path)
+    write(tmp_path, {"t": files_in(tmp_path)["t"].replace(b"\nb\n", b"\nprecious\n")})
+    resolve(repository._replica, b"t", take="both")
+    assert files_in(tmp_path)["t"].decode().split() == ["a", "B", "β", "precious", "c", "d", "E"]
+
+
+def test_no_suggestion_drops_an_edit_of_the_base_between_the_markers(tmp_path: Path) -> None:
+    versions = [{"t": text} for text in ("a\nb\n", "A\nb\n", "a\nB\n")]
+    repository = merged_branches(tmp_path, *versions)
+    assert repository.suggestions(repository.open_conflicts())
+    write(tmp_path, {"t": files_in(tmp_path)["t"].replace(b"a\nb\n", b"a\nprecious\nb\n")})
+    assert not repository.suggestions(repository.open_conflicts())
+
+
 def test_a_mark_is_committed_with_its_path_and_not_before(tmp_path: Path) -> None:
     repository = json_conflict(tmp_path)
     resolve(repository._replica, b"d/x.json", take="ours")
