@@ -17,6 +17,8 @@ TOKEN = re.compile(r"t\d+q")
 MARKER = re.compile(r"^(<{7,}|>{7,}|\|{7,}|={7,})( |$)", re.MULTILINE)
 BLOCK = re.compile(r"^<{7,}.*?^>{7,}", re.MULTILINE | re.DOTALL)
 _BASE_LINES = re.compile(r"^\|{7,}.*?^(?=={7,})", re.MULTILINE | re.DOTALL)
+NOTE = re.compile(r"^note .*\n", re.MULTILINE)
+"""A line that somebody wrote between conflict markers. It is content, even in the base."""
 
 RULES, COUNTER = ".pyvcs.toml", "counter.json"
 """The files of the merge rules and of a counter. No step moves or removes them."""
@@ -41,8 +43,8 @@ def tokens(*values: object) -> Tokens:
 
 
 def without_base(text: str) -> str:
-    """Return a text without the lines of the base between its conflict markers."""
-    return _BASE_LINES.sub("", text) if "|" in text else text
+    """Return a text without the lines of the base between its markers, except for notes."""
+    return _BASE_LINES.sub(lambda x: "".join(NOTE.findall(x[0])), text) if "|" in text else text
 
 
 def is_document(path: str) -> bool:

@@ -7,7 +7,7 @@ from random import Random
 from typing import Any
 
 from pyvcs.objects.kind import Mode
-from simulation.contents import MARKER, File, dump, is_document, parse, without_base
+from simulation.contents import BLOCK, MARKER, File, dump, is_document, parse, without_base
 
 
 class Editor:
@@ -58,14 +58,25 @@ class Editor:
 
     def _edited_text(self, text: str) -> str:
         how = self._random.random()
-        if MARKER.search(text):  # write below the markers, or keep both sides and delete them
-            lines = without_base(text).splitlines(keepends=True)
-            both = dict.fromkeys(line for line in lines if not MARKER.match(line))
-            return text + self.line() if how < 0.3 else "".join(both)
+        if MARKER.search(text):
+            return self._edited_conflict(text, how)
         lines = text.splitlines(keepends=True)
         at = self._random.randint(text.startswith("\0"), len(lines))
         lines[at : at + (how > 0.65)] = [self.line()] * (how < 0.9)
         return "".join(lines)
+
+    def _edited_conflict(self, text: str, how: float) -> str:
+        """Write below the markers or between them, or keep both sides and delete the markers."""
+        if how < 0.2:
+            return text + self.line()
+        if how < 0.5:
+            ends = [
+                at + 1 for x in BLOCK.finditer(text) for at in range(*x.span()) if text[at] == "\n"
+            ]
+            at = self._random.choice(ends or [len(text)])
+            return f"{text[:at]}note {self.token()}\n{text[at:]}"
+        lines = without_base(text).splitlines(keepends=True)
+        return "".join(dict.fromkeys(line for line in lines if not MARKER.match(line)))
 
     def new_records(self) -> dict[str, Any]:
         """Return a list of strings, an object, and a list of records with ids."""

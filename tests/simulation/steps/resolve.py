@@ -10,7 +10,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.repository import Repository
 from simulation.checks.command import Outcome, checked
 from simulation.checks.history import ancestors
-from simulation.contents import MARKER, Tokens, tokens
+from simulation.contents import BLOCK, MARKER, NOTE, Tokens, tokens
 from simulation.shell import KILLED
 from simulation.steps.files import commit
 from simulation.versions import State
@@ -133,6 +133,9 @@ def _check_tokens(
     """Only the places in conflict change, and an answer to an order only reorders."""
     before, after = outcome.before, outcome.after
     at_stake = _in_sides([each for each in asked if each.kind != "order"]) | before.uncommitted
+    if not what.endswith("--both"):  # what people wrote between the markers is in no listed side
+        blocks = (block for each in asked for block in BLOCK.findall(before.text(each.path)))
+        at_stake |= tokens(*NOTE.findall("\n".join(blocks)))
     if all(each.pointer is not None for each in asked):
         is_order = any(each.kind == "order" for each in asked)
         if changed := (before.shown ^ after.shown) - at_stake:
