@@ -12,9 +12,10 @@ Source.      Our own.
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Sequence
 from hashlib import sha256
-from itertools import chain, pairwise
+from itertools import accumulate, chain, pairwise
 
 from pyvcs.merge.result import Chunk, Merged
 from pyvcs.merge.sequence.diff3 import diff3_as_git
@@ -77,23 +78,48 @@ def base_lines(text: Text) -> Lines:
 def with_edited_bases(text: Text, *, base: bytes, label: bytes) -> Text:
     r"""Return a text in which each edit of the base of a block is another side, with `label`.
 
-    Only sides merge, so the edit would be lost. It has a line that the file `base` lacks.
+    Idea.        Only sides merge, so the edit would be lost. A merge writes lines there that follow
+                 each other in the file `base`; anything else is an edit. The block then gets back
+                 what `base` has between the lines around it.
+    Cost.        Linear; a diff if there is an edit.
+    Not handled. An edit that leaves such lines, for example by deleting the first one.
 
-    >>> block = Block(Side(b"", (b"o\n", b"new\n")), (Side(b"x", (b"a\n",)), Side(b"y", ())))
-    >>> [side.label for side in with_edited_bases([block], base=b"o\n", label=b"z")[0].sides]
-    [b'x', b'z', b'y']
+    >>> block = Block(Side(b"", (b"new\n",)), (Side(b"x", (b"a\n",)), Side(b"y", ())))
+    >>> _, block = with_edited_bases([b"top\n", block], base=b"top\nold\n", label=b"z")
+    >>> block.base.lines, [side.label for side in block.sides]
+    ((b'old\n',), [b'x', b'z', b'y'])
     """
-    known = {line.rstrip(CRLF) for line in split_lines(base)}
+    old = _bare(split_lines(base))
+    known = {*old, *pairwise(old)}
 
-    def with_side(block: Block) -> Block:
-        shown = block.base or _NOTHING
-        old = tuple(line for line in shown.lines if line.rstrip(CRLF) in known)
-        if old == shown.lines:
-            return block
-        *first, last = block.sides
-        return Block(shown._replace(lines=old), (*first, Side(label, shown.lines), last))
+    def is_edited(part: bytes | Block) -> bool:
+        lines = [] if isinstance(part, bytes) else _bare(base_lines([part]))
+        return not known.issuperset([*lines, *pairwise(lines)])
 
-    return [with_side(part) if isinstance(part, Block) else part for part in text]
+    if not any(edited := [*map(is_edited, text)]):
+        return text
+    kept = [() if skip else base_lines([part]) for part, skip in zip(text, edited, strict=True)]
+    runs = matched_runs(_bare(chain(*kept)), old)
+    pairs = [(i + k, j + k) for i, j, size in runs for k in range(size)]
+    pairs = [(-1, -1), *pairs, (sum(map(len, kept)), len(old))]
+    result = [*text]
+    for n, at in enumerate(accumulate(map(len, kept))):
+        if edited[n] and isinstance(block := text[n], Block):
+            after = bisect_left(pairs, (at, 0))
+            result[n] = _with_base(block, old[pairs[after - 1][1] + 1 : pairs[after][1]], label)
+    return result
+
+
+def _bare(lines: Iterable[bytes]) -> list[bytes]:
+    return [line.rstrip(CRLF) for line in lines]
+
+
+def _with_base(block: Block, lines: Iterable[bytes], label: bytes) -> Block:
+    """Return a block with other lines as its base. Those that it had become a side."""
+    shown, (*first, last) = block.base or _NOTHING, block.sides
+    ending = _ending(block)
+    base = shown._replace(lines=tuple(line + ending for line in lines))
+    return Block(base, (*first, Side(label, shown.lines), last))
 
 
 def spelled_out(text: Text, label: bytes) -> dict[Lines, bytes]:

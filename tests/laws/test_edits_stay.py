@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from random import Random
 from typing import Any
@@ -86,3 +87,22 @@ def test_no_edit_between_markers_is_lost(other: str, replaced: int) -> None:
         written = {b"MINE", *theirs.splitlines()} - {*shown.splitlines()}
         assert written <= {*ann.read("main", "f").splitlines()}
         assert_whole([ann])
+
+
+@pytest.mark.parametrize("edit", [b"new\n", b"old\ntop\n", b"3\nold\n", b"old\nold\n"])
+def test_an_edit_of_the_base_is_a_side_and_the_base_stays_whole(edit: bytes) -> None:
+    """Also if the edit only has lines that the file has elsewhere."""
+    team = Team(2)
+    ann, bob = team.replicas
+    team.commit(0, {"f": TEXT % b"old"})
+    bob.sync(ann)
+    for number in range(2):
+        team.commit(number, {"f": TEXT % (b"side %d" % number)})
+    ann.sync(bob)
+    shown = ann.read("main", "f")
+    team.commit(0, {"f": shown.replace(b"old\n", edit)})
+    team.commit(1, {"f": shown.replace(b"top", b"TOP")})
+    ann.sync(bob)
+    _, *parts, _ = re.split(rb"(?m)^[<|=>]{7}.*\n", ann.read("main", "f"))
+    assert parts.pop(1) == b"old\n"
+    assert sorted(parts) == sorted([b"side 0\n", b"side 1\n", edit])
