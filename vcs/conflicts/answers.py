@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
+from itertools import chain
 
 from pyvcs.conflicts.open_conflict import Answer, OpenConflict, checked_out, our_side
 from pyvcs.errors import NotJson
@@ -13,7 +14,7 @@ from pyvcs.merge.json.value import ABSENT, SideValue, dump_json
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.sides import marker_label
 from pyvcs.merge.text import conflict_markers
-from pyvcs.merge.text.blocks import read_blocks, with_edited_bases
+from pyvcs.merge.text.blocks import base_lines, read_blocks, with_edited_bases
 from pyvcs.merge.text.conflict_markers import Block, Text, commits_in, write_blocks
 from pyvcs.merge.tree.merge_contents import load_marks
 from pyvcs.merge.tree.side import marker_commits
@@ -79,7 +80,7 @@ def text_with_side(replica: Replica, content: bytes, item: OpenConflict, take: A
     if answered == text:
         return content
     if take == "both":
-        answered = [*_with_edits(replica, item, text, answered)]
+        answered = [*chain(*zip(answered, edited_bases(replica, item, text), strict=True))]
     result = write_blocks(answered)
     last = item.theirs if take == "both" else item.side(take)
     if isinstance(text[-1], Block) and last and last.oid and not replica.store.is_stub(last.oid):
@@ -91,18 +92,15 @@ def text_with_side(replica: Replica, content: bytes, item: OpenConflict, take: A
     return result
 
 
-def _with_edits(
-    replica: Replica, item: OpenConflict, text: Text, answered: Text
-) -> Iterator[bytes | Block]:
-    """Yield the answered parts of a text, and after each block its base, if that was edited."""
-    oid = item.conflict.base.oid
-    edited = text  # an erased base must not come back as an edit
-    if oid is None or not replica.store.is_stub(oid):
+def edited_bases(replica: Replica, item: OpenConflict, text: Text) -> list[bytes]:
+    """Return for each part of a text its base, if it is a block and that was edited; else b""."""
+    oid, edited = item.conflict.base.oid, text
+    if oid is None or not replica.store.is_stub(oid):  # an erased base must not count as an edit
         edited = with_edited_bases(text, base=replica.store.blob(oid) if oid else b"", label=b"")
-    for part, with_side, taken in zip(text, edited, answered, strict=True):
-        yield taken
-        if isinstance(part, Block) and part.base and with_side != part:
-            yield from part.base.lines
+    return [
+        b"" if part == other else b"".join(base_lines([part]))
+        for part, other in zip(text, edited, strict=True)
+    ]
 
 
 def _answered(

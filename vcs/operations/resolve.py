@@ -6,7 +6,13 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import groupby
 
-from pyvcs.conflicts.answers import has_erased_side, side_of_mark, text_with_side, value_with_side
+from pyvcs.conflicts.answers import (
+    edited_bases,
+    has_erased_side,
+    side_of_mark,
+    text_with_side,
+    value_with_side,
+)
 from pyvcs.conflicts.edited_files import EditedFiles, document_name
 from pyvcs.conflicts.moved_files import has_markers
 from pyvcs.conflicts.open_conflict import (
@@ -311,7 +317,7 @@ def resolve_with_tool(
     '{"price": 4}\n'
     """
     items = [item for path in replica.paths(paths) for item in conflicts_at(replica, path, pointer)]
-    if many := [item.conflict for item in items if item.others]:
+    if many := [x.conflict for x in items if x.others or _has_edited_base(replica, x)]:
         raise Refused(
             f"a merge tool takes two sides, but there are more in {conflict_line(many[0])}",
             hint="take one with `resolve_conflicts(take=N)`, or edit the file",
@@ -320,6 +326,14 @@ def resolve_with_tool(
         for item in items:
             _ask_tool(replica, item, tool)
     return items
+
+
+def _has_edited_base(replica: Replica, item: OpenConflict) -> bool:
+    """Return whether somebody edited the base between the markers, which makes it a third side."""
+    if not _is_shown_by_markers(item.conflict):
+        return False
+    text = read_blocks(_shown(replica, item), marker_commits([item.conflict]))
+    return any(edited_bases(replica, item, text))
 
 
 def _ask_tool(

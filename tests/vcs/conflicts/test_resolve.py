@@ -220,9 +220,15 @@ def test_both_sides_include_an_edit_of_the_base_between_the_markers(tmp_path: Pa
     assert files_in(tmp_path)["t"].decode().split() == ["a", "B", "β", "precious", "c", "d", "E"]
 
 
+def test_a_merge_tool_is_refused_after_an_edit_of_the_base(tmp_path: Path) -> None:
+    repository = text_conflict(tmp_path)
+    write(tmp_path, {"t": files_in(tmp_path)["t"].replace(b"\nb\n", b"\nprecious\n")})
+    with pytest.raises(Refused, match="takes two sides"):
+        repository.resolve_with_tool("t", tool=lambda _, sides: sides["OURS"])
+
+
 def test_no_suggestion_drops_an_edit_of_the_base_between_the_markers(tmp_path: Path) -> None:
-    versions = [{"t": text} for text in ("a\nb\n", "A\nb\n", "a\nB\n")]
-    repository = merged_branches(tmp_path, *versions)
+    repository = merged_branches(tmp_path, {"t": "a\nb\n"}, {"t": "A\nb\n"}, {"t": "a\nB\n"})
     assert repository.suggestions(repository.open_conflicts())
     write(tmp_path, {"t": files_in(tmp_path)["t"].replace(b"a\nb\n", b"a\nprecious\nb\n")})
     assert not repository.suggestions(repository.open_conflicts())
