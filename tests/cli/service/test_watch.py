@@ -140,6 +140,10 @@ def test_commits_of_git_travel_too(tmp_path: Path) -> None:
     assert replica.run("cat", "main:depth.txt").out == "4 m\n"
 
 
+def _is_synced(status: str) -> bool:
+    return "Last sync: 2" in status and "Ahead" not in status
+
+
 def test_two_machines_and_a_stick_that_comes_and_goes(tmp_path: Path) -> None:
     laptop = Terminal(tmp_path / "laptop")
     desktop = laptop.at(tmp_path / "desktop")
@@ -152,6 +156,8 @@ def test_two_machines_and_a_stick_that_comes_and_goes(tmp_path: Path) -> None:
         watching(desktop, "../stick", words="watch"),
     ):
         wait_until((laptop.folder / "b.md").exists, "the note of the desktop")
+        wait_until((desktop.folder / "a.md").exists, "the first note of the laptop")
+        wait_until(lambda: _is_synced(laptop.run("status").out), "the end of that sync")
         stick.rename(tmp_path / "away")
         laptop.write("c.md", "3\n")
         waiting = "Ahead of origin by 1 commit.*Last sync: 2.*is waiting:.*connect it"
