@@ -499,7 +499,7 @@ def test_what_closed_tabs_did_not_save_is_saved_once(
         with tab.expect_console_message(lambda message: message.text == "lost"):
             tab.click("text=Add")
         tab.locator(f'textarea[data-pointer="{pointer}"]').fill("kept")
-    like_a_crash = "addEventListener('pagehide', event => event.stopImmediatePropagation(), true)"
+    like_a_crash = "void (Storage.prototype.setItem = Storage.prototype.removeItem = () => {})"
     tabs["/title"].evaluate(like_a_crash)
     for tab in tabs.values():
         tab.close()
@@ -509,6 +509,38 @@ def test_what_closed_tabs_did_not_save_is_saved_once(
     ada.sees_state("Saved")
     assert len(json.loads(repository.read("main", "live/tabs.json"))["cards"]) == 4
     assert "unsent" not in ada.page.evaluate("Object.keys(localStorage).join()")
+
+
+AFTER_EACH_WRITE = """() => {
+  window.states = [];
+  for (const name of ['setItem', 'removeItem']) {
+    const write = localStorage[name].bind(localStorage);
+    Storage.prototype[name] = (...given) => {
+      write(...given);
+      states.push(JSON.stringify(localStorage));
+    };
+  }
+}"""
+
+
+def test_a_tab_that_takes_over_edits_may_crash_after_any_write(
+    visitors: tuple[Person, Person], live: Callable[..., None]
+) -> None:
+    ada, bob = visitors
+    live("heir.txt", "")
+    ada.go("#/")
+    first, heir = (ada.open("#/file/live/heir.txt") for _ in range(2))
+    for tab in (first, heir):
+        tab.evaluate(USE_NETWORK, "loses edits")
+    heir.evaluate(AFTER_EACH_WRITE)
+    first.locator("textarea.whole").fill("precious")
+    with heir.expect_console_message(lambda message: message.text == "lost"):
+        first.close()
+    assert {"precious" in state for state in heir.evaluate("states")} == {True}
+    heir.evaluate(USE_NETWORK, "good")
+    sync_api.expect(bob.page.locator("textarea.whole")).to_have_value("precious")
+    sync_api.expect(heir.locator("#state")).to_contain_text("Saved")
+    heir.close()
 
 
 PLACE = """(field, [share, isCut]) => {

@@ -284,12 +284,14 @@ class Outbox {
   }
 
   // Renew the lease, and take over the edits of tabs that have not renewed theirs.
+  // A tab can end after any write, so an edit is stored in its new place before it leaves the old one.
   adopt() {
     const keys = stored(storage => Object.keys(storage)) ?? [];
     for (const key of keys.filter(key => key.startsWith(this.#prefix) && key !== this.#key)) stored(storage => {
       const {time, edits} = JSON.parse(storage.getItem(key));
       if (Date.now() - time < 2 * LEASE) return;
       this.edits.push(...edits.filter(edit => !this.edits.some(({id}) => id === edit.id)));
+      this.#store();
       storage.removeItem(key);
     });
     if (this.edits.length) this.#store();
@@ -304,11 +306,12 @@ class Outbox {
   #store(time = Date.now()) {
     if (!this.isOpen(this.#open)) this.#open = undefined;
     this.#stored = time;
-    return stored(storage => {
-      storage.removeItem(this.#key);                                   // if the storage is full, no older state may stay
+    const isStored = stored(storage => {
       if (this.edits.length) storage.setItem(this.#key, JSON.stringify({time, edits: this.edits}));
       return true;
     });
+    if (!isStored || !this.edits.length) stored(storage => storage.removeItem(this.#key));   // if it is full, no older state may stay
+    return isStored;
   }
 }
 
