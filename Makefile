@@ -29,7 +29,7 @@ test-s3: SERVICE = ceph
 test-azure: SERVICE = azurite
 test-s3 test-azure: .venv/with-test
 	PYTHONPATH=tests/support .venv/bin/python tests/support/replication/$(SERVICE).py \
-	  $(PYTEST) -m storage tests/objects/backends tests/vcs/sync tests/faults
+	  $(PYTEST) -m storage tests/vcs/sync tests/faults
 test-windows: .venv/with-test
 	PYTHON=$(PYTHON) tests/support/wine.sh pyvcs --version </dev/null
 	$(if $(TESTS),,WINDOWS_PYVCS=$(CURDIR)/build/windows/pyvcs $(PYTEST) -m wine tests/e2e)
@@ -45,7 +45,7 @@ test-browser: browser .venv/with-test
 oldest: .venv/with-dev
 	$(SCRATCH) --resolution lowest-direct --editable '.[test]'
 	build/scratch/bin/pytest -q -n $(JOBS) $(addprefix tests/,cli/test_help.py cli/parser merge objects \
-	  laws/test_pinned_results.py vcs/server vcs/state vcs/sync/transports)
+	  laws/test_pinned_results.py vcs/ext/server vcs/state vcs/sync/transports)
 
 check: .venv/with-dev
 	.venv/bin/ruff check --quiet $(LINTED)

@@ -24,8 +24,8 @@ import obstore
 from histories import ADA, Edits, History, path_of
 from timing import QUICK
 
-from pyvcs.objects.backends.bucket_storage import connect
 from pyvcs.repository import Repository
+from pyvcs.sync.storages.bucket_storage import connect
 
 OLD = (
     (100,)

@@ -55,7 +55,7 @@ def with_pyvcs(edits: list[Edit], together: int) -> tuple[str, float, int, int]:
     """Return the last text, the seconds, the sent bytes and the stored bytes after `gc`."""
     starts = range(0, len(edits), together)
     commits = [[each for edit in edits[n : n + together] for each in edit] for n in starts]
-    script = Path(str(files("pyvcs.server")), "page", "live.js").as_uri()
+    script = Path(str(files("pyvcs.ext.server")), "page", "live.js").as_uri()
     with tempfile.TemporaryDirectory(prefix="pyvcs-bench-") as folder:
         Repository.init(folder, bare=True)
         before = sum(os.times()[2:4])

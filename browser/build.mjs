@@ -110,7 +110,7 @@ const build = createHash('sha256');
 for (const content of Object.values(files)) build.update(content);
 const offline = fs.readFileSync(path.join(here, 'offline.js'), 'utf8');
 files['offline.js'] = offline.replace('FILES = []', `FILES = ${JSON.stringify(Object.keys(files))}`)
-  .replace('PAGE_FILES = []', `PAGE_FILES = ${JSON.stringify(fs.readdirSync(`${site}/pyvcs/server/page`).filter(name => /\.(js|css)$/.test(name)))}`)
+  .replace('PAGE_FILES = []', `PAGE_FILES = ${JSON.stringify(fs.readdirSync(`${site}/pyvcs/ext/server/page`).filter(name => /\.(js|css)$/.test(name)))}`)
   .replace("BUILD = ''", `BUILD = '${build.digest('hex').slice(0, 16)}'`);
 
 fs.rmSync(out, {recursive: true, force: true});

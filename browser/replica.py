@@ -17,12 +17,12 @@ from starlette.datastructures import Headers
 
 from pyvcs import Oid, Repository
 from pyvcs.errors import ConnectionLost, PyvcsError, Refused
+from pyvcs.ext.server.access import Access
+from pyvcs.ext.server.access import Client as Visitor
+from pyvcs.ext.server.api import ERROR_HANDLERS, Api
+from pyvcs.ext.server.limits import Limits
 from pyvcs.merge.json.value import dump_json
 from pyvcs.replica import Replica
-from pyvcs.server.access import Access
-from pyvcs.server.access import Client as Visitor
-from pyvcs.server.api import ERROR_HANDLERS, Api
-from pyvcs.server.limits import Limits
 from pyvcs.sync.bundle import create_bundle
 from pyvcs.sync.client import Client
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS, READ_ONLY

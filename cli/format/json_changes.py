@@ -6,10 +6,10 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from pyvcs.cli.format.colour import Paint
 from pyvcs.cli.format.hunks import painted
+from pyvcs.merge.display.unified_diff import unified_lines
 from pyvcs.merge.json.json_diff import JsonChange
 from pyvcs.merge.json.value import ABSENT, JsonStyle, SideValue, dump_json
 from pyvcs.merge.text.lines import split_lines
-from pyvcs.merge.text.unified_diff import unified_lines
 
 _SHORT = 30
 _MAX_SHOWN = 2_000

@@ -48,7 +48,7 @@ def test_the_package_has_types_and_runs_in_node(repository: Repository, tmp_path
         subprocess.run(command, cwd=tmp_path, check=True, timeout=PATIENCE_SECONDS)
 
     (tmp_path / "package.json").write_text('{"type": "module"}')
-    run("npm", "pack", ROOT / "vcs/server/page")
+    run("npm", "pack", ROOT / "vcs/ext/server/page")
     run("npm", "install", "--offline", f"./pyvcs-live-{pyvcs.__version__}.tgz")
     with serving(repository) as url:
         (tmp_path / "app.ts").write_text(example_for(url, repository) + TYPED)

@@ -22,12 +22,12 @@ from terminal import Terminal
 
 from pyvcs.cli import exit_codes
 from pyvcs.errors import GitFailed, ObjectMissing
-from pyvcs.git import import_commits
-from pyvcs.git.import_history import import_git
-from pyvcs.git.run_git import GitReader, GitRepository
+from pyvcs.ext.git import import_commits
+from pyvcs.ext.git.git_ids import GitIds
+from pyvcs.ext.git.import_history import import_git
+from pyvcs.ext.git.run_git import GitReader, GitRepository
 from pyvcs.objects.progress import Progress
 from pyvcs.operations.gc import collect
-from pyvcs.queries.git_ids import GitIds
 from pyvcs.repository import Repository
 
 COMMITS = 12

@@ -16,8 +16,8 @@ from replicas import assert_whole
 from servers import Server
 
 from pyvcs.errors import ConnectionLost, Locked
+from pyvcs.ext.server.tokens import TokenStore
 from pyvcs.repository import Repository
-from pyvcs.server.tokens import TokenStore
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS
 
 SIZE, ROUNDS = 3, 8

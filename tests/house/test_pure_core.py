@@ -13,11 +13,12 @@ import pytest
 from house import Module, load_product, plant
 
 CORE = (
-    *("objects/", "merge/", "vcs/conflicts/", "vcs/history/", "vcs/live/", "vcs/refs/"),
+    *("objects/", "merge/", "vcs/conflicts/", "vcs/history/", "vcs/ext/live/", "vcs/refs/"),
     *("vcs/sync/protocol/", "vcs/sync/transfer/"),
 )
 
 EDGES = {
+    "vcs/ext/live/follower.py": "it waits for a server",
     "objects/backends/": "they keep bytes on a disk or behind a network",
     "objects/arguments.py": "it takes paths as the caller has them",
 }

@@ -15,7 +15,7 @@ from edited_documents import FAMILIES, Author
 from pinned_writers import write_json, write_jsonc, write_toml, write_yaml
 from true_merges import Node
 
-from pyvcs.git.merge_driver import MergedForGit, merge_for_git
+from pyvcs.ext.git.merge_driver import MergedForGit, merge_for_git
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.merge.json.equality import canonical_text
 from pyvcs.merge.json.pointer import resolve_pointer

@@ -32,7 +32,7 @@ class Server:
         os.environ["PYVCS_TOKEN"] = shell.look(HUB, "token", "add", "ada").out.strip()
         shell.script.append(f"export PYVCS_TOKEN=$(pyvcs -C {HUB} token add ada)")
         for name in ("app", "run"):
-            import_module(f"pyvcs.server.{name}")  # once, not in each fork
+            import_module(f"pyvcs.ext.server.{name}")  # once, not in each fork
         self.start()
 
     def start(self) -> None:

@@ -17,13 +17,13 @@ from terminal import Terminal
 
 from pyvcs.cli.format.colour import Paint
 from pyvcs.cli.format.hunks import changed_words, painted
+from pyvcs.merge.display.unified_diff import unified_lines
 from pyvcs.merge.json.equality import equal_values
 from pyvcs.merge.json.json_diff import compare_json
 from pyvcs.merge.json.json_patch import patch_json
 from pyvcs.merge.json.pointer import resolve_pointer
 from pyvcs.merge.json.value import Missing
 from pyvcs.merge.text.lines import split_lines
-from pyvcs.merge.text.unified_diff import unified_lines
 
 BEFORE = {
     "title": "Soup",

@@ -10,7 +10,7 @@ from copy import deepcopy
 from typing import Any
 
 from pyvcs.errors import PathUnknown
-from pyvcs.live.document import Document
+from pyvcs.ext.live.document import Document
 from pyvcs.merge.json.json_diff import compare_json
 from pyvcs.objects.oid import Oid
 from pyvcs.repository import Repository

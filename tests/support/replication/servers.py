@@ -13,10 +13,10 @@ from typing import Any, Self
 from people import root_of
 from processes import STOPPABLE_PYVCS, ask_to_stop
 
+from pyvcs.ext.server.serve import HttpServer
+from pyvcs.ext.server.tokens import TokenStore
 from pyvcs.replica import Replica
 from pyvcs.repository import Repository
-from pyvcs.server.serve import HttpServer
-from pyvcs.server.tokens import TokenStore
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS, Rights
 
 

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from pyvcs import Repository, SyncReport
-from pyvcs.objects.backends.storage import Storage
 from pyvcs.sync.report import SyncOptions, report_of
 from pyvcs.sync.segments.exchange import exchange_with_storage
 from pyvcs.sync.segments.files import StorageFiles
 from pyvcs.sync.segments.remote import StorageRemote
+from pyvcs.sync.storages.storage import Storage
 
 
 def sync_with(

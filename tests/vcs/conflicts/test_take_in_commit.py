@@ -10,12 +10,12 @@ import pytest
 from people import ADA, commit, new_repository, write
 
 from pyvcs.errors import InvalidObject, NotFound, Usage
-from pyvcs.live.document_version import DocumentReader
+from pyvcs.ext.live.document_version import DocumentReader
+from pyvcs.ext.server.documents import Documents
+from pyvcs.ext.server.edit_together import EditRequest, edit_together
 from pyvcs.merge.json.value import Json
 from pyvcs.objects.commit import Identity
 from pyvcs.repository import Repository
-from pyvcs.server.documents import Documents
-from pyvcs.server.edit_together import EditRequest, edit_together
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS
 
 BOB = Identity("Bob", "bob@example.org")

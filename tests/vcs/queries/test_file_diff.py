@@ -12,8 +12,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 from people import commit, files_in, new_repository, write
 
+from pyvcs.merge.display.unified_diff import unified_lines
 from pyvcs.merge.text.lines import split_lines
-from pyvcs.merge.text.unified_diff import unified_lines
 from pyvcs.queries.diff import diff_commits, diff_worktree, with_renames
 
 CONTENTS = st.lists(

@@ -17,9 +17,9 @@ from waiting import wait_until
 import pyvcs
 from pyvcs.cli.main import run
 from pyvcs.errors import ContentAbsent, NotARepository, PyvcsError, Refused
-from pyvcs.objects.backends.bucket_storage import BucketStorage
-from pyvcs.server.tokens import find_client, hash_of
+from pyvcs.ext.server.tokens import find_client, hash_of
 from pyvcs.sync.open_replica import open_replica
+from pyvcs.sync.storages.bucket_storage import BucketStorage
 
 
 class Machines:

@@ -24,12 +24,12 @@ from pyvcs.errors import (
     UnsupportedFormat,
     WouldOverwrite,
 )
-from pyvcs.objects.backends.zip_storage import write_zip
 from pyvcs.operations.branch import create_branch
 from pyvcs.operations.remotes import add_remote
 from pyvcs.repository import Repository
 from pyvcs.sync.segments.files import StorageFiles
 from pyvcs.sync.segments.segment import Header, encode_header
+from pyvcs.sync.storages.zip_storage import write_zip
 
 
 @pytest.fixture

@@ -13,8 +13,8 @@ from shared_project import Project
 
 from pyvcs.conflicts.open_conflict import open_conflicts
 from pyvcs.errors import ChangedWhileRead, PyvcsError, WouldOverwrite
-from pyvcs.git.import_history import import_git
-from pyvcs.git.run_git import GitRepository
+from pyvcs.ext.git.import_history import import_git
+from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import File
 from pyvcs.operations.gc import collect

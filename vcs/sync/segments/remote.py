@@ -31,7 +31,6 @@ from pyvcs.errors import (
     Refused,
 )
 from pyvcs.objects.backends.base import Backend
-from pyvcs.objects.backends.storage import FileInfo
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Position, Ref, Refs
@@ -60,6 +59,7 @@ from pyvcs.sync.segments.segment import (
     decode_segment,
     encode_header,
 )
+from pyvcs.sync.storages.storage import FileInfo
 from pyvcs.sync.transfer.merge_refs import (
     branch_heads,
     heads_of,

@@ -15,9 +15,9 @@ from memory_storage import MemoryStorage
 from storage_remotes import clone_of, sync_with
 
 from pyvcs import Oid, Repository
-from pyvcs.objects.backends.storage import FileInfo
 from pyvcs.sync.segments import contents, remote
 from pyvcs.sync.segments.files import StorageFiles
+from pyvcs.sync.storages.storage import FileInfo
 from pyvcs.sync.transfer.merge_refs import heads_of
 
 Change = tuple[str, bytes | None]

@@ -16,7 +16,7 @@ MEASURE = (
     PEAK_KIB
     + """
 import sys
-from pyvcs.objects.backends.directory_storage import DirectoryStorage
+from pyvcs.sync.storages.directory_storage import DirectoryStorage
 from pyvcs.replica import Replica
 from pyvcs.sync.report import SyncOptions
 from pyvcs.sync.segments.connect import MAX_TRANSFERS

@@ -18,12 +18,12 @@ from terminal import Terminal
 
 from pyvcs import Oid, Repository, new_key
 from pyvcs.errors import Corrupt, Refused, UnsupportedFormat, Usage
-from pyvcs.objects.backends.storage import FileInfo
 from pyvcs.objects.packs.block import BLOCK, BLOCK_TAG
 from pyvcs.sync.segments.contents import PACK_BYTES
 from pyvcs.sync.segments.files import MAX_FILE_BYTES, StorageFiles
 from pyvcs.sync.segments.remote import StorageRemote
 from pyvcs.sync.segments.segment import MAX_NUMBER
+from pyvcs.sync.storages.storage import FileInfo
 
 
 class CountingStorage(MemoryStorage):

@@ -1,0 +1,80 @@
+"""Show the conflicts of a file to users of git: between markers, in every format.
+
+These texts are never stored, so they are no part of the engine, and may change.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+
+from pyvcs.errors import NotJson
+from pyvcs.merge.display.item_markers import item_chunks
+from pyvcs.merge.display.narrow_conflicts import narrow
+from pyvcs.merge.display.notebook_markers import is_notebook, notebook_with_markers
+from pyvcs.merge.documents.document import replace_value
+from pyvcs.merge.documents.read_document import parse_document
+from pyvcs.merge.json.marks import Marks
+from pyvcs.merge.json.value import ABSENT
+from pyvcs.merge.result import Chunk
+from pyvcs.merge.text.blocks import blocks_of, merge_blocks
+from pyvcs.merge.text.conflict_markers import Block, Labels, Style, Text, as_block, write_markers
+
+
+@dataclass(frozen=True, slots=True)
+class GitMarkers:
+    """The markers that git asks for."""
+
+    labels: Labels
+    style: Style
+    length: int
+
+    def around_blocks(self, text: Text) -> bytes:
+        """Return the result of a merge by lines with markers."""
+        return write_markers(text, style=self.style, length=self.length)
+
+    def around_lines(self, versions: Sequence[bytes]) -> bytes:
+        """Return base, ours and theirs as one text. If no lines conflict, all changes do."""
+        base, ours, theirs = ([version] for version in versions)
+        for old in base, []:
+            text = merge_blocks(
+                base=old, ours=ours, theirs=theirs, labels=self.labels, style=self.style
+            )
+            if blocks_of(text):
+                break
+        return self.around_blocks(text)
+
+    def around_items(
+        self, path: bytes, merged: bytes, marks: Marks, versions: Sequence[bytes]
+    ) -> bytes | None:
+        """Return a merged document with markers at its marks; a notebook stays valid.
+
+        `versions` are base, ours and theirs. Returns None if the sides can't be written.
+        """
+        with suppress(NotJson):
+            document = parse_document(path, merged)
+            base = document.read_like(versions[0]).value if versions[0] else ABSENT
+            values, conflicts = narrow(document.value, marks, base)
+            if all(map(is_notebook, values[1:])):
+                notebook = notebook_with_markers(values, self.around_lines)
+                return replace_value(document, notebook).content
+            if conflicts is None:
+                return None
+            sides = [
+                replace_value(document, value, like=[version] if version else [])
+                for value, version in zip(values, versions, strict=True)
+            ]
+            chunks = item_chunks(sides, values, conflicts)
+            if any(chunk.is_conflict for chunk in chunks):
+                blocks = [
+                    self._block(chunk) if chunk.is_conflict else b"".join(chunk.ours)
+                    for chunk in chunks
+                ]
+                # The other styles would move lines that the sides share out of the block.
+                return write_markers(blocks, style="diff3", length=self.length)
+        return None
+
+    def _block(self, chunk: Chunk[bytes]) -> Block:
+        block = as_block(chunk, self.labels)
+        return block._replace(base=None) if self.style == "merge" else block

@@ -1,0 +1,394 @@
+"""Histories of git here and back: the same commits, whatever is odd about them."""
+
+from __future__ import annotations
+
+import os
+import random
+import sys
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from git_histories import GitHistory, odd_history
+from packs import put_all, put_nested
+from people import ADA, commit, files_in
+from replicas import assert_whole
+from terminal import Terminal
+
+from pyvcs.cli import exit_codes
+from pyvcs.errors import InvalidObject, NotARepository, NotFound, Refused
+from pyvcs.ext.git.export_history import export_git
+from pyvcs.ext.git.git_ids import GitIds
+from pyvcs.ext.git.import_history import Imported, import_git
+from pyvcs.ext.git.run_git import GitRepository
+from pyvcs.objects.commit import Identity
+from pyvcs.objects.tree import MAX_DEPTH
+from pyvcs.operations.branch import create_branch
+from pyvcs.repository import Repository
+
+BOB = Identity("Bob", "bob@example.org")
+
+
+def new(folder: Path, *, bare: bool = True) -> Repository:
+    return Repository.init(os.fspath(folder), bare=bare)
+
+
+def brought(replica: Repository, git: GitHistory) -> Imported:
+    return import_git(replica._replica, GitRepository.at(os.fspath(git.folder)))
+
+
+def taken_back(replica: Repository, folder: Path) -> GitRepository:
+    target = GitRepository.init(os.fspath(folder))
+    export_git(replica._replica, target)
+    return target
+
+
+def refs_of(git: GitRepository) -> dict[str, str]:
+    return git.refs("refs/heads", "refs/tags")
+
+
+def test_an_odd_history_comes_back_with_its_very_names(tmp_path: Path) -> None:
+    git = odd_history(tmp_path / "git")
+    replica = new(tmp_path / "ours")
+    imported = brought(replica, git)
+    assert imported.notes == ()
+    assert refs_of(taken_back(replica, tmp_path / "back")) == git.refs()
+    assert_whole([replica])
+    git.git("fetch", "--quiet", os.fspath(tmp_path / "back"), "+refs/heads/*:refs/remotes/x/*")
+    for name in git.refs():
+        if name.startswith("refs/remotes/x/"):
+            assert git.git("diff", name, f"refs/heads/{name.removeprefix('refs/remotes/x/')}") == ""
+
+
+def test_versions_of_a_wide_folder_come_back(tmp_path: Path) -> None:
+    """What is odd about a folder may show only in two entries that are far apart."""
+    git = GitHistory(tmp_path / "git")
+    blob, parents = git.put("blob", b"1\n"), list[str]()
+    folder = git.git("mktree", stdin=f"100644 blob {blob}\tinside\n".encode())
+    rows = {f"a.{number:02}": f"100644 blob {blob}" for number in range(40)}
+    rows["A.00x"] = rows["a.00"]
+    for change in (
+        {"a": f"040000 tree {folder}"},  # ours has it before all files, and git after them
+        {"a.20": f"160000 commit {'1' * 40}"},
+        {"a.35": f"100755 blob {blob}"},
+        {"A.39": f"100644 blob {blob}"},
+        {"a.20": f"100644 blob {blob}"},
+    ):
+        rows |= change
+        listing = "".join(f"{row}\t{name}\n" for name, row in rows.items())
+        parents = [git.raw_commit(git.git("mktree", stdin=listing.encode()), parents)]
+    git.branch("main", parents[0])
+    replica = new(tmp_path / "ours")
+    brought(replica, git)
+    assert_whole([replica])
+    assert replica.read("main", "git-1-a.39") == replica.read("main", "a/inside") == b"1\n"
+    assert refs_of(taken_back(replica, tmp_path / "back")) == git.refs()
+
+
+def test_what_people_see_of_an_odd_history(tmp_path: Path) -> None:
+    replica = new(tmp_path / "ours")
+    brought(replica, odd_history(tmp_path / "git"))
+
+    def seen(branch: str) -> object:
+        found = replica._replica.store.commit(replica.resolve(branch))
+        return found.author, found.message
+
+    assert str(seen("latin")) == "(Identity(name='Zoë', email='z@x'), 'Größe\\n')"
+    assert replica.read("submodule", "s").startswith(b"Subproject commit ")
+    assert replica.read("group-mode", "a") == b"1\n"
+    tree = replica._replica.store.tree(replica._replica.store.commit(replica.resolve("cases")).tree)
+    assert [entry.name for entry in tree] == [b"README", b"git-1-readme"]
+    assert [tag.name for tag in replica.tags()] == ["heavy", "light", "nested"]
+    assert replica._replica.store.commit(replica.resolve("before-1970")).committed.seconds == -5000
+
+
+def test_the_log_of_an_imported_history_has_the_order_of_git(tmp_path: Path) -> None:
+    git = GitHistory(tmp_path / "git")
+    tree = git.put("tree", b"")
+
+    def made(minutes: int, *parents: str) -> str:
+        who = b"Ada <ada@example.org> %d +0000" % (1_600_000_000 + 60 * minutes)
+        return git.raw_commit(tree, list(parents), author=who, message=b"%d\n" % minutes)
+
+    root = made(0)
+    long = made(5, made(2, made(1, root)))
+    git.branch("main", made(6, long, made(4, made(3, root))))
+    replica = new(tmp_path / "ours")
+    brought(replica, git)
+    found = [each.commit.message.strip() for each in replica.log()]
+    assert found == git.git("log", "--format=%s", "main").split("\n") == list("6543210")
+
+
+def test_two_who_import_the_same_history_have_the_same_commits_and_can_sync(
+    tmp_path: Path,
+) -> None:
+    git = odd_history(tmp_path / "git")
+    ada, bob = new(tmp_path / "ada"), new(tmp_path / "bob")
+    brought(ada, git)
+    brought(bob, git)
+    assert ada._replica.refs.tips == bob._replica.refs.tips
+    ada.commit("mine", changes={"new": b"1"}, author=ADA)
+    report = bob.sync(ada)
+    assert report.pulled.commits == 1
+    assert bob.heads() == ada.heads()
+    assert_whole([ada, bob])
+
+
+def test_neither_an_import_nor_an_export_holds_every_version_whole(tmp_path: Path) -> None:
+    """Ours lie in path order, and git finds deltas."""
+    replica = new(tmp_path / "ours")
+    rng = random.Random(1)
+    text = rng.randbytes(20_000).hex()
+    for number in range(40):
+        text = f"edit {number}\n{text}"
+        replica.commit("edit", changes={"text": text.encode()}, author=ADA)
+    git = taken_back(replica, tmp_path / "git")
+    (exported,) = Path(git.folder).glob("**/*.pack")
+    assert exported.stat().st_size < 3 * len(text)
+    again = new(tmp_path / "again")
+    import_git(again._replica, git)
+    (pack,) = again._replica.store.packs.values()
+    assert pack.index.closure.heads
+    assert pack.size < 3 * len(text)
+
+
+def test_a_second_import_and_export_carry_only_what_is_new(tmp_path: Path) -> None:
+    git = GitHistory(tmp_path / "git")
+    git.commit({"a": b"1\n"})
+    replica = new(tmp_path / "ours")
+    assert brought(replica, git).commits == 1
+    assert brought(replica, git).commits == 0
+    target = GitRepository.init(os.fspath(tmp_path / "back"))
+    assert export_git(replica._replica, target).commits == 1
+    tip = git.commit({"a": b"2\n", "d/e": b"x"})
+    assert brought(replica, git).commits == 1
+    assert export_git(replica._replica, target).commits == 1
+    assert export_git(replica._replica, target).commits == 0
+    assert refs_of(target) == {"refs/heads/main": tip}
+    replica.commit("ours", changes={"a": b"3\n"}, author=ADA)
+    assert export_git(replica._replica, target).commits == 1
+    assert export_git(replica._replica, target).commits == 0
+    target.run("fsck", "--strict")
+
+
+def test_what_was_made_here_comes_back_as_itself(tmp_path: Path) -> None:
+    """Also on a machine that has only git's copy: canonical merges, tags, and odd messages."""
+    git = GitHistory(tmp_path / "git")
+    git.commit({"a.json": b'{\n  "a": 1,\n  "b": 2\n}\n'})
+    ada, bob, eve = new(tmp_path / "ada"), new(tmp_path / "bob"), new(tmp_path / "eve")
+    brought(ada, git)
+    brought(bob, git)
+    ada.commit("ä\n\nbody", changes={"a.json": b'{\n  "a": 5,\n  "b": 2\n}\n'}, author=ADA)
+    bob.commit("b", changes={"a.json": b'{\n  "a": 1,\n  "b": 7\n}\n'}, author=ADA)
+    ada.sync(bob)
+    ada.tag("v1", message="one")
+    assert len(ada.heads()) == 2
+    back = taken_back(ada, tmp_path / "back")
+    bob.sync(ada)
+    assert refs_of(taken_back(bob, tmp_path / "back2")) == refs_of(back)
+    back.run("fsck", "--strict")
+    import_git(eve._replica, back)
+    assert eve.tip() == ada.tip()
+    assert set(eve.heads()) == set(ada.heads())
+    report = eve.sync(ada)
+    assert (report.pulled.commits, report.pushed.commits) == (0, 0)
+    assert_whole([ada, bob, eve])
+
+
+def test_a_tag_that_was_made_here_comes_back_as_itself(tmp_path: Path) -> None:
+    """Also where it goes round through a git server: it is not a second tag of that name."""
+    git = GitHistory(tmp_path / "git")
+    first = git.commit({"a": b"1\n"})
+    git.git("tag", "-a", "-m", "from git", "old", first)
+    ada, eve = new(tmp_path / "ada"), new(tmp_path / "eve")
+    brought(ada, git)
+    ada.tag("v1", message="ünö\n\nmore")
+    back = taken_back(ada, tmp_path / "back")
+    for each in (eve, ada):
+        import_git(each._replica, back)
+    tags = {name: ref.oids for name, ref in ada._replica.refs.tags.items()}
+    assert tags == {name: ref.oids for name, ref in eve._replica.refs.tags.items()}
+    assert {len(oids) for oids in tags.values()} == {1}
+    assert not eve._replica.store.tag(tags["v1"][0]).extra
+    eve.sync(ada)
+    assert {name: ref.oids for name, ref in ada._replica.refs.tags.items()} == tags
+
+
+def test_the_commands(tmp_path: Path) -> None:
+    git = GitHistory(tmp_path / "git")
+    git.commit({"a": b"1\n", "d/x": b"x"})
+    git.branch("topic", git.git("rev-parse", "HEAD"))
+    person = Terminal(tmp_path)
+    done = person.run("git", "import", "git", "ours")
+    assert done.out == "imported 1 commit, 2 branches, 0 tags\n"
+    assert files_in(tmp_path / "ours") == {"a": b"1\n", "d/x": b"x"}
+    assert person.run("-C", "ours", "status").out.startswith("On branch main\n")
+    git.commit({"a": b"2\n"})
+    person.run("-C", "ours", "git", "import", "../git")
+    assert files_in(tmp_path / "ours")["a"] == b"2\n"
+    commit(Repository.open(os.fspath(tmp_path / "ours")), {"b": "3"})
+    person.run("-C", "ours", "git", "export", "../back.git", "--branch", "main")
+    assert list(refs_of(GitRepository.at(os.fspath(tmp_path / "back.git")))) == ["refs/heads/main"]
+    person.run("-C", "ours", "git", "export", "../git", "--branch", "main")
+    assert (git.folder / "b").read_bytes() == b"3"
+
+
+def test_the_branch_that_is_checked_out_in_git_is_checked_out(tmp_path: Path) -> None:
+    git = GitHistory(tmp_path / "git")
+    git.commit({"a": b"1\n"})
+    git.git("checkout", "--quiet", "-b", "topic")
+    git.commit({"b": b"2\n"})
+    person = Terminal(tmp_path)
+    person.run("git", "import", "git", "ours")
+    assert person.run("-C", "ours", "branch", "--show-current").out == "topic\n"
+    assert files_in(tmp_path / "ours") == {"a": b"1\n", "b": b"2\n"}
+
+
+def test_folders_of_any_name_and_a_head_of_any_name(tmp_path: Path) -> None:
+    folder = os.fsdecode(os.fsencode(tmp_path) + b"/caf\xe9 ")
+    git = GitHistory(Path(folder))
+    sha = git.commit({"a": b"1\n"})
+    git.branch(os.fsdecode(b"caf\xe9"), sha)
+    git.git("symbolic-ref", "HEAD", b"refs/heads/caf\xe9")
+    replica = new(tmp_path / "ours")
+    assert GitRepository.at(folder).folder == os.path.join(folder, ".git")
+    assert "main" in replica.git.import_(f"file://{folder}").branches
+
+
+def test_what_cannot_be_imported_is_told(tmp_path: Path) -> None:
+    replica = new(tmp_path / "ours")
+    git = GitHistory(tmp_path / "git")
+    git.commit({"a": b"1\n"})
+    with pytest.raises(NotARepository, match="not a git repository"):
+        GitRepository.at(os.fspath(tmp_path))
+    with pytest.raises(NotARepository, match="not a folder"):
+        GitRepository.at(os.fspath(tmp_path / "nothing"))
+    with pytest.raises(NotFound, match="no branch 'x'"):
+        import_git(replica._replica, GitRepository.at(os.fspath(git.folder)), branches=["x"])
+    sha256 = tmp_path / "sha256"
+    sha256.mkdir()
+    GitHistory.git(git, "init", "--quiet", "--object-format=sha256", os.fspath(sha256))
+    with pytest.raises(Refused, match="SHA-256"):
+        GitRepository.at(os.fspath(sha256))
+    assert replica.tip() is None
+
+
+def test_folders_as_deep_as_anybody_can_commit_them_come_to_git(tmp_path: Path) -> None:
+    replica = new(tmp_path / "ours", bare=False)
+    path = "d/" * (MAX_DEPTH - 1) + "file"
+    commit(replica, {path: b"1\n"})
+    target = taken_back(replica, tmp_path / "back")
+    assert target.run("cat-file", "blob", f"main:{path}") == b"1\n"
+
+
+def test_folders_without_end_are_not_exported(tmp_path: Path) -> None:
+    replica = new(tmp_path / "ours", bare=False)
+    tip = replica._replica.store.commit(commit(replica, {"file": b"1\n"}))
+    tree = put_nested(replica._replica.store, tip.tree, 1_000)
+    (oid,) = put_all(replica._replica.store, [replace(tip, tree=tree)])
+    create_branch(replica._replica, "deep", str(oid))
+    with pytest.raises(InvalidObject, match=f"{oid} has folders .* deep"):
+        taken_back(replica, tmp_path / "back")
+
+
+def test_tags_of_files_are_left_out_and_said_so(tmp_path: Path) -> None:
+    git = GitHistory(tmp_path / "git")
+    git.commit({"a": b"1\n"})
+    git.git("tag", "file", git.git("rev-parse", "HEAD:a"))
+    imported = brought(new(tmp_path / "ours"), git)
+    assert imported.tags == ()
+    assert imported.notes == ("the tag 'file' is skipped: it is a blob",)
+
+
+def test_another_project_is_only_imported_on_request(tmp_path: Path) -> None:
+    GitHistory(tmp_path / "git").commit({"recipes": b"leek\n"})
+    person = Terminal(tmp_path)
+    person.run("init", "ours")
+    commit(Repository.open(os.fspath(tmp_path / "ours")), {"guests": "Ada"})
+    refused = person.run("-C", "ours", "git", "import", "../git", check=False)
+    assert "no commit in common" in refused.err
+    assert files_in(tmp_path / "ours") == {"guests": b"Ada"}
+    person.run("-C", "ours", "git", "import", "../git", "--allow-unrelated-histories")
+    assert files_in(tmp_path / "ours") == {"guests": b"Ada", "recipes": b"leek\n"}
+    person.run("-C", "ours", "git", "import", "../git")
+
+
+def test_a_branch_with_a_root_of_its_own_belongs_to_the_project(tmp_path: Path) -> None:
+    git = GitHistory(tmp_path / "git")
+    git.commit({"code": b"1\n"})
+    git.git("branch", "-m", "main")
+    person = Terminal(tmp_path)
+    person.run("git", "import", "git", "ours")
+    git.commit({"code": b"2\n"})
+    git.git("checkout", "-q", "--orphan", "pages")
+    git.commit({"index": b"hello\n"})
+    person.run("-C", "ours", "git", "import", "../git", "--branch", "pages")
+    assert Repository.open(os.fspath(tmp_path / "ours")).branches() == ["main", "pages"]
+
+
+def test_a_large_file_goes_through_whole(tmp_path: Path) -> None:
+    git = GitHistory(tmp_path / "git")
+    git.commit({"big": os.urandom(5_000_000)})
+    replica = new(tmp_path / "ours")
+    brought(replica, git)
+    assert replica.read("main", "big") == (git.folder / "big").read_bytes()
+    assert refs_of(taken_back(replica, tmp_path / "back")) == git.refs()
+
+
+def test_a_disk_that_is_too_small_for_an_export_is_named(tmp_path: Path) -> None:
+    person = Terminal.init(tmp_path / "here")
+    person.commit("large", {"noise": random.Random(1).randbytes(200_000).hex()})
+    export = f'"{sys.executable}" -m pyvcs git export ../git'
+    done = person.type_line(f"ulimit -f 100; {export}")
+    assert done.code == exit_codes.SYSTEM
+    assert done.err.startswith(f"error: {tmp_path / 'git'}: ")
+    assert person.type_line(export).code == 0
+    assert sorted(os.listdir(tmp_path / "git" / "refs" / "heads")) == ["main"]
+
+
+def test_a_history_that_only_an_annotated_tag_reaches_is_known_again(tmp_path: Path) -> None:
+    git = GitHistory(tmp_path / "git")
+    git.commit({"a": b"1\n"})
+    git.git("checkout", "--quiet", "--orphan", "aside")
+    git.commit({"b": b"2\n"})
+    git.git("tag", "-a", "-m", "aside", "aside-1")
+    git.git("checkout", "--quiet", "main")
+    git.git("branch", "-D", "aside")
+    replica = new(tmp_path / "ours")
+    assert brought(replica, git).commits == 2
+    assert len(GitIds(replica._replica.store).find("")) == 2
+    assert brought(replica, git).commits == 0
+
+
+def test_a_canonical_merge_says_in_git_whose_changes_it_merges(tmp_path: Path) -> None:
+    git = GitHistory(tmp_path / "git")
+    git.commit({"a": b"1\n"})
+    ada, bob = new(tmp_path / "ada"), new(tmp_path / "bob")
+    brought(ada, git)
+    brought(bob, git)
+    ada.commit("leek\n\nnot onions", changes={"b": b"1"}, author=ADA)
+    bob.commit("guests", changes={"c": b"1"}, author=BOB)
+    ada.sync(bob)
+    back = taken_back(ada, tmp_path / "back")
+    shown = back.run("log", "-1", "--format=%an|%cn|%B", "main").decode().strip()
+    author, committer, message = shown.split("|")
+    title, _, *changes = message.split("\n")
+    assert (author, committer) in ((ADA.name, "pyvcs"), (BOB.name, "pyvcs"))
+    assert title in (f"Merge changes by {a.name} and {b.name}" for a, b in ((ADA, BOB), (BOB, ADA)))
+    assert sorted(changes) == sorted([f"* leek ({ADA.name})", f"* guests ({BOB.name})"])
+    eve = new(tmp_path / "eve")
+    import_git(eve._replica, back)
+    assert eve._replica.refs.tips == ada._replica.refs.tips
+
+
+def test_a_commit_that_was_amended_in_git_is_another_one(tmp_path: Path) -> None:
+    ada = new(tmp_path / "ada")
+    ada.commit("made here", changes={"a": b"1\n"}, author=ADA)
+    git = GitHistory(tmp_path / "git")
+    export_git(ada._replica, GitRepository.at(os.fspath(git.folder)))
+    git.git("commit", "--amend", "--quiet", "--author", "Eve <eve@x>", "-m", "better")
+    eve = new(tmp_path / "eve")
+    brought(eve, git)
+    commit = eve._replica.store.commit(eve.resolve("main"))
+    assert (str(commit.author), commit.message) == ("Eve <eve@x>", "better\n")
+    assert refs_of(taken_back(eve, tmp_path / "back")) == git.refs()

@@ -1,0 +1,429 @@
+"""Live documents in programs: several of them on one repository, and on several replicas."""
+
+from __future__ import annotations
+
+import asyncio
+import copy
+import dataclasses
+import doctest
+import json
+import pickle
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any, TypeAlias
+
+import pytest
+import yaml
+from counted_work import counted_calls
+from house import ROOT
+from people import ADA, new_repository, root_of
+from waiting import wait_until
+
+from pyvcs.errors import InvalidObject, NotFound, PathUnknown, Refused, Usage
+from pyvcs.ext.live.document import DictDocument, Document
+from pyvcs.merge import ABSENT, Operation
+from pyvcs.objects.commit import Identity
+from pyvcs.repository import Repository
+
+Changes: TypeAlias = tuple[Operation, ...]
+
+BOB = Identity("Bob", "bob@example.org")
+BOARD = b"""\
+{
+  "title": "Harbour",
+  "price": 1.50,
+  "serial": 12345678901234567890,
+  "cards": [{"id": 1, "text": "paint"}, {"id": 2, "text": "sail"}]
+}
+"""
+
+
+@pytest.fixture
+def repository() -> Repository:
+    repository = Repository.in_memory()
+    repository.commit("first", changes={"board.json": BOARD}, author=ADA)
+    return repository
+
+
+def open_board(repository: Repository, author: Identity = ADA) -> Any:
+    document = repository.document("board.json", author=author)
+    assert isinstance(document, DictDocument)
+    return document
+
+
+def messages(repository: Repository) -> list[str]:
+    return [entry.commit.subject for entry in repository.log("main")]
+
+
+def test_a_document_is_a_dict_and_its_edits_are_one_commit(repository: Repository) -> None:
+    board = open_board(repository)
+    assert json.loads(json.dumps(board)) == json.loads(BOARD)
+    board["title"] = "Dock"
+    board["cards"][0]["text"] = "scrape"
+    board["cards"] += [{"id": 3}]
+    board["cards"][2].setdefault("text", "rest")
+    board["cards"].sort(key=lambda card: card["text"])
+    board.flush()
+    assert messages(repository) == ["edit board.json", "first"]
+    found = json.loads(repository.read("main", "board.json"))
+    assert found == board
+    assert [card["text"] for card in found["cards"]] == ["rest", "sail", "scrape"]
+
+
+def test_values_that_nobody_edits_keep_their_bytes(repository: Repository) -> None:
+    board = open_board(repository)
+    board["title"] = "Dock"
+    board.flush()
+    assert repository.read("main", "board.json") == BOARD.replace(b"Harbour", b"Dock")
+
+
+def test_an_edit_that_is_no_json_is_refused_at_once(repository: Repository) -> None:
+    board = open_board(repository)
+    board["title"] = "Dock"
+    with pytest.raises(ValueError, match="this edit at /tags: a set is not a JSON value"):
+        board["tags"] = {"sea"}
+    with pytest.raises(ValueError, match="keys of an object must be strings"):
+        board[1] = "one"
+    with pytest.raises(ValueError, match="this edit at /when: a complex"):
+        board["cards"].append({"when": 1j})
+    with pytest.raises(ValueError, match="this edit at /0: nan"):
+        board["cards"][:1] = [float("nan")]
+    board.flush()
+    assert repository.read("main", "board.json") == BOARD.replace(b"Harbour", b"Dock")
+
+
+def test_edits_are_committed_without_being_asked(repository: Repository) -> None:
+    open_board(repository)["title"] = "Dock"
+    wait_until(lambda: len(messages(repository)) == 2, "the commit")
+    assert json.loads(repository.read("main", "board.json"))["title"] == "Dock"
+
+
+def test_a_program_that_ends_has_saved_its_last_edit(tmp_path: Path) -> None:
+    repository = new_repository(tmp_path)
+    repository.commit("first", changes={"board.json": BOARD}, author=ADA)
+    program = (
+        "import sys, pyvcs; repository = pyvcs.Repository.open(sys.argv[1]);"
+        "author = next(repository.log('main')).commit.author;"
+        "repository.document('board.json', author=author)['title'] = 'Dock'"
+    )
+    subprocess.run([sys.executable, "-c", program, root_of(repository)], check=True)
+    assert open_board(repository)["title"] == "Dock"
+
+
+def test_a_program_fails_if_its_last_edit_cannot_be_saved() -> None:
+    program = (
+        "import pyvcs; repository = pyvcs.Repository.in_memory(); ada = pyvcs.Identity('Ada', '');"
+        "repository.document('a.json', create={}, author=ada)['text'] = '\\ud800'; print('end')"
+    )
+    done = subprocess.run([sys.executable, "-c", program], capture_output=True, check=False)
+    assert (done.returncode, done.stdout.strip()) == (1, b"end")
+    assert b"were not committed" in done.stderr
+
+
+def test_closing_commits_the_waiting_edits_and_refuses_later_ones(tmp_path: Path) -> None:
+    with new_repository(tmp_path) as repository:
+        with repository.document("board.json", create={"cards": []}) as board:
+            board["title"] = "Dock"
+        assert repository.read_value("main", "board.json") == {"cards": [], "title": "Dock"}
+        cards = repository.document("board.json", create={})["cards"]
+        cards.append(1)
+    for edit in (board.clear, cards.clear):
+        with pytest.raises(Refused, match=r"'board\.json' is closed"):
+            edit()
+    with Repository.open(tmp_path) as repository:
+        assert repository.read_value("main", "board.json") == {"cards": [1], "title": "Dock"}
+
+
+def test_closing_raises_the_error_of_one_document_and_saves_the_others(tmp_path: Path) -> None:
+    repository = new_repository(tmp_path)
+    documents = [repository.document(f"{name}.json", create=[]) for name in "abc"]
+    for document, item in zip(documents, (1, "\ud800", 1), strict=True):
+        document.append(item)
+    with pytest.raises(InvalidObject, match=r"b\.json"):
+        repository.close()
+    with Repository.open(tmp_path) as repository:
+        assert [repository.read_value("main", f"{name}.json") for name in "ac"] == [[1], [1]]
+
+
+@pytest.mark.parametrize("value", [{"cards": [{"tags": ["sea"]}]}, [{"tags": ["sea"]}]])
+def test_copies_of_a_document_are_plain(repository: Repository, value: Any) -> None:
+    @dataclasses.dataclass
+    class Holder:
+        document: Document
+
+    document = repository.document("new.json", create=value, author=ADA)
+    for found in (
+        copy.deepcopy(document),
+        pickle.loads(pickle.dumps(document)),
+        dataclasses.asdict(Holder(document))["document"],
+    ):
+        assert yaml.safe_load(yaml.safe_dump(found)) == value  # which takes no subclass
+    assert type(copy.copy(document)) is type(value)
+    assert copy.copy(document) == value
+
+
+def test_a_change_is_one_commit_or_none(repository: Repository) -> None:
+    board = open_board(repository)
+    cards = board["cards"]
+    with board.change("spring cleaning"):
+        del cards[0]
+        board["title"] = "Dock"
+    assert messages(repository) == ["spring cleaning", "first"]
+
+    def fail() -> None:
+        with board.change("never"):
+            cards.clear()
+            raise ZeroDivisionError
+
+    with pytest.raises(ZeroDivisionError):
+        fail()
+    assert len(cards) == 1
+    assert board["cards"] is cards
+    board.flush()
+    assert messages(repository) == ["spring cleaning", "first"]
+
+
+def test_others_see_what_i_did_and_i_never_hear_of_it(repository: Repository) -> None:
+    ada, bob = open_board(repository), open_board(repository, BOB)
+    heard: dict[str, list[Changes]] = {"ada": [], "bob": [], "title": []}
+    ada.subscribe()(heard["ada"].append)
+    bob.subscribe("/cards")(heard["bob"].append)
+    bob.subscribe("/title")(heard["title"].append)
+    card = bob["cards"][1]
+    ada["cards"].insert(0, {"id": 0})
+    ada["cards"][2]["text"] = "sail away"
+    assert ada.poll() == ()
+    assert bob.poll() == heard["bob"][0]
+    assert card == {"id": 2, "text": "sail away"}
+    assert heard["ada"] == heard["title"] == []
+    assert ada == bob
+
+
+def test_a_coroutine_hears_of_changes_as_they_come(repository: Repository) -> None:
+    ada = repository.document("board.json", author=ADA)
+    bob = open_board(repository, BOB)
+    bob["cards"].clear()
+    bob["title"] = "Dock"
+
+    async def first() -> Changes:
+        async for changes in ada.changes("/title"):
+            return changes
+        raise AssertionError
+
+    assert asyncio.run(asyncio.wait_for(first(), 60)) == (Operation("replace", "/title", "Dock"),)
+
+
+def test_a_coroutine_stops_waiting_when_the_repository_closes(repository: Repository) -> None:
+    changes = repository.document("board.json", author=ADA).changes()
+
+    async def all_changes() -> list[Changes]:
+        asyncio.get_running_loop().call_soon(repository.close)
+        return [each async for each in changes]
+
+    assert asyncio.run(asyncio.wait_for(all_changes(), 60)) == []
+
+
+def test_two_edits_of_one_value_are_a_conflict_that_one_settles_for_both(
+    repository: Repository,
+) -> None:
+    ada, bob = open_board(repository), open_board(repository, BOB)
+    ada["cards"][1]["text"], bob["cards"][1]["text"] = "row", "swim"
+    ada.poll(), bob.poll(), ada.poll()
+    assert ada == bob
+    ada["cards"].insert(0, {"id": 0})  # an edit elsewhere settles nothing, and moves the place
+    ada["title"] = "Dock"
+    bob.flush(), ada.flush(), bob.poll()
+    (conflict,) = bob.conflicts
+    assert (conflict.pointer, conflict.base) == ("/cards/2/text", "sail")
+    assert sorted([conflict.ours, conflict.theirs]) == ["row", "swim"]
+    bob.resolve(conflict, bob["cards"][2]["text"])  # also the value that is shown
+    ada.poll()
+    assert ada.conflicts == bob.conflicts == []
+    assert ada == bob
+    with pytest.raises(NotFound, match="no longer open"):
+        ada.resolve(conflict, "dive")
+
+
+def test_a_side_without_the_value_can_be_taken(repository: Repository) -> None:
+    ada, bob = open_board(repository), open_board(repository, BOB)
+    del ada["cards"][1]["text"]
+    bob["cards"][1]["text"] = "swim"
+    ada.flush(), bob.poll()
+    (conflict,) = bob.conflicts
+    assert ABSENT in (conflict.ours, conflict.theirs)
+    bob.resolve(conflict, ABSENT)
+    assert bob["cards"][1] == {"id": 2}
+    assert bob.conflicts == []
+
+
+def test_a_conflict_names_who_set_each_side(repository: Repository) -> None:
+    ada, also_ada = open_board(repository), open_board(repository)
+    ada["title"] = "Dock"
+    ada.flush()
+    bob = open_board(repository, BOB)  # goes on from Ada's edit, on the same side
+    bob["cards"][0]["text"] = "scrape"
+    bob.flush()
+    with also_ada.change():
+        also_ada["title"] = "Pier"
+        also_ada["cards"][0]["text"] = "clean"
+    bob.poll()
+    by = {each.pointer: {each.ours_by, each.theirs_by} for each in bob.conflicts}
+    assert by == {"/title": {ADA}, "/cards/0/text": {ADA, BOB}}
+
+
+def test_conflicts_are_listed_without_parsing_each_edit(
+    repository: Repository,
+) -> None:
+    first = repository.commit("first", changes={"board.json": b"{}"}, author=ADA)
+    for author in (ADA, BOB):
+        seen, value = first, {}
+        for number in range(20):
+            value[f"key{number}"] = author.name
+            changes = {"board.json": json.dumps(value).encode()}
+            seen = repository.commit("edit", changes=changes, onto=seen, author=author)
+    board = open_board(repository)
+    with counted_calls() as calls:
+        assert len(board.conflicts) == 20
+    assert calls["read_document"] <= 1
+
+
+def test_a_counter_counts_what_both_added(repository: Repository) -> None:
+    place = b'[[file.place]]\npointer = "/cards/0/id"\nmerge = "counter"\n'
+    rules = b'version = 1\n[[file]]\npath = "board.json"\n' + place
+    repository.commit("rules", changes={".pyvcs.toml": rules}, author=ADA)
+    ada, bob = open_board(repository), open_board(repository, BOB)
+    ada["cards"][0]["id"] += 1
+    bob["cards"][0]["id"] += 1
+    ada.flush(), bob.poll()
+    assert bob["cards"][0]["id"] == 3
+    assert bob.conflicts == []
+
+
+def test_a_value_has_a_history_through_moves(repository: Repository) -> None:
+    ada, bob = open_board(repository), open_board(repository, BOB)
+    with ada.change("better"):
+        ada["cards"][1]["text"] = "row"
+    bob.poll()
+    with bob.change("order"):
+        bob["cards"].reverse()
+    assert [(each.value, each.commit.subject) for each in bob.history("/cards/0/text")] == [
+        ("row", "better"),
+        ("sail", "first"),
+    ]
+    assert bob.blame("/cards/0/text").commit.author == ADA
+    assert bob.blame("/cards").commit.author == BOB
+    assert bob.at("main~1")["cards"][1]["text"] == "row"
+
+
+def test_replicas_keep_in_step_and_offline_is_no_error(tmp_path: Path) -> None:
+    here = new_repository(tmp_path / "here")
+    here.commit("first", changes={"board.json": BOARD}, author=ADA)
+    there = Repository.clone(str(tmp_path / "here"), str(tmp_path / "there"))
+    ada, bob = open_board(here), open_board(there, BOB)
+    bob.follow("http://127.0.0.1:9/")
+    bob.follow(str(tmp_path / "here"))
+    ada["title"], bob["price"] = "Dock", 2
+    ada.flush()
+    assert bob.poll() == (Operation("replace", "/title", "Dock"),)
+    ada.poll()
+    assert ada == bob
+    assert ada["price"] == 2
+
+
+def test_a_document_that_others_broke_keeps_my_edits(repository: Repository) -> None:
+    board = open_board(repository)
+    repository.commit("broken", changes={"board.json": b"{"}, author=BOB)
+    board["title"] = "Dock"
+    with pytest.raises(InvalidObject, match="not a JSON object or list"):
+        board.poll()
+    assert board["title"] == "Dock"
+    assert board.at(str(board.flush()))["title"] == "Dock"
+
+
+def test_an_edit_goes_to_the_branch_that_the_document_shows(repository: Repository) -> None:
+    repository.switch("topic", create=True)
+    repository.switch("main")
+    board = open_board(repository)
+    board["price"] = 2
+    board.flush()
+    repository.switch("topic")
+    board["serial"] = 3
+    changes = board.poll()
+    assert {change.path for change in changes} == {"/price", "/serial"}
+    board["cards"].append({"id": 3})
+    board.flush()
+    main, topic = (json.loads(repository.read(name, "board.json")) for name in ("main", "topic"))
+    assert (main["price"], main["serial"], len(main["cards"])) == (2, 3, 2)
+    assert topic == {**json.loads(BOARD), "cards": [*json.loads(BOARD)["cards"], {"id": 3}]}
+
+
+@pytest.mark.parametrize(
+    ("path", "error"), [("none.json", PathUnknown), ("text", InvalidObject), ("7", InvalidObject)]
+)
+def test_what_is_no_document_is_refused(
+    repository: Repository, path: str, error: type[Exception]
+) -> None:
+    repository.commit("more", changes={"text": b"hello\n", "7": b"7\n"}, author=ADA)
+    with pytest.raises(error):
+        repository.document(path, author=ADA)
+
+
+def test_a_list_is_a_document_too(repository: Repository) -> None:
+    repository.commit("log", changes={"log.jsonl": b'{"n": 1}\n{"n": 2}\n'}, author=ADA)
+    log = repository.document("log.jsonl", author=ADA)
+    assert isinstance(log, list)
+    log.append({"n": 3})
+    log[:1] = []
+    log.flush()
+    lines = repository.read("main", "log.jsonl").splitlines()
+    assert [json.loads(line) for line in lines] == [{"n": 2}, {"n": 3}]
+
+
+def test_the_examples_of_the_guide_are_true() -> None:
+    assert doctest.testfile(str(ROOT / "docs" / "live.md"), module_relative=False).failed == 0
+
+
+@pytest.mark.parametrize("keeps", [True, False])
+def test_a_deletion_against_an_edit_is_settled_in_the_document(
+    repository: Repository, keeps: bool
+) -> None:
+    seen = repository.resolve("main")
+    repository.commit("away", changes={"board.json": None}, onto=seen, author=BOB)
+    changed = BOARD.replace(b"Harbour", b"Dock")
+    repository.commit("better", changes={"board.json": changed}, onto=seen, author=ADA)
+    board = open_board(repository)
+    board["price"] = 2  # an edit elsewhere settles nothing
+    (conflict,) = board.conflicts
+    assert (conflict.kind, conflict.pointer) == ("modify/delete", "")
+    assert conflict.base["title"] == "Harbour"
+    sides = [conflict.ours, conflict.theirs]
+    deleted = sides.index(ABSENT)
+    assert sides[1 - deleted]["title"] == "Dock"
+    board.resolve(conflict, dict(board) if keeps else ABSENT)
+    assert repository.conflicts() == []
+    assert repository.files("main") == (["board.json"] if keeps else [])
+    if not keeps:
+        with pytest.raises(PathUnknown):
+            board.poll()
+
+
+def test_a_document_that_both_renamed_follows_the_chosen_name() -> None:
+    repository = Repository.in_memory()
+    board: dict[str, Any] = {"title": "Harbour", "cards": [f"card {n}" for n in range(9)]}
+    text = json.dumps(board).encode()
+    seen = repository.commit("first", changes={"board.json": text}, author=ADA)
+    for name in ("pier.json", "quay.json"):
+        changes = {"board.json": None, name: text}
+        repository.commit(name, changes=changes, onto=seen, author=ADA)
+    document = repository.document("pier.json", author=ADA)
+    [conflict] = document.conflicts
+    assert conflict.is_about_file
+    with pytest.raises(Usage, match="about the file"):
+        document.resolve(conflict, "new.json")
+    document.resolve(conflict, "quay.json")
+    assert (repository.files(), document.conflicts) == (["quay.json"], [])
+    assert dict(document) == board
+    document["title"] = "Quay"
+    document.flush()
+    assert json.loads(repository.read("main", "quay.json"))["title"] == "Quay"

@@ -1,0 +1,160 @@
+"""Programs that follow a server: they wait for its events, and say if it is gone or refuses."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import json
+import logging
+from collections.abc import AsyncIterator, Callable
+from pathlib import Path
+
+import httpx
+import pytest
+from people import ADA, new_repository, root_of
+from ports import reserved_ports
+from servers import new_token, serving
+from waiting import PATIENCE_SECONDS
+
+from pyvcs import Limits, Repository
+from pyvcs.errors import Refused
+from pyvcs.ext.live.document import Document
+from pyvcs.ext.live.follower import Follower
+from pyvcs.sync.protocol.permissions import Rights
+from pyvcs.sync.transports.http import announced_tips
+
+
+@pytest.fixture
+def there(tmp_path: Path) -> Repository:
+    made = new_repository(tmp_path / "there")
+    set_number(made, 0)
+    return made
+
+
+@pytest.fixture
+def here(there: Repository, tmp_path: Path) -> Repository:
+    return Repository.clone(str(root_of(there)), str(tmp_path / "here"), bare=True)
+
+
+def set_number(repository: Repository, number: int) -> None:
+    repository.commit("set", changes={"a.json": b'{"n": %d}' % number}, author=ADA)
+
+
+async def until(condition: Callable[[], object]) -> None:
+    async with asyncio.timeout(PATIENCE_SECONDS):
+        while not condition():
+            await asyncio.sleep(0.01)
+
+
+@contextlib.asynccontextmanager
+async def following(document: Document) -> AsyncIterator[None]:
+    async def listen() -> None:
+        async for _ in document.changes():
+            pass
+
+    async with asyncio.TaskGroup() as group:
+        task = group.create_task(listen())
+        yield
+        task.cancel()
+
+
+def test_a_follower_only_syncs_if_either_side_has_news(
+    here: Repository,
+    there: Repository,
+    monkeypatch: pytest.MonkeyPatch,
+    caplog: pytest.LogCaptureFixture,
+) -> None:
+    monkeypatch.setattr("pyvcs.ext.live.document.POLL_SECONDS", 0.001)
+    mine, sync_if_due = here.document("a.json", author=ADA), Follower.sync_if_due
+    rounds: list[Follower] = []
+
+    async def counted(follower: Follower) -> None:
+        await sync_if_due(follower)
+        rounds.append(follower)
+
+    monkeypatch.setattr(Follower, "sync_if_due", counted)
+
+    async def work() -> None:
+        async with following(mine):
+            set_number(there, 1)
+            await until(lambda: mine["n"] == 1)
+            mine["n"] = 2
+            await until(lambda: json.loads(there.read("main", "a.json")) == {"n": 2})
+            rounds.clear()
+            await until(lambda: len(rounds) > 100)  # a request in each would exceed the limit
+            assert "tries again" not in caplog.text
+            set_number(there, 3)
+            await until(lambda: mine["n"] == 3)
+
+    with serving(there, limits=Limits(per_minute=15)) as url:
+        mine.follow(url, token=new_token(there))
+        asyncio.run(work())
+        assert httpx.get(url + "api/documents").status_code == 401  # not 429
+
+
+def test_a_follower_warns_once_and_catches_up_when_the_server_is_back(
+    here: Repository,
+    there: Repository,
+    monkeypatch: pytest.MonkeyPatch,
+    caplog: pytest.LogCaptureFixture,
+) -> None:
+    monkeypatch.setattr("pyvcs.ext.live.follower.RETRY_SECONDS", 0.01)
+    mine = here.document("a.json", author=ADA)
+
+    async def work(port: int) -> None:
+        async with following(mine):
+            for number in (1, 2):
+                await until(lambda: caplog.text.count("tries again") == number)  # noqa: B023
+                set_number(there, number)
+                with serving(there, f"127.0.0.1:{port}"):
+                    await until(lambda: mine["n"] == number)  # noqa: B023
+
+    with reserved_ports(1) as [port], caplog.at_level(logging.WARNING):
+        mine.follow(f"http://127.0.0.1:{port}/", token=new_token(there))
+        asyncio.run(work(port))
+
+
+def test_a_follower_learns_that_its_token_was_revoked(
+    here: Repository, there: Repository, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("pyvcs.ext.server.event_stream.BEAT_SECONDS", 0.05)
+    mine = here.document("a.json", author=ADA)
+
+    async def work() -> None:
+        async with asyncio.timeout(PATIENCE_SECONDS):
+            async for _ in mine.changes():
+                there.tokens.revoke("ada")
+
+    with serving(there) as url:
+        mine.follow(url, token=new_token(there))
+        set_number(there, 1)
+        with pytest.raises(Refused, match="revoked"):
+            asyncio.run(work())
+
+
+def test_a_folder_is_followed_without_events(here: Repository, there: Repository) -> None:
+    mine = here.document("a.json", author=ADA)
+    mine.follow(str(root_of(there)))
+
+    async def work() -> None:
+        async with following(mine):
+            for number in (1, 2, 3):
+                set_number(there, number)
+                await until(lambda: mine["n"] == number)  # noqa: B023
+
+    asyncio.run(work())
+
+
+def test_the_tips_of_hidden_and_private_branches_are_not_announced(there: Repository) -> None:
+    there.create_branch("hidden")
+    there.share_branch("hidden")
+    there.create_branch("private")
+    token = new_token(there, "guest", Rights(("main", "private"), ()))
+
+    async def first_tip(branch: str) -> str:
+        async with contextlib.aclosing(announced_tips(url, token, branch)) as tips:
+            return await anext(tips)
+
+    with serving(there) as url:
+        tips = [asyncio.run(first_tip(name)) for name in ("main", "hidden", "private", "missing")]
+    assert tips == [str(there.tip()), "", "", ""]

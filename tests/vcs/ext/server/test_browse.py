@@ -1,0 +1,206 @@
+"""What the page shows of a repository, and how it resolves conflicts."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+import httpx
+import pytest
+from people import ADA, new_repository
+from servers import new_token, serving
+
+from pyvcs import Identity, Repository
+from pyvcs.errors import NotFound, Refused
+from pyvcs.ext.live.document_version import DocumentReader
+from pyvcs.ext.server.browse import conflicts, files, history, render
+from pyvcs.ext.server.documents import Documents
+from pyvcs.sync.protocol.permissions import ALL_RIGHTS, READ_ONLY, Rights
+
+BOB = Identity("Bob", "bob@example.org")
+Files = dict[str, bytes | None]
+
+
+def seen(repository: Repository, rights: Rights = ALL_RIGHTS) -> Documents:
+    return Documents(DocumentReader(repository._replica), rights, "cleo")
+
+
+def log(repository: Repository, path: bytes = b"", skip: int = 0) -> Any:
+    return history.log(seen(repository), "", path, skip)
+
+
+def test_the_history_has_pages() -> None:
+    repository = Repository.in_memory()
+    made = [repository.commit("more", changes={"n": b"%d" % n}, author=ADA) for n in range(52)]
+    first = log(repository)
+    second = log(repository, skip=first["next"])
+    assert [row["id"] for row in first["commits"] + second["commits"]] == [*map(str, made[::-1])]
+    assert (len(first["commits"]), second["next"]) == (50, None)
+
+
+def test_the_live_edits_of_two_people_and_their_merges_are_one_row() -> None:
+    repository = Repository.in_memory()
+    start = repository.commit("start", changes={"a.json": b'{"a": 0, "b": 0}'}, author=ADA)
+    ada, bob = (repository.document("a.json", author=each) for each in (ADA, BOB))
+    for n in (1, 2, 3):
+        ada["a"], bob["b"] = n, n
+        ada.flush(), bob.flush(), ada.poll(), bob.poll()
+    row, _ = log(repository)["commits"]
+    assert (row["run"]["edits"], sorted(row["run"]["authors"])) == (6, ["Ada", "Bob"])
+    assert row["parents"] == [row["run"]["base"]] == [str(start)]
+
+    repository.commit("beside", changes={"other": b"x"}, onto="main~2", author=ADA)
+    rows = log(repository)["commits"]
+    assert "beside" in [row["message"].strip() for row in rows]
+    drawn = {oid for row in rows for oid in [row["id"], *row.get("run", {}).get("ids", [])]}
+    assert {parent for row in rows for parent in row["parents"]} <= drawn
+    assert len(log(repository, b"other")["commits"]) == 1
+
+
+def test_code_that_takes_too_long_to_highlight_is_plain(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(render, "MAX_SECONDS", 0.5)
+    repository, text = Repository.in_memory(), "a\n" * 100_000  # Pygments needs many minutes
+    repository.commit("slow", changes={"A.java": text.encode()}, author=ADA)
+    shown: Any = files.file_or_folder(seen(repository), "", b"A.java", 0, with_content=True)
+    assert shown["text"] == text
+
+
+def test_each_kind_of_file_is_named(tmp_path: Path) -> None:
+    repository = new_repository(tmp_path)
+    kinds = {
+        "a.md": (b"# A", "markdown"),
+        "a.py": (b"pass", "text"),
+        "a.PNG": (b"\x89PNG\0", "image"),
+        "a.bin": (b"\0", "binary"),
+        "a.txt": (b"a" * (files.MAX_SHOWN + 1), "large"),
+        "key": (b"secret", "erased"),
+    }
+    first = repository.commit("all", changes={name: kinds[name][0] for name in kinds})
+    second = repository.commit("no key", changes={"key": b"none"})
+    repository.merge()
+    repository.erase(["key"])
+    shown: Any = {
+        name: files.file_or_folder(
+            seen(repository), str(first), name.encode(), 0, with_content=True
+        )
+        for name in kinds
+    }
+    assert {name: file["kind"] for name, file in shown.items()} == {n: kinds[n][1] for n in kinds}
+    assert shown["a.py"]["html"].strip() == '<span class="k">pass</span>'
+    with pytest.raises(NotFound, match="b does not exist in main"):
+        files.file_or_folder(seen(repository), "main", b"a.md/b", 0, with_content=True)
+    changed: Any = files.changes(seen(repository), str(second), "", 0)
+    assert changed["files"][0]["before"]["kind"] == "erased"
+
+
+def test_two_commits_differ_by_value_by_line_and_by_name() -> None:
+    repository = Repository.in_memory()
+    old: Files = {"a.yaml": b"port: 80\n", "b.txt": b"one\n", "c": b"stays\n"}
+    first = repository.commit("first", changes=old, author=ADA)
+    repository.commit("second", changes={"a.yaml": b"port: 81\n"}, author=ADA)
+    repository.commit("third", changes={"b.txt": b"two\n", "c": None, "d": old["c"]}, author=ADA)
+    found: Any = files.changes(seen(repository), "main", str(first), 0)
+    document, text, renamed = found["files"]
+    assert document["ops"] == [{"op": "replace", "path": "/port", "value": 81, "before": 80}]
+    assert text["lines"] == ["@@ -1 +1 @@", "-one", "+two"]
+    assert renamed == {"path": "d", "change": "renamed", "source": "c"}
+
+
+def in_conflict(base: Files, ada: Files, bob: Files) -> Repository:
+    repository = Repository.in_memory()
+    start = repository.commit("start", changes=base, author=ADA)
+    repository.commit("ada", changes=ada, onto=start, author=ADA)
+    repository.commit("bob", changes=bob, onto=start, author=BOB)
+    return repository
+
+
+def one_file(name: str, *versions: bytes | None) -> list[Files]:
+    return [{name: version} for version in versions]
+
+
+LINES = one_file("t", b"a\nb\nc\n", b"a\nAda\nc\n", b"a\nBob\nc\n")
+WORDS = one_file("t.md", b"Old north Harbour\n", b"New north Harbour\n", b"Old north Pier\n")
+PORTS = one_file("c.yaml", b"port: 1 # web\n", b"port: 2 # web\n", b"port: 3 # web\n")
+TITLES = one_file("d.json", b'["Old north Bay"]', b'["New north Bay"]', b'["Old north Pier"]')
+ITEMS = one_file("l.json", b'{"l": [1]}', b'{"l": [1, 2]}', b'{"l": [1, 3]}')
+NAMES: list[Files] = [{"a": b"x\n"}, {"a": None, "b": b"x\n"}, {"a": None, "c": b"x\n"}]
+
+
+@pytest.mark.parametrize(
+    ("versions", "choice", "expected"),
+    [
+        (LINES, "Bob", LINES[2]),
+        (LINES, "base", LINES[0]),
+        (WORDS, "suggestion", {"t.md": b"New north Pier\n"}),
+        (PORTS, "Ada", PORTS[1]),
+        (TITLES, "suggestion", {"d.json": b'["New north Pier"]'}),
+        (ITEMS, "Bob", {"l.json": b'{"l": [1, 3, 2]}'}),
+        (one_file("b", b"\0", b"\0a", b"\0b"), "Ada", {"b": b"\0a"}),
+        (one_file("b", b"\0", b"\0a", b"\0b"), "Bob", {"b": b"\0b"}),
+        (one_file("t", b"a\n", None, b"b\n"), "Ada", {}),
+        (one_file("t", b"a\n", None, b"b\n"), "Bob", {"t": b"b\n"}),
+        (NAMES, "Bob", {"c": b"x\n"}),
+        ([{"a": b"x"}, {"f": b"file"}, {"f/g": b"below"}], "Ada", {"a": b"x", "f": b"file"}),
+    ],
+)
+def test_one_answer_resolves_a_conflict(
+    versions: list[Files], choice: str, expected: Files
+) -> None:
+    repository = in_conflict(*versions)
+    listed: Any = conflicts.conflicts(seen(repository), "", 0)
+    [conflict] = json.loads(json.dumps(listed))["conflicts"]
+    take = next((side["take"] for side in conflict["sides"] if side.get("by") == choice), choice)
+    request = {"branch": "main", "conflict": conflict["id"], "take": take}
+    with pytest.raises(Refused):
+        conflicts.resolve(seen(repository, READ_ONLY), request)
+    conflicts.resolve(seen(repository), request)
+    assert {path: repository.read("main", path) for path in repository.files()} == expected
+    assert repository.conflicts() == []
+    with pytest.raises(NotFound, match="no longer open"):
+        conflicts.resolve(seen(repository), request)
+
+
+def test_a_side_of_a_text_shows_its_lines_and_both_can_be_kept() -> None:
+    repository = in_conflict(*LINES)
+    listed: Any = conflicts.conflicts(seen(repository), "", 0)
+    [conflict] = listed["conflicts"]
+    sides = {side.get("by"): side["lines"][1:] for side in conflict["sides"]}
+    assert (sides["Bob"], sides[None]) == ([" a", "+Bob", " c"], [" a", "+b", " c"])
+    request = {"branch": "main", "conflict": conflict["id"], "take": "both"}
+    conflicts.resolve(seen(repository), request)
+    first, second = (side["by"] for side in conflict["sides"][:2])
+    assert repository.read("main", "t") == f"a\n{first}\n{second}\nc\n".encode()
+
+
+def test_no_route_tells_of_hidden_or_private_branches(tmp_path: Path) -> None:
+    repository = new_repository(tmp_path)
+    repository.commit("start", changes={"plan": b"open"})
+    repository.merge()
+    unseen = {}
+    for name in ("hidden", "private"):
+        repository.switch("main")
+        repository.switch(name, create=True)
+        unseen[name] = str(repository.commit(f"{name} words", changes={"plan": name.encode()}))
+        repository.merge()
+        repository.tag(f"{name}-tag")
+    repository.share_branch("hidden")
+    token = new_token(repository, "guest", Rights(("main", "private", "tag:private*"), ("main",)))
+    headers = {"authorization": f"Bearer {token}"}
+    routes = ["commits?rev={}", "commits/{}", "commits/main?base={}", "conflicts?rev={}"]
+    routes += ["files?rev={}", "files/plan?content=1&rev={}", "raw/plan?rev={}"]
+    with (
+        serving(repository) as url,
+        httpx.Client(base_url=url + "api/", headers=headers, timeout=60) as guest,
+    ):
+        for route in ("status", "refs", "commits?rev=*", *(each.format("main") for each in routes)):
+            text = guest.get(route).raise_for_status().text.replace('"private":false', "")
+            assert not [word for pair in unseen.items() for word in pair if word in text]
+        missing = guest.get("commits/none").json()["error"]
+        for name, oid in unseen.items():
+            spellings = [name, f"{name}-tag", f"{name}~9", f"{name}@{{1}}", f":/{name}", f"{oid}~1"]
+            asked = [(route, oid) for route in routes] + [(routes[0], x) for x in spellings]
+            for route, revision in [*asked, (routes[0], "-")]:
+                error = guest.get(route.format(revision)).json()["error"]
+                assert error == missing.replace("none", revision)
+        assert guest.get("raw/plan").status_code == 403  # the current branch is private

@@ -1,0 +1,178 @@
+"""Edits that several pages send at the same time are committed with one merge."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from typing import Any
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+from people import ADA
+
+from pyvcs.errors import InvalidObject, PyvcsError, Usage
+from pyvcs.ext.live.document_version import DocumentReader
+from pyvcs.ext.live.splices import MAX_SPLICES, with_splices
+from pyvcs.ext.server.documents import Documents
+from pyvcs.ext.server.edit_together import EditRequest, edit_together
+from pyvcs.merge.json.json_diff import compare_json
+from pyvcs.merge.json.json_patch import Operation, patched
+from pyvcs.merge.json.value import Json
+from pyvcs.objects.kind import Mode
+from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.objects.store.tree_files import apply_changes
+from pyvcs.operations.heads import with_heads
+from pyvcs.repository import Repository
+from pyvcs.sync.protocol.permissions import ALL_RIGHTS
+
+BOARD = {"title": "Harbour", "cards": [{"id": n, "text": f"card {n}"} for n in range(5)]}
+
+
+@pytest.fixture
+def repository() -> Repository:
+    repository = Repository.in_memory()
+    repository._replica.is_server = True
+    repository.commit("first", changes={"board.json": json.dumps(BOARD).encode()}, author=ADA)
+    return repository
+
+
+def send(repository: Repository, *edits: tuple[str, str, Json]) -> list[Any]:
+    """Send edits at once: the id, the pointer and the new value of each."""
+    reader, seen = DocumentReader(repository._replica), str(repository.tip())
+    documents = Documents(reader, ALL_RIGHTS, "ada")
+    bodies: list[Json] = [
+        {"id": number, "rev": seen, "ops": [{"op": "replace", "path": pointer, "value": value}]}
+        for number, pointer, value in edits
+    ]
+    return edit_together(reader, [EditRequest(documents, b"board.json", body) for body in bodies])
+
+
+def test_each_page_receives_the_edits_of_the_others(repository: Repository) -> None:
+    responses = send(repository, *((f"{n}", f"/cards/{n}/text", f"card {n}!") for n in range(5)))
+    assert [each["rev"] for each in responses] == [str(repository.tip())] * 5
+    for n, response in enumerate(responses):
+        assert response["ops"] == [
+            {"op": "splice", "path": f"/cards/{m}/text", "at": 6, "remove": 0, "value": "!"}
+            for m in range(5)
+            if m != n
+        ]
+    assert len(repository._replica.refs.branch("main").heads) == 1
+    assert len(list(repository._replica.ref_store.operations())) == 2
+
+
+def test_an_invalid_edit_does_not_stop_the_others(repository: Repository) -> None:
+    bad, good = send(repository, ("1", "/nothing/here", 1), ("2", "/title", "Dock"))
+    assert isinstance(bad, InvalidObject)
+    assert good["rev"] == str(repository.tip())
+    assert json.loads(repository.read("main", "board.json"))["title"] == "Dock"
+
+
+def test_if_all_are_invalid_nothing_is_committed(repository: Repository) -> None:
+    before = repository._replica.refs
+    assert all(isinstance(each, PyvcsError) for each in send(repository, ("1", "/a/b", 1)))
+    assert repository._replica.refs == before
+
+
+@pytest.mark.parametrize(
+    "wrong",
+    [{"at": 8}, {"at": -1}, {"remove": -1}, {"at": True}, {"value": 1}, {"path": "/cards"}],
+    ids=str,
+)
+def test_a_splice_that_does_not_fit_is_refused(repository: Repository, wrong: Any) -> None:
+    reader = DocumentReader(repository._replica)
+    splice = {"op": "splice", "path": "/title", "at": 1, "remove": 0, "value": "x", **wrong}
+    body: Json = {"id": "1", "rev": str(repository.tip()), "ops": [splice]}
+    request = EditRequest(Documents(reader, ALL_RIGHTS, "ada"), b"board.json", body)
+    assert isinstance(edit_together(reader, [request])[0], InvalidObject | Usage)
+
+
+@given(st.text("ab 🚢\r\n"), st.text("ab 🚢\r\n"))
+def test_splices_turn_one_string_into_the_other(old: str, new: str) -> None:
+    assert patched(old, with_splices(compare_json(old, new))) == new
+
+
+def test_a_string_with_too_many_changes_is_replaced() -> None:
+    old, new = ("".join(f"{n}{mark}\n" for n in range(MAX_SPLICES + 1)) for mark in ("", "!"))
+    assert [*with_splices(compare_json(old, new))] == [Operation("replace", "", new)]
+
+
+def visit(repository: Repository, seen: str, **fields: Json) -> Any:
+    """Send the edit that counts the first visit."""
+    reader = DocumentReader(repository._replica)
+    patch: Json = {"op": "replace", "path": "/visits", "value": 1}
+    body: Json = {"id": "1", "rev": seen, "ops": [patch], **fields}
+    request = EditRequest(Documents(reader, ALL_RIGHTS, "ada"), b"count.json", body)
+    return edit_together(reader, [request])[0]
+
+
+@pytest.fixture
+def seen(repository: Repository) -> str:
+    rules = b'version = 1\n[[file]]\npath = "count.json"\n'
+    rules += b'[[file.place]]\npointer = "/visits"\nmerge = "counter"\n'
+    changes = {".pyvcs.toml": rules, "count.json": b'{"visits": 0}'}
+    return str(repository.commit("count", changes=changes, author=ADA))
+
+
+@pytest.mark.parametrize("fields", [{}, {"time": 1_700_000_000_000}])
+def test_an_edit_that_reaches_two_servers_has_one_effect(
+    repository: Repository, seen: str, fields: dict[str, Json]
+) -> None:
+    other = Repository.in_memory()
+    other.sync(repository)
+    other._replica.now_ms = lambda: 4_000_000_000_000
+    assert visit(repository, seen, **fields) == visit(other, seen, **fields)
+    other.sync(repository)
+    assert json.loads(other.read("main", "count.json")) == {"visits": 1}
+
+
+def test_an_edit_has_the_time_of_its_request(repository: Repository, seen: str) -> None:
+    for wrong in (-1, 2**48, True, 1.5, "now"):
+        assert isinstance(visit(repository, seen, time=wrong), Usage)
+    visit(repository, seen, time=1_700_000_000_999)
+    edit, before = (repository.read_commit(name) for name in ("main", seen))
+    assert edit.authored.seconds == edit.committed.seconds == 1_700_000_000
+    assert edit.clock > before.clock
+
+
+def test_operations_beside_a_take_are_refused_not_dropped(
+    repository: Repository, seen: str
+) -> None:
+    assert isinstance(visit(repository, seen, take={"conflict": "1", "side": "ours"}), Usage)
+
+
+def test_an_edit_sent_twice_at_once_has_one_effect(repository: Repository) -> None:
+    one, again = send(repository, ("1", "/title", "Dock"), ("1", "/title", "Dock"))
+    assert one == again
+    assert len(list(repository.log())) == 2
+
+
+def test_other_edits_with_the_same_id_have_their_effect(repository: Repository) -> None:
+    send(repository, ("1", "/title", "Dock"), ("1", "/cards/0/text", "scrape"))
+    board = json.loads(repository.read("main", "board.json"))
+    assert (board["title"], board["cards"][0]["text"]) == ("Dock", "scrape")
+
+
+def test_an_edit_of_a_version_a_thousand_commits_ago_merges(repository: Repository) -> None:
+    seen = repository.resolve("main")
+    tip, first = seen, repository._replica.store.commit(seen)
+    with StoreWriter(repository._replica.store) as writer:
+        for number in range(1_000):
+            value = {**BOARD, "cards": [{"id": 0, "text": f"edit {number}"}]}
+            file = Mode.FILE, writer.put(json.dumps(value).encode())
+            tree = apply_changes(
+                repository._replica.store, writer, first.tree, {b"board.json": file}
+            )
+            clock = replace(first.clock, counter=number + 1)
+            tip = writer.put(replace(first, tree=tree, parents=(tip,), clock=clock))
+        writer.publish()
+    refs = repository._replica.refs
+    with repository._replica.transaction("commit") as tx:
+        tx.commit(with_heads(repository._replica, refs, "main", [tip]), "a thousand edits")
+    reader = DocumentReader(repository._replica)
+    patch: Json = {"op": "replace", "path": "/title", "value": "Dock"}
+    body: Json = {"id": "1", "rev": str(seen), "ops": [patch]}
+    documents = Documents(reader, ALL_RIGHTS, "ada")
+    edit_together(reader, [EditRequest(documents, b"board.json", body)])
+    board = json.loads(repository.read("main", "board.json"))
+    assert board == {"title": "Dock", "cards": [{"id": 0, "text": "edit 999"}]}

@@ -1,0 +1,67 @@
+"""Requests that schemathesis makes up from page/openapi.json: each response fits the document."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+from house import ROOT
+from hypothesis import HealthCheck, given, settings
+from people import ADA, new_repository, root_of
+from servers import Server, new_token
+
+from pyvcs.operations.fsck import check
+from pyvcs.repository import Repository
+
+schemathesis = pytest.importorskip("schemathesis")
+checks = pytest.importorskip("schemathesis.specs.openapi.checks")
+SCHEMA = json.loads((ROOT / "vcs/ext/server/page/openapi.json").read_text(encoding="utf-8"))
+# Otherwise, hardly any request would find a file and a revision.
+PARTS = SCHEMA["components"]
+PARTS["parameters"]["path"]["schema"] = {"anyOf": [{"enum": ["data", "text"]}, {"type": "string"}]}
+PARTS["schemas"]["Request"]["properties"]["rev"] = {
+    "anyOf": [{"const": "main"}, {"type": "string"}]
+}
+API = schemathesis.openapi.from_dict(SCHEMA)
+OPERATIONS = {
+    found.ok().label: found.ok()
+    for found in API.get_all_operations()
+    if "/events" not in found.ok().path  # its response never ends
+}
+
+
+@pytest.fixture(scope="module")
+def repository(tmp_path_factory: pytest.TempPathFactory) -> Repository:
+    repository = new_repository(tmp_path_factory.mktemp("notes"))
+    repository.commit(
+        "first", changes={"data": b'{"a": [1, {"b": 2}]}', "text": b"one\n"}, author=ADA
+    )
+    return repository
+
+
+@pytest.fixture(scope="module")
+def server(repository: Repository) -> Iterator[tuple[str, dict[str, str]]]:
+    with Server(root_of(repository), "--max-rate", "1000000") as server:
+        yield server.url.rstrip("/"), {"Authorization": f"Bearer {new_token(repository)}"}
+    assert check(Repository.open(root_of(repository))._replica).is_clean
+
+
+@pytest.mark.parametrize("name", OPERATIONS)
+def test_every_response_fits_the_document(
+    name: str, repository: Repository, server: tuple[str, dict[str, str]]
+) -> None:
+    (url, headers), seen = server, str(repository.tip())
+
+    @settings(max_examples=25, deadline=None, suppress_health_check=list(HealthCheck))
+    @given(case=OPERATIONS[name].as_strategy())
+    def requests(case: Any) -> None:
+        if isinstance(case.body, dict) and case.body.get("rev") == "main":
+            case.body["rev"] = seen
+        # A valid patch may not fit the document: that is an error, too.
+        case.call_and_validate(
+            base_url=url, headers=headers, excluded_checks=[checks.positive_data_acceptance]
+        )
+
+    requests()

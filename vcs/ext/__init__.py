@@ -1,0 +1,1 @@
+"""Extensions: `git`, `live`, `server` and `watch`. They use the core, which runs without them."""

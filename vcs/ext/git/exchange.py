@@ -1,0 +1,118 @@
+"""`repository.git` and `import_from_git`: exchange commits with git repositories."""
+
+from __future__ import annotations
+
+import os
+import shutil
+from collections.abc import Collection, Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import replace
+
+from pyvcs.errors import NotARepository, PyvcsError, Refused
+from pyvcs.ext.git.export_history import Exported, export_git
+from pyvcs.ext.git.git_source import opened
+from pyvcs.ext.git.import_history import Imported, import_git
+from pyvcs.ext.git.run_git import GitRepository
+from pyvcs.objects.arguments import FilePath
+from pyvcs.objects.progress import Progress, quiet
+from pyvcs.operations.follow import check_out_tip, update_worktree
+from pyvcs.replica import Replica
+from pyvcs.state.location import FOLDER
+
+
+class Git:
+    """`repository.git`: exchange commits with git. See docs/formats/git.md.
+
+    `branches` selects branches, by default all; tags always come along. All methods raise NotFound
+    for an unknown branch, and GitFailed if git fails or is not installed.
+    """
+
+    def __init__(self, replica: Replica) -> None:
+        self._replica = replica
+
+    def export(self, directory: FilePath, *, branches: Collection[str] = ()) -> Exported:
+        """Export to the git repository in a folder, which is created if necessary.
+
+        Imported commits get their git ids back. Several heads become one merge commit, the same
+        from every replica. Raises Refused if commits or edits that only git has would be lost.
+
+        >>> repository.git.export("../project").commits
+        2
+        """
+        target = GitRepository.init(os.fsdecode(directory))
+        return export_git(self._replica, target, branches=branches)
+
+    def import_(
+        self, source: FilePath, *, branches: Collection[str] = (), allow_unrelated: bool = False
+    ) -> Imported:
+        """Import a git repository from a folder or a URL, and update the working tree.
+
+        A git commit becomes the same commit on every machine. Raises Refused if the two histories
+        have no common commit, unless you `allow_unrelated` ones.
+
+        >>> _ = repository.git.export("../project")
+        >>> pyvcs.Repository.in_memory().git.import_("../project").branches
+        ('main',)
+        """
+        with opened(os.fsdecode(source)) as git:
+            return _import(self._replica, git, branches, allow_unrelated=allow_unrelated)
+
+
+def _import(
+    replica: Replica, git: GitRepository, branches: Collection[str], *, allow_unrelated: bool
+) -> Imported:
+    with replica.ref_store.one_command():
+        imported = import_git(replica, git, branches=branches, allow_unrelated=allow_unrelated)
+        return replace(imported, in_the_way=update_worktree(replica).in_the_way)
+
+
+def import_from_git(
+    source: FilePath,
+    path: FilePath,
+    *,
+    branches: Collection[str] = (),
+    allow_unrelated: bool = False,
+    progress: Progress = quiet,
+) -> Imported:
+    """Import a git repository into the repository at `path`, which is created if necessary.
+
+    The other arguments and the errors are those of `Git.import_` and `Repository.open`.
+    Raises Refused if `path` is another folder that is not empty.
+
+    >>> _ = repository.git.export("../project")
+    >>> pyvcs.import_from_git("../project", "../copy").commits
+    2
+    """
+    place, folder = os.fsdecode(source), os.fsdecode(path)
+    with opened(place) as git:  # before creating a folder, in case the name is wrong
+        known = _existing(folder)
+        if known is not None:
+            known.progress = progress
+            return _import(known, git, branches, allow_unrelated=allow_unrelated)
+        with _created(folder) as replica:
+            replica.progress = progress
+            imported = import_git(replica, git, branches=branches, allow_unrelated=allow_unrelated)
+            check_out_tip(replica)
+            return imported
+
+
+@contextmanager
+def _created(folder: str) -> Iterator[Replica]:
+    """Yield a new repository. If the import fails before it stores anything, remove it again."""
+    existed = os.path.isdir(folder)
+    if existed and {*os.listdir(folder)} - {os.fsdecode(FOLDER)}:
+        raise Refused(f"{folder} is not empty", hint="import into a new folder")
+    replica = Replica.init(folder)
+    try:
+        with replica.ref_store.one_command():
+            yield replica
+    except PyvcsError:
+        if replica.location is not None and not replica.store.packs:
+            shutil.rmtree(replica.location.folder if existed else folder)
+        raise
+
+
+def _existing(folder: str) -> Replica | None:
+    with suppress(NotARepository):
+        return Replica.open(folder, search=False)
+    return None

@@ -1,0 +1,298 @@
+"""Export commits, trees, files and tags to git, each after everything that it refers to."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from tempfile import TemporaryFile
+
+from pyvcs.errors import ContentAbsent, Corrupt, InvalidObject
+from pyvcs.ext.git.git_commits import (
+    Change,
+    encode_conflicts_header,
+    oddities,
+    sha_of,
+    to_git,
+    tree_in_both,
+)
+from pyvcs.ext.git.git_ids import GitIds
+from pyvcs.ext.git.git_objects import (
+    GITLINK,
+    Row,
+    Sha,
+    rank,
+    write_commit,
+    write_person,
+)
+from pyvcs.ext.git.git_pack import PackStream
+from pyvcs.ext.git.git_trees import (
+    GIT_MODES,
+    Converted,
+    Oddity,
+    TreePair,
+    add_to_cache,
+    is_link,
+    join_entries,
+)
+from pyvcs.ext.git.run_git import GitReader, GitRepository
+from pyvcs.objects.commit import Commit, Tag
+from pyvcs.objects.kind import Kind, Mode
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.partial_decode import MAX_PIECES, entries_from, entry_of, tree_pieces
+from pyvcs.objects.store.tree_files import entry_at, files_of
+from pyvcs.objects.tree import MAX_DEPTH, TreeEntry
+from pyvcs.replica import Replica
+from pyvcs.worktree.path_text import in_quotes
+
+TAG_SIGNATURE = b"pyvcs-signature"
+"""The header of a git tag with our signature."""
+
+RAW_TAG = "git-tag"
+
+
+@contextmanager
+def exporting(
+    replica: Replica, target: GitRepository, there: Collection[Sha] = ()
+) -> Iterator[CommitExport]:
+    """Yield an export to git. Git gets all objects at the end.
+
+    `there` are commits that git already has. The pack is collected on the disk of the target,
+    because the one for temporary files is often small.
+    """
+    try:
+        with TemporaryFile(dir=target.folder) as file, target.objects() as git:
+            pack = PackStream(file)
+            run = CommitExport(replica, target, git, pack, there, GitIds(replica.store))
+            yield run
+            if pack.count:
+                pack.finish()
+                target.add_pack(pack, replica.progress)
+    except OSError as error:
+        error.filename = error.filename or target.folder  # errors of open files don't have a name
+        raise
+    run.ids.save()
+
+
+@dataclass
+class CommitExport:
+    """One export: the git hashes of exported commits and tags so far, and the pack."""
+
+    replica: Replica
+    target: GitRepository
+    git: GitReader
+    pack: PackStream
+    there: Collection[Sha]
+    ids: GitIds
+    shas: dict[Oid, Sha] = field(default_factory=dict)
+    new: set[Oid] = field(default_factory=set)
+    """Commits that git did not have."""
+    _pairs: dict[Oid, TreePair] = field(default_factory=dict)
+    _trees: dict[tuple[Oid, tuple[Oddity, ...]], bytes] = field(default_factory=dict)
+    _blobs: dict[Oid, bytes] = field(default_factory=dict)
+    _pieces: dict[tuple[bytes, tuple[Oddity, ...]], Converted] = field(default_factory=dict)
+    _links: dict[Oid, tuple[Oddity, ...]] = field(default_factory=dict)
+
+    def commit(self, oid: Oid) -> None:
+        """Export a commit, unless git has it. Its parents must be exported already."""
+        commit = self.replica.store.commit(oid)
+        original = sha_of(commit)
+        sha = original or self.ids.exported_as(oid)
+        self._links[oid] = self._submodules(commit)
+        if sha is None or sha not in self.there:
+            parents = [self.sha(parent) for parent in commit.parents]
+            odd = oddities(commit) or self._links[oid]
+            try:
+                tree = self._tree(commit.tree, odd, self._tree_before(commit)).hex()
+            except RecursionError:
+                raise InvalidObject(
+                    f"the commit {oid} has folders that are nested more than {MAX_DEPTH} deep",
+                    hint="git can't get this commit, so export other branches: `branches=[NAME]`",
+                ) from None
+            raw = to_git(commit, tree, parents, self._conflicts(oid, commit), self._merged(commit))
+            sha = self.pack.add("commit", raw)
+            if original not in (None, sha):
+                raise Corrupt(
+                    f"the commit {oid} came from git as {original}, but would now be {sha}",
+                    hint="run `pyvcs fsck`",
+                )
+            self.new.add(oid)
+        self.shas[oid] = sha
+        if original is None:
+            self.ids.add_exported(oid, sha)
+
+    def sha(self, oid: Oid) -> Sha:
+        """Return the git hash of an exported commit."""
+        if oid not in self.shas:
+            known = sha_of(self.replica.store.commit(oid)) or self.ids.exported_as(oid)
+            if known is not None:
+                self.shas[oid] = known
+            else:  # the cache of hashes was lost
+                for each in self.replica.history.missing(wants=[oid], haves=()):
+                    self.commit(each)
+        return self.shas[oid]
+
+    def _in_both(self, oid: Oid) -> TreePair:
+        """Return the tree of a commit that git already had."""
+        if oid not in self._pairs:
+            commit = self.replica.store.commit(oid)
+            self._pairs[oid] = tree_in_both(self.target, self.git, self.sha(oid), commit)
+        return self._pairs[oid]
+
+    def _tree_before(self, commit: Commit) -> TreePair | None:
+        """Return the tree of the first parent, unless this export writes it."""
+        first = commit.parents[:1]
+        return self._in_both(first[0]) if first and first[0] not in self.new else None
+
+    def _links_of(self, oid: Oid) -> tuple[Oddity, ...]:
+        """Return the submodules in a commit that git already has."""
+        if oid not in self._links:
+            self._links[oid] = _links_in(self._in_both(oid).odd)
+        return self._links[oid]
+
+    def _submodules(self, commit: Commit) -> tuple[Oddity, ...]:
+        """Return the submodules in a commit: those from git, or those of its parents."""
+        if sha_of(commit) is not None:
+            return _links_in(oddities(commit))
+        store = self.replica.store
+        links = {odd.path: odd for parent in commit.parents for odd in self._links_of(parent)}
+        return tuple(
+            Oddity(path, GITLINK)
+            for path in sorted(links)
+            if (entry := entry_at(store, commit.tree, path)) is not None
+            and entry.mode is Mode.FILE
+            and is_link(store.blob(entry.oid))
+        )
+
+    def _merged(self, commit: Commit) -> list[Change]:
+        store = self.replica.store
+        return [Change.of(store.commit(oid)) for oid in commit.parents if commit.is_canonical]
+
+    def _conflicts(self, oid: Oid, commit: Commit) -> bytes:
+        if not commit.conflicts:
+            return b""
+        return encode_conflicts_header(self.replica.store, self.replica.history, oid, commit)
+
+    def refs(self, refs: Mapping[str, Oid], haves: Collection[Oid] = ()) -> dict[str, Sha]:
+        """Export the commits and tags that refs point to; return their hashes by the same names.
+
+        Git has the commits `haves`, with all their ancestors. A tag of a file is skipped.
+        """
+        commits = {name: self._commit_behind(oid) for name, oid in refs.items()}
+        wants = {oid for oid in commits.values() if oid is not None}
+        missing = self.replica.history.missing(wants=wants, haves=haves)
+        for number, oid in enumerate(missing, 1):
+            try:
+                self.commit(oid)
+            except ContentAbsent:
+                raise self._erased(oid) from None
+            self.replica.progress("exporting commits", number, len(missing))
+        return {name: self.tag(oid) for name, oid in refs.items() if commits[name] is not None}
+
+    def _erased(self, oid: Oid) -> ContentAbsent:
+        store = self.replica.store
+        files = files_of(store, store.commit(oid).tree)
+        erased = (in_quotes(path) for path, (_, blob) in files if store.is_stub(blob))
+        return ContentAbsent(
+            f"git can't get the commit {oid.short()} or any after it, because"
+            f" {next(erased, 'a side of a conflict')} was erased, and git needs every file",
+            hint="export from a replica that has not accepted the erasure, or start a new history"
+            " in git from `pyvcs archive`",
+        )
+
+    def tag(self, oid: Oid) -> Sha:
+        """Export a tag object and return its hash. For a commit, only return its hash."""
+        if self.replica.store.kind(oid) is Kind.COMMIT:
+            return self.sha(oid)
+        if oid in self.shas:
+            return self.shas[oid]
+        tag = self.replica.store.tag(oid)
+        raw = next((value for key, value in tag.extra if key == RAW_TAG), None)
+        target = self.tag(tag.target)
+        body = tag_to_git(tag, target) if raw is None else raw
+        self.shas[oid] = self.pack.add("tag", body)
+        return self.shas[oid]
+
+    def _commit_behind(self, oid: Oid) -> Oid | None:
+        """Return the commit that a tag points to."""
+        target = self.replica.store.peeled(oid)
+        return target if self.replica.store.kind(target) is Kind.COMMIT else None
+
+    def _tree(
+        self, oid: Oid, odd: tuple[Oddity, ...], before: TreePair | None, name: bytes = b""
+    ) -> bytes:
+        """Export a tree with everything in it; return the 20 bytes of its hash."""
+        found = self._trees.get((oid, odd))
+        if found is None:
+            body = self._body(oid, odd, {} if before is None else self._shared(before))
+            found = self._trees[oid, odd] = bytes.fromhex(self.pack.add("tree", body, name))
+        return found
+
+    def _shared(self, before: TreePair) -> dict[bytes, TreePair]:
+        """Cache the entries of a tree that git has; return its folders by name."""
+        folders: dict[bytes, TreePair] = {}
+        for entry, pair in before.entries(self.git, self.replica.store):
+            if entry.mode is Mode.TREE:
+                folders[entry.name] = pair
+                self._trees[pair.oid, pair.odd] = pair.sha
+            else:
+                self._blobs[pair.oid] = pair.sha
+        return folders
+
+    def _body(self, oid: Oid, odd: tuple[Oddity, ...], before: Mapping[bytes, TreePair]) -> bytes:
+        """Return the bytes of a git tree, after exporting everything in it.
+
+        A nested folder takes three calls, so that Python can make those for MAX_DEPTH folders.
+        """
+        pieces = []
+        for raw in tree_pieces(self.replica.store.canonical(oid)):
+            piece = self._pieces.get((raw, odd))
+            if piece is None:
+                piece = []
+                for row in entries_from(raw):
+                    there = self._entry(entry_of(row), odd, before)
+                    piece.append((rank(there), b"%s %s\0%s" % there))
+                add_to_cache(self._pieces, (raw, odd), piece, MAX_PIECES)
+            pieces.append(piece)
+        original = next((each.raw for each in odd if not each.path and each.raw), None)
+        return original or join_entries(pieces)
+
+    def _entry(
+        self, entry: TreeEntry, odd: tuple[Oddity, ...], before: Mapping[bytes, TreePair]
+    ) -> Row:
+        name, mode, oid = entry
+        own = next((each for each in odd if each.path == name and not each.raw), None)
+        git_mode = GIT_MODES[mode] if own is None or not own.mode else own.mode
+        git_name = name if own is None or not own.name else own.name
+        if mode is Mode.TREE:
+            below = tuple(found for each in odd if (found := each.inside(name)) is not None)
+            return git_mode, git_name, self._tree(oid, below, before.get(name), name)
+        if git_mode == GITLINK:
+            text = self.replica.store.blob(oid)
+            return git_mode, git_name, bytes.fromhex(text[-41:-1].decode())
+        return git_mode, git_name, self._blob(oid, name)
+
+    def _blob(self, oid: Oid, name: bytes) -> bytes:
+        found = self._blobs.get(oid)
+        if found is None:
+            store = self.replica.store
+            sha = self.pack.add_stream("blob", store.blob_size(oid), store.blob_stream(oid), name)
+            found = self._blobs[oid] = bytes.fromhex(sha)
+        return found
+
+
+def _links_in(odd: Sequence[Oddity]) -> tuple[Oddity, ...]:
+    return tuple(each for each in odd if each.mode == GITLINK)
+
+
+def tag_to_git(tag: Tag, target: Sha) -> bytes:
+    """Return the bytes of a git tag for one of ours. `target` is the object that it refers to."""
+    headers = [
+        (b"object", target.encode()),
+        (b"type", tag.target_kind.value.encode()),
+        (b"tag", tag.name.encode()),
+        (b"tagger", write_person(tag.tagger, tag.tagged)),
+    ]
+    if tag.signature:
+        headers.append((TAG_SIGNATURE, tag.signature))
+    return write_commit(headers, tag.message.encode())

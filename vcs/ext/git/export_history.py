@@ -1,0 +1,143 @@
+"""Export history to git. Commits that came from git get their original hashes."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass
+
+from pyvcs.errors import NotFound, Refused
+from pyvcs.ext.git.export_commits import CommitExport, exporting
+from pyvcs.ext.git.git_objects import HEADS, TAGS, Sha
+from pyvcs.ext.git.run_git import GitRepository
+from pyvcs.objects.oid import Oid
+from pyvcs.refs.ref import ERASED_BRANCH, Refs
+from pyvcs.replica import Replica
+
+
+@dataclass(frozen=True, slots=True)
+class Exported:
+    """Result of an export: the new commits in git, the refs that were set, and what was skipped."""
+
+    commits: int
+    refs: dict[str, Sha]
+    notes: tuple[str, ...] = ()
+
+
+def export_git(
+    replica: Replica, target: GitRepository, *, branches: Collection[str] = ()
+) -> Exported:
+    """Export branches (all by default) and tags to a git repository.
+
+    Each branch is exported as its tip: several heads become one merge commit, the same from every
+    replica. Objects that git already has are not written again. If a branch is checked out in git,
+    its files are updated, too. Raises NotFound for unknown branches, and Refused if commits or
+    edits that only git has would be lost. Raises ContentAbsent if git lacks a commit that has an
+    erased file.
+    """
+    for name in branches:
+        if name not in replica.refs.tips:
+            raise NotFound(f"there is no branch {name!r}", hint="`pyvcs branch` lists them")
+    there = set(target.run("rev-list", "--all").decode().split())
+    refs = refs_for_git(replica.refs)
+    if branches:
+        kept = {HEADS + name for name in branches}
+        refs = {name: oid for name, oid in refs.items() if name in kept or name.startswith(TAGS)}
+    notes = remove_clashes(refs, target.refs(HEADS, TAGS))
+    with exporting(replica, target, there) as run:
+        named = run.refs(refs)
+    _check_known(target, named, run)
+    target.ensure_head(f"{HEADS}{replica.refs.position.branch}", named)
+    _move_checked_out(target, named)
+    target.set_refs(named)
+    return Exported(len(run.new), named, tuple(notes))
+
+
+def _check_known(target: GitRepository, named: dict[str, Sha], run: CommitExport) -> None:
+    """Raise Refused if a branch to update has commits in git that were not imported."""
+    known = {*run.shas.values()}
+    for name, sha in target.refs(HEADS).items():
+        if name not in named or sha in known or run.ids.find(sha):
+            continue
+        raise Refused(
+            f"{name.removeprefix(HEADS)} has commits in git that are not here: {sha[:12]}",
+            hint="run `pyvcs git import` first, then export again",
+        )
+
+
+def refs_for_git(refs: Refs) -> dict[str, Oid]:
+    """Return the tips of branches, and the tags, by full name. A tag with several heads is skipped.
+
+    Stashes and the branch of erasures stay out of git. Call `remove_clashes` with them afterwards.
+    """
+    tags = {TAGS + name: ref.oids[0] for name, ref in refs.tags.items() if len(ref.heads) == 1}
+    ours = {*refs.stashes, ERASED_BRANCH}
+    return {HEADS + name: oid for name, oid in refs.tips.items() if name not in ours} | tags
+
+
+def remove_clashes(wanted: dict[str, Oid], there: Iterable[str]) -> list[str]:
+    """Remove refs that git can't have next to those `there`; return a note for each.
+
+    >>> wanted = dict.fromkeys(["refs/heads/a", "refs/heads/a/b", "refs/heads/c"])
+    >>> remove_clashes(wanted, ["refs/heads/a/b"])
+    ["git can't have refs/heads/a together with its other branches and tags"]
+    >>> list(wanted)
+    ['refs/heads/a/b', 'refs/heads/c']
+    """
+    clashes = list(_clashes(wanted, set(there)))
+    for name in clashes:
+        del wanted[name]
+    return [f"git can't have {name} together with its other branches and tags" for name in clashes]
+
+
+def _clashes(wanted: Iterable[str], taken: set[str]) -> Iterator[str]:
+    folders = {folder for name in taken for folder in _folders(name)}
+    for name in sorted(set(wanted) - taken):
+        if name in folders or not taken.isdisjoint(_folders(name)):
+            yield name
+        else:
+            taken.add(name)
+            folders.update(_folders(name))
+
+
+def _folders(name: str) -> Iterator[str]:
+    while name := name.rpartition("/")[0]:
+        yield name
+
+
+def _move_checked_out(git: GitRepository, refs: Mapping[str, Sha]) -> None:
+    """Fast-forward the branches in `refs` that are checked out, and keep edits.
+
+    Raises Refused if git can't do this without losing something.
+    """
+    there = git.refs(HEADS)
+    for name, folder in _checked_out(git).items():
+        if name in refs and refs[name] != there.get(name):
+            worktree = GitRepository(folder)
+            code, _, errors = worktree.attempt("merge", "--ff-only", "--quiet", refs[name])
+            if code:
+                raise Refused(
+                    f"{name.removeprefix(HEADS)} is checked out in {folder}, and can't be updated:"
+                    f" {_reason(errors)}",
+                    hint="commit the edits there, run `pyvcs git import`, and export again",
+                )
+
+
+def _reason(errors: bytes) -> str:
+    """Return the files that git lists, or the first line of its message."""
+    lines = errors.decode("utf-8", "replace").splitlines()
+    files = [line.strip() for line in lines if line.startswith("\t")]
+    return f"edits are in the way: {', '.join(files)}" if files else "".join(lines[:1])
+
+
+def _checked_out(git: GitRepository) -> dict[str, str]:
+    """Return the folder of the working tree for each branch that is checked out."""
+    found: dict[str, str] = {}
+    folder = ""
+    for line in git.run("worktree", "list", "--porcelain").splitlines():
+        word, _, value = os.fsdecode(line).partition(" ")
+        if word == "worktree":
+            folder = value
+        elif word == "branch":
+            found[value] = folder
+    return found

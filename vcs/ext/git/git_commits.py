@@ -1,0 +1,327 @@
+"""Convert commits from git, and back to the same bytes: docs/formats/git.md.
+
+Idea.        A commit that came from git has extra fields: its git hash, everything that our trees
+             can't express, and the original bytes if converting it back would give others. An
+             exported commit has a header with everything that git can't express.
+Invariant.   Both conversions depend only on the commit and its ancestors. So the same history has
+             the same oids and hashes on every machine, and converting it back and forth changes
+             nothing.
+Result.      `to_ours` and `to_git`.
+"""
+
+from __future__ import annotations
+
+import base64
+import binascii
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+from pyvcs.errors import InvalidObject
+from pyvcs.ext.git.git_ids import FIELD as SHA
+from pyvcs.ext.git.git_objects import (
+    GITLINK,
+    GitCommit,
+    Sha,
+    message_of,
+    read_commit,
+    read_person,
+    write_commit,
+    write_person,
+)
+from pyvcs.ext.git.git_trees import Oddity, TreePair
+from pyvcs.ext.git.run_git import GitReader, GitRepository
+from pyvcs.history.commit_history import CommitHistory
+from pyvcs.merge.canonical import MESSAGE
+from pyvcs.objects import codec
+from pyvcs.objects.clock import ZERO, Clock, tick
+from pyvcs.objects.commit import Commit, Identity, subject_of
+from pyvcs.objects.conflict import Conflict
+from pyvcs.objects.kind import Kind, Mode
+from pyvcs.objects.oid import OID_BYTES, Oid
+from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.objects.store.tree_files import entry_at
+
+NOBODY = Identity("pyvcs", "canonical-merge@pyvcs.invalid")
+"""The committer of canonical merges."""
+
+_MAX_LINES = 20
+
+RAW, ENTRY, RAW_TREE = "git-commit", "git-entry", "git-tree"
+HEADER = b"pyvcs"
+"""The header of a git commit that was exported from one of ours."""
+
+CONFLICTS = b"pyvcs-objects"
+"""The header of a git commit that contains conflicts, and the objects that they need."""
+
+
+class Change(NamedTuple):
+    """A parent of a merge: the time of the commit, its author, and its subject."""
+
+    seconds: int
+    author: Identity
+    subject: str
+
+    @classmethod
+    def of(cls, commit: Commit) -> Change:
+        """Return the data of one of our commits."""
+        if commit.author is None:
+            return cls(commit.committed.seconds, NOBODY, "")
+        return cls(commit.committed.seconds, commit.author, commit.subject)
+
+    @classmethod
+    def of_git(cls, git: GitCommit) -> Change:
+        """Return the data of a git commit."""
+        author, _ = read_person(git.first(b"author"), git.encoding)
+        committer, committed = read_person(git.first(b"committer"), git.encoding)
+        if committer == NOBODY:
+            return cls(committed.seconds, NOBODY, "")
+        return cls(committed.seconds, author, subject_of(message_of(git.message, git.encoding)))
+
+
+def _author_of_merge(changes: Sequence[Change]) -> Identity:
+    """Return the author of the latest change.
+
+    A canonical merge has no author, but git's log should show who changed what. Both are computed
+    from the parents, so that every replica exports the same commit.
+    """
+    return max(changes, key=lambda change: change.seconds).author
+
+
+def _message_of_merge(changes: Sequence[Change]) -> str:
+    r"""Return a message that lists the changes and their authors.
+
+    >>> ada, bob = Identity("Ada", "a@x"), Identity("Bob", "b@x")
+    >>> _message_of_merge([Change(1, ada, "more guests"), Change(2, bob, "it is leek")])
+    'Merge changes by Ada and Bob\n\n* more guests (Ada)\n* it is leek (Bob)\n'
+    """
+    names = [change.author.name or change.author.email for change in changes]
+    people = [*dict.fromkeys(names)]
+    if len(people) > 3:
+        people[2:] = [f"{len(people) - 2} others"]
+    who = " and ".join(filter(None, [", ".join(people[:-1]), people[-1]]))
+    lines = [f"* {change.subject} ({name})" for change, name in zip(changes, names, strict=True)]
+    if len(lines) > _MAX_LINES:
+        lines[_MAX_LINES:] = [f"* and {len(lines) - _MAX_LINES} more"]
+    return f"Merge changes by {who}\n\n" + "\n".join(lines) + "\n"
+
+
+def to_ours(
+    sha: Sha, raw: bytes, git: GitCommit, tree: TreePair, parents: Mapping[Oid, Clock]
+) -> Commit:
+    """Return our commit for the git commit `raw`, whose tree and parents are imported already."""
+    encoding = git.encoding
+    author, authored = read_person(git.first(b"author"), encoding)
+    committer, committed = read_person(git.first(b"committer"), encoding)
+    last = max(parents.values(), default=ZERO)
+    commit = Commit(
+        tree=tree.oid,
+        parents=tuple(parents),
+        message=message_of(git.message, encoding),
+        authored=authored,
+        committed=committed,
+        clock=tick(last, now_ms=1000 * committed.seconds),
+        author=author,
+        committer=committer,
+        extra=((SHA, sha.encode()), *map(_field, tree.odd)),
+    )
+    plain = _headers(commit, git.tree, [*dict.fromkeys(git.parents)])
+    if write_commit(plain, commit.message.encode()) == raw:
+        return commit
+    return replace(commit, extra=(*commit.extra, (RAW, raw)))
+
+
+def to_git(
+    commit: Commit, tree: Sha, parents: Sequence[Sha], conflicts: bytes, merged: Sequence[Change]
+) -> bytes:
+    """Return the bytes of the git commit for one of ours.
+
+    `conflicts` is the value of CONFLICTS. `merged` are the parents of a canonical merge.
+    """
+    raw = _extra_of(commit, RAW)
+    if raw is not None:
+        return raw
+    headers = _headers(commit, tree, parents, _author_of_merge(merged) if merged else NOBODY)
+    if _extra_of(commit, SHA) is None:
+        _, body = codec.split(codec.encode(commit))
+        headers.append((HEADER, body.partition(b"\n\n")[0]))
+        if conflicts:
+            headers.append((CONFLICTS, conflicts))
+    message = _message_of_merge(merged) if merged else commit.message
+    return write_commit(headers, message.encode())
+
+
+def sha_of(commit: Commit) -> Sha | None:
+    """Return the git hash of a commit, or None if it did not come from git."""
+    found = _extra_of(commit, SHA)
+    return None if found is None else found.decode("ascii", "replace")
+
+
+def _extra_of(commit: Commit, key: str) -> bytes | None:
+    """Return the value of an extra field, or None."""
+    return next((value for known, value in commit.extra if known == key), None)
+
+
+def oddities(commit: Commit) -> tuple[Oddity, ...]:
+    """Return the parts of the git tree that our tree can't express."""
+    found: list[Oddity] = []
+    for key, value in commit.extra:
+        if key == ENTRY:
+            mode, _, rest = value.partition(b" ")
+            path, _, name = rest.partition(b"\0")
+            found.append(Oddity(path, mode, name))
+        elif key == RAW_TREE:
+            path, _, body = value.partition(b"\0")
+            found.append(Oddity(path, raw=body))
+    return tuple(found)
+
+
+def tree_in_both(git: GitRepository, reader: GitReader, sha: Sha, commit: Commit) -> TreePair:
+    """Return the tree of a commit that git has as `sha`, together with git's own tree."""
+    tree = read_commit(reader.read(sha, "commit")).tree
+    odd = oddities(commit) if sha_of(commit) is not None else tuple(_submodules(git, sha))
+    return TreePair(bytes.fromhex(tree), commit.tree, odd)
+
+
+def _submodules(git: GitRepository, sha: Sha) -> Iterator[Oddity]:
+    """Yield the submodules in a git commit."""
+    for row in git.run("ls-tree", "-r", "-z", sha).split(b"\0"):
+        if row.startswith(GITLINK):
+            yield Oddity(row.partition(b"\t")[2], GITLINK)
+
+
+def _field(odd: Oddity) -> tuple[str, bytes]:
+    if odd.raw:
+        return RAW_TREE, odd.path + b"\0" + odd.raw
+    return ENTRY, odd.mode + b" " + odd.path + (b"\0" + odd.name if odd.name else b"")
+
+
+def _headers(
+    commit: Commit, tree: Sha, parents: Sequence[Sha], merger: Identity = NOBODY
+) -> list[tuple[bytes, bytes]]:
+    """Return the headers that every commit has; `merger` is the author of a canonical merge."""
+    return [
+        (b"tree", tree.encode()),
+        *((b"parent", parent.encode()) for parent in parents),
+        (b"author", write_person(commit.author or merger, commit.authored)),
+        (b"committer", write_person(commit.committer or NOBODY, commit.committed)),
+    ]
+
+
+def exported_commit(
+    raw: bytes, git: GitCommit, tree: TreePair, parents: Sequence[Oid], merged: Sequence[Change]
+) -> Commit | None:
+    """Return the commit that a git commit was exported from, or None.
+
+    Also returns None if the git commit was changed since, because `git commit --amend` keeps our
+    header.
+    """
+    fields = git.first(HEADER)
+    if fields is None:
+        return None
+    conflicts = git.first(CONFLICTS) or b""
+    body = fields + b"\n\n" + (MESSAGE.encode() if merged else git.message)
+    try:
+        value = codec.decode_canonical(codec.header(Kind.COMMIT, len(body)) + body)
+    except InvalidObject:  # another program uses this name for its header
+        return None
+    assert isinstance(value, Commit)
+    if value.tree != tree.oid or value.parents != tuple(parents):
+        return None
+    return value if to_git(value, git.tree, git.parents, conflicts, merged) == raw else None
+
+
+def is_canonical(git: GitCommit) -> bool:
+    """Return whether a git commit was exported from a canonical merge."""
+    return b"\ncanonical " in (git.first(HEADER) or b"")
+
+
+def encode_conflicts_header(
+    objects: ObjectReader, history: CommitHistory, oid: Oid, commit: Commit
+) -> bytes:
+    """Return the header for a commit; empty if it has no conflicts.
+
+    Idea.        A git commit can only refer to a tree and parents, so conflicts go into a header.
+                 It contains the conflicts that no parent has, and the parts of their sides that an
+                 import of the same history would not have: values inside documents, and versions
+                 that are in none of the trees that the conflict comes from.
+    Invariant.   The header depends only on the commit and its ancestors, so it is the same on every
+                 replica.
+    Cost.        A lookup in a few trees for each side of a new conflict.
+    """
+    known = {each for parent in commit.parents for each in objects.commit(parent).conflicts}
+    found: dict[Oid, codec.Object] = {}
+    for each in sorted(set(commit.conflicts) - known):
+        conflict = found[each] = objects.conflict(each)
+        trees = [commit.tree, *_trees_of_sides(objects, history, oid, conflict)]
+        for side in (conflict.base, *conflict.sides):
+            if side.oid is not None and side.mode is not None:
+                path = conflict.path if conflict.pointer is None else None
+                found |= _needed(objects, side.mode, side.oid, path, trees)
+        if conflict.anchor is not None:
+            found[conflict.anchor] = objects.blob(conflict.anchor)
+    canonical = b"".join(codec.encode(found[each]) for each in sorted(found))
+    return base64.encodebytes(canonical).removesuffix(b"\n")
+
+
+def decode_conflicts_header(value: bytes) -> list[codec.Object]:
+    """Return the objects in a header. Raises InvalidObject if the header is invalid."""
+    try:
+        rest = base64.b64decode(value.replace(b"\n", b""), validate=True)
+    except binascii.Error as error:
+        raise InvalidObject(f"a header {CONFLICTS.decode()} is broken: {error}") from None
+    found: list[codec.Object] = []
+    while rest:
+        head, _, after = rest.partition(b"\0")
+        size = head.rpartition(b" ")[2]
+        if not size.isdigit() or len(size) > 18 or int(size) > len(after):
+            raise InvalidObject(f"a header {CONFLICTS.decode()} ends within an object")
+        end = len(head) + 1 + int(size)
+        found.append(codec.decode_canonical(rest[:end]))
+        rest = rest[end:]
+    return found
+
+
+def are_complete(
+    objects: Sequence[codec.Object], wanted: Sequence[Oid], has: Callable[[Oid], bool]
+) -> bool:
+    """Return whether the objects, and everything that they refer to, are complete.
+
+    Each of `wanted`, and each oid in an object, must be among the objects or exist already.
+    """
+    among = {codec.oid_of(codec.encode(each)) for each in objects}
+    named = [oid for each in objects for oid, _ in codec.links(each)]
+    return all(oid in among or has(oid) for oid in (*wanted, *named))
+
+
+def _trees_of_sides(
+    objects: ObjectReader, history: CommitHistory, oid: Oid, conflict: Conflict
+) -> Iterator[Oid]:
+    """Yield the trees of the ancestors that the labels of the sides name."""
+    for side in (conflict.base, *conflict.sides):
+        for part in side.label.split("+"):
+            if len(part) == 2 * OID_BYTES and part.isalnum():
+                named = Oid.from_hex(part)
+                if objects.has(named) and history.is_ancestor(named, oid):
+                    yield objects.commit(named).tree
+
+
+def _needed(
+    objects: ObjectReader, mode: Mode, oid: Oid, path: bytes | None, trees: Sequence[Oid]
+) -> dict[Oid, codec.Object]:
+    """Return a version with its objects, except those at the same path in one of the trees."""
+    if path is not None and any(_has_entry(objects, tree, path, oid) for tree in trees):
+        return {}
+    if mode is not Mode.TREE:
+        return {oid: objects.blob(oid)}
+    tree = objects.tree(oid)
+    found: dict[Oid, codec.Object] = {oid: tree}
+    for entry in tree:
+        below = None if path is None else path + b"/" + entry.name
+        found |= _needed(objects, entry.mode, entry.oid, below, trees)
+    return found
+
+
+def _has_entry(objects: ObjectReader, tree: Oid, path: bytes, oid: Oid) -> bool:
+    entry = entry_at(objects, tree, path)
+    return entry is not None and entry.oid == oid

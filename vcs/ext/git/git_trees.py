@@ -1,0 +1,266 @@
+"""Convert trees from git, and record what ours can't express: some modes, names and orders.
+
+A submodule becomes a file that names its commit. Names that our trees don't allow are replaced.
+These changes, and unusual modes, are recorded as `Oddity` values in the commit, so that an export
+restores the original tree. Trees are converted in pieces, each only once: see `tree_pieces`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import lru_cache
+from itertools import chain
+from operator import itemgetter
+from typing import NamedTuple, TypeAlias, TypeVar
+
+from blake3 import blake3
+
+from pyvcs.errors import InvalidObject
+from pyvcs.ext.git.git_objects import (
+    EXECUTABLE,
+    FILE,
+    SYMLINK,
+    TREE,
+    Row,
+    are_in_order,
+    git_tree_pieces,
+    read_tree,
+)
+from pyvcs.ext.git.run_git import GitReader
+from pyvcs.objects import codec
+from pyvcs.objects.kind import Kind, Mode
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.partial_decode import MAX_PIECES
+from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.objects.store.store_writer import MAX_CHUNK, StoreWriter
+from pyvcs.objects.tree import MAX_DEPTH, TreeEntry, are_plain, check_name, folded
+
+_Key = TypeVar("_Key")
+_Value = TypeVar("_Value")
+
+GIT_MODES = {Mode.FILE: FILE, Mode.EXECUTABLE: EXECUTABLE, Mode.SYMLINK: SYMLINK, Mode.TREE: TREE}
+LINK_TEXT = b"Subproject commit %s\n"
+
+_USUAL_MODES = frozenset(GIT_MODES.values())
+_KINDS = {0o04: Mode.TREE, 0o12: Mode.SYMLINK}
+_MAX_CACHED = 1_000_000
+
+Converted: TypeAlias = list[tuple[bytes, bytes]]
+"""Entries of a tree: the key that each is sorted by, and its bytes."""
+
+
+@dataclass(frozen=True, slots=True)
+class Oddity:
+    """What git has at a path: its mode and name there, or the raw bytes of a whole tree."""
+
+    path: bytes
+    mode: bytes = b""
+    name: bytes = b""
+    raw: bytes = b""
+
+    def below(self, folder: bytes) -> Oddity:
+        """Return the oddity with its path relative to the parent folder."""
+        return replace(self, path=folder + b"/" + self.path if self.path else folder)
+
+    def inside(self, folder: bytes) -> Oddity | None:
+        """Return the oddity with its path relative to a folder, or None if it is elsewhere."""
+        if self.path == folder and self.raw:
+            return replace(self, path=b"")
+        if not self.path.startswith(folder + b"/"):
+            return None
+        return replace(self, path=self.path[len(folder) + 1 :])
+
+
+@dataclass(frozen=True, slots=True)
+class TreePair:
+    """A git tree or file, by its 20 bytes, and our version of it with the oddities in it."""
+
+    sha: bytes
+    oid: Oid
+    odd: tuple[Oddity, ...] = ()
+
+    def entries(
+        self, git: GitReader, objects: ObjectReader
+    ) -> Iterator[tuple[TreeEntry, TreePair]]:
+        """Yield the files and folders that have the same name in both, without submodules."""
+        ours = {entry.name: entry for entry in objects.tree(self.oid)}
+        for mode, name, sha in read_tree(git.read(self.sha.hex(), "tree")):
+            entry = ours.get(name)
+            if entry is not None and mode_from_git(mode) is entry.mode:
+                inside = tuple(each for odd in self.odd if (each := odd.inside(name)) is not None)
+                yield entry, TreePair(sha, entry.oid, inside)
+
+
+class _Piece(NamedTuple):
+    """Some entries of a git tree: their modes and names there, our entries, and the oddities."""
+
+    listing: bytes
+    entries: Converted
+    odd: list[Oddity]
+
+
+class TreeImport:
+    """Imports trees and files, each only once, as long as its caches hold them."""
+
+    def __init__(self, git: GitReader, objects: ObjectReader, writer: StoreWriter) -> None:
+        self._git = git
+        self._objects = objects
+        self._writer = writer
+        self._trees: dict[bytes, TreePair] = {}
+        self._blobs: dict[bytes, Oid] = {}
+        self._pieces: dict[bytes, _Piece] = {}
+        self._regular: dict[bytes, bool] = {}  # by the hash of a listing
+
+    def tree(self, sha: bytes, depth: int = 0, before: TreePair | None = None) -> TreePair:
+        """Import a tree with everything in it. `depth` is the number of folders above it.
+
+        Entries that are also in the tree `before` are not read again.
+        """
+        found = self._trees.get(sha)
+        if found is None:
+            if depth >= MAX_DEPTH:
+                raise InvalidObject(f"a git tree is nested more than {MAX_DEPTH} folders deep")
+            found = self._tree(sha, depth, {} if before is None else self._shared(before))
+            add_to_cache(self._trees, sha, found, _MAX_CACHED)
+        return found
+
+    def _shared(self, before: TreePair) -> dict[bytes, TreePair]:
+        """Cache the entries of a tree that was imported earlier; return its folders by name."""
+        folders: dict[bytes, TreePair] = {}
+        for entry, pair in before.entries(self._git, self._objects):
+            if entry.mode is Mode.TREE:
+                folders[entry.name] = pair
+                add_to_cache(self._trees, pair.sha, pair, _MAX_CACHED)
+            else:
+                add_to_cache(self._blobs, pair.sha, pair.oid, _MAX_CACHED)
+        return folders
+
+    def _tree(self, sha: bytes, depth: int, before: Mapping[bytes, TreePair]) -> TreePair:
+        body = self._git.read(sha.hex(), "tree")
+        pieces = []
+        for raw in git_tree_pieces(body):
+            piece = self._pieces.get(raw)
+            if piece is None:
+                rows = read_tree(raw)
+                piece = self._convert(rows, _names(rows), depth, before)
+                add_to_cache(self._pieces, raw, piece, MAX_PIECES)
+            pieces.append(piece)
+        if not self._is_regular(body, pieces):
+            rows = read_tree(body)
+            pieces = [self._convert(rows, allowed_names(_names(rows)), depth, before)]
+            if not are_in_order(rows):
+                pieces[0].odd.append(Oddity(b"", raw=body))
+        ours = join_entries([piece.entries for piece in pieces])
+        oid = self._writer.put_canonical(Kind.TREE, codec.header(Kind.TREE, len(ours)) + ours)
+        return TreePair(sha, oid, tuple([each for piece in pieces for each in piece.odd]))
+
+    def _is_regular(self, body: bytes, pieces: Sequence[_Piece]) -> bool:
+        """Return whether a git tree is in order, and ours can have all its names."""
+        key = blake3(b"".join([piece.listing for piece in pieces])).digest()
+        found = self._regular.get(key)
+        if found is None:
+            rows = read_tree(body)
+            names = _names(rows)
+            found = are_in_order(rows) and (are_plain(names) or allowed_names(names) == names)
+            add_to_cache(self._regular, key, found, _MAX_CACHED)
+        return found
+
+    def _convert(
+        self,
+        rows: Sequence[Row],
+        names: Sequence[bytes],
+        depth: int,
+        before: Mapping[bytes, TreePair],
+    ) -> _Piece:
+        """Import some entries with everything in them, under these names."""
+        entries: list[tuple[bytes, Mode, Oid]] = []
+        odd: list[Oddity] = []
+        for (mode, name, sha), own in zip(rows, names, strict=True):
+            kind = mode_from_git(mode)
+            if kind is Mode.TREE:
+                found = self.tree(sha, depth + 1, before.get(name))
+                entries.append((own, kind, found.oid))
+                odd += [each.below(own) for each in found.odd]
+            elif kind is None:
+                entries.append((own, Mode.FILE, self._writer.put(LINK_TEXT % sha.hex().encode())))
+            else:
+                entries.append((own, kind, self._blobs.get(sha) or self._blob(sha)))
+            if mode not in _USUAL_MODES or name != own:
+                odd.append(Oddity(own, mode, name if name != own else b""))
+        listing = b"".join([b"%s %s\0" % row[:2] for row in rows])
+        return _Piece(listing, [*zip(names, codec.encode_entries(entries), strict=True)], odd)
+
+    def _blob(self, sha: bytes) -> Oid:
+        """Import a file; return its oid. Large files are copied in pieces."""
+        kind, size, body = self._git.begin(sha.hex())
+        if kind != "blob":
+            raise InvalidObject(f"git refers to {sha.hex()} as a file, but it is a {kind}")
+        if size <= MAX_CHUNK:
+            found = self._writer.put(body.read(size))
+        else:
+            found = self._writer.put_stream(body, size)
+        add_to_cache(self._blobs, sha, found, _MAX_CACHED)
+        return found
+
+
+def _names(rows: Iterable[Row]) -> list[bytes]:
+    return [name for _, name, _ in rows]
+
+
+def join_entries(pieces: Iterable[Converted]) -> bytes:
+    """Return the body of a tree. Git sorts folders differently if one name starts with another."""
+    return b"".join(map(itemgetter(1), sorted(chain.from_iterable(pieces), key=itemgetter(0))))
+
+
+def is_link(text: bytes) -> bool:
+    """Return whether the content of a file names the commit of a submodule."""
+    sha = text[-41:-1]
+    return text == LINK_TEXT % sha and len(sha) == 40 and not sha.strip(b"0123456789abcdef")
+
+
+def add_to_cache(found: dict[_Key, _Value], key: _Key, value: _Value, limit: int) -> None:
+    """Add an entry to a cache. If it is full, clear it first."""
+    if len(found) >= limit:
+        found.clear()
+    found[key] = value
+
+
+@lru_cache
+def mode_from_git(mode: bytes) -> Mode | None:
+    """Return our mode for a git mode, however it is written; None for a submodule."""
+    bits = int(mode, 8)
+    kind = bits >> 12
+    if kind == 0o16:
+        return None
+    if kind in _KINDS:
+        return _KINDS[kind]
+    return Mode.EXECUTABLE if bits & 0o100 else Mode.FILE
+
+
+def allowed_names(names: Iterable[bytes]) -> list[bytes]:
+    """Return the names, with replacements for those that our trees don't allow."""
+    taken: set[str] = set()
+    return [_allowed_name(name, taken) for name in names]
+
+
+def _allowed_name(name: bytes, taken: set[str]) -> bytes:
+    """Return the name, or a similar one that our trees allow. The same tree gets the same names."""
+    for candidate in _candidates(name):
+        try:
+            check_name(candidate)
+        except InvalidObject:
+            continue
+        if folded(candidate) not in taken:
+            taken.add(folded(candidate))
+            return candidate
+    raise AssertionError("the candidates never end")
+
+
+def _candidates(name: bytes) -> Iterator[bytes]:
+    yield name
+    number = 1
+    while True:
+        plain = name.replace(b"/", b"_").replace(b"\\", b"_")[:3000].strip(b". ")
+        yield b"git-%d-%s" % (number, plain.lstrip(b"."))
+        number += 1

@@ -1,0 +1,249 @@
+"""Import commits, trees, files and tags from git, each after everything that it refers to."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+
+from pyvcs.conflicts.unresolved import unresolved_by
+from pyvcs.errors import InvalidObject, ObjectMissing, Refused, Usage
+from pyvcs.ext.git.export_commits import RAW_TAG, TAG_SIGNATURE, tag_to_git
+from pyvcs.ext.git.git_commits import (
+    CONFLICTS,
+    Change,
+    are_complete,
+    decode_conflicts_header,
+    exported_commit,
+    is_canonical,
+    sha_of,
+    to_ours,
+    tree_in_both,
+)
+from pyvcs.ext.git.git_ids import GitIds
+from pyvcs.ext.git.git_objects import (
+    HEAD,
+    HEADS,
+    TAGS,
+    GitCommit,
+    Sha,
+    message_of,
+    read_commit,
+    read_person,
+)
+from pyvcs.ext.git.git_trees import TreeImport, TreePair
+from pyvcs.ext.git.run_git import GitReader, GitRepository
+from pyvcs.objects.clock import Clock
+from pyvcs.objects.commit import Commit, CommitFacts, Tag
+from pyvcs.objects.kind import Kind
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.refs.ref import check_ref_name
+from pyvcs.replica import Replica
+
+_MIN_PACK_OBJECTS, _MAX_PACK_OBJECTS = 1_000, 100_000
+"""A pack is published when it has as many objects as all before it, within these limits. So a
+process that is killed loses at most half of its work, and there are few packs to search."""
+
+
+@contextmanager
+def importing(
+    replica: Replica, source: GitRepository, known: Mapping[Sha, Oid] | None = None
+) -> Iterator[CommitImport]:
+    """Yield an import from git. `known` are some commits that are here, and need no search.
+
+    Packs are published one by one, even if the import fails, and before any ref points to them.
+    Commits are written after everything that they refer to, so the next import can continue there.
+    """
+    with source.objects() as git, StoreWriter(replica.store) as writer:
+        trees = TreeImport(git, replica.store, writer)
+        ids = GitIds(replica.store)
+        run = CommitImport(replica, source, git, writer, trees, ids, dict(known or {}))
+        try:
+            yield run
+        except BaseException:
+            if writer.is_open:
+                with suppress(OSError):  # disk full: the next import continues after the last pack
+                    run.publish()
+            raise
+        run.publish()
+
+
+@dataclass
+class CommitImport:
+    """One import: git's commits that are known, and new ones."""
+
+    replica: Replica
+    source: GitRepository
+    git: GitReader
+    writer: StoreWriter
+    trees: TreeImport
+    ids: GitIds
+    known: dict[Sha, Oid]
+    """The commits that were found or imported so far."""
+    recent: dict[Oid, tuple[Clock, tuple[Oid, ...]]] = field(default_factory=dict)
+    facts: dict[Oid, CommitFacts] = field(default_factory=dict)
+    count: int = 0
+    published: int = 0
+    """The number of objects in the packs so far."""
+
+    def all(self, tips: Collection[Sha]) -> None:
+        """Import the new commits that these commits and tags reach."""
+        order = self._new_commits(self.source.commits(tips, "--no-walk"))
+        self.source.fetch_missing(order)
+        for number, sha in enumerate(order, 1):
+            try:
+                self.commit(sha)
+            except ObjectMissing as error:
+                raise ObjectMissing(
+                    f"{error.message}, but the commit {sha} needs it", hint=error.hint
+                ) from None
+            if self.writer.count >= min(max(self.published, _MIN_PACK_OBJECTS), _MAX_PACK_OBJECTS):
+                self.publish()
+            self.replica.progress("importing commits", number, len(order))
+
+    def _new_commits(self, tips: Sequence[Sha]) -> list[Sha]:
+        """Return the ancestors of `tips` that are not here, parents first, and read no others.
+
+        Raises Refused if git lacks some, because it is a shallow clone.
+        """
+        order: list[Sha] = []
+        seen: set[Sha] = set()
+        waiting = [(sha, False) for sha in tips]
+        while waiting:
+            sha, is_entered = waiting.pop()
+            if is_entered:
+                order.append(sha)
+            elif sha not in seen and not self._is_known(sha):
+                seen.add(sha)
+                self.replica.progress("counting commits", len(seen), None)
+                parents = read_commit(self.git.read(sha, "commit")).parents
+                if sha in self._shallow and not all(map(self._is_known, parents)):
+                    raise Refused(
+                        f"{self.source.called} is a shallow clone,"
+                        f" without the commits before {sha[:12]}",
+                        hint="run `git fetch --unshallow` there",
+                    )
+                waiting += [(sha, True), *((parent, False) for parent in reversed(parents))]
+        return order
+
+    @cached_property
+    def _shallow(self) -> set[Sha]:
+        return self.source.shallow_commits()
+
+    def _is_known(self, sha: Sha) -> bool:
+        if sha not in self.known:
+            self.known.update(self.ids.find(sha))
+        return sha in self.known
+
+    def publish(self) -> None:
+        """Publish the new objects, and begin another pack."""
+        fresh = [oid for oid in self.facts if not self.replica.store.has(oid)]
+        self.published += self.writer.count
+        self.writer.next_pack()
+        self.ids.save()
+        self.replica.history.graph.extend(fresh, self.facts)
+        self.count += len(fresh)
+        self.facts.clear()
+        self.recent.clear()
+
+    def commit(self, sha: Sha) -> None:
+        """Import one commit. Its parents are imported already."""
+        raw = self.git.read(sha, "commit")
+        git = read_commit(raw)
+        if not git.tree:
+            raise InvalidObject(f"the commit {sha} has no tree", hint="run `git fsck` there")
+        parents = [self.known[parent] for parent in git.parents]
+        before = self._tree_before(git, parents)
+        imported = self.trees.tree(bytes.fromhex(git.tree), before=before)
+        commit = exported_commit(raw, git, imported, parents, self._merged(git))
+        if commit is None or not self._store_conflicts(commit, git):
+            above = {oid: self._clock_and_conflicts(oid) for oid in parents}
+            clocks = {oid: clock for oid, (clock, _) in above.items()}
+            commit = to_ours(sha, raw, git, imported, clocks)
+            if any(conflicts for _, conflicts in above.values()):
+                self.publish()  # so that the trees can be read
+                commit = replace(commit, conflicts=unresolved_by(self.replica, commit))
+        oid = self.writer.put(commit)
+        self.known[sha] = oid
+        if sha_of(commit) is None:
+            self.ids.add_exported(oid, sha)
+        self.recent[oid] = commit.clock, commit.conflicts
+        self.facts[oid] = commit.facts
+
+    def _tree_before(self, git: GitCommit, parents: Sequence[Oid]) -> TreePair | None:
+        """Return the tree of the first parent if an earlier import created it."""
+        if not parents or parents[0] in self.recent:
+            return None
+        first = self.replica.store.commit(parents[0])
+        return tree_in_both(self.source, self.git, git.parents[0], first)
+
+    def _merged(self, git: GitCommit) -> list[Change]:
+        """Return the parents of a canonical merge that was exported, otherwise []."""
+        shas = git.parents if is_canonical(git) else ()
+        return [Change.of_git(read_commit(self.git.read(sha, "commit"))) for sha in shas]
+
+    def _store_conflicts(self, commit: Commit, git: GitCommit) -> bool:
+        """Store the conflicts of a commit that was created here. Returns False if incomplete."""
+        if not commit.conflicts:
+            return True
+        try:
+            objects = decode_conflicts_header(git.first(CONFLICTS) or b"")
+        except InvalidObject:
+            return False
+        if not are_complete(objects, commit.conflicts, self.writer.has):
+            return False
+        for each in objects:
+            self.writer.put(each)
+        return True
+
+    def refs(self, refs: Mapping[str, Sha]) -> tuple[dict[str, Oid], list[str]]:
+        """Return the oids of refs of git, by full name, and a note for each that can't exist here.
+
+        Their commits are imported already. This imports annotated tags.
+        """
+        found: dict[str, Oid] = {}
+        notes: list[str] = []
+        for full_name, sha in refs.items():
+            name = full_name.removeprefix(HEADS).removeprefix(TAGS)
+            try:
+                if full_name != HEAD:
+                    check_ref_name(name)
+                found[full_name] = self.tag(sha)[0]
+            except (InvalidObject, Usage) as error:
+                kind = "tag" if full_name.startswith(TAGS) else "branch"
+                notes.append(f"the {kind} {name!r} is skipped: {error.message}")
+        return found, notes
+
+    def _clock_and_conflicts(self, oid: Oid) -> tuple[Clock, tuple[Oid, ...]]:
+        if oid in self.recent:
+            return self.recent[oid]
+        commit = self.replica.store.commit(oid)
+        return commit.clock, commit.conflicts
+
+    def tag(self, sha: Sha) -> tuple[Oid, Kind]:
+        """Import an annotated tag; return its oid and kind, or those of the object behind it."""
+        if sha in self.known:
+            return self.known[sha], Kind.COMMIT
+        kind, size, body = self.git.begin(sha)
+        raw = body.read(size)
+        if kind != "tag":
+            raise InvalidObject(f"it is a {kind}")
+        git = read_commit(raw)
+        there = (git.first(b"object") or b"").decode()
+        target, target_kind = self.tag(there)
+        tagger, tagged = read_person(git.first(b"tagger"), git.encoding)
+        name = message_of(git.first(b"tag") or b"?", "utf-8").replace("\n", " ").replace("\0", "")
+        value = Tag(
+            target=target,
+            target_kind=target_kind,
+            name=name or "?",
+            tagger=tagger,
+            tagged=tagged,
+            message=message_of(git.message, git.encoding),
+            signature=git.first(TAG_SIGNATURE) or b"",
+        )
+        if tag_to_git(value, there) != raw:
+            value = replace(value, extra=((RAW_TAG, raw),))
+        return self.writer.put(value), Kind.TAG

@@ -1,0 +1,194 @@
+"""The merge driver for git: merge three files.
+
+See gitattributes(5), "Defining a custom merge driver". Git runs it for each file, so it imports
+little, and runs git only if there is a conflict or a hint.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import partial
+
+from pyvcs.errors import InvalidConfig, InvalidRules
+from pyvcs.merge.driver import merge_versions
+from pyvcs.merge.file_format import RULES_PATH
+from pyvcs.merge.json.marks import Mark, Marks
+from pyvcs.merge.json.value_rules import FileRules
+from pyvcs.merge.merged_file import FileConflict, FileVersion, MergedFile, MergedVersion
+from pyvcs.merge.result import TEXT_KINDS, ConflictKind
+from pyvcs.merge.rules.rules import BUILTIN, rules_for_path
+from pyvcs.merge.suggestions.checks import with_checks
+from pyvcs.merge.suggestions.names import SETTING, accepted_names
+from pyvcs.merge.text.conflict_markers import Labels, Style
+from pyvcs.state.config import load_config
+from pyvcs.state.load_merge_rules import rules_at
+from pyvcs.state.location import RepositoryLocation
+
+IN_CONFLICT = 10
+"""Exit code for a conflict. Not 1, because Python exits with 1 if it can't import pyvcs."""
+
+RULES_FILE = RULES_PATH.decode()
+_OPERATIONS = (b"rebase-merge", b"rebase-apply", b"sequencer")
+_STYLES: tuple[Style, ...] = ("merge", "diff3", "zdiff3")
+
+
+@dataclass(frozen=True, slots=True)
+class MergedForGit:
+    """The new content for OURS (None: unchanged), and the result of the merge.
+
+    `merged` has the conflicts that are left, with their suggestions, and `accepted` those that a
+    suggestion resolved. `errors` say which rules or settings were ignored, and why.
+    """
+
+    content: bytes | None
+    merged: MergedFile
+    errors: tuple[str, ...] = ()
+    accepted: tuple[FileConflict, ...] = ()
+
+    @property
+    def is_clean(self) -> bool:
+        """Whether git may go on without a person."""
+        return self.merged.is_clean
+
+
+def merge_for_git(
+    versions: Sequence[bytes],
+    *,
+    path: str,
+    top: str = os.curdir,
+    marker_size: int = 7,
+    labels: tuple[str, str, str] = ("base", "ours", "theirs"),
+    style: Style | None = None,
+    accept: Collection[str] | None = None,
+) -> MergedForGit:
+    """Merge base, ours and theirs by the rules of the working tree `top`.
+
+    Accepts the suggestions that `accept` names, by default those of the setting `merge.accept`.
+    Conflicts look as in git: they have markers, by default in the style of `merge.conflictStyle`.
+    A file that failed a check has none.
+    """
+    name = os.fsencode(path)
+    rules, errors = _rules_for(name, top)
+    # Git passes an empty base if both sides added the file.
+    base, ours, theirs = versions[0] or None, versions[1], versions[2]
+    checked = partial(with_checks, name, base=base, ours=ours, theirs=theirs, rules=rules)
+    merge = partial(_merge, name, versions, rules, _labels(labels))
+    done = merge("diff3")
+    merged = checked(done.file)
+    if merged.is_clean:
+        return MergedForGit(merged.content, merged, errors)
+    from pyvcs.merge.display.git_markers import GitMarkers
+    from pyvcs.merge.suggestions.suggest_file import accept_suggestions, with_suggestions
+
+    if accept is None:
+        accept, unknown = _accepted_names(top)
+        errors += unknown
+    merged = with_suggestions(name, merged, base=base, ours=ours, theirs=theirs)
+    rest, accepted = accept_suggestions(name, merged, accept, like=(ours, theirs))
+    if all(each.kind is ConflictKind.CHECK for each in rest.conflicts):
+        return MergedForGit(rest.content, checked(rest), errors, accepted)
+    if merged.format == "binary":
+        return MergedForGit(None, merged, errors)
+    markers = GitMarkers(_labels(labels), style or conflict_style(top), marker_size)
+    if done.marks:
+        marks = tuple(_after_accepting(done.marks, merged.conflicts, accepted))
+        if content := markers.around_items(name, merged.content, marks, versions):
+            return MergedForGit(content, rest, errors, accepted)
+    # Only the original lines can show the conflicts, so all stay open.
+    if merged.conflicts[0].kind in TEXT_KINDS:
+        return MergedForGit(markers.around_blocks(merge(markers.style).text), merged, errors)
+    return MergedForGit(markers.around_lines(versions), merged, errors)
+
+
+def _merge(
+    name: bytes, versions: Sequence[bytes], rules: FileRules, labels: Labels, style: Style
+) -> MergedVersion:
+    base, ours, theirs = map(FileVersion, versions)
+    old = base if base.content else None
+    return merge_versions(
+        name, base=old, ours=ours, theirs=theirs, rules=rules, markers=labels, style=style
+    )
+
+
+def _after_accepting(
+    marks: Marks, conflicts: Sequence[FileConflict], accepted: Sequence[FileConflict]
+) -> Iterator[Mark]:
+    """Yield the marks of some conflicts. All sides of an accepted one are its suggestion."""
+    for mark, conflict in zip(marks, conflicts, strict=True):
+        if conflict.suggestion is None or conflict not in accepted:
+            yield mark
+        elif not mark.is_order:  # its list already shows the suggestion
+            side = mark.base._replace(value=conflict.suggestion.value)
+            yield mark._replace(base=side, sides=(side, side))
+
+
+def _accepted_names(top: str) -> tuple[frozenset[str], tuple[str, ...]]:
+    """Return the names of `merge.accept` in the settings of git and of pyvcs, and any errors.
+
+    As in git's other lists, an empty value discards those before it.
+    """
+    from pyvcs.ext.git.run_git import GitRepository
+
+    _, values, _ = GitRepository(top).attempt("config", "--get-all", SETTING)
+    of_git = os.fsdecode(b"\n" + values).rpartition("\n\n")[2]
+    location = RepositoryLocation.of_worktree(top)
+    try:
+        is_ours = not location.is_committed and location.is_trusted
+        config = load_config(os.fsdecode(location.folder) if is_ours else None, os.environ)
+        return accepted_names(of_git) | accepted_names(config.get(SETTING)), ()
+    except InvalidConfig as error:
+        return frozenset(), (f"no suggestion is accepted: {error.message}; {error.hint}",)
+
+
+def _rules_for(name: bytes, top: str) -> tuple[FileRules, tuple[str, ...]]:
+    """Return the merge rules for a file, and what is wrong with those of the working tree.
+
+    If there are none, or they are invalid, the built-in rules apply.
+    """
+    found, place = BUILTIN, os.path.join(top, RULES_FILE)
+    errors: tuple[str, ...] = ()
+    if os.path.isfile(place):
+        try:
+            found = rules_at(place)
+        except InvalidRules as invalid:
+            errors = (f"{RULES_FILE} is ignored: {invalid}",)
+    return rules_for_path(found, name), errors
+
+
+def _labels(given: Sequence[str]) -> Labels:
+    """Return git's labels, each on one line. Before 2.44, git doesn't replace `%S %X %Y`."""
+    lines = (label.replace("\r", " ").replace("\n", " ") for label in given)
+    names = zip(lines, ("base", "ours", "theirs"), strict=True)
+    return Labels(*(plain if label in ("", "%S", "%X", "%Y") else label for label, plain in names))
+
+
+def conflict_style(top: str) -> Style:
+    """Return the style of conflict markers that git uses in a working tree."""
+    from pyvcs.ext.git.run_git import GitRepository
+
+    _, wanted, _ = GitRepository(top).attempt("config", "merge.conflictStyle")
+    return next((style for style in _STYLES if style.encode() == wanted.strip()), "merge")
+
+
+def new_hints(hints: Sequence[str], top: str = os.curdir) -> list[str]:
+    """Return the hints that the current rebase or series of cherry-picks has not shown yet.
+
+    They are recorded in git's folder for that operation, which git removes at its end.
+    """
+    if not hints:
+        return []
+    from pyvcs.ext.git.run_git import GitRepository
+
+    _, found, _ = GitRepository(top).attempt("rev-parse", "--absolute-git-dir")
+    for name in _OPERATIONS if found else ():
+        path = os.path.join(found.removesuffix(b"\n"), name, b"pyvcs-hints")
+        with suppress(OSError), open(path, "a+b") as file:
+            file.seek(0)
+            shown = file.read().splitlines()
+            new = [hint for hint in hints if os.fsencode(hint) not in shown]
+            file.writelines(os.fsencode(hint) + b"\n" for hint in new)
+            return new
+    return [*hints]

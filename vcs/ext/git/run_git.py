@@ -1,0 +1,307 @@
+"""Run git. Uses only plumbing commands, whose output is stable."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from contextlib import contextmanager, suppress
+from tempfile import TemporaryDirectory, TemporaryFile
+from typing import IO, Self
+
+from pyvcs.errors import GitFailed, InvalidObject, NotARepository, ObjectMissing, Refused
+from pyvcs.ext.git.git_objects import Sha
+from pyvcs.ext.git.git_pack import PackStream
+from pyvcs.ext.git.git_process import git_environment, git_failed, try_git
+from pyvcs.objects.progress import Progress, quiet
+from pyvcs.state.programs import command_line, find_program
+
+_FETCH_OBJECTS = (
+    *("-c", "fetch.negotiationAlgorithm=noop", "fetch", "--stdin", "--filter=blob:none"),
+    *("--no-tags", "--no-write-fetch-head", "--recurse-submodules=no", "--no-auto-gc"),
+)
+"""Fetches objects by their hashes, and moves no ref. Source: git's partial-clone.txt."""
+
+_NONE_FOUND = (b"not a git repository", b"in a work tree", b"cannot use bare repository")
+
+_PACK_OBJECTS = ("pack-objects", "--progress", "--no-reuse-object", "--delta-base-offset")
+_PROGRESS = re.compile(r"([A-Za-z ]+): +\d+% \((\d+)/(\d+)\)")
+
+_MAX_LOOSE = 100
+"""The default of git's `transfer.unpackLimit`."""
+
+
+class GitRepository:
+    """A git repository, bare or not. Messages call it `called`; see `try_git` for `is_named`."""
+
+    def __init__(self, folder: str, *, called: str = "", is_named: bool = False) -> None:
+        self.folder, self.called, self._is_named = folder, called or folder, is_named
+
+    @classmethod
+    def at(cls, path: str, *, called: str = "") -> Self:
+        """Open the repository at a path. Raises NotARepository, or Refused if it uses SHA-256."""
+        if not os.path.isdir(path):
+            raise NotARepository(f"{path!r} is not a folder", hint="name a git repository")
+        folder = find_in_git(path, "--absolute-git-dir", is_named=True)
+        if folder is None:
+            raise NotARepository(f"{path!r} is not a git repository")
+        found = cls(folder, called=called, is_named=True)
+        if found.run("rev-parse", "--show-object-format").strip() != b"sha1":
+            raise Refused(
+                f"{called or path!r} uses SHA-256, and pyvcs only reads and writes git's SHA-1",
+                hint="use git there; `pyvcs git install-driver` lets it merge with pyvcs",
+            )
+        return found
+
+    @classmethod
+    def init(cls, path: str) -> Self:
+        """Open the repository at a path. If the path doesn't exist, create a bare one."""
+        if os.path.isdir(path) and os.listdir(path):
+            return cls.at(path)
+        os.makedirs(path, exist_ok=True)
+        cls(path).run("init", "--quiet", "--bare", "--object-format=sha1", ".")
+        return cls.at(path)
+
+    def run(self, *arguments: str, stdin: bytes | IO[bytes] = b"") -> bytes:
+        """Run a git command; return its output. Raises GitFailed with git's message."""
+        code, output, errors = self.attempt(*arguments, stdin=stdin)
+        if code:
+            raise git_failed(f"git {arguments[0]} in {self.called}", errors)
+        return output
+
+    def file(self, name: str) -> str:
+        """Return the path of a file in git's folder, such as `info/exclude`."""
+        path = self.run("rev-parse", "--git-path", name).removesuffix(b"\n")
+        return os.path.join(self.folder, os.fsdecode(path))
+
+    def attempt(self, *arguments: str, stdin: bytes | IO[bytes] = b"") -> tuple[int, bytes, bytes]:
+        """Run a git command that may fail; return its exit code, output and errors."""
+        return try_git(self.folder, *arguments, stdin=stdin, is_named=self._is_named)
+
+    def refs(self, *prefixes: str) -> dict[str, Sha]:
+        """Return the full names of refs, and the hashes that they point to."""
+        lines = self.run("for-each-ref", "--format=%(objectname) %(refname)", *prefixes)
+        pairs = (line.partition(" ") for line in lines.decode("utf-8", "replace").splitlines())
+        return {name: sha for sha, _, name in pairs}
+
+    def head(self) -> str | None:
+        """Return the full name of the branch that HEAD points to, or None."""
+        _, found, _ = self.attempt("symbolic-ref", "--quiet", "HEAD")
+        return os.fsdecode(found).strip() or None
+
+    def commits(self, tips: Iterable[Sha], *options: str) -> list[Sha]:
+        """Return the commits that commits and tags reach, with options of `git rev-list`.
+
+        Tags of files and missing objects are skipped.
+        """
+        asked = "\n".join(tips).encode()
+        listed = self.run("rev-list", *options, "--ignore-missing", "--stdin", stdin=asked)
+        return listed.decode().split()
+
+    def shallow_commits(self) -> set[Sha]:
+        """Return the commits whose parents a shallow clone lacks."""
+        with suppress(FileNotFoundError), open(self.file("shallow"), "rb") as file:
+            return set(file.read().decode("ascii", "replace").split())
+        return set()
+
+    def fetch_missing(self, commits: Collection[Sha]) -> None:
+        """Fetch the trees and files of some commits that a partial clone lacks, all at once.
+
+        Otherwise, git would send a request for each. Raises Refused if no remote provides them.
+        """
+        keys = r"^remote\..*\.(promisor|partialclonefilter)$"
+        found = self.attempt("config", "--name-only", "--get-regexp", keys)[1] if commits else b""
+        remotes = {key[len("remote.") :].rpartition(".")[0] for key in os.fsdecode(found).split()}
+        missing = self._missing(commits) if remotes else set()
+        while missing:  # twice, if trees are missing: only they say which files are
+            results = [
+                self.attempt(*_FETCH_OBJECTS, "--", remote, stdin=b"\n".join(missing))
+                for remote in sorted(remotes)
+            ]
+            before, missing = missing, self._missing(commits)
+            if missing == before:
+                reason = git_failed("git can't fetch them", results[0][2]).message
+                raise Refused(
+                    f"{self.called} is a partial clone without some files, and {reason}",
+                    hint="try again when `git fetch` works there",
+                )
+
+    def _missing(self, commits: Collection[Sha]) -> set[bytes]:
+        options = ("--objects", "--no-walk", "--quiet", "--missing=print", "--stdin")
+        listed = self.run("rev-list", *options, stdin="\n".join(commits).encode())
+        return {line[1:] for line in listed.splitlines() if line.startswith(b"?")}
+
+    def set_refs(self, refs: dict[str, Sha]) -> None:
+        """Set refs, given by their full names."""
+        lines = "".join(f"update {name} {sha}\n" for name, sha in refs.items())
+        self.run("update-ref", "--stdin", stdin=lines.encode())
+
+    def ensure_head(self, wanted: str, refs: Collection[str]) -> None:
+        """If HEAD points to a missing branch, point it to `wanted`, or to the first of `refs`."""
+        branches = sorted(name for name in refs if name.startswith("refs/heads/"))
+        if branches and self.head() not in (None, *self.refs("refs/heads")):
+            branch = wanted if wanted in branches else branches[0]
+            self.run("symbolic-ref", "HEAD", branch)
+
+    def add_pack(self, pack: PackStream, progress: Progress = quiet) -> None:
+        """Add the objects of a finished pack, as deltas. Those of a small one become loose.
+
+        Git first takes the whole objects into a temporary folder, like those of a push. If this
+        process is killed, `git gc` removes that folder.
+        """
+        if pack.count < _MAX_LOOSE:
+            self.run("unpack-objects", "-q", stdin=pack.file)
+            return
+        objects = os.path.abspath(self.file("objects"))
+        with (
+            TemporaryDirectory(prefix="tmp_objdir-pyvcs-", dir=objects) as folder,
+            TemporaryFile(dir=folder) as listing,
+        ):
+            os.mkdir(os.path.join(folder, "info"))
+            with open(os.path.join(folder, "info", "alternates"), "wb") as file:
+                file.write(b"..\n")
+            self._run_long(("index-pack", "--stdin", "-v"), pack.file, folder, progress)
+            listing.write(pack.listing())
+            listing.seek(0)
+            words = (*_PACK_OBJECTS, os.path.join(objects, "pack", "pack"))
+            self._run_long(words, listing, folder, progress)
+
+    def _run_long(
+        self, arguments: Sequence[str], stdin: IO[bytes], objects: str, progress: Progress
+    ) -> None:
+        """Run a git command on another folder of objects, and report its progress as ours."""
+        errors = ""
+        with subprocess.Popen(
+            command_line(["git", *arguments]),
+            cwd=self.folder,
+            env={**git_environment(), "GIT_OBJECT_DIRECTORY": objects},
+            stdin=stdin,
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.PIPE,
+            encoding="utf-8",  # as text, a line also ends where git returns to its start
+            errors="replace",
+        ) as process:
+            for line in process.stderr or ():
+                if match := _PROGRESS.match(line):
+                    progress(f"git: {match[1].lower()}", int(match[2]), int(match[3]))
+                elif line.strip():
+                    errors += line
+        if process.returncode:
+            raise git_failed(f"git {arguments[0]} in {self.called}", errors.encode())
+
+    @contextmanager
+    def objects(self) -> Iterator[GitReader]:
+        """Yield a reader of objects. Its `git cat-file --batch` process ends with the block."""
+        process = subprocess.Popen(
+            command_line(["git", "cat-file", "--batch"]),
+            cwd=self.folder,
+            env=git_environment(),
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+        )
+        assert process.stdin is not None
+        assert process.stdout is not None
+        try:
+            yield GitReader(process, process.stdin, process.stdout, self.called)
+        finally:
+            for pipe in (process.stdin, process.stdout):
+                with suppress(BrokenPipeError):  # a request that git can't read any more
+                    pipe.close()
+            process.wait()
+
+
+class GitReader:
+    """Reads objects through one process of git, one after the other."""
+
+    def __init__(
+        self, process: subprocess.Popen[bytes], stdin: IO[bytes], stdout: IO[bytes], called: str
+    ) -> None:
+        self.process = process
+        self._stdin = stdin
+        self._stdout = stdout
+        self._called = called
+
+    def begin(self, sha: Sha) -> tuple[str, int, GitBody]:
+        """Return kind, size and content of an object. Read all content before the next call.
+
+        Raises ObjectMissing if git doesn't have it, GitFailed if git exited.
+        """
+        try:
+            self._stdin.write(sha.encode() + b"\n")
+            self._stdin.flush()
+        except BrokenPipeError:
+            raise self.ended(sha) from None
+        words = self._stdout.readline().decode("utf-8", "replace").split()
+        if not words:
+            raise self.ended(sha)
+        if len(words) != 3:
+            raise ObjectMissing(
+                f"git has no object {sha} in {self._called}",
+                hint="run `git fsck` there to see what is missing",
+            )
+        return words[1], int(words[2]), GitBody(self, sha, self._stdout, int(words[2]))
+
+    def read(self, sha: Sha, wanted: str) -> bytes:
+        """Return the body of an object. Raises InvalidObject if it has another kind."""
+        kind, size, body = self.begin(sha)
+        content = body.read(size)
+        if kind != wanted:
+            raise InvalidObject(
+                f"git refers to {sha} as a {wanted}, but it is a {kind}",
+                hint="run `git fsck` there",
+            )
+        return content
+
+    def ended(self, sha: Sha) -> GitFailed:
+        """Return the error after git exited, when it was asked for an object."""
+        code = self.process.wait()
+        reason = f"was killed by signal {-code}" if code < 0 else f"exited with {code}"
+        return GitFailed(
+            f"git {reason} in {self._called}, while reading {sha}",
+            hint="import again to continue; `git fsck` there checks for damage",
+        )
+
+
+class GitBody:
+    """The content of an object, as a stream from git."""
+
+    def __init__(self, reader: GitReader, sha: Sha, stream: IO[bytes], size: int) -> None:
+        self._reader, self._sha, self._stream, self._left = reader, sha, stream, size
+        if not size:
+            stream.read(1)
+
+    def read(self, size: int = -1, /) -> bytes:
+        """Return at most `size` bytes. Raises GitFailed if git exits too early."""
+        wanted = self._left if size < 0 else min(size, self._left)
+        content = self._stream.read(wanted)
+        if len(content) < wanted:
+            raise self._reader.ended(self._sha)
+        self._left -= wanted
+        if wanted and not self._left:
+            self._stream.read(1)  # the line break after the object
+        return content
+
+
+def git_worktree(source: str) -> str | None:
+    """Return the top of the git working tree that contains `source`, or None.
+
+    Raises GitFailed if git finds a repository there, but can't open it.
+
+    >>> print(pyvcs.git_worktree("."))
+    None
+    """
+    if not os.path.isdir(source) or not find_program("git"):
+        return None
+    return find_in_git(source, "--show-toplevel")
+
+
+def find_in_git(folder: str, option: str, *, is_named: bool = False) -> str | None:
+    """Return the path that `git rev-parse` prints for an option, or None if there is none.
+
+    Raises GitFailed with git's reason if it finds a repository, but can't open it.
+    """
+    code, output, errors = try_git(folder, "rev-parse", option, is_named=is_named)
+    if code and not any(words in errors for words in _NONE_FOUND):
+        raise git_failed(f"git can't open {folder!r}", errors)
+    return None if code else os.fsdecode(output.removesuffix(b"\n")) or None

@@ -1,0 +1,412 @@
+"""Documents for programs: edit a JSON file like a dict or a list, and see the edits of others.
+
+Edits are visible at once, and are committed together shortly after. A commit is based on the
+version that the program saw, so pyvcs merges it with the edits of others. `poll` shows the result.
+"""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator, Callable, Iterator
+from contextlib import contextmanager, suppress
+from threading import RLock, Timer
+from typing import TYPE_CHECKING, Any, Self, TypeAlias
+
+from pyvcs.conflicts.open_conflict import SideName
+from pyvcs.conflicts.take_side import taken_side
+from pyvcs.errors import InvalidObject, NotFound, PathUnknown, Refused, Usage
+from pyvcs.ext.live.document_version import (
+    DocumentConflict,
+    DocumentReader,
+    DocumentVersion,
+    document_conflicts,
+    put_value,
+    read_version,
+)
+from pyvcs.ext.live.edit_document import DocumentEdit, edit_document
+from pyvcs.ext.live.live_values import LiveDict, LiveList, plain
+from pyvcs.ext.live.new_document import create_if_missing
+from pyvcs.ext.live.value_history import ValueChange, value_history
+from pyvcs.merge.documents.json_file import with_plain_numbers
+from pyvcs.merge.json.json_diff import compare_json
+from pyvcs.merge.json.json_patch import Operation, patch_in_place
+from pyvcs.merge.json.value import Json
+from pyvcs.objects.commit import Identity
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.tree import display
+from pyvcs.queries.revision import resolve_revision
+from pyvcs.refs.ref import Refs
+from pyvcs.replica import Replica
+from pyvcs.state.unsaved import unsaved
+
+if TYPE_CHECKING:
+    from pyvcs.ext.live.follower import Follower
+
+Changes: TypeAlias = tuple[Operation, ...]
+Listener: TypeAlias = Callable[[Changes], object]
+
+WINDOW_SECONDS = 0.3
+"""Edits within this time go into one commit."""
+
+POLL_SECONDS = 0.1
+"""How often `changes` looks for new commits in the repository. That costs no request."""
+
+
+def open_document(
+    replica: Replica, path: bytes, *, create: Json = None, author: Identity | None = None
+) -> Document:
+    """Return the live document at a path of the current branch. A missing one starts as `create`.
+
+    Raises PathUnknown if the file does not exist, InvalidObject if it is not an object or a list.
+    """
+    if create is not None:
+        create_if_missing(replica, path, create, author or replica.identity())
+    refs = replica.refs
+    seen = _read_tip(replica, refs, path)
+    kind: Any = DictDocument if isinstance(seen.value, dict) else ListDocument
+    document: Document = kind(with_plain_numbers(seen.value), lambda: document._edit())
+    document._begin(replica, refs.position.branch, seen, author or replica.identity())
+    return document
+
+
+if TYPE_CHECKING:  # only the file tells which one it is, so type checkers accept the use of both
+
+    class _DictOrList(dict[Any, Any], list[Any]):  # type: ignore[misc]
+        def __getitem__(self, key: Any) -> Any: ...
+        def pop(self, key: Any = ..., default: Any = ..., /) -> Any: ...
+        def copy(self) -> Any: ...
+
+else:
+    _DictOrList = object
+
+
+class Document(_DictOrList):
+    """A live document. It is a dict or a list, depending on the top level of the file.
+
+    `copy.deepcopy` and `pickle` give you plain dicts and lists. If threads share a document, put
+    each `+=` into a `change`.
+    """
+
+    def _begin(
+        self, replica: Replica, branch: str | None, seen: DocumentVersion, author: Identity
+    ) -> None:
+        self._replica, self._branch, self._seen, self._author = replica, branch, seen, author
+        self._reader = DocumentReader(replica)
+        self._shown = plain(self)  # the value of `_seen`
+        self._lock = RLock()
+        self._timer: Timer | None = None
+        self._is_closed = False
+        self._listeners: list[tuple[str, Listener]] = []
+        self._followers: list[Follower] = []
+        replica.documents[id(self)] = self
+
+    def close(self) -> None:
+        """Commit the waiting edits, as the end of `with` does. Later edits raise Refused.
+
+        If the commit fails, you get its error, and the document still has your values.
+
+        >>> with repository.document("soup.json") as soup:
+        ...     soup["price"] = 6
+        >>> repository.read_value("main", "soup.json")
+        {'price': 6}
+        """
+        with self._lock:
+            try:
+                self.flush()
+            finally:
+                self._is_closed = True
+                unsaved.pop(id(self), None)
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_error: object) -> None:
+        self.close()
+
+    # -- editing -------------------------------------------------------------------------------
+
+    @contextmanager
+    def change(self, message: str = "") -> Iterator[Self]:
+        """Commit all edits in the block together, or none of them if it raises an error.
+
+        >>> soup = repository.document("soup.json")
+        >>> with soup.change("a new soup"):
+        ...     soup["name"], soup["price"] = "Leek", 6
+        """
+        with self._lock:
+            self.flush()
+            try:
+                yield self  # a timer that ends meanwhile waits for the lock
+            except BaseException:
+                self._show(self._seen)
+                raise
+            self.flush(message)
+
+    def flush(self, message: str = "") -> Oid:
+        """Commit the edits made so far; return the commit that the document is based on.
+
+        >>> soup = repository.document("soup.json")
+        >>> soup["price"] = 6
+        >>> soup.flush("raise the price") == repository.tip()
+        True
+        """
+        with self._lock:
+            self._stop_timer()
+            if id(self) in unsaved:
+                value = plain(self)
+                changes = [each.operation for each in compare_json(self._shown, value)]
+                edit = DocumentEdit(self._seen, self._branch, changes, message, self._author)
+                made = edit_document(self._reader, edit)
+                self._seen, self._shown = self._reader.read(made, self._seen.path), value
+                del unsaved[id(self)]
+            return self._seen.commit
+
+    def _stop_timer(self) -> None:
+        if self._timer is not None:
+            self._timer.cancel()
+            self._timer = None
+
+    @contextmanager
+    def _edit(self) -> Iterator[None]:
+        """Make one edit; a timer commits it."""
+        with self._lock:
+            if self._is_closed:
+                raise Refused(
+                    f"{display(self._seen.path)} is closed",
+                    hint="open it again with `Repository.document`",
+                )
+            yield
+            unsaved[id(self)] = self.close
+            if self._timer is None:
+                self._timer = Timer(WINDOW_SECONDS, self.flush)
+                self._timer.daemon = False  # a process of `multiprocessing` only waits for threads
+                self._timer.start()
+
+    # -- edits of others -----------------------------------------------------------------------
+
+    def poll(self) -> Changes:
+        """Commit your edits, load those that others committed, and return the changes of others.
+
+        >>> soup = repository.document("soup.json")
+        >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}'})
+        >>> _ = soup.poll()
+        >>> soup["price"]
+        6
+        """
+        self.flush()
+        for follower in self._followers:
+            follower.sync()
+        return self._load_changes()
+
+    def subscribe(self, pointer: str = "") -> Callable[[Listener], Listener]:
+        """Call the decorated function with the changes of others at or below a pointer.
+
+        It runs inside `poll`, and never for your own edits.
+
+        >>> soup = repository.document("soup.json")
+        >>> _ = soup.subscribe("/price")(lambda changes: print(len(changes)))
+        >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}'})
+        >>> _ = soup.poll()
+        1
+        """
+
+        def subscribed(listener: Listener) -> Listener:
+            self._listeners.append((pointer, listener))
+            return listener
+
+        return subscribed
+
+    async def changes(self, pointer: str = "") -> AsyncIterator[Changes]:
+        """Yield the changes of others at or below a pointer as they arrive, until `close`.
+
+        >>> soup = repository.document("soup.json")
+        >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}'})
+        >>> import asyncio
+        >>> async def wait():
+        ...     async for changes in soup.changes():
+        ...         return soup["price"]
+        >>> asyncio.run(wait())
+        6
+        """
+        import asyncio  # too slow for programs that don't use it
+
+        waiting: list[Changes] = []
+        entry = (pointer, waiting.append)
+        self._listeners.append(entry)
+        try:
+            while True:
+                while waiting:
+                    yield waiting.pop(0)
+                await asyncio.sleep(POLL_SECONDS)
+                await asyncio.to_thread(self.flush)
+                if self._is_closed:
+                    return
+                for follower in self._followers:
+                    await follower.sync_if_due()
+                self._load_changes()
+        finally:
+            self._listeners.remove(entry)
+            for follower in self._followers:
+                follower.stop()
+
+    def follow(self, remote: str, *, token: str | None = None) -> None:
+        """Sync with a remote at each `poll`, and in `changes` whenever either side has news.
+
+        `token` is for a server reached by HTTP. If the remote can't be reached, both log a warning
+        and try again later. They raise other errors, such as Refused for an invalid token.
+
+        >>> soup = repository.document("soup.json")
+        >>> store = pyvcs.Repository.init("../store", bare=True)
+        >>> soup.follow("../store")
+        >>> _ = soup.poll()
+        >>> store.tip() == second
+        True
+        """
+        from pyvcs.ext.live.follower import Follower  # it loads all of sync
+
+        self._followers.append(Follower(self._replica, remote, token))
+
+    def _load_changes(self) -> Changes:
+        with self._lock:
+            seen, refs = self.flush(), self._replica.refs
+            if seen == _tip(refs):
+                self._branch = refs.position.branch
+                return ()
+            changes = self._show(_read_tip(self._replica, refs, self._seen.path))
+            self._branch = refs.position.branch
+        for pointer, listener in tuple(self._listeners):
+            if found := tuple(change for change in changes if _touches(change, pointer)):
+                listener(found)
+        return changes
+
+    def _show(self, version: DocumentVersion) -> Changes:
+        """Update the document to a version. Its dicts and lists stay the same objects."""
+        value = with_plain_numbers(version.value)
+        if type(value) is not type(plain(self)):
+            raise InvalidObject(
+                f"{display(version.path)} has another type in {version.commit.short()}",
+                hint="open the document again",
+            )
+        changes = tuple(each.operation for each in compare_json(plain(self), value))
+        patch_in_place(self, changes)
+        self._stop_timer()
+        self._seen, self._shown = version, value
+        unsaved.pop(id(self), None)
+        return changes
+
+    # -- conflicts -----------------------------------------------------------------------------
+
+    @property
+    def conflicts(self) -> list[DocumentConflict]:
+        """The open conflicts in the document, sorted by position."""
+        with self._lock:
+            self.flush()
+            return document_conflicts(self._replica, self._seen)
+
+    def resolve(self, conflict: DocumentConflict, value: Any) -> None:
+        """Resolve a conflict for everyone by setting the value, for example to `conflict.theirs`.
+
+        If that deletes the file, the next `poll` raises PathUnknown. If it renames the file, the
+        document follows. Raises NotFound if the conflict is no longer open.
+
+        >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}'}, onto=first)
+        >>> soup = repository.document("soup.json")
+        >>> soup.resolve(soup.conflicts[0], 7)
+        >>> soup["price"], soup.conflicts
+        (7, [])
+        """
+        with self._lock:
+            if conflict.is_about_file:
+                self._take(conflict, value)
+                return
+            if conflict.pointer not in [each.pointer for each in self.conflicts]:
+                raise NotFound(
+                    f"the conflict at {conflict.pointer or 'the top'} is no longer open",
+                    hint="look at `conflicts` again",
+                )
+            edit = DocumentEdit(
+                self._seen,
+                self._branch,
+                put_value(self._seen.value, conflict.pointer, value),
+                f"resolve {conflict.pointer or 'a conflict'}",
+                self._author,
+                resolved=[conflict.pointer],
+            )
+            made = edit_document(self._reader, edit)
+            with suppress(PathUnknown):
+                self._show(self._reader.read(made, self._seen.path))
+
+    def _take(self, conflict: DocumentConflict, value: Any) -> None:
+        """Take the side of a conflict about the path, mode or type of the file."""
+        sides: tuple[SideName, ...] = ("base", "ours", "theirs")
+        side = next((side for side in sides if getattr(conflict, side) == value), None)
+        if side is None:
+            raise Usage("this conflict is about the file", hint="choose the value of one side")
+        taken = taken_side(self._replica, self.flush(), str(conflict.oid), side)
+        message = f"take {value}"
+        edit = DocumentEdit(self._seen, self._branch, (), message, self._author, taken=taken)
+        made = edit_document(self._reader, edit)
+        for path in (self._seen.path, *taken.files):
+            with suppress(PathUnknown):
+                self._show(self._reader.read(made, path))
+                return
+
+    # -- history -------------------------------------------------------------------------------
+
+    def at(self, revision: str) -> Any:
+        """Return the value of the document in a revision, as plain dicts and lists.
+
+        >>> soup = repository.document("soup.json")
+        >>> soup.at("main~1")
+        {'price': 4}
+        """
+        commit = resolve_revision(self._replica, self._replica.refs, revision)
+        return with_plain_numbers(read_version(self._replica, commit, self._seen.path).value)
+
+    def history(self, pointer: str = "") -> Iterator[ValueChange]:
+        """Yield the commits that set the value at a pointer, newest first.
+
+        >>> soup = repository.document("soup.json")
+        >>> len(list(soup.history("/price")))
+        2
+        """
+        return value_history(self._replica, self.flush(), self._seen.path, pointer)
+
+    def blame(self, pointer: str = "") -> ValueChange:
+        """Return the commit that set the value at a pointer.
+
+        >>> soup = repository.document("soup.json")
+        >>> soup.blame("/price") == next(soup.history("/price"))
+        True
+        """
+        return next(self.history(pointer))
+
+
+class DictDocument(Document, LiveDict):  # type: ignore[misc]
+    """A live document whose top level is an object."""
+
+
+class ListDocument(Document, LiveList):  # type: ignore[misc]
+    """A live document whose top level is a list."""
+
+
+def _tip(refs: Refs) -> Oid | None:
+    return refs.tips.get(refs.position.branch or "")
+
+
+def _read_tip(replica: Replica, refs: Refs, path: bytes) -> DocumentVersion:
+    tip = _tip(refs)
+    if tip is None:
+        raise PathUnknown(f"there is no commit with {display(path)} yet", hint="commit it first")
+    version = read_version(replica, tip, path)
+    if version.is_text or not isinstance(version.value, dict | list):
+        raise InvalidObject(
+            f"{display(path)} in {tip.short()} is not a JSON object or list",
+            hint="`Repository.read` returns any file",
+        )
+    return version
+
+
+def _touches(change: Operation, pointer: str) -> bool:
+    """Return whether a change is at or below a pointer, or replaces a value that contains it."""
+    places = (place + "/" for place in (change.path, change.source) if place is not None)
+    return any(at.startswith(pointer + "/") or f"{pointer}/".startswith(at) for at in places)

@@ -1,0 +1,124 @@
+"""Edit documents: apply a JSON Patch to the version that the editor saw, and commit the result."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, replace
+
+from pyvcs.conflicts.edited_files import Taken
+from pyvcs.errors import InvalidObject, NothingToCommit, NotJson, PatchError, PyvcsError
+from pyvcs.ext.live.document_version import DocumentReader, DocumentVersion
+from pyvcs.merge.json.json_patch import Operation, Splice, patched
+from pyvcs.objects.commit import REQUEST, Identity
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.tree import display
+from pyvcs.operations.commit_changes import NewEdit, commit_together
+from pyvcs.replica import Replica
+
+_REMOVAL = Operation("remove", "")
+"""Removes the whole document: the file is deleted."""
+
+
+@dataclass(frozen=True, slots=True)
+class DocumentEdit:
+    """An edit of the version `seen`.
+
+    Conflicts stay open, except those whose value the edit changes, and those at the pointers in
+    `resolved`. `taken` is a side of a conflict about the whole file; then there are no operations.
+    `request` is the id of a request, so that `find_request` finds the commit, and `request_ms` is
+    its time. `branch` is the one that the editor saw, even if another one is checked out by now.
+    """
+
+    seen: DocumentVersion
+    branch: str | None
+    operations: Sequence[Operation | Splice]
+    message: str = ""
+    author: Identity | None = None
+    resolved: Collection[str] = ()
+    request: str = ""
+    taken: Taken | None = None
+    request_ms: int | None = None
+
+    def applied(self) -> DocumentVersion | None:
+        """Return the new version, or None if the edit deletes the file.
+
+        Raises InvalidObject if the patch is invalid.
+        """
+        if [*self.operations] == [_REMOVAL]:
+            return None
+        try:
+            return self.seen.with_value(patched(self.seen.value, self.operations))
+        except (PatchError, NotJson, ValueError) as error:
+            raise InvalidObject(f"cannot edit {display(self.seen.path)}: {error}") from None
+
+    def commit_of(self, after: DocumentVersion | None) -> NewEdit:
+        """Return what to commit, if the document changes to this version."""
+        path = self.seen.path
+        content = None if after is None else after.content
+        return NewEdit(
+            self.message or f"edit {path.decode('utf-8', 'replace')}",
+            {} if self.taken else {path: content},
+            onto=self.seen.commit,
+            author=self.author,
+            resolved=self.resolved,
+            extra=((REQUEST, self.request.encode()),) if self.request or not self.message else (),
+            taken=self.taken,
+            branch=self.branch,
+            request_ms=self.request_ms,
+        )
+
+
+def edit_documents(
+    reader: DocumentReader, edits: Sequence[DocumentEdit | NewEdit]
+) -> list[Oid | PyvcsError]:
+    """Commit edits that don't know of each other; return for each its commit, or the error.
+
+    If an edit changes nothing, that is the commit it is based on. Edits that others committed since
+    then are merged, not overwritten.
+    """
+    made: dict[int, Oid | PyvcsError] = {}
+    new: dict[int, tuple[NewEdit, DocumentVersion | None]] = {}
+    for n, edit in enumerate(edits):
+        if isinstance(edit, NewEdit):  # it creates or deletes files
+            new[n] = edit, None
+            continue
+        made[n] = edit.seen.commit
+        try:
+            after = edit.applied()
+        except PyvcsError as error:
+            made[n] = error
+        else:
+            is_edited = after is None or after.content != edit.seen.content
+            if is_edited or edit.resolved or edit.taken:
+                new[n] = edit.commit_of(after), None if edit.taken else after
+    if new:
+        commits = commit_together(reader.replica, [edit for edit, _ in new.values()])
+        for (n, (_, after)), commit in zip(new.items(), commits, strict=True):
+            if n not in made or not isinstance(commit, NothingToCommit):
+                made[n] = commit
+            if after is not None and isinstance(commit, Oid):
+                reader.add(replace(after, commit=commit))
+    return [made[n] for n in range(len(edits))]
+
+
+def edit_document(reader: DocumentReader, edit: DocumentEdit) -> Oid:
+    """Commit an edit, and return its commit. Raises the errors of `edit_documents`."""
+    [made] = edit_documents(reader, [edit])
+    if isinstance(made, PyvcsError):
+        raise made
+    return made
+
+
+def find_request(replica: Replica, branch: str, seen: Oid | None, request: str) -> Oid | None:
+    """Return the commit of a branch that a request made on top of `seen`, or None.
+
+    It only has to search the commits since then, so no table of requests is needed. Without
+    `seen`, it looks for a first commit.
+    """
+    heads = replica.refs.branch(branch).oids
+    wanted = (REQUEST, request.encode())
+    parents = replica.history.graph.parents
+    base = () if seen is None else (seen,)
+    newer = replica.history.missing(wants=heads, haves=base)
+    made = (oid for oid in newer if tuple(parents(oid)) == base)
+    return next((oid for oid in made if wanted in replica.store.commit(oid).extra), None)

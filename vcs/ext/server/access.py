@@ -1,0 +1,139 @@
+"""Decide who may use the server: the token, the host name and the rate of requests."""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import re
+import time
+from collections.abc import Collection, Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+from hmac import compare_digest
+from ipaddress import ip_address
+
+from starlette.datastructures import Headers
+from starlette.exceptions import HTTPException
+from starlette.requests import Request
+
+from pyvcs.errors import PyvcsError
+from pyvcs.ext.server.limits import Limits, RateLimit
+from pyvcs.ext.server.request_log import address_of, event_of
+from pyvcs.ext.server.tokens import find_client
+from pyvcs.operations.follow import update_worktree
+from pyvcs.queries.branches import tip
+from pyvcs.replica import Replica
+from pyvcs.sync.open_replica import open_replica
+from pyvcs.sync.protocol.permissions import READ_ONLY, Rights
+
+UNREADABLE = "the repository cannot be read; see the log of the server"
+
+_CHALLENGE = {"www-authenticate": 'Bearer realm="pyvcs"'}
+_OTHER_NAME = "this server has another name; start it with --host NAME"
+_log = logging.getLogger(__name__)
+
+
+@dataclass(frozen=True, slots=True)
+class Client:
+    """An authenticated client: the name of its token, or its address, and its rights."""
+
+    name: str
+    rights: Rights
+
+
+class Access:
+    """Admits clients to the repository in one folder.
+
+    Without a token, clients can only read if they use an IP address, localhost, or one of the
+    `names` of this server.
+    """
+
+    def __init__(
+        self, folder: str, *, limits: Limits, public_read: bool = False, names: Collection[str] = ()
+    ) -> None:
+        self._folder = folder
+        self._public_read = public_read
+        self._names = {"localhost", *(name.lower() for name in names)}
+        self._rate = RateLimit(limits.per_minute)
+
+    def open_replica(self) -> Replica:
+        """Open the repository. The server keeps no state, so each request does this again."""
+        replica = open_replica(self._folder)
+        replica.is_server = True
+        return replica
+
+    @contextmanager
+    def committing(self, replica: Replica) -> Iterator[None]:  # noqa: ARG002
+        """Surround the commits of pages. A server leaves the working tree alone."""
+        yield
+
+    async def admit(self, request: Request) -> Client:
+        """Count a request, and return its client. Raises HTTPException to refuse it."""
+        address = address_of(request.scope)
+        if not self._rate.allows(address, time.monotonic()):
+            raise HTTPException(429, "too many requests; try later", {"retry-after": "10"})
+        client = await asyncio.to_thread(self.authenticate, request.headers, address)
+        event_of(request.scope).client = client.name
+        return client
+
+    def authenticate(self, headers: Headers, address: str) -> Client:
+        """Return the client for a token, or raise HTTPException. This reads the repository."""
+        authorization = headers.get("authorization")
+        if authorization is None:
+            if not self._public_read:
+                raise HTTPException(401, "this repository needs a token", _CHALLENGE)
+            if not self._is_own(headers.get("host", "")):
+                raise HTTPException(421, _OTHER_NAME)
+            return Client(address, READ_ONLY)
+        scheme, _, secret = authorization.partition(" ")
+        try:
+            token = find_client(open_replica(self._folder), secret.strip())
+        except (PyvcsError, OSError) as error:  # such as object storage that can't be reached
+            _log.error("%s", error)
+            raise HTTPException(503, UNREADABLE) from None
+        if scheme.lower() != "bearer" or token is None:
+            raise HTTPException(401, "this token is unknown, revoked or expired", _CHALLENGE)
+        return Client(token.name, token.rights)
+
+    def _is_own(self, host: str) -> bool:
+        """Return whether a request is for this server, not for a website with our IP address.
+
+        Such a website could read the repository through the browser of its visitors.
+        """
+        name = host.rpartition(":")[0] if re.search(r":\d*$", host) else host
+        try:
+            ip_address(name.strip("[]"))
+        except ValueError:
+            return name.lower() in self._names
+        return True
+
+
+class OwnerAccess(Access):
+    """Admits only the owner, who knows `token`: the pages then act like the owner's commands."""
+
+    def __init__(self, folder: str, *, limits: Limits, token: str) -> None:
+        super().__init__(folder, limits=limits)
+        self._authorization = f"Bearer {token}".encode()
+
+    def open_replica(self) -> Replica:
+        """Open the repository. It isn't a server, so it doesn't commit merges."""
+        return open_replica(self._folder)
+
+    @contextmanager
+    def committing(self, replica: Replica) -> Iterator[None]:
+        """Update the working tree after the commits of pages. Both are one command for `undo`.
+
+        If it can't follow, it stays as it is, and the page says so.
+        """
+        with replica.ref_store.one_command():
+            before = tip(replica)
+            yield
+            if tip(replica) != before:
+                with suppress(PyvcsError, OSError):
+                    update_worktree(replica)
+
+    def authenticate(self, headers: Headers, address: str) -> Client:  # noqa: ARG002
+        """Return the owner, or raise HTTPException. The tokens of the repository don't count."""
+        if not compare_digest(headers.get("authorization", "").encode(), self._authorization):
+            raise HTTPException(401, "follow the link that `pyvcs ui` printed", _CHALLENGE)
+        return Client("you", Rights(is_owner=True))

@@ -1,0 +1,238 @@
+"""The routes below /api/: the documents that pages edit. page/openapi.json describes them.
+
+Pages use the same tokens and rate limit as syncs. A page sends its token in a header, never in a
+cookie, so no other site can act in its name.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+from collections.abc import Callable, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from typing import Any, TypeAlias
+
+from blake3 import blake3
+from starlette.exceptions import HTTPException
+from starlette.requests import Request
+from starlette.responses import PlainTextResponse, Response
+from starlette.routing import Route
+
+from pyvcs.errors import (
+    Ambiguous,
+    ContentAbsent,
+    InvalidObject,
+    InvalidValue,
+    Locked,
+    NotFound,
+    PathExists,
+    PyvcsError,
+    Refused,
+    Usage,
+)
+from pyvcs.ext.live.document_version import DocumentReader
+from pyvcs.ext.server.access import Access, Client
+from pyvcs.ext.server.browse import conflicts
+from pyvcs.ext.server.browse.routes import VIEWS, read_conflicts
+from pyvcs.ext.server.documents import Documents, problem
+from pyvcs.ext.server.edit_together import EditRequest, edit_together
+from pyvcs.ext.server.event_stream import EventStreams
+from pyvcs.ext.server.listeners import LOOK_SECONDS
+from pyvcs.ext.server.page_files import HEADERS
+from pyvcs.ext.server.request import file_path, read_json, wants_text
+from pyvcs.merge.json.value import Json, dump_json
+
+AT_ONCE = 4
+"""The most requests of pages that are handled at the same time."""
+
+_STATUS = {
+    NotFound: 404,
+    ContentAbsent: 404,
+    Ambiguous: 400,
+    InvalidObject: 400,
+    InvalidValue: 400,
+    Usage: 400,
+    Locked: 503,
+    PathExists: 409,
+    Refused: 403,
+}
+"""The status of a response by error. After 503, a page tries again."""
+
+_log = logging.getLogger(__name__)
+
+Read: TypeAlias = Callable[[Documents, Request], Json | Response]
+"""An endpoint that changes nothing. It runs in a thread, and may raise a PyvcsError."""
+
+
+def _files(documents: Documents, request: Request) -> Response:
+    return _with_etag(request, documents.files())
+
+
+def _document(documents: Documents, request: Request) -> Response:
+    revision = request.query_params.get("rev", "")
+    found = documents.read(file_path(request), revision, as_text=wants_text(request))
+    return _with_etag(request, found)
+
+
+def _history(documents: Documents, request: Request) -> Json:
+    return documents.history(file_path(request), request.query_params.get("pointer", ""))
+
+
+def _blame(documents: Documents, request: Request) -> Json:
+    return documents.blame(file_path(request), request.query_params.get("pointer", ""))
+
+
+READS: dict[str, Read] = {
+    "/api/documents": _files,
+    "/api/history/{path:file}": _history,
+    "/api/blame/{path:file}": _blame,
+    **VIEWS,
+}
+
+
+class Api:
+    """The endpoints below /api/. An application needs their `routes` and `ERROR_HANDLERS`."""
+
+    def __init__(self, access: Access, look_seconds: float = LOOK_SECONDS) -> None:
+        self._access = access
+        self._threads = ThreadPoolExecutor(AT_ONCE, "documents")
+        self._edits: list[tuple[Client, Request, Json, asyncio.Future[Json]]] = []
+        self._editor: asyncio.Task[None] | None = None
+        self.events = EventStreams(access, self._in_thread, look_seconds)
+        self.routes = [
+            *(Route(path, partial(self._read, read)) for path, read in READS.items()),
+            Route(
+                "/api/documents/{path:file}",
+                self._read_or_edit,
+                methods=["GET", "POST", "PUT", "DELETE"],
+            ),
+            Route("/api/events", self.events.stream),
+            Route("/api/conflicts", self._read_or_resolve, methods=["GET", "POST"]),
+            Route("/api/events/{path:file}", self.events.stream),
+            Route("/api/people/{path:file}", self._move, methods=["POST"]),
+        ]
+
+    async def _read(self, read: Read, request: Request) -> Response:
+        client = await self._access.admit(request)
+
+        def respond() -> Response:
+            found = read(Documents(self._reader(), client.rights, client.name), request)
+            return found if isinstance(found, Response) else json_response(found)
+
+        response: Response = await self._in_thread(respond)
+        return response
+
+    async def _move(self, request: Request) -> Response:
+        client = await self._access.admit(request)
+        self.events.move(client, request, await read_json(request))
+        return json_response({})
+
+    async def _read_or_edit(self, request: Request) -> Response:
+        if request.method in ("GET", "HEAD"):
+            return await self._read(_document, request)
+        client = await self._access.admit(request)
+        content = await self._edit(client, request, await read_json(request))
+        self.events.look()
+        status = 201 if request.method == "PUT" else 200
+        response: Response = await self._in_thread(json_response, content, status)
+        return response
+
+    async def _read_or_resolve(self, request: Request) -> Response:
+        if request.method in ("GET", "HEAD"):
+            return await self._read(read_conflicts, request)
+        client = await self._access.admit(request)
+        content = await self._in_thread(self._resolve, client, await read_json(request))
+        self.events.look()
+        return json_response(content)
+
+    def _resolve(self, client: Client, body: Json) -> Json:
+        documents = Documents(self._reader(), client.rights, client.name)
+        with self._access.committing(documents.replica):
+            return conflicts.resolve(documents, body)
+
+    async def _edit(self, client: Client, request: Request, body: Json) -> Json:
+        """Commit an edit, together with all that arrive while others are committed."""
+        response: asyncio.Future[Json] = asyncio.get_running_loop().create_future()
+        self._edits.append((client, request, body, response))
+        if self._editor is None:
+            self._editor = asyncio.create_task(self._commit_edits())
+        return await response
+
+    async def _commit_edits(self) -> None:
+        while self._edits:
+            edits, self._edits = self._edits, []
+            responses: list[Any]
+            try:
+                responses = await self._in_thread(self._edit_together, edits)
+            except Exception as error:  # noqa: BLE001 - also a bug must not leave them waiting
+                responses = [error] * len(edits)
+            for (*_, waiting), response in zip(edits, responses, strict=True):
+                if waiting.done():  # the request was cancelled
+                    continue
+                if isinstance(response, Exception):
+                    waiting.set_exception(response)
+                else:
+                    waiting.set_result(response)
+        self._editor = None
+
+    def _edit_together(self, edits: list[tuple[Client, Request, Json, Any]]) -> list[Any]:
+        reader = self._reader()
+        requests = [
+            EditRequest(
+                Documents(reader, client.rights, client.name),
+                file_path(request),
+                body,
+                wants_text(request),
+                request.method,
+            )
+            for client, request, body, _ in edits
+        ]
+        with self._access.committing(reader.replica):
+            return edit_together(reader, requests)
+
+    def _reader(self) -> DocumentReader:
+        return DocumentReader(self._access.open_replica())
+
+    async def _in_thread(self, work: Any, *arguments: Any) -> Any:
+        return await asyncio.get_running_loop().run_in_executor(self._threads, work, *arguments)
+
+
+def json_response(
+    content: Json, status: int = 200, headers: Mapping[str, str] | None = None
+) -> Response:
+    """Return a response with a JSON value, whose numbers keep their spelling."""
+    return Response(dump_json(content), status, {**HEADERS, **(headers or {})}, "application/json")
+
+
+def _with_etag(request: Request, content: Json) -> Response:
+    """Respond, unless the client has that. One commit looks different by token and branch."""
+    response = json_response(content)
+    etag = response.headers["etag"] = f'"{blake3(response.body).hexdigest()}"'
+    if request.headers.get("if-none-match") == etag:
+        return Response(None, 304, {**HEADERS, "etag": etag})
+    return response
+
+
+async def _refused(request: Request, error: HTTPException) -> Response:
+    if request.scope["path"].startswith("/api/"):
+        return json_response(problem(PyvcsError(error.detail)), error.status_code, error.headers)
+    return PlainTextResponse(error.detail, error.status_code, error.headers)
+
+
+async def _failed(_request: Request, error: PyvcsError) -> Response:
+    status = next((code for kind, code in _STATUS.items() if isinstance(error, kind)), 500)
+    return json_response(problem(error), status)
+
+
+async def _system_failed(request: Request, error: OSError) -> Response:
+    _log.error("%s", error)  # such as a full disk
+    return await _refused(request, HTTPException(503, f"the server says: {error.strerror}"))
+
+
+ERROR_HANDLERS: dict[Any, Any] = {
+    HTTPException: _refused,
+    PyvcsError: _failed,
+    OSError: _system_failed,
+}
+"""The responses to errors: JSON below /api/, and a sentence for a sync."""

@@ -1,0 +1,68 @@
+"""The Starlette application of `pyvcs serve`: all routes, and the middleware around them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+from functools import partial
+
+from starlette.applications import Starlette
+from starlette.exceptions import HTTPException
+from starlette.middleware import Middleware
+from starlette.middleware.cors import CORSMiddleware
+from starlette.requests import Request
+from starlette.responses import PlainTextResponse, Response
+from starlette.routing import Route
+
+from pyvcs.errors import PyvcsError, Usage
+from pyvcs.ext.server.access import UNREADABLE, Access
+from pyvcs.ext.server.api import ERROR_HANDLERS, Api
+from pyvcs.ext.server.limits import Limits
+from pyvcs.ext.server.page_files import page_routes
+from pyvcs.ext.server.request_log import RequestLog, event_of
+from pyvcs.ext.server.slow_clients import SlowClients
+from pyvcs.ext.server.sync_endpoint import SyncEndpoint
+
+_ORIGIN = re.compile(r"\*|[a-z][a-z0-9+.-]*://[][a-z0-9._:-]+")
+
+
+def create_app(
+    access: Access, api: Api, *, limits: Limits, browser: str | None, origins: Collection[str]
+) -> Starlette:
+    """Return the application. Raises Usage for an invalid origin or `browser` folder."""
+    routes = [
+        Route("/", SyncEndpoint(access, limits), methods=["POST"]),
+        Route("/healthz", partial(_health, access)),
+        *api.routes,
+        *page_routes(browser),
+    ]
+    cors = Middleware(
+        CORSMiddleware,
+        allow_origins=[_checked(origin) for origin in origins],
+        allow_methods=["GET", "POST", "PUT", "DELETE"],
+        allow_headers=["authorization", "if-none-match"],
+        expose_headers=["etag", "retry-after"],
+    )
+    middleware = [Middleware(RequestLog), Middleware(SlowClients, limits), cors]
+    app = Starlette(routes=routes, middleware=middleware, exception_handlers=ERROR_HANDLERS)
+    app.router.redirect_slashes = False  # behind a proxy, we don't know our address
+    return app
+
+
+def _health(access: Access, request: Request) -> Response:
+    """Report whether the repository can be read. Probes and load balancers need no token."""
+    event_of(request.scope).is_routine = True
+    try:
+        access.open_replica().refs  # noqa: B018 - reads them
+    except (PyvcsError, OSError):
+        raise HTTPException(503, UNREADABLE) from None
+    return PlainTextResponse("ok")
+
+
+def _checked(origin: str) -> str:
+    """Return an origin as browsers spell it."""
+    spelled = origin.lower().removesuffix("/")
+    if not _ORIGIN.fullmatch(spelled):
+        hint = "write SCHEME://HOST[:PORT], for example http://localhost:5173"
+        raise Usage(f"{origin!r} is not an origin", hint=hint)
+    return spelled

@@ -1,0 +1,170 @@
+"""Folders, files, and the changes between two commits."""
+
+from __future__ import annotations
+
+from base64 import b64encode
+from collections.abc import Iterable
+from itertools import dropwhile
+
+from pyvcs.errors import PathUnknown
+from pyvcs.ext.server.browse.render import file_html
+from pyvcs.ext.server.documents import Documents, path_json
+from pyvcs.merge.file_format import is_binary
+from pyvcs.merge.json.json_diff import JsonChange
+from pyvcs.merge.json.value import ABSENT, Json
+from pyvcs.objects.kind import Mode
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.tree_files import File, entry_at
+from pyvcs.objects.tree import TreeEntry
+from pyvcs.queries.diff import FileDiff, diff_commits, diff_of_commit, with_renames
+
+PAGE_ENTRIES = 500
+"""The files and folders in one page of a folder."""
+PAGE_FILES = 50
+"""The files in one page of changes."""
+MAX_CHANGES = 2_000
+"""The most lines or values of one file in a diff."""
+MAX_SHOWN = 8 * 1024 * 1024
+"""The most bytes of a file that the page shows."""
+MAX_RENDERED = 256 * 1024
+"""The most bytes of a diff, and of Markdown or code to render. Longer files are plain text."""
+
+_IMAGES = {
+    **{ending: ending for ending in ("png", "jpeg", "gif", "webp", "avif", "bmp")},
+    "jpg": "jpeg",
+    "svg": "svg+xml",
+    "ico": "x-icon",
+}
+"""The subtypes of images by the ending of their name. In an <img>, an SVG runs no script."""
+
+
+def file_or_folder(
+    documents: Documents, revision: str, path: bytes, skip: int, *, with_content: bool
+) -> Json:
+    """Return a page of a folder, or the kind of a file and its content. Raises PathUnknown."""
+    store, commit = documents.replica.store, documents.commit(revision)
+    entry = entry_at(store, store.commit(commit).tree, path)
+    if entry is None:
+        where = commit.short() if revision == str(commit) else revision or "the current commit"
+        raise PathUnknown(f"{path_json(path)} does not exist in {where}")
+    if entry.mode is not Mode.TREE:
+        shown = preview(
+            store, path, (entry.mode, entry.oid), with_content=with_content, as_html=True
+        )
+        return {"rev": str(commit), **shown}
+    entries = sorted(store.tree(entry.oid), key=lambda each: each.mode is not Mode.TREE)
+    end = skip + PAGE_ENTRIES
+    return {
+        "rev": str(commit),
+        "kind": "folder",
+        "entries": [_entry(store, each) for each in entries[skip:end]],
+        "next": end if len(entries) > end else None,
+    }
+
+
+def _entry(store: ObjectStore, entry: TreeEntry) -> Json:
+    name = path_json(entry.name)
+    if entry.mode is Mode.TREE:
+        return {"name": name, "kind": "folder"}
+    kind = "erased" if store.is_stub(entry.oid) else "file" if entry.mode.is_file else "link"
+    return {"name": name, "kind": kind, "size": store.blob_size(entry.oid)}
+
+
+def preview(
+    store: ObjectStore, path: bytes, file: File, *, with_content: bool = True, as_html: bool = False
+) -> dict[str, Json]:
+    """Return the `kind` and `size` of a file, and its content as `html`, `text` or `image`.
+
+    `as_html` takes a process, so it is for one file in a request.
+    """
+    mode, oid = file
+    content = store.blob_up_to(oid, MAX_SHOWN)
+    if content is None:
+        return {"kind": "erased" if store.is_stub(oid) else "large", "size": store.blob_size(oid)}
+    name = path_json(path).rpartition("/")[2]
+    kind = _kind(name, content) if mode.is_file else "link"
+    shown = _content(kind, name, content, as_html=as_html) if with_content else {}
+    return {"kind": kind, "size": len(content), **shown}
+
+
+def _ending(name: str) -> str:
+    return name.rpartition(".")[2].lower() if "." in name else ""
+
+
+def _kind(name: str, content: bytes) -> str:
+    if _ending(name) in _IMAGES:
+        return "image"
+    if is_binary(content):
+        return "binary"
+    return "markdown" if _ending(name) in ("md", "markdown") else "text"
+
+
+def _content(kind: str, name: str, content: bytes, *, as_html: bool) -> dict[str, Json]:
+    if kind == "binary":
+        return {}
+    if kind == "image":
+        return {
+            "image": f"data:image/{_IMAGES[_ending(name)]};base64,{b64encode(content).decode()}"
+        }
+    text = content.decode("utf-8-sig", "replace")
+    is_rendered = as_html and kind != "link" and len(content) <= MAX_RENDERED
+    html = file_html(name, text, is_markdown=kind == "markdown") if is_rendered else None
+    return {"text": text} if html is None else {"html": html}
+
+
+def changes(documents: Documents, revision: str, base: str, skip: int) -> Json:
+    """Return a commit, and a page of the files that differ from `base`.
+
+    Without a base, these are the files that the commit changed, as `Repository.show` defines them.
+    """
+    replica, oid = documents.replica, documents.commit(revision)
+    before: Oid | None = documents.commit(base) if base else None
+    files = with_renames(
+        diff_commits(replica, before, oid) if base else diff_of_commit(replica, oid)
+    )
+    end = skip + PAGE_FILES
+    return {
+        **documents.entry(oid),
+        "changed": len(files),
+        "files": [_file(replica.store, file) for file in files[skip:end]],
+        "next": end if len(files) > end else None,
+    }
+
+
+def _file(store: ObjectStore, file: FileDiff) -> Json:
+    """Return the changes of a file: `ops` for a document, `lines` for a text, else its sides."""
+    shape: dict[str, Json] = {"path": path_json(file.path), "change": file.word}
+    if file.source is not None:
+        shape["source"] = path_json(file.source)
+    if file.before and file.after and file.before[1] == file.after[1]:
+        return shape
+    if values := file.json_changes():
+        shown: list[Json] = [_change(change) for change in values[:MAX_CHANGES]]
+        return {**shape, "ops": shown, "cut": len(values) > MAX_CHANGES}
+    if file.is_erased or file.too_large or is_binary(file.old()) or is_binary(file.new()):
+        sides = {"before": file.before, "after": file.after}
+        return shape | {
+            name: preview(store, file.path, side, with_content=False)
+            for name, side in sides.items()
+            if side and store.has(side[1])  # the merge of the parents may be a draft
+        }
+    return shape | hunks(file.unified())
+
+
+def _change(change: JsonChange) -> Json:
+    before = {} if change.before is ABSENT else {"before": change.before}
+    return {**change.operation.as_json(), **before}
+
+
+def hunks(unified: Iterable[str | bytes]) -> dict[str, Json]:
+    """Return the `lines` of a unified diff from its first hunk on, and whether they are `cut`."""
+    texts = (line if isinstance(line, str) else line.decode("utf-8", "replace") for line in unified)
+    lines: list[Json] = []
+    size = 0
+    for text in dropwhile(lambda line: not line.startswith("@@"), texts):
+        size += len(text)
+        if len(lines) >= MAX_CHANGES or size > MAX_RENDERED:
+            return {"lines": lines, "cut": True}
+        lines += text.split("\n")[:-1]  # a line without an end brings a note along
+    return {"lines": lines, "cut": False}

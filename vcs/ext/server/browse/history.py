@@ -1,0 +1,149 @@
+"""Branches, tags, the working tree, and the history page by page."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from itertools import islice
+
+from pyvcs.ext.server.documents import Documents, path_json
+from pyvcs.merge.json.value import Json
+from pyvcs.objects.commit import Commit
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.operations.follow import edits_in_the_way
+from pyvcs.queries.log import Step, walk
+from pyvcs.queries.revision import commit_or_tip
+from pyvcs.queries.snapshot import WorktreeSnapshot
+from pyvcs.refs.ref import ERASED_BRANCH, Refs
+from pyvcs.replica import Replica
+
+ALL_BRANCHES = "*"
+"""In place of a revision. No branch can have this name."""
+PAGE_ROWS = 50
+"""The rows in one page of the history."""
+
+
+def status(documents: Documents) -> Json:
+    """Return the current branch, the names of the others, and for the owner the working tree."""
+    replica, refs, branch = documents.replica, documents.visible_refs(), documents.branch
+    is_owner = documents.rights.is_owner
+    tip = commit_or_tip(replica, None) if is_owner else refs.tips.get(branch)
+    return {
+        "owner": is_owner,
+        "branch": branch,
+        "rev": None if tip is None else str(tip),
+        "conflicts": 0 if tip is None else len(replica.store.commit(tip).conflicts),
+        "branches": {name: str(oid) for name, oid in _branches(refs).items()},
+        "tags": {name: [*map(str, oids)] for name, oids in _tags(replica, refs).items()},
+        **({"worktree": _worktree(replica)} if is_owner and replica.has_worktree else {}),
+    }
+
+
+def _branches(refs: Refs) -> dict[str, Oid]:
+    return {name: oid for name, oid in sorted(refs.tips.items()) if name != ERASED_BRANCH}
+
+
+def _tags(replica: Replica, refs: Refs) -> dict[str, list[Oid]]:
+    """Return the commits of each tag: several if replicas set it at the same time."""
+    tags = sorted(refs.tags.items())
+    return {name: oids for name, ref in tags if (oids := replica.store.commits_of(ref.oids))}
+
+
+def _worktree(replica: Replica) -> Json:
+    refs = replica.refs
+    return {
+        "changed": len(WorktreeSnapshot(replica, refs.position.commit).changes),
+        "behind": refs.is_behind,
+        "in_the_way": [*map(path_json, edits_in_the_way(replica) if refs.is_behind else ())],
+    }
+
+
+def branches_and_tags(documents: Documents) -> Json:
+    """Return the branches and tags with their commits, the newest first."""
+    replica, refs = documents.replica, documents.visible_refs()
+
+    def listed(named: Iterable[tuple[str, Oid]]) -> list[dict[str, Json]]:
+        newest = sorted(named, key=lambda each: -replica.store.commit(each[1]).committed.seconds)
+        return [{"name": name, "commit": documents.entry(oid)} for name, oid in newest]
+
+    tags = ((name, oid) for name, oids in _tags(replica, refs).items() for oid in oids)
+    return {
+        "branches": [
+            {**branch, "private": branch["name"] in refs.private}
+            for branch in listed(_branches(refs).items())
+        ],
+        "tags": [*listed(tags)],
+    }
+
+
+def log(documents: Documents, revision: str, path: bytes, skip: int) -> Json:
+    """Return a page of the history of a revision or a path, after `skip` rows, children first.
+
+    A run of live edits is one row. Its `parents` lead out of the run, and `ids` are those of its
+    commits that rows above have as parents.
+    """
+    replica, refs = documents.replica, documents.visible_refs()
+    branches = {*_branches(refs).values()}
+    tips = branches if revision == ALL_BRANCHES else {documents.commit(revision)}
+    named = branches.union(*_tags(replica, refs).values())
+    steps = walk(replica, sorted(tips), paths=[path] if path else (), by_lines=True)
+    runs = (run for run in _runs(replica.store, steps, named) if any(x.is_shown for x in run))
+    page = list(islice(runs, skip, skip + PAGE_ROWS + 1))
+    parents: set[Oid] = set()
+    rows: list[Json] = []
+    for run in page[:PAGE_ROWS]:
+        rows.append(_row(documents, run, parents))
+        parents.update(parent for step in run for parent in step.parents)
+    return {"commits": rows, "next": skip + PAGE_ROWS if len(page) > PAGE_ROWS else None}
+
+
+def _runs(objects: ObjectReader, steps: Iterable[Step], named: set[Oid]) -> Iterator[list[Step]]:
+    """Group consecutive live edits of any author, and their merges. Other commits stay alone.
+
+    A run descends from all its commits, and only its first one may be `named` by a branch or tag.
+    """
+    run: list[Step] = []
+    parents: set[Oid] = set()
+    for step in steps:
+        is_live = _is_live(objects, step.oid)
+        if run and not (is_live and step.oid in parents and step.oid not in named):
+            yield run
+            run, parents = [], set()
+        run.append(step)
+        parents.update(step.parents if is_live else ())
+    if run:
+        yield run
+
+
+def _is_live(objects: ObjectReader, oid: Oid) -> bool:
+    commit = objects.commit(oid)
+    if not commit.is_automatic:
+        return _is_typing(commit)
+    parents = [*map(objects.commit, commit.parents)]
+    return any(map(_is_typing, parents)) and all(x.is_automatic or _is_typing(x) for x in parents)
+
+
+def _is_typing(commit: Commit) -> bool:
+    """Return whether a commit is a live edit that has no message of its own."""
+    return commit.is_live_edit and commit.message.startswith("edit ")
+
+
+def _row(documents: Documents, run: list[Step], awaited: set[Oid]) -> Json:
+    row = documents.entry(run[0].oid)
+    shown = (documents.replica.store.commit(step.oid) for step in run if step.is_shown)
+    edits = [commit for commit in shown if not commit.is_automatic]
+    if len(run) == 1 or not edits:
+        return row
+    inside = {step.oid for step in run}
+    parents = dict.fromkeys(oid for step in run for oid in step.parents if oid not in inside)
+    return {
+        **row,
+        "parents": [*map(str, parents)],
+        "run": {
+            "edits": len(edits),
+            "authors": [*dict.fromkeys(edit.author.name for edit in edits if edit.author)],
+            "paths": [*dict.fromkeys(edit.subject.removeprefix("edit ") for edit in edits)],
+            "ids": [*map(str, sorted(inside & awaited))],
+            "base": str(run[-1].parents[0]) if run[-1].parents else None,
+        },
+    }

@@ -1,0 +1,273 @@
+"""Handle the requests of pages: each is a method that returns JSON. `api.py` has the routes.
+
+A page shows a document in one commit, and sends its edits as a patch against that commit. So it
+never has to merge. The server does, and responds with the edits of others.
+"""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from itertools import islice
+from typing import TypeVar
+
+from pyvcs.errors import (
+    Ambiguous,
+    ContentAbsent,
+    IdentityUnknown,
+    InvalidObject,
+    PathUnknown,
+    PyvcsError,
+    Refused,
+    RevisionUnknown,
+)
+from pyvcs.ext.live.document_version import (
+    DocumentConflict,
+    DocumentReader,
+    DocumentVersion,
+    document_conflicts,
+)
+from pyvcs.ext.live.splices import with_splices
+from pyvcs.ext.live.value_history import value_history
+from pyvcs.merge.canonical import flatten
+from pyvcs.merge.json.json_diff import compare_json
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
+from pyvcs.merge.result import Suggestion
+from pyvcs.objects.commit import Identity
+from pyvcs.objects.oid import Oid
+from pyvcs.queries.blame import blame_values
+from pyvcs.queries.log import walk
+from pyvcs.queries.revision import commit_or_tip, resolve_revision
+from pyvcs.refs.ref import Position, Ref, Refs
+from pyvcs.replica import Replica
+from pyvcs.sync.protocol.permissions import Rights
+from pyvcs.sync.protocol.ref_digest import BRANCH, NamedRef, heads_in, named_refs, refs_of
+from pyvcs.sync.transfer.merge_refs import offered_refs
+from pyvcs.worktree.repeated_folders import listed_files
+
+T = TypeVar("T")
+
+_SET_IDENTITY = "set user.name and user.email with `pyvcs config --global`"
+"""A hint for a page. The command line doesn't see it, so it can't translate arguments."""
+
+MAX_ENTRIES = 200
+"""The most commits in one response."""
+
+
+@dataclass(frozen=True, slots=True)
+class Documents:
+    """The documents of the current branch, limited to what the client may see and edit."""
+
+    reader: DocumentReader
+    rights: Rights
+    author: str
+
+    @property
+    def replica(self) -> Replica:
+        """The repository."""
+        return self.reader.replica
+
+    @property
+    def branch(self) -> str:
+        """The current branch; "" if there is none, or the client may not see it."""
+        refs = self.replica.refs
+        branch = refs.position.branch or ""
+        is_private = branch in refs.private and not self.rights.is_owner
+        return (
+            "" if is_private or not self.rights.may_see(NamedRef(BRANCH, branch, Ref())) else branch
+        )
+
+    @property
+    def identity(self) -> Identity:
+        """The author of the client's commits. Raises IdentityUnknown if the owner has set none."""
+        if not self.rights.is_owner:
+            return Identity(self.author.translate(dict.fromkeys(map(ord, "<>"))), "")
+        try:
+            return self.replica.identity()
+        except IdentityUnknown as error:
+            error.hint = _SET_IDENTITY
+            raise
+
+    def may_edit(self, branch: str) -> bool:
+        """Return whether the client may edit a branch."""
+        return self.rights.may_move(NamedRef(BRANCH, branch, Ref()))
+
+    def visible_refs(self) -> Refs:
+        """Return the branches and tags that the client may see."""
+        if self.rights.is_owner:
+            return self.replica.refs
+        offered = offered_refs(self.replica)
+        seen = refs_of(self.rights.seen(named_refs(offered)))
+        tips = {name: tip for name, tip in offered.tips.items() if name in seen.branches}
+        position = offered.position if offered.position.branch in tips else Position(None)
+        return replace(seen, tips=tips, position=position)
+
+    def tip(self) -> Oid:
+        """Return the tip of the current branch. Raises Refused if the client may not see it."""
+        refs = self.replica.refs
+        branch = refs.position.branch or ""
+        if not self.rights.may_see(NamedRef(BRANCH, branch, Ref())):
+            raise Refused("your token may not read this branch")
+        if branch in refs.private and not self.rights.is_owner:
+            raise Refused(
+                "the current branch is private",
+                hint="its owner can share it with `share_branch(NAME)`",
+            )
+        tip = commit_or_tip(self.replica, None) if self.rights.is_owner else refs.tips.get(branch)
+        if tip is None:
+            raise RevisionUnknown("there is no commit yet", hint="commit a file first")
+        return tip
+
+    def commit(self, revision: str) -> Oid:
+        """Return the commit of a revision, by default the tip.
+
+        Raises RevisionUnknown, with the same words for a hidden commit as for a missing one.
+        """
+        if not revision:
+            return self.tip()
+        replica, refs = self.replica, self.visible_refs()
+        if self.rights.is_owner:
+            return resolve_revision(replica, refs, revision)
+        start = re.split("[~^]", revision)[0]
+        if start != "-" and "@{" not in start:  # these read the operation log, which is private
+            with suppress(RevisionUnknown, Ambiguous):
+                real = flatten(
+                    replica.store, replica.history, [resolve_revision(replica, refs, start)]
+                )
+                seen = replica.store.commits_of(heads_in(named_refs(refs)))
+                if not replica.history.missing(wants=real, haves=seen):
+                    return resolve_revision(replica, refs, revision)
+        raise RevisionUnknown(f"there is no revision {revision!r}", hint="was it undone?")
+
+    def branch_of(self, seen: Oid, shown: str) -> str:
+        """Return the branch for an edit of the version `seen`, so that it brings no other commits.
+
+        That is the current branch, or the one that the page showed before someone switched it.
+        """
+        history = self.replica.history
+        real = flatten(self.replica.store, history, [seen])
+        refs = self.replica.refs
+        for branch in (self.branch, shown):
+            ref = refs.branch(branch) if self.rights.is_owner else refs.shared(branch)
+            if not history.missing(wants=real, haves=ref.oids):
+                return branch
+        raise RevisionUnknown(
+            f"the current branch does not contain {seen.short()}",
+            hint="add the `branch` that you read, or read the document again",
+        )
+
+    def files(self) -> dict[str, Json]:
+        """Return the paths of all files, the name of the client, and whether it may edit them."""
+        branch, tip = self.branch, self.tip()
+        files = listed_files(self.replica.store, self.replica.store.commit(tip).tree, b"")
+        return {
+            "rev": str(tip),
+            "branch": branch,
+            "name": self.author,
+            "editable": bool(branch) and self.may_edit(branch),
+            "files": [path_json(path) for path, _ in files],
+        }
+
+    def read(self, path: bytes, revision: str, *, as_text: bool) -> dict[str, Json]:
+        """Return a document in a revision, with its conflicts."""
+        branch = self.branch
+        version = self.reader.read(self.commit(revision), path, as_text=as_text)
+        return {**self._state(version, branch), "value": version.value}
+
+    def news(self, path: bytes, seen: str, *, as_text: bool) -> dict[str, Json]:
+        """Return the changes since the commit `seen`, or the whole document if that is unknown."""
+        branch = self.branch
+        now = self.reader.read(self.tip(), path, as_text=as_text)
+        try:
+            before = self.reader.read(self.commit(seen), path, as_text=as_text)
+        except (PathUnknown, RevisionUnknown, InvalidObject, ContentAbsent):
+            before = None
+        if not seen or before is None or before.is_text != now.is_text:
+            return {**self._state(now, branch), "value": now.value}
+        changes = compare_json(before.value, now.value) if before.content != now.content else ()
+        operations: list[Json] = [each.as_json() for each in with_splices(changes)]
+        return {**self._state(now, branch), "from": seen, "ops": operations}
+
+    def _state(self, version: DocumentVersion, branch: str) -> dict[str, Json]:
+        conflicts = document_conflicts(self.replica, version)
+        return {
+            "rev": str(version.commit),
+            "branch": branch,
+            "text": version.is_text,
+            "conflicts": [_conflict(conflict) for conflict in conflicts],
+        }
+
+    def history(self, path: bytes, pointer: str) -> Json:
+        """Return the latest commits that set a value, or that changed a text."""
+        tip = self.tip()
+        if self.reader.read(tip, path).is_text:
+            steps = (step.oid for step in walk(self.replica, [tip], paths=[path]) if step.is_shown)
+            return [self.entry(oid) for oid in islice(steps, MAX_ENTRIES)]
+        changes = islice(value_history(self.replica, tip, path, pointer), MAX_ENTRIES)
+        return [{**self.entry(change.oid), "value": change.value} for change in changes]
+
+    def blame(self, path: bytes, pointer: str) -> Json:
+        """Return the values at and below a pointer, each with the commit that set it."""
+        found = blame_values(self.replica, path, pointer, self.tip())
+        return [
+            {**self.entry(blamed.commit), "pointer": place, "value": value}
+            for place, value, blamed in found
+        ]
+
+    def entry(self, oid: Oid) -> dict[str, Json]:
+        """Return a commit without its changes."""
+        commit = self.replica.store.commit(oid)
+        refs = self.replica.refs
+        hidden = () if self.rights.is_owner else refs.private
+        tips = [(name, tip) for name, tip in refs.tips.items() if name not in hidden]
+        return {
+            "id": str(oid),
+            "parents": [str(parent) for parent in commit.parents],
+            "author": "" if commit.author is None else commit.author.name,
+            "time": commit.committed.seconds,
+            "message": commit.message,
+            "kind": commit.origin,
+            "conflicts": len(commit.conflicts),
+            "replica": "" if commit.replica is None else str(commit.replica),
+            "branches": [
+                name
+                for name, tip in tips
+                if tip == oid and self.rights.may_see(NamedRef(BRANCH, name, Ref()))
+            ],
+        }
+
+
+def problem(error: PyvcsError) -> dict[str, Json]:
+    """Return an error as JSON for a page."""
+    return {"error": error.message, "hint": error.hint}
+
+
+def path_json(path: bytes) -> str:
+    """Return a path for JSON and for links, which have no bytes that aren't UTF-8."""
+    return path.decode("utf-8", "replace")
+
+
+def _conflict(conflict: DocumentConflict) -> Json:
+    sides = {"base": conflict.base, "ours": conflict.ours, "theirs": conflict.theirs}
+    authors = {"ours_by": conflict.ours_by, "theirs_by": conflict.theirs_by}
+    return {
+        "id": str(conflict.oid),
+        "pointer": conflict.pointer,
+        "kind": conflict.kind,
+        "about_file": conflict.is_about_file,
+        **{name: value for name, value in sides.items() if value is not ABSENT},
+        **{name: author.name for name, author in authors.items() if author is not None},
+        **({"suggestion": _suggestion(conflict.suggestion)} if conflict.suggestion else {}),
+        **({"others": [_side(*each) for each in conflict.others]} if conflict.others else {}),
+    }
+
+
+def _side(value: SideValue, author: Identity | None) -> Json:
+    by = {} if author is None else {"by": author.name}
+    return {**by} if value is ABSENT else {**by, "value": value}
+
+
+def _suggestion(suggestion: Suggestion) -> Json:
+    value = {} if suggestion.value is ABSENT else {"value": suggestion.value}
+    return {"name": suggestion.name, "why": suggestion.why, **value}

@@ -1,0 +1,190 @@
+"""Commit the edits that pages send, and respond with the edits of others."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from functools import cached_property, partial
+from typing import TypeVar
+
+from blake3 import blake3
+
+from pyvcs.conflicts.edited_files import Taken
+from pyvcs.conflicts.open_conflict import SideName
+from pyvcs.conflicts.take_side import taken_side
+from pyvcs.errors import PathUnknown, PyvcsError, Refused, Usage
+from pyvcs.ext.live.document_version import DocumentReader
+from pyvcs.ext.live.edit_document import DocumentEdit, edit_documents, find_request
+from pyvcs.ext.live.new_document import new_document
+from pyvcs.ext.server.documents import Documents, path_json, problem
+from pyvcs.merge.json.json_patch import Operation, Splice
+from pyvcs.merge.json.value import Json, dump_json
+from pyvcs.objects.clock import MAX_MILLISECONDS
+from pyvcs.objects.commit import REQUEST
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import entry_at
+from pyvcs.operations.commit_changes import NewEdit
+from pyvcs.replica import Replica
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True)
+class EditRequest:
+    """An edit that a page sent. `body` is described in page/openapi.json.
+
+    The `method` POST changes a document, PUT creates it, and DELETE removes it.
+    """
+
+    documents: Documents
+    path: bytes
+    body: Json
+    as_text: bool = False
+    method: str = "POST"
+
+    @cached_property
+    def hash(self) -> str:
+        """The id in the commit. Programs may count their requests, so their `id` isn't unique."""
+        return blake3(
+            b"\0".join([self.method.encode(), self.path, dump_json(self.body)])
+        ).hexdigest()
+
+    def plan(self) -> DocumentEdit | NewEdit | Oid:
+        """Return the edit, or its commit if the page sent it before."""
+        documents, request = self.documents, self.body
+        if not isinstance(request, dict):
+            raise Usage("an edit is an object with id and rev")
+        number, seen, shown = (_string(request, name) for name in ("id", "rev", "branch"))
+        if not number or not (seen or self.method == "PUT"):
+            raise Usage("an edit needs an id, and the rev that it is based on")
+        base = documents.commit(seen) if seen else None
+        if seen and str(base) != seen:  # a branch moves: sent again, the edit would be another one
+            raise Usage(f"{seen!r} is not the id of a commit", hint="use the `rev` that you read")
+        branch = documents.branch if base is None else documents.branch_of(base, shown)
+        if not (branch and documents.may_edit(branch)):
+            raise Refused("your token may not edit this branch")
+        made = find_request(documents.replica, branch, base, self.hash)
+        if made is not None:
+            return made
+        if base is None or self.method != "POST":
+            return self._create_or_delete(request, branch, base)
+        return self._patch(request, branch, base)
+
+    def _patch(self, request: dict[str, Json], branch: str, base: Oid) -> DocumentEdit:
+        documents, take = self.documents, request.get("take")
+        operations, resolved = (request.get(name, []) for name in ("ops", "resolved"))
+        if not (isinstance(operations, list) and isinstance(resolved, list)):
+            raise Usage("ops and resolved are lists")
+        if operations and take is not None:
+            raise Usage("an edit has either ops or take", hint="send two edits")
+        return DocumentEdit(
+            documents.reader.read(base, self.path, as_text=self.as_text),
+            branch,
+            [_operation(each) for each in operations],
+            message=_string(request, "message"),
+            author=documents.identity,
+            resolved=[str(pointer) for pointer in resolved],
+            request=self.hash,
+            taken=None if take is None else _taken(documents.replica, base, take),
+            request_ms=_time_of(request, documents.replica, base),
+        )
+
+    def _create_or_delete(self, request: dict[str, Json], branch: str, base: Oid | None) -> NewEdit:
+        is_new = self.method == "PUT"
+        verb = "create" if is_new else "delete"
+        return NewEdit(
+            _string(request, "message") or f"{verb} {path_json(self.path)}",
+            self._new_files(request, branch, base) if is_new else {self.path: None},
+            onto=base,
+            author=self.documents.identity,
+            extra=((REQUEST, self.hash.encode()),),
+            branch=branch,
+            request_ms=_time_of(request, self.documents.replica, base),
+        )
+
+    def _new_files(
+        self, request: dict[str, Json], branch: str, base: Oid | None
+    ) -> dict[bytes, bytes]:
+        """Return the files of a new document. Raises PathExists, also if only the tip has it."""
+        if "value" not in request:
+            raise Usage("a new document needs a value")
+        store, tip = self.documents.replica.store, self.documents.replica.refs.tips.get(branch)
+        if tip is not None and entry_at(store, store.commit(tip).tree, self.path) is not None:
+            base = tip  # for the error of `new_document`
+        elif tip is not None and base is None:
+            raise Usage("the branch has commits, so add a rev", hint="/api/documents has it")
+        return new_document(store, base, self.path, request["value"])
+
+    def response(self, mine: Oid) -> dict[str, Json]:
+        """Return the commit of the edit as `mine`, and the edits of others."""
+        try:
+            news = self.documents.news(self.path, str(mine), as_text=self.as_text)
+        except PyvcsError as error:  # it was deleted, or is not in the branch that is current now
+            is_wanted = self.method == "DELETE" and isinstance(error, PathUnknown)
+            news = {**({} if is_wanted else problem(error)), "rev": str(mine)}
+        return {"mine": str(mine), **news}
+
+
+def edit_together(
+    reader: DocumentReader, requests: Sequence[EditRequest]
+) -> list[dict[str, Json] | PyvcsError]:
+    """Commit the edits of several pages, with one merge; return for each its response or error.
+
+    If a page sends the same request again, it has no further effect: its hash is in the commit.
+    If the request also reaches another server, that one makes the same commit.
+    """
+    plans = [_outcome(each.plan) for each in requests]
+    pairs = list(zip(requests, plans, strict=True))
+    edits = {each.hash: plan for each, plan in pairs if isinstance(plan, DocumentEdit | NewEdit)}
+    made = dict(zip(edits, edit_documents(reader, [*edits.values()]), strict=True))
+    commits = [
+        plan if isinstance(plan, Oid | PyvcsError) else made[each.hash] for each, plan in pairs
+    ]
+    return [
+        mine if isinstance(mine, PyvcsError) else _outcome(partial(each.response, mine))
+        for each, mine in zip(requests, commits, strict=True)
+    ]
+
+
+def _string(request: dict[str, Json], name: str) -> str:
+    value = request.get(name, "")
+    if not isinstance(value, str):
+        raise Usage(f"{name} is a string")
+    return value
+
+
+def _outcome(work: Callable[[], T]) -> T | PyvcsError:
+    """Return the result of `work`, or its error."""
+    try:
+        return work()
+    except PyvcsError as error:
+        return error
+
+
+def _time_of(request: dict[str, Json], replica: Replica, base: Oid | None) -> int:
+    """Return the time of an edit in milliseconds. The clock of a server can't be the default."""
+    if "time" not in request:
+        return 0 if base is None else replica.store.commit(base).committed.seconds * 1000
+    time = request["time"]
+    if isinstance(time, bool) or not isinstance(time, int) or not 0 <= time <= MAX_MILLISECONDS:
+        raise Usage("time is a whole number of milliseconds since 1970")
+    return time
+
+
+def _operation(written: Json) -> Operation | Splice:
+    try:
+        if isinstance(written, dict) and written.get("op") == "splice":
+            return Splice.from_json(written)
+        return Operation.from_json(written)
+    except ValueError as error:
+        raise Usage(str(error)) from None
+
+
+def _taken(replica: Replica, commit: Oid, take: Json) -> Taken:
+    given = take if isinstance(take, dict) else {}
+    conflict, wanted = given.get("conflict"), given.get("side")
+    sides: tuple[SideName, ...] = ("base", "ours", "theirs")
+    for side in sides:
+        if side == wanted and isinstance(conflict, str):
+            return taken_side(replica, commit, conflict, side)
+    raise Usage("`take` has the id of a conflict, and base, ours or theirs as `side`")

@@ -1,0 +1,143 @@
+"""Let other replicas sync with a repository: over HTTP."""
+
+from __future__ import annotations
+
+import os
+import random
+import threading
+from collections.abc import Callable, Collection
+from functools import partial
+
+from pyvcs.errors import INSTALL, Refused
+from pyvcs.ext.server.limits import Limits
+from pyvcs.ext.server.tokens import has_tokens
+from pyvcs.ext.watch.gossip import EVERY_SECONDS, Gossip, Meeting, patterns_of
+from pyvcs.ext.watch.peer_group import in_background
+from pyvcs.objects.arguments import FilePath, check_several, path_bytes
+from pyvcs.state.location import is_bucket
+from pyvcs.sync.open_replica import open_replica
+from pyvcs.sync.peers import add_peer
+
+_DEFAULT_LIMITS = Limits()
+
+
+class HttpServer:
+    """A server for sync, live documents and the page in a browser. See docs/serving.md.
+
+    It serves the repository at `path`, a folder or an address in object storage, and listens on
+    `address`, "HOST:PORT"; port 0 picks a free one. Clients need a token, but with `public_read`
+    not for reads under the names in `hosts`. `tls_cert` and `tls_key` are PEM files. `proxies` are
+    IP addresses whose X-Forwarded-For is trusted. `browser` is the folder from `make browser`.
+    Pages from `allow_origins`, such as "http://localhost:5173", may use the server, too (CORS).
+    With `owner_token`, only this secret is accepted, as in `pyvcs ui`: the page also shows private
+    branches, commits under your name, and updates the working tree.
+
+    The server syncs with `peers` by itself, every `every` seconds on average, sends them `token`,
+    and tells them `advertise` as its own URL. Raises NotARepository, OSError if the address is in
+    use, and Refused without the extra `server`.
+
+    >>> from threading import Thread
+    >>> server = pyvcs.HttpServer(".", "127.0.0.1:0", public_read=True)
+    >>> thread = Thread(target=server.run)
+    >>> thread.start()
+    >>> pyvcs.Repository.clone(server.url, "../laptop").tip() == second
+    True
+    >>> server.stop()
+    >>> thread.join()
+    """
+
+    url: str
+    """The URL of the server, for this machine."""
+    is_private: bool
+    """Whether connections are encrypted, or come only from this machine."""
+    is_usable: bool
+    """Whether anyone can sync: reads are public, or there is a token."""
+
+    def __init__(
+        self,
+        path: FilePath,
+        address: str,
+        *,
+        limits: Limits = _DEFAULT_LIMITS,
+        public_read: bool = False,
+        hosts: Collection[str] = (),
+        tls_cert: str | None = None,
+        tls_key: str | None = None,
+        proxies: Collection[str] = (),
+        allow_origins: Collection[str] = (),
+        owner_token: str | None = None,
+        browser: str | None = None,
+        peers: Collection[str] = (),
+        advertise: str | None = None,
+        every: float = EVERY_SECONDS,
+        token: str | None = None,
+    ) -> None:
+        try:
+            from pyvcs.ext.server import run
+            from pyvcs.ext.server.access import Access, OwnerAccess
+            from pyvcs.ext.server.api import Api
+            from pyvcs.ext.server.app import create_app
+        except ModuleNotFoundError as error:
+            hint = INSTALL.format("server")
+            raise Refused(f"the HTTP server needs {error.name}", hint=hint) from None
+        self._folder = folder = os.fsdecode(path_bytes("path", path))
+        replica = open_replica(folder)
+        if is_bucket(folder):
+            replica.ref_store.read()  # fills the cache, before many requests try to at once
+        self._gossip = _gossip(folder, peers, advertise, every=every, token=token)
+        tls = None if tls_cert is None else run.Tls(tls_cert, tls_key)
+        access = (
+            OwnerAccess(folder, limits=limits, token=owner_token)
+            if owner_token
+            else Access(folder, limits=limits, public_read=public_read, names=hosts)
+        )
+        api = Api(access)
+        origins = check_several("allow_origins", allow_origins, str)
+        app = create_app(access, api, limits=limits, browser=browser, origins=list(origins))
+        self._server = run.prepare(app, api.events.stop, limits=limits, tls=tls, proxies=proxies)
+        self.is_usable = public_read or bool(owner_token) or has_tokens(replica)
+        self._socket = run.listen(address, limits)
+        self.url = run.url_of(self._socket, tls)
+        self.is_private = tls is not None or run.is_loopback(self._socket)
+
+    def run(self, after_round: Callable[[list[Meeting]], None] = lambda _meetings: None) -> None:
+        """Serve until `stop`, or in the main thread until SIGINT or SIGTERM; then close the port.
+
+        Every few seconds, `after_round` gets the syncs with the peers that were due.
+
+        >>> server = pyvcs.HttpServer(".", "127.0.0.1:0")
+        >>> server.stop()
+        >>> server.run()
+        """
+
+        def work(stop: threading.Event) -> None:
+            if self._gossip is not None:
+                self._gossip.run(stop, after_round)
+            while not stop.wait(EVERY_SECONDS):
+                after_round([])
+
+        with self._socket, in_background(work, self._folder):
+            self._server.run(sockets=[self._socket])
+
+    def stop(self) -> None:
+        """Let `run` return when the running requests have finished. Any thread may call this.
+
+        >>> server = pyvcs.HttpServer(".", "127.0.0.1:0")
+        >>> server.stop()
+        >>> server.run()
+        """
+        self._server.should_exit = True
+
+
+def _gossip(
+    folder: str, peers: Collection[str], advertise: str | None, *, every: float, token: str | None
+) -> Gossip | None:
+    """Add the peers and the server's own address to the list, and return who syncs with them."""
+    if not (peers or advertise):
+        return None
+    replica = open_replica(folder)
+    patterns_of(replica)  # raises an error now if they are invalid
+    own = [] if advertise is None else [advertise]
+    for address in (*peers, *own):
+        add_peer(replica, address)
+    return Gossip(partial(open_replica, folder), random.Random(), every=every, own=own, token=token)

@@ -1,0 +1,1 @@
+"""Keep a repository in sync with its remotes and peers, in the background."""
