@@ -38,7 +38,7 @@ CASES: list[tuple[list[str], int, str]] = [
     (["diff", "a", "nowhere"], 4, "neither a revision nor a path"),
     (["log", "main..origin/main"], 4, "leave out origin/"),
     (["rebase", "origin/main"], 4, "leave out origin/"),
-    (["config", "user.signingkey", "key"], 0, "write user.signingKey"),
+    (["config", "user.Name", "key"], 0, "write user.name"),
     (["diff", "^main"], 2, "use A B"),
     (["show", "main..HEAD"], 2, "log -p"),
     (["log", "main..nowhere"], 4, "there is no branch, tag or commit"),

@@ -16,7 +16,6 @@ KINDS = {
     "leak": "a commit that was never on a shared branch arrived at another replica",
     "unforced-removal": "without --force, a commit that was known to be shared left all branches",
     "silent-removal": "a sync removed a commit, and did not name it",
-    "unprotected": "a protected branch lost a commit in a sync",
     "unrestorable": "`branch --restore` doesn't bring back what `status` warns of",
     "unerased": "content is in a replica whose owner has erased it",
     "destroyed": "content is gone that was in use, or that the owner has not erased",

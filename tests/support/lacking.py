@@ -48,7 +48,7 @@ def what_is_lacking(error: BaseException) -> str | None:
 
 
 def _asked_for(error: BaseException) -> str | None:
-    if found := re.search(r"\b(sh|ssh-keygen) is not installed", f"{error} {error!r}"):
+    if found := re.search(r"\b(sh) is not installed", f"{error} {error!r}"):
         return found[1]
     frames = list(traceback.walk_tb(error.__traceback__))
     if not frames or _is_pyvcs(frames):

@@ -4,7 +4,7 @@ Idea.        A pack may begin with a `Closure`: its heads, and all that they rea
              heads reach these, they reach every object in those blocks. A closure may leave out
              what that of an earlier pack has, so closures form a chain.
 Invariant.   Only the wanted heads decide. What was shared when the pack was written doesn't count:
-             a branch may be hidden from this client, or deleted or private by now.
+             a branch may be deleted or private by now.
 Cost.        Reads the index of these packs, and the commit graph down to their heads.
 """
 

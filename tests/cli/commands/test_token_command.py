@@ -10,18 +10,13 @@ from terminal import Terminal
 
 
 @pytest.mark.parametrize(
-    ("options", "see", "move"),
-    [
-        ([], ["*"], ["*"]),
-        (["--see", "harbour"], ["harbour"], ["harbour"]),
-        (["--see", "harbour", "--read-only"], ["harbour"], []),
-        (["--see", "harbour", "--move", "boats/*"], ["harbour"], ["boats/*"]),
-    ],
+    ("options", "move"),
+    [([], ["*"]), (["--read-only"], []), (["--move", "boats/*"], ["boats/*"])],
 )
-def test_a_token_for_some_branches_does_not_show_the_others(
-    tmp_path: Path, options: list[str], see: list[str], move: list[str]
+def test_options_say_which_branches_a_token_may_move(
+    tmp_path: Path, options: list[str], move: list[str]
 ) -> None:
     terminal = Terminal.init(tmp_path / "here")
     terminal.run("token", "add", "guest", *options)
     made = json.loads(terminal.run("token", "--json").out)[0]
-    assert (made["see"], made["move"]) == (see, move)
+    assert made["move"] == move

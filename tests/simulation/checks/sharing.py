@@ -60,10 +60,6 @@ def note_received(world: World, name: str, before: State, after: State) -> None:
     known = world.model.known.setdefault(name, set())
     if gone := had - has - world.model.dropped:
         world.fault("lost-commit", f"{name} lost {min(gone).short()}")
-    if name == world.protector and on_branch(world, before, "main") - on_branch(
-        world, after, "main"
-    ):
-        world.fault("unprotected", name)
     known |= has - had
     for branch in before.refs.tips:
         lost = on_branch(world, before, branch) - on_branch(world, after, branch)

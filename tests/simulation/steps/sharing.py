@@ -1,4 +1,4 @@
-"""Share branches, protect them, remove shared commits, and get them back."""
+"""Share branches, remove shared commits, and get them back."""
 
 from __future__ import annotations
 
@@ -12,13 +12,6 @@ from simulation.world import World
 def share(world: World, name: str) -> None:
     private = [each for each in world.state(name).refs.private if not each.startswith("stash/")]
     checked(world, name, "branch", "--share", world.random.choice(sorted(private) or TOPICS))
-
-
-def protect_main(world: World, name: str) -> None:
-    """In every other run, let the first replica protect main."""
-    if world.chance(0.5):
-        world.protector = name
-        world.shell.pyvcs(name, "config", "branch.protect", "main")
 
 
 def reset(world: World, name: str) -> None:

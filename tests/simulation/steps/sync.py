@@ -110,5 +110,4 @@ def _lose(world: World, name: str) -> None:
     world.model.note_going_back(name)
     for by_replica in (world.model.known, world.model.erased, world.model.intact):
         by_replica.pop(name, None)
-    world.protector = None if world.protector == name else world.protector
     world.shell.remove(name)

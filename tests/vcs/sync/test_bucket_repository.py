@@ -200,24 +200,12 @@ def test_paths_of_a_command_there_start_here(
     assert (tmp_path / "here" / "a").read_bytes() == b"1"
 
 
-def test_a_server_restores_a_protected_branch_in_the_bucket(machines: Machines) -> None:
-    one = machines.open("one")
-    one.config.set("branch.protect", "release")
-    one.create_branch("release")
-    writer = pyvcs.Repository.in_memory()
-    writer.sync(machines.address)
-    writer.delete_branch("release", force=True)
-    writer.sync(machines.address)
-    assert machines.open("one").branches() == ["main", "release"]
-    assert machines.open("two").branches() == ["main", "release"]
-
-
 def test_all_machines_share_the_tokens(machines: Machines, bucket: MotoBucket) -> None:
     opened = {name: machines.open(name) for name in ("ada", "bob", "eve")}
     with ThreadPoolExecutor() as pool:
-        ada, bob, _ = pool.map(lambda name: opened[name].tokens.add(name, add_only=True), opened)
+        ada, bob, _ = pool.map(lambda name: opened[name].tokens.add(name, move=["topic"]), opened)
     assert [token.name for token in opened["ada"].tokens.all()] == ["ada", "bob", "eve"]
-    assert all(token.rights.add_only for token in opened["bob"].tokens.all())
+    assert all(token.rights.move == ("topic",) for token in opened["bob"].tokens.all())
     with pytest.raises(Refused, match="'bob' already exists"):
         opened["ada"].tokens.add("bob")
     opened["ada"].tokens.revoke("bob")

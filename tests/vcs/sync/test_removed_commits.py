@@ -1,4 +1,4 @@
-"""Removing shared commits needs force, is reported, and can be taken back or refused."""
+"""Removing shared commits needs force, is reported, and can be taken back."""
 
 from __future__ import annotations
 
@@ -9,11 +9,8 @@ from pathlib import Path
 
 import pytest
 from house import ROOT
-from hypothesis import given, settings
-from hypothesis import strategies as st
-from people import ADA, commit, new_repository
-from replicas import Team, pull_from
-from servers import Server as HttpServer
+from people import commit, new_repository
+from replicas import Team
 from terminal import Terminal
 from transcripts import check
 
@@ -22,13 +19,8 @@ from pyvcs.errors import ConnectionLost, InvalidObject, Refused
 from pyvcs.refs.ref import MAX_EPOCH, Position, Ref, Refs
 from pyvcs.sync.client import Client
 from pyvcs.sync.exchange import LocalTransport
-from pyvcs.sync.protocol.messages import EndOfMessage, Message, RefStates
-from pyvcs.sync.protocol.permissions import Rights
-from pyvcs.sync.protocol.ref_digest import named_refs
 from pyvcs.sync.report import SyncOptions
-from pyvcs.sync.server import Server
 from pyvcs.sync.transfer.merge_refs import check_refs
-from pyvcs.sync.transfer.send import hello
 
 RESET = ("switch", "-C", "main", "HEAD~1")
 
@@ -141,48 +133,6 @@ def test_a_changed_tag_is_reported_and_can_be_set_back(
     assert ann.run("tag", "--json").out == tags
 
 
-def test_a_protected_branch_gets_its_commit_back_at_once(people: People) -> None:
-    ann = people.ann
-    people.hub.run("config", "branch.protect", "release/* main")
-    ann.run(*RESET, "--force")
-    done = ann.run("sync", check=False)
-    assert done.code == 1
-    assert "origin protects main: 1 removed commit is back" in done.err
-    assert has_invoice(ann)
-    assert people.ben.run("sync").err == ""
-    for person in (ann, people.ben):
-        assert "origin protects main" in person.run(*RESET, "--force", check=False).err
-    people.hub.run("config", "--unset", "branch.protect")
-    ann.run("sync")
-    ann.run(*RESET, "--force")
-
-
-def test_unshared_commits_of_a_protected_branch_may_be_rewritten(people: People) -> None:
-    ann = people.ann
-    for person in (ann, people.hub):
-        person.run("config", "branch.protect", "*")
-    ann.commit("mine", {"b": "1"})
-    ann.run("commit", "--amend", "-m", "better")
-    assert ann.run("sync").err == ""
-    assert ann.run(*RESET, "--force", check=False).code == 5
-
-
-def test_an_add_only_token_removes_neither_commits_nor_tags(tmp_path: Path) -> None:
-    hub = new_repository(tmp_path / "hub")
-    first, second = commit(hub, {"a": "1"}), commit(hub, {"a": "2"})
-    hub.tag("v1")
-    token = hub.tokens.add("ben", add_only=True)
-    ben = Repository.clone(tmp_path / "hub", tmp_path / "ben")
-    ben.switch("main", reset=True, start=first, force=True)
-    ben.delete_tag("v1", force=True)
-    with HttpServer(tmp_path / "hub") as server:
-        report = ben.sync(server.url, token=token)
-        assert [each.name for each in report.refused] == ["main", "tag:v1"]
-        third = ben.commit("more", changes={"b": b"1"}, author=ADA)
-        assert ben.sync(server.url, token=token).is_complete
-    assert (hub.tip(), hub.resolve("v1")) == (third, second)
-
-
 def test_an_amend_after_a_copy_replaces_the_commit_there_too(tmp_path: Path) -> None:
     here = new_repository(tmp_path / "here")
     commit(here, {"a": "1"})
@@ -216,70 +166,9 @@ def test_a_deletion_that_could_not_be_outbid_is_neither_written_nor_taken() -> N
         check_refs(Refs(Position(None), {"main": Ref({}, {oid: MAX_EPOCH})}))
 
 
-@settings(max_examples=30)
-@given(st.lists(st.tuples(st.sampled_from("crss"), *[st.integers(0, 3)] * 2), max_size=25))
-def test_replicas_agree_and_keep_all_that_a_protecting_one_had(
-    steps: list[tuple[str, int, int]],
-) -> None:
-    team = Team(4)
-    replicas = [each._replica for each in team.replicas]
-    for replica in replicas[:2]:
-        replica.config._settings["repository"] = {"branch.protect": "main"}
-    protected = {team.commit(0, {"a": b"0"})}
-    for replica in replicas:
-        pull_from(replica, replicas[0])
-    for number, (step, one, other) in enumerate(steps):
-        person = team.replicas[one]
-        if step == "c":
-            team.commit(one, {f"f{number}": b"1"})
-        elif step == "r" and one > 1 and person.read_commit().parents:
-            person.switch("main", reset=True, start="main~1", force=True)
-        elif step == "s":
-            pull_from(replicas[one], replicas[other])
-        protected.update(*(each.heads() for each in team.replicas[:2]))
-    for _ in range(7):
-        for index, replica in enumerate(replicas):
-            pull_from(replica, replicas[index - 1])
-    assert all(each.refs.branches == replicas[0].refs.branches for each in replicas)
-    assert all(team.replicas[3].is_ancestor(oid, "main") for oid in protected)
-
-
 def test_the_guide_runs_as_it_is_shown(tmp_path: Path) -> None:
     check((ROOT / "docs" / "branches.md").read_text(encoding="utf-8"), Terminal(tmp_path / "all"))
     assert (tmp_path / "all" / "ben" / "invoice").exists()
-
-
-def test_an_add_only_client_cannot_leave_a_tombstone_that_others_carry_out(tmp_path: Path) -> None:
-    hub = new_repository(tmp_path / "hub")
-    tip = commit(hub, {"a": "1"})
-    eve, ann = (Repository.clone(tmp_path / "hub", tmp_path / name) for name in ("eve", "ann"))
-    child = commit(eve, {"a": "2"})
-    with eve._replica.transaction("craft") as tx:  # the hub can't see yet what this deletes
-        tx.record(tx.refs.with_branch("main", Ref({}, {child: 9}), None), "craft")
-    server = Server(hub._replica, rights=Rights(add_only=True))
-    way = LocalTransport(hub._replica)
-    request: list[Message] = [
-        hello(eve._replica),
-        RefStates(tuple(named_refs(eve._replica.refs))),
-        EndOfMessage(),
-    ]
-    list(server.answer(Client(eve._replica, way, SyncOptions())._encoded(request)))
-    eve.create_branch("bait", child)
-    eve.share_branch("bait")
-    eve.bundle(tmp_path / "bait", ["bait"])
-    hub.apply_bundle(tmp_path / "bait")
-    assert ann.sync(hub).removed == ()
-    assert ann.tip() == hub.tip() == tip
-
-
-@pytest.mark.parametrize("remote", ["origin", "../ben"], ids=["known", "first sync"])
-def test_a_refused_removal_fails_a_sync_that_only_sends(people: People, remote: str) -> None:
-    for other in (people.hub, people.ben):
-        other.run("config", "branch.protect", "main")
-    people.ann.run(*RESET, "--force")
-    refused = people.ann.run("sync", "--push", remote, check=False)
-    assert refused.code == 1
-    assert "protects main: 1 removed commit is back there" in refused.err
 
 
 @pytest.mark.parametrize(

@@ -120,7 +120,7 @@ def with_changes_of_git(
         if old != new:
             changed = _with_ref(replica, refs, name, old, new)
             try:
-                replica.shared.check(refs, changed, replica.config, force=False)
+                replica.shared.check(refs, changed, force=False)
             except Refused:
                 changed, note = _with_shared_commits(replica, refs, changed, name, new)
                 notes.append(note)

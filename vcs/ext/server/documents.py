@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from itertools import islice
 from typing import TypeVar
 
@@ -42,7 +42,7 @@ from pyvcs.queries.revision import commit_or_tip, resolve_revision
 from pyvcs.refs.ref import Position, Ref, Refs
 from pyvcs.replica import Replica
 from pyvcs.sync.protocol.permissions import Rights
-from pyvcs.sync.protocol.ref_digest import BRANCH, NamedRef, heads_in, named_refs, refs_of
+from pyvcs.sync.protocol.ref_digest import BRANCH, NamedRef, heads_in, named_refs
 from pyvcs.sync.transfer.merge_refs import offered_refs
 from pyvcs.worktree.repeated_folders import listed_files
 
@@ -74,9 +74,7 @@ class Documents:
         refs = self.replica.refs
         branch = refs.position.branch or ""
         is_private = branch in refs.private and not self.rights.is_owner
-        return (
-            "" if is_private or not self.rights.may_see(NamedRef(BRANCH, branch, Ref())) else branch
-        )
+        return "" if is_private else branch
 
     @property
     def identity(self) -> Identity:
@@ -98,17 +96,14 @@ class Documents:
         if self.rights.is_owner:
             return self.replica.refs
         offered = offered_refs(self.replica)
-        seen = refs_of(self.rights.seen(named_refs(offered)))
-        tips = {name: tip for name, tip in offered.tips.items() if name in seen.branches}
-        position = offered.position if offered.position.branch in tips else Position(None)
-        return replace(seen, tips=tips, position=position)
+        is_on_shared_branch = offered.position.branch in offered.tips
+        position = offered.position if is_on_shared_branch else Position(None)
+        return Refs(position, branches=offered.branches, tags=offered.tags, tips=offered.tips)
 
     def tip(self) -> Oid:
         """Return the tip of the current branch. Raises Refused if the client may not see it."""
         refs = self.replica.refs
         branch = refs.position.branch or ""
-        if not self.rights.may_see(NamedRef(BRANCH, branch, Ref())):
-            raise Refused("your token may not read this branch")
         if branch in refs.private and not self.rights.is_owner:
             raise Refused(
                 "the current branch is private",
@@ -230,11 +225,7 @@ class Documents:
             "kind": commit.origin,
             "conflicts": len(commit.conflicts),
             "replica": "" if commit.replica is None else str(commit.replica),
-            "branches": [
-                name
-                for name, tip in tips
-                if tip == oid and self.rights.may_see(NamedRef(BRANCH, name, Ref()))
-            ],
+            "branches": [name for name, tip in tips if tip == oid],
         }
 
 

@@ -11,10 +11,9 @@ import asyncio
 
 from pyvcs.errors import PyvcsError
 from pyvcs.merge.json.value import Json, dump_json
-from pyvcs.refs.ref import Position, Ref, Refs
+from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.sync.protocol.permissions import Rights
-from pyvcs.sync.protocol.ref_digest import BRANCH, NamedRef
 
 LOOK_SECONDS = 0.05
 """How often the refs are read while someone listens, as other processes may move them."""
@@ -44,8 +43,7 @@ class Listeners:
         """Return the tip of a branch, by default the current one; "" if it is missing or hidden."""
         name = self._refs.position.branch or "" if branch is None else branch
         is_private = name in self._refs.private and not rights.is_owner
-        is_hidden = is_private or not rights.may_see(NamedRef(BRANCH, name, Ref()))
-        return "" if is_hidden else str(self._refs.tips.get(name, ""))
+        return "" if is_private else str(self._refs.tips.get(name, ""))
 
     def join(self, key: str, listener: Listener) -> None:
         """Add a listener. Its key is the id that the page chose."""

@@ -186,9 +186,7 @@ def _to_json(tokens: list[Token]) -> dict[str, Any]:
     entries = {
         token.name: {
             "hash": token.hash,
-            "see": list(token.rights.see),
             "move": list(token.rights.move),
-            "add_only": token.rights.add_only,
             "created": token.created_ms,
             "expires": token.expires_ms,
         }
@@ -202,11 +200,18 @@ def _from_json(document: dict[str, Any]) -> list[Token]:
 
 
 def _token(name: str, entry: Mapping[str, Any]) -> Token:
-    expires = entry["expires"]
-    see, move = tuple(map(str, entry["see"])), tuple(map(str, entry["move"]))
-    rights = Rights(see, move, bool(entry.get("add_only")))
-    when = None if expires is None else int(expires)
-    return Token(name, str(entry["hash"]), rights, int(entry["created"]), when)
+    created_ms = int(entry["created"])
+    expires_ms = None if entry["expires"] is None else int(entry["expires"])
+    if _has_unsupported_limit(entry):
+        expires_ms = 0  # expired, because it would gain rights that its owner never gave it
+    rights = Rights(move=tuple(str(pattern) for pattern in entry["move"]))
+    return Token(name, str(entry["hash"]), rights, created_ms, expires_ms)
+
+
+def _has_unsupported_limit(entry: Mapping[str, Any]) -> bool:
+    """Return whether version 0.2.0 limited a token in a way that we no longer enforce."""
+    has_hidden_branches = "*" not in entry.get("see", EVERYTHING)
+    return has_hidden_branches or bool(entry.get("add_only"))
 
 
 class Tokens:
@@ -219,22 +224,18 @@ class Tokens:
         self,
         name: str,
         *,
-        see: Iterable[str] = EVERYTHING,
-        move: Iterable[str] | None = None,
-        add_only: bool = False,
+        move: Iterable[str] = EVERYTHING,
         days: int | None = None,
     ) -> str:
         """Create a token that expires after `days`, or never. Returns its secret, only this once.
 
-        `see` are patterns of the branches that it may read, such as `topic/*`, or `tag:NAME` for
-        tags. `move` are those that it may change, by default the same; `()` only allows reads.
-        With `add_only`, it can't remove commits or tags. Raises Refused if the name is taken.
+        Every token may read all shared branches and tags. `move` are patterns of the branches that
+        it may change, such as `topic/*`, or `tag:NAME` for tags; `()` only allows reads.
+        Raises Refused if the name is taken.
 
         >>> secret = repository.tokens.add("laptop", move=["topic/*"], days=90)
         """
-        visible = tuple(check_several("see", see, str))
-        movable = visible if move is None else tuple(check_several("move", move, str))
-        rights = Rights(visible, movable, add_only)
+        rights = Rights(move=tuple(check_several("move", move, str)))
         now_ms = self._replica.now_ms()
         expires_ms = None if days is None else now_ms + days * 86_400_000
         store = _tokens_of(self._replica)

@@ -145,16 +145,14 @@ def test_a_folder_is_followed_without_events(here: Repository, there: Repository
     asyncio.run(work())
 
 
-def test_the_tips_of_hidden_and_private_branches_are_not_announced(there: Repository) -> None:
-    there.create_branch("hidden")
-    there.share_branch("hidden")
+def test_the_tips_of_private_branches_are_not_announced(there: Repository) -> None:
     there.create_branch("private")
-    token = new_token(there, "guest", Rights(("main", "private"), ()))
+    token = new_token(there, "guest", Rights(move=()))
 
     async def first_tip(branch: str) -> str:
         async with contextlib.aclosing(announced_tips(url, token, branch)) as tips:
             return await anext(tips)
 
     with serving(there) as url:
-        tips = [asyncio.run(first_tip(name)) for name in ("main", "hidden", "private", "missing")]
-    assert tips == [str(there.tip()), "", "", ""]
+        tips = [asyncio.run(first_tip(name)) for name in ("main", "private", "missing")]
+    assert tips == [str(there.tip()), "", ""]

@@ -173,19 +173,18 @@ def test_a_side_of_a_text_shows_its_lines_and_both_can_be_kept() -> None:
     assert repository.read("main", "t") == f"a\n{first}\n{second}\nc\n".encode()
 
 
-def test_no_route_tells_of_hidden_or_private_branches(tmp_path: Path) -> None:
+def test_no_route_tells_of_private_branches(tmp_path: Path) -> None:
     repository = new_repository(tmp_path)
     repository.commit("start", changes={"plan": b"open"})
     repository.merge()
     unseen = {}
-    for name in ("hidden", "private"):
+    for name in ("secret", "private"):
         repository.switch("main")
         repository.switch(name, create=True)
         unseen[name] = str(repository.commit(f"{name} words", changes={"plan": name.encode()}))
         repository.merge()
         repository.tag(f"{name}-tag")
-    repository.share_branch("hidden")
-    token = new_token(repository, "guest", Rights(("main", "private", "tag:private*"), ("main",)))
+    token = new_token(repository, "guest", Rights(move=("main",)))
     headers = {"authorization": f"Bearer {token}"}
     routes = ["commits?rev={}", "commits/{}", "commits/main?base={}", "conflicts?rev={}"]
     routes += ["files?rev={}", "files/plan?content=1&rev={}", "raw/plan?rev={}"]
@@ -204,3 +203,7 @@ def test_no_route_tells_of_hidden_or_private_branches(tmp_path: Path) -> None:
                 error = guest.get(route.format(revision)).json()["error"]
                 assert error == missing.replace("none", revision)
         assert guest.get("raw/plan").status_code == 403  # the current branch is private
+        repository.switch("private", detach=True)
+        assert guest.get("commits/HEAD").status_code == 404
+        for route in ("status", "refs", "commits?rev=*"):
+            assert unseen["private"] not in guest.get(route).text

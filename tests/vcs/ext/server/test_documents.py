@@ -321,19 +321,17 @@ def test_rights_are_those_of_the_token(
 ) -> None:
     seen = read(ada)["rev"]
     repository.switch("secret", create=True)
-    repository.share_branch("secret")
     hidden = repository.commit("hidden", changes={"plan": b"x"}, author=ADA)
-    assert read(ada, "plan")["value"] == "x"
     repository.switch("main")
-    with client_of(server, new_token(repository, "guest", Rights(("main",), ()))) as guest:
+    with client_of(server, new_token(repository, "guest", READ_ONLY)) as guest:
         cached = {"if-none-match": ada.get("documents").headers["etag"]}  # in the same browser
         assert guest.get("documents", headers=cached).json()["editable"] is False
         body = {"id": "1", "rev": seen, "ops": []}
         assert guest.post("documents/board.json", json=body).status_code == 403
         assert guest.get("documents/plan", params={"rev": str(hidden)}).status_code == 404
         assert guest.get(f"commits/{hidden}").status_code == 404
-    with client_of(server, new_token(repository, "reader", READ_ONLY)) as reader:
-        assert reader.get(f"commits/{hidden}").status_code == 200
+        repository.share_branch("secret")
+        assert guest.get(f"commits/{hidden}").status_code == 200
     assert httpx.get(server.url + "api/documents").status_code == 401
 
 
@@ -354,7 +352,7 @@ def test_an_edit_goes_to_the_branch_that_its_page_shows(
     assert refused.status_code == 404
     assert "add the `branch`" in refused.json()["hint"]
     body["branch"] = "main"
-    with client_of(server, new_token(repository, "guest", Rights(("*",), ("topic",)))) as guest:
+    with client_of(server, new_token(repository, "guest", Rights(move=("topic",)))) as guest:
         assert guest.post("documents/board.json", json=body).status_code == 403
 
     answer = ada.post("documents/board.json", json=body).json()
@@ -433,13 +431,13 @@ def first_events(url: str, **headers: str) -> list[Any]:
         return [*map(json.loads, islice(events, 2))]
 
 
-def test_events_tell_nothing_of_hidden_branches_and_no_address(repository: Repository) -> None:
-    token = new_token(repository, "other", Rights(("other",), ()))
+def test_events_tell_nothing_of_private_branches_and_no_address(repository: Repository) -> None:
+    token = new_token(repository, "other", READ_ONLY)
     with serving(repository, public_read=True) as url:
         assert [each["name"] for each in first_events(url)[1]["people"]] == ["guest"]
-        hidden = first_events(url, authorization=f"Bearer {token}")
         repository.switch("private", create=True)
-        for news, people in (hidden, first_events(url)):
+        with_token = first_events(url, authorization=f"Bearer {token}")
+        for news, people in (with_token, first_events(url)):
             assert (news["rev"], bool(news["error"]), people) == ("", True, {"people": []})
 
 

@@ -1,5 +1,7 @@
 from __future__ import annotations
 
+import json
+
 import pytest
 from format_pages import format_example
 
@@ -50,13 +52,29 @@ def test_the_example_of_the_document_is_read() -> None:
     assert backend.swap(TOKENS_KEY, expected=None, new=example.encode())
     found = TokenStore(backend).find("pyvcs_example", 0)
     assert found is not None
-    assert (found.name, found.rights) == ("laptop", Rights(("*",), ("topic/*",)))
+    assert (found.name, found.rights) == ("laptop", Rights(move=("topic/*",)))
     TokenStore(backend).add("x", ALL_RIGHTS, now_ms=0)
     TokenStore(backend).revoke("x")
     assert backend.read(TOKENS_KEY) == example.encode()
 
 
-ENDLESS = b"""{"format": 1, "tokens": {"a": {"hash": "", "see": [], "move": [], "created": 1e999,
+@pytest.mark.parametrize(
+    ("see", "add_only", "is_accepted"),
+    [(["*"], False, True), (["main"], False, False), (["*"], True, False)],
+)
+def test_an_old_token_gains_no_rights(see: list[str], add_only: bool, is_accepted: bool) -> None:
+    document = json.loads(format_example("storage.md", "tokens-example"))
+    document["tokens"]["laptop"].update(see=see, add_only=add_only)
+    backend = MemoryBackend()
+    assert backend.swap(TOKENS_KEY, expected=None, new=json.dumps(document).encode())
+    store = TokenStore(backend)
+    assert (store.find("pyvcs_example", 1) is not None) == is_accepted
+    store.add("phone", ALL_RIGHTS, now_ms=1)  # this writes the file again, without the old fields
+    assert (store.find("pyvcs_example", 1) is not None) == is_accepted
+    assert store.revoke("laptop").name == "laptop"
+
+
+ENDLESS = b"""{"format": 1, "tokens": {"a": {"hash": "", "move": [], "created": 1e999,
  "expires": null}}}"""
 
 

@@ -24,8 +24,6 @@ from pyvcs.operations.erase.requests import commit_request
 from pyvcs.operations.heads import with_heads
 from pyvcs.refs.ref import ERASED_BRANCH, Ref
 from pyvcs.sync.client import Client
-from pyvcs.sync.protocol.permissions import Rights
-from pyvcs.sync.protocol.ref_digest import BRANCH, NamedRef
 from pyvcs.sync.repair import copy_missing
 from pyvcs.sync.report import SyncOptions
 
@@ -168,9 +166,8 @@ def test_a_stub_cannot_stand_for_a_tree() -> None:
         honest.sync(liar, allow_unrelated=True)
 
 
-def test_the_list_is_seen_by_all_and_only_grows() -> None:
+def test_the_list_only_grows() -> None:
     _, ann, _ = leaked()
-    assert Rights(see=("main",), move=()).may_see(NamedRef(BRANCH, ERASED_BRANCH, Ref()))
     with pytest.raises(Refused, match="lists erased files"):
         ann.delete_branch(ERASED_BRANCH, force=True)
     ann.restore_operation(1)

@@ -109,7 +109,7 @@ def test_a_token_that_is_revoked_is_of_no_use(
     at_server = Terminal(root_of(there))
     token = at_server.run("token", "add", "boat").out.strip()
     here.sync(server.url, token=token)
-    assert at_server.run("token").out == "boat\tsees *\tmoves *\n"
+    assert at_server.run("token").out == "boat\tmoves *\n"
     at_server.run("token", "revoke", "boat")
     with pytest.raises(Refused, match="unknown, revoked or expired"):
         here.sync(server.url, token=token)
@@ -140,8 +140,8 @@ def test_everybody_may_read_what_is_public(here: Repository, there: Repository) 
 def test_rights_go_by_branch(here: Repository, there: Repository, server: Server) -> None:
     create_branch(there._replica, "secret/plan")
     create_branch(there._replica, "topic/a")
-    there.share_branch("secret/plan", "topic/a")
-    token = new_token(there, rights=Rights(see=("main",), move=("topic/*",)))
+    there.share_branch("topic/a")
+    token = new_token(there, rights=Rights(move=("topic/*",)))
     here.sync(server.url, token=token)
     assert here._replica.refs.live_branches() == ["main", "topic/a"]
     here.switch("topic/a")

@@ -1,4 +1,4 @@
-"""A client can't reach what it may not see by naming it: as head, parent, content, base or have."""
+"""A client can't reach a private object by naming it: as head, parent, content, base or have."""
 
 from __future__ import annotations
 
@@ -38,13 +38,13 @@ from pyvcs.sync.protocol.session import Role, Session
 from pyvcs.sync.server import Server
 from pyvcs.sync.transfer.send import in_pieces
 
-GUEST = Rights(see=("main",), move=("release/*",))
+GUEST = Rights(move=("release/*",))
 PLAN = b"we sell the boat\n" * 9
 
 
 @pytest.fixture
 def there(tmp_path: Path) -> Repository:
-    """A repository with `main`, and with a plan on a hidden branch."""
+    """A repository with `main`, and with a plan on a private branch."""
     made = new_repository(tmp_path / "there")
     commit(made, {"a": "1\n", "docs/b": "1\n"})
     made.switch("plans", create=True)
@@ -58,9 +58,9 @@ def ask(there: Repository, *messages: object) -> list[object]:
     hello = Hello(1, 1, ReplicaId("ab" * 16))
     session = Session(Role.CLIENT)
     request = [session.send(each) for each in (hello, *messages, EndOfMessage())]  # type: ignore[arg-type]
-    answer = Server(Repository.open(os.fspath(root_of(there)))._replica, rights=GUEST).answer(
-        request
-    )
+    answer = Server(
+        Repository.open(os.fspath(root_of(there)))._replica, rights=GUEST, can_read_folder=False
+    ).answer(request)
     return [event for data in answer for event in session.receive(data)]
 
 
@@ -113,25 +113,25 @@ ATTACKS: dict[str, Callable[[Repository, Commit], None]] = {
 
 
 @pytest.mark.parametrize("attack", ATTACKS)
-def test_a_hidden_object_can_not_be_named(there: Repository, attack: str) -> None:
+def test_a_private_object_can_not_be_named(there: Repository, attack: str) -> None:
     before = there._replica.refs
     ATTACKS[attack](there, there._replica.store.commit(there.resolve("plans")))
     assert Repository.open(os.fspath(root_of(there)))._replica.refs == before
 
 
-def test_a_stub_does_not_uncover_a_hidden_file(there: Repository) -> None:
-    hidden = oid_of_blob(PLAN)
-    list_as_erased(there, hidden)  # every client sees the list
-    tree = Tree((TreeEntry(b"mine", Mode.FILE, hidden),))
+def test_a_stub_does_not_uncover_a_private_file(there: Repository) -> None:
+    private = oid_of_blob(PLAN)
+    list_as_erased(there, private)  # every client sees the list
+    tree = Tree((TreeEntry(b"mine", Mode.FILE, private),))
     plan = there._replica.store.commit(there.resolve("plans"))
     made = replace(plan, parents=(), tree=codec.oid_of(codec.encode(tree)))
-    stub = encode_chunk_list(hidden, len(PLAN), [])
+    stub = encode_chunk_list(private, len(PLAN), [])
     content = chunk_list_head(len(stub)) + stub + codec.encode(tree) + codec.encode(made)
     push(there, codec.oid_of(codec.encode(made)), encode_block(content))
     assert "release/x" not in there._replica.refs.tips
 
 
-def test_nobody_learns_whether_a_hidden_commit_exists(there: Repository) -> None:
+def test_nobody_learns_whether_a_private_commit_exists(there: Repository) -> None:
     haves = Haves((short(there.resolve("plans")), short(there.resolve("main"))), complete=True)
     events = ask(there, FetchRequest(digest_of([], 1), pull=True, push=False), haves)
     assert [event.known for event in events if isinstance(event, Acknowledgments)] == [(1,)]
