@@ -6,7 +6,7 @@ JOBS ?= auto
 SEEDS ?= 0:120
 
 PRODUCT = vcs merge objects cli
-LINTED = $(PRODUCT) tests benchmarks docs examples browser
+LINTED = $(PRODUCT) tests benchmarks docs examples
 PYTEST = .venv/bin/pytest -q -n $(JOBS) --dist worksteal
 INSTALL = .venv/bin/python -m pip install --quiet --quiet --disable-pip-version-check
 SCRATCH = .venv/bin/uv venv --quiet --clear --python $(SCRATCH_PYTHON) build/scratch && \
@@ -16,7 +16,7 @@ SCRATCH = .venv/bin/uv venv --quiet --clear --python $(SCRATCH_PYTHON) build/scr
 # Without buffers, they would not see what happens if output can't be written.
 unexport PYTHONDONTWRITEBYTECODE PYTHONUNBUFFERED
 
-.PHONY: test demo test-s3 test-azure test-windows browser test-browser oldest check docs pin site \
+.PHONY: test demo test-s3 test-azure test-windows test-npm oldest check docs pin site \
   bench simulate oracle fuzz soak clean FORCE
 .SILENT:
 
@@ -35,13 +35,10 @@ test-windows: .venv/with-test
 	$(if $(TESTS),,WINDOWS_PYVCS=$(CURDIR)/build/windows/pyvcs $(PYTEST) -m wine tests/e2e)
 	tests/support/wine.sh pytest -q -n $(JOBS) --dist worksteal -p no:cacheprovider \
 	  -o faulthandler_timeout=300 -o faulthandler_exit_on_timeout=true $(TESTS) </dev/null
-browser: .venv/with-core
-	npm ci --prefix browser --silent --no-audit --no-fund
-	rm -rf build/browser-site
-	$(INSTALL) --no-compile --target build/browser-site '.[server,schema]'
-	node browser/build.mjs build/browser-site build/browser
-test-browser: browser .venv/with-test
-	PYVCS_BROWSER=$(CURDIR)/build/browser .venv/bin/pytest -q tests/browser
+test-npm: .venv/with-test
+	npm install --prefix build/npm --silent --no-audit --no-fund typescript@5.9.3
+	PYVCS_TSC=$(CURDIR)/build/npm/node_modules/.bin/tsc .venv/bin/pytest -q \
+	  tests/vcs/ext/server/test_live_package.py
 oldest: .venv/with-dev
 	$(SCRATCH) --resolution lowest-direct --editable '.[test]'
 	build/scratch/bin/pytest -q -n $(JOBS) $(addprefix tests/,cli/test_help.py cli/parser merge objects \
@@ -50,7 +47,7 @@ oldest: .venv/with-dev
 check: .venv/with-dev
 	.venv/bin/ruff check --quiet $(LINTED)
 	.venv/bin/ruff format --quiet --diff $(LINTED)
-	.venv/bin/mypy $(PRODUCT) tests examples browser docs/reference.py
+	.venv/bin/mypy $(PRODUCT) tests examples docs/reference.py
 	.venv/bin/mypy benchmarks
 	report=$$(.venv/bin/lint-imports --no-cache) || { echo "$$report"; exit 1; }
 	.venv/bin/pytest -q tests/house --ignore=tests/house/test_wheel.py
@@ -76,7 +73,7 @@ soak: .venv/with-test
 	  tests/laws/test_real_merges.py
 
 clean:
-	rm -rf .venv build dist browser/node_modules *.egg-info .hypothesis .*_cache
+	rm -rf .venv build dist *.egg-info .hypothesis .*_cache
 	find $(LINTED) -name __pycache__ -type d -prune -exec rm -rf {} +
 
 # The one environment gets what a target needs. pyvcs is in it as a tree of links with the layout of

@@ -10,7 +10,7 @@ from house import ROOMS, ROOT
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.suggestions.names import NAMES
 
-MODULE = re.compile(r"`((?:vcs|merge|objects|cli|tests|browser)/[\w/]+\.(?:py|js))")
+MODULE = re.compile(r"`((?:vcs|merge|objects|cli|tests)/[\w/]+\.(?:py|js))")
 PAGE = re.compile(r"\bdocs/[\w/-]+\.md")
 
 

@@ -26,15 +26,13 @@ from pyvcs.ext.server.sync_endpoint import SyncEndpoint
 _ORIGIN = re.compile(r"\*|[a-z][a-z0-9+.-]*://[][a-z0-9._:-]+")
 
 
-def create_app(
-    access: Access, api: Api, *, limits: Limits, browser: str | None, origins: Collection[str]
-) -> Starlette:
-    """Return the application. Raises Usage for an invalid origin or `browser` folder."""
+def create_app(access: Access, api: Api, *, limits: Limits, origins: Collection[str]) -> Starlette:
+    """Return the application. Raises Usage for an invalid origin."""
     routes = [
         Route("/", SyncEndpoint(access, limits), methods=["POST"]),
         Route("/healthz", partial(_health, access)),
         *api.routes,
-        *page_routes(browser),
+        *page_routes(),
     ]
     cors = Middleware(
         CORSMiddleware,

@@ -27,7 +27,7 @@ class HttpServer:
     It serves the repository at `path`, a folder or an address in object storage, and listens on
     `address`, "HOST:PORT"; port 0 picks a free one. Clients need a token, but with `public_read`
     not for reads under the names in `hosts`. `tls_cert` and `tls_key` are PEM files. `proxies` are
-    IP addresses whose X-Forwarded-For is trusted. `browser` is the folder from `make browser`.
+    IP addresses whose X-Forwarded-For is trusted.
     Pages from `allow_origins`, such as "http://localhost:5173", may use the server, too (CORS).
     With `owner_token`, only this secret is accepted, as in `pyvcs ui`: the page also shows private
     branches, commits under your name, and updates the working tree.
@@ -66,7 +66,6 @@ class HttpServer:
         proxies: Collection[str] = (),
         allow_origins: Collection[str] = (),
         owner_token: str | None = None,
-        browser: str | None = None,
         peers: Collection[str] = (),
         advertise: str | None = None,
         every: float = EVERY_SECONDS,
@@ -93,7 +92,7 @@ class HttpServer:
         )
         api = Api(access)
         origins = check_several("allow_origins", allow_origins, str)
-        app = create_app(access, api, limits=limits, browser=browser, origins=list(origins))
+        app = create_app(access, api, limits=limits, origins=list(origins))
         self._server = run.prepare(app, api.events.stop, limits=limits, tls=tls, proxies=proxies)
         self.is_usable = public_read or bool(owner_token) or has_tokens(replica)
         self._socket = run.listen(address, limits)

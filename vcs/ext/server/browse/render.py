@@ -19,8 +19,6 @@ MAX_SECONDS = 10.0
 
 def file_html(name: str, text: str, *, is_markdown: bool) -> str | None:
     """Return a file as HTML, or None if that fails or takes too long."""
-    if sys.platform == "emscripten":  # a browser has no processes, and serves only its user
-        return markdown_html(text) if is_markdown else code_html(text, name=name)
     command = [sys.executable, "-P", __file__, "markdown" if is_markdown else "code"]
     given = f"{name}/{text}".encode()
     try:
@@ -55,13 +53,11 @@ def code_html(text: str, *, name: str = "", language: str = "") -> str:
     >>> code_html("1 < 2", name="notes")
     '1 &lt; 2'
     """
-    try:
-        from pygments import highlight
-        from pygments.formatters.html import HtmlFormatter
-        from pygments.lexers import get_lexer_by_name, get_lexer_for_filename
-        from pygments.util import ClassNotFound
-    except ModuleNotFoundError:  # a replica in a browser goes without these megabytes
-        return escape(text)
+    from pygments import highlight
+    from pygments.formatters.html import HtmlFormatter
+    from pygments.lexers import get_lexer_by_name, get_lexer_for_filename
+    from pygments.util import ClassNotFound
+
     try:
         find = get_lexer_for_filename if name else get_lexer_by_name
         lexer = find(name or language, stripnl=False)

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import asyncio
 import re
-from collections.abc import AsyncIterator, Iterator
 
 from starlette.requests import Request
 from starlette.responses import Response, StreamingResponse
@@ -55,14 +53,8 @@ def _raw(documents: Documents, request: Request) -> Response:
     replica, commit = documents.replica, documents.commit(_query(request, "rev"))
     oid = readable_file_in(replica, commit, file_path(request))
     headers = {**_DOWNLOAD, "content-length": str(replica.store.blob_size(oid))}
-    pieces = _from_thread(iter(replica.store.blob_stream(oid)))
+    pieces = replica.store.blob_stream(oid)
     return StreamingResponse(pieces, headers=headers, media_type="application/octet-stream")
-
-
-async def _from_thread(pieces: Iterator[bytes]) -> AsyncIterator[bytes]:
-    """Yield pieces that a thread reads. Starlette's own threads don't exist in a browser."""
-    while (piece := await asyncio.to_thread(next, pieces, None)) is not None:
-        yield piece
 
 
 def read_conflicts(documents: Documents, request: Request) -> Json:

@@ -340,7 +340,7 @@ export const newId = () => crypto.getRandomValues(new Uint32Array(4)).join('-');
 const route = (what, path) => `${what}/${path.split('/').map(encodeURIComponent).join('/')}`;
 const apiUrl = (server, url) => new URL(`${String(server).replace(/\/$/, '')}/api/${url}`, globalThis.location?.href);
 
-// Let another function than `fetch` respond, for example a replica in this browser.
+// Let another function than `fetch` respond, for example to simulate a bad network.
 let send = (url, options) => fetch(url, options);
 export function answerWith(other) { send = other; }
 

@@ -18,10 +18,7 @@ from waiting import PATIENCE_SECONDS
 import pyvcs
 from pyvcs.repository import Repository
 
-pytestmark = pytest.mark.skipif(
-    not os.environ.get("PYVCS_BROWSER"), reason="`make test-browser` installs what this needs"
-)
-
+TSC = os.environ.get("PYVCS_TSC", "")
 [EXAMPLE] = re.findall(r"(?s)```js\n(.*?)```", (ROOT / "docs/live.md").read_text(encoding="utf-8"))
 PLAN = {"title": "Old harbour", "cards": [{"id": "a1", "text": "paint"}]}
 TYPED = """
@@ -43,6 +40,7 @@ def example_for(url: str, repository: Repository) -> str:
     return f"const {{server, token}} = {names}, show = console.log;\n{EXAMPLE}"
 
 
+@pytest.mark.skipif(not TSC, reason="`make test-npm` installs TypeScript")
 def test_the_package_has_types_and_runs_in_node(repository: Repository, tmp_path: Path) -> None:
     def run(*command: str | Path) -> None:
         subprocess.run(command, cwd=tmp_path, check=True, timeout=PATIENCE_SECONDS)
@@ -53,7 +51,7 @@ def test_the_package_has_types_and_runs_in_node(repository: Repository, tmp_path
     with serving(repository) as url:
         (tmp_path / "app.ts").write_text(example_for(url, repository) + TYPED)
         options = ["--strict", "--module", "nodenext", "--target", "es2022"]
-        run(ROOT / "browser/node_modules/.bin/tsc", *options, "app.ts")
+        run(TSC, *options, "app.ts")
         run("node", "app.js")
     assert json.loads(repository.read("main", "plan.json")) == PLAN
 
