@@ -66,7 +66,7 @@ nav:
           - Packs: docs/formats/pack.md
           - Refs: docs/formats/refs.md
           - Sync protocol: docs/formats/wire.md
-          - Folders, buckets and bundles: docs/formats/storage.md
+          - Folders and buckets: docs/formats/storage.md
           - Git histories: docs/formats/git.md
   - Explanations:
       - Ideas: docs/ideas.md

@@ -107,9 +107,10 @@ def gc(root: Path, name: str) -> None:
     ]
     found = cpu_times(in_turn(contestants, LONG))
     row(f"{name}: gc with nothing new", found)
-    # A bundle is a pack in the order of the commits, like in a repository before its first gc.
-    run([*PYVCS, "bundle", "create", "../all.bundle"], root / "pyvcs")
-    run([*PYVCS, "clone", "--bare", "all.bundle", "pyvcs before"], root)
+    # A plain folder has the order of the commits, like a repository before its first gc.
+    run([*PYVCS, "init", "--folder", "stick"], root)
+    run([*PYVCS, "sync", "../stick"], root / "pyvcs")
+    run([*PYVCS, "clone", "--bare", "stick", "pyvcs before"], root)
     shutil.copytree(root / "git", root / "git before")
     contestants = [
         Contestant("pyvcs", root / "pyvcs", [[*PYVCS, "gc"]], partial(put_back, root, "pyvcs")),

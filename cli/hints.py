@@ -23,8 +23,6 @@ TRANSLATIONS = {
     "`rm(force=True)`": "`pyvcs rm --force`",
     "`rm(recursive=True)`": "`pyvcs rm -r`",
     "`share_branch(NAME)`": "`pyvcs branch --share NAME`",
-    "`since`": "--since",
-    "`since=[REV]`": "--since REV",
     "`source=REMOTE`": "`--from REMOTE`",
     "`switch('{}', create=True)`": "`pyvcs switch --create {}`",
     "`switch('{}', detach=True)`": "`pyvcs switch --detach {}`",

@@ -31,8 +31,6 @@ CASES: list[tuple[list[str], int, str]] = [
     (["cat", "main:nowhere"], 4, "nowhere does not exist in main"),
     (["cat", "main:a/b"], 4, "a/b does not exist in main"),
     (["cat", "a"], 4, "`pyvcs cat HEAD:./a`"),
-    (["bundle", "create", "x", "main~1"], 4, "`pyvcs branch NAME COMMIT`"),
-    (["bundle", "create", "-", "--json"], 2, "name a FILE"),
     (["diff", "nowhere"], 4, "there is no such path either"),
     (["diff", "main", "nowhere"], 4, "there is no such path either"),
     (["diff", "a", "nowhere"], 4, "neither a revision nor a path"),

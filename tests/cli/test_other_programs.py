@@ -90,9 +90,8 @@ def test_a_program_in_the_current_folder_is_not_installed(terminal: Terminal) ->
         subprocess.run(command_line(["planted.exe"]), check=False)
 
 
-@pytest.mark.parametrize("words", ["archive --format zip -o -", "bundle create -"])
-def test_a_dash_is_stdout(terminal: Terminal, words: str) -> None:
-    command = [sys.executable, "-m", "pyvcs", *words.split()]
+def test_a_dash_is_stdout(terminal: Terminal) -> None:
+    command = [sys.executable, "-m", "pyvcs", "archive", "--format", "zip", "-o", "-"]
     piped = subprocess.check_output(command, cwd=terminal.folder)
     with zipfile.ZipFile(io.BytesIO(piped)) as archive:
         assert archive.namelist()

@@ -40,11 +40,10 @@ def plant(people: list[Terminal]) -> None:
         for person, key in zip(people, "abc", strict=True):
             now = json.loads(person.read("conf.json")) | {key: number}
             person.commit(f"{key}{number}", {"conf.json": conf(**now)})
-            person.run("bundle", "create", f"../{key}.bundle")
+            person.run("clone", "--bare", ".", f"../snapshots/{key}")
         for person, key in zip(people, "bca", strict=True):
-            person.run("bundle", "apply", f"../{key}.bundle")
-    for key in "abc":
-        (ann.folder.parent / f"{key}.bundle").unlink()
+            person.run("sync", "--pull", f"../snapshots/{key}")
+        shutil.rmtree(ann.folder.parent / "snapshots")
 
 
 def plant_locally(person: Terminal) -> None:

@@ -41,7 +41,7 @@ def test_the_ways_to_sync_run_as_they_are_shown(tmp_path: Path) -> None:
     terminal.environ["PATH"] = f"{attic.folder / 'bin'}{os.pathsep}{terminal.environ['PATH']}"
     check(PAGE, terminal)
     assert attic.run("-C", "notes", "cat", "main:todo.md").out == "milk\n"
-    assert terminal.read("../laptop/todo.md") == terminal.read("../copy/todo.md") == "milk\n"
+    assert terminal.read("../laptop/todo.md") == "milk\n"
 
 
 def test_all_three_systems_start_the_same_valid_command() -> None:

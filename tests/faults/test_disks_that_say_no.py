@@ -74,7 +74,7 @@ WRITING = [
 ]
 READING = [
     *(["log"], ["status"], ["diff"], ["show"], ["cat", "main:d/1"], ["fsck"], ["blame", "d/1"]),
-    ["bundle", "create", "../../elsewhere.bundle"],
+    ["archive", "-o", "../../elsewhere.zip"],
 ]
 
 

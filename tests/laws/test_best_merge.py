@@ -100,11 +100,6 @@ def by_folder(giver: Person, taker: Person) -> Done:
     return taker.run("sync", "../drop")
 
 
-def by_bundle(giver: Person, taker: Person) -> Done:
-    giver.run("bundle", "create", "../x.bundle", "--since", "HEAD^1", "--since", "HEAD^2")
-    return taker.run("bundle", "apply", "../x.bundle")
-
-
 def merge_apart(ann: Person, ben: Person) -> None:
     """Let each of the two merge both heads, without hearing of the other's merge."""
     ann.run("clone", "--bare", ".", "../before")
@@ -114,7 +109,7 @@ def merge_apart(ann: Person, ben: Person) -> None:
 
 @pytest.mark.parametrize(
     ("weakness", "way"),
-    [("old", by_folder), ("no libyaml", by_bundle), ("erased", directly), ("erased", by_folder)],
+    [("old", by_folder), ("no libyaml", by_folder), ("erased", directly), ("erased", by_folder)],
 )
 def test_the_better_merge_is_taken(team: list[Person], weakness: str, way: Any) -> None:
     ann, ben, _ = team

@@ -1,6 +1,6 @@
 """The convergence law: replicas that hold the same commits hold the same tips.
 
-A machine of random commits, branches, tags, merges, new names, deletions, syncs, bundles, and syncs
+A machine of random commits, branches, tags, merges, new names, deletions, syncs, and syncs
 through a plain folder, over several replicas. When it stops, all sync; then their refs are equal,
 and fsck finds every replica whole.
 """
@@ -14,7 +14,7 @@ from tempfile import TemporaryDirectory
 
 from hypothesis import settings
 from hypothesis import strategies as st
-from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
+from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, rule
 from replicas import Team, assert_whole, settle
 
 from pyvcs import init_folder
@@ -48,7 +48,6 @@ class Replicas(RuleBasedStateMachine):
         self.team = Team(SIZE)
         self.folder = TemporaryDirectory()
         self.stick = init_folder(os.path.join(self.folder.name, "stick"))
-        self.bundle_files: list[str] = []
         self.record(0, {"notes.txt": text_of(["one", "two"]), "data.json": b"{}\n"})
         for replica in self.team.replicas[1:]:
             replica.sync(self.team.replicas[0])
@@ -131,20 +130,6 @@ class Replicas(RuleBasedStateMachine):
     def sync_with_the_folder(self, at: int, pull: bool, push: bool, repack: bool) -> None:
         report = self.replica(at).sync(self.stick, pull=pull, push=push, repack=repack and push)
         assert report.notes == ()
-
-    @rule(at=REPLICAS, since=st.booleans())
-    def make_a_bundle(self, at: int, since: bool) -> None:
-        replica = self.replica(at)
-        path = f"{self.stick}.{len(self.bundle_files)}.bundle"
-        tip = replica.tip()
-        replica.bundle(path, since=[str(tip)] if since and tip else [])
-        self.bundle_files.append(path)
-
-    @precondition(lambda self: self.bundle_files)
-    @rule(at=REPLICAS, which=st.integers(0, 100))
-    def take_in_a_bundle(self, at: int, which: int) -> None:
-        with suppress(Refused):  # prerequisites that are not here yet
-            self.replica(at).apply_bundle(self.bundle_files[which % len(self.bundle_files)])
 
     @invariant()
     def no_branch_has_an_ancestor_among_its_heads(self) -> None:

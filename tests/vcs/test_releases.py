@@ -16,7 +16,7 @@ from pyvcs.repository import Repository
 
 RELEASES = ROOT / "fixtures" / "releases"
 REPOSITORIES = sorted(RELEASES.glob("*/repository"))
-COPIES = sorted([*RELEASES.glob("*/*storage"), *RELEASES.glob("*/*.bundle")])
+COPIES = sorted(RELEASES.glob("*/*storage"))
 
 
 def name_of(path: Path) -> str:
@@ -44,7 +44,7 @@ def assert_has_the_history(repository: Repository) -> None:
 
 def test_this_release_is_recorded() -> None:
     names = {path.name for path in (RELEASES / pyvcs.__version__).iterdir()}
-    assert names >= {"repository", "storage", "encrypted-storage", "history.bundle", "sync"}
+    assert names >= {"repository", "storage", "encrypted-storage", "sync"}
 
 
 def test_a_repository_is_read(repository: Repository) -> None:
@@ -68,9 +68,7 @@ def test_work_goes_on_in_a_repository(repository: Repository, tmp_path: Path) ->
 
 
 @pytest.mark.parametrize("source", COPIES, ids=name_of)
-def test_a_storage_or_a_bundle_is_cloned(
-    source: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_a_storage_is_cloned(source: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     release = shutil.copytree(source.parent, tmp_path / "release")
     if (key := source.with_suffix(".key")).exists():
         monkeypatch.setenv("PYVCS_KEY", key.read_text(encoding="ascii"))

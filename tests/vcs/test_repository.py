@@ -52,8 +52,6 @@ def test_a_path_may_be_text_bytes_or_a_path(kind: Callable[[str], Any], tmp_path
     here.commit("two", paths=[kind("a")], author=ADA)
     here.sync(kind(str(tmp_path / "there")))
     assert len(list(there.log(path=kind("a/b")))) == 2
-    here.bundle(kind(str(tmp_path / "all.bundle")))
-    there.apply_bundle(kind(str(tmp_path / "all.bundle")))
     assert Repository.open(kind(str(tmp_path / "there"))).tip() == here.tip()
 
 
@@ -79,8 +77,6 @@ WRONG: list[tuple[str, Callable[[Repository], object]]] = [
     ("onto", lambda r: r.commit("x", onto="main")),
     ("revision", lambda r: r.merge(typing.cast("str", 3))),
     ("name", lambda r: r.tag(typing.cast("str", 3))),
-    ("names", lambda r: r.bundle("file", "main")),
-    ("names", lambda r: r.bundle("file", typing.cast("Any", [b"main"]))),
     ("resolved", lambda r: r.commit("x", changes={"a": b""}, resolved=typing.cast("Any", [b""]))),
     ("resolved", lambda r: r.commit("x", resolved=[""])),
     ("author", lambda r: r.document("a/b.json", author=typing.cast("Any", "Ada"))),
@@ -124,7 +120,6 @@ MISSING: list[tuple[type[pyvcs.PyvcsError], Callable[[Repository], object]]] = [
     (NotARepository, lambda r: r.open(Path(__file__).parent / "gone")),
     (NotARepository, lambda r: r.init(__file__)),
     (Usage, lambda r: r.open("https://example.org/notes")),
-    (PathUnknown, lambda r: r.bundle(Path(__file__).parent / "gone" / "file")),
 ]
 
 

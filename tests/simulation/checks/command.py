@@ -79,7 +79,7 @@ def run(world: World, name: str, *words: str) -> Outcome:
         changed -= {"the branches", "the private branches", "the tags"}
     if changed and not (done.code == KILLED and outcome.is_logged):
         world.fault("half-done", f"{words[0]} changed {sorted(changed)}: {done.err}")
-    if words[0] in ("sync", "bundle"):
+    if words[0] == "sync":
         check_nothing_made_up(world, outcome.after, since=known)
     check_erased(world, name)
     check_removals(world, name, words, done, before, outcome.after)

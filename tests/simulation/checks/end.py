@@ -56,11 +56,12 @@ def _check_ring(world: World, options: list[str]) -> None:
     The heads need one way around the ring, and the best merge of them another one.
     """
     names = world.names
-    for _ in range(2 * len(names)):
+    for turn in range(2 * len(names)):
         for name in names:
-            world.shell.pyvcs(name, "bundle", "create", f"../{name}.bundle")
+            world.shell.pyvcs(name, "init", "--folder", f"../{name}.{turn}")
+            world.shell.pyvcs(name, "sync", "--push", f"../{name}.{turn}")
         for left, name in zip(names[-1:] + names[:-1], names, strict=True):
-            world.shell.pyvcs(name, "bundle", "apply", f"../{left}.bundle", *options)
+            world.shell.pyvcs(name, "sync", "--pull", f"../{left}.{turn}", *options)
         first, *others = (_shared(world, world.state(name)) for name in names)
         if all(each == first for each in others):
             return

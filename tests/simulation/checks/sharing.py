@@ -16,7 +16,6 @@ from simulation.shell import KILLED, Done
 from simulation.versions import State
 from simulation.world import World
 
-_RECEIVING = ("sync", "bundle")
 _MAX_NAMED = 20
 """A warning names so many commits."""
 
@@ -73,7 +72,7 @@ def check_removals(
     """Check what a command took from the shared branches of its own replica."""
     model = world.model
     gone = on_shared_branches(world, before) - on_shared_branches(world, after)
-    if words[0] in _RECEIVING:
+    if words[0] == "sync":
         note_received(world, name, before, after)
         unnamed = [oid for oid in gone if oid.short() not in done.err]
         if unnamed and len(gone) <= _MAX_NAMED and done.code != KILLED and " more" not in done.err:
@@ -96,4 +95,4 @@ def note_dropped(world: World, before: State, after: State) -> None:
 def _undid_a_sync(done: Done) -> bool:
     """Return whether an undo forgot what was received. The next sync brings that back."""
     commands = {line.strip() for line in done.out.splitlines()}
-    return done.code == KILLED or bool(commands & {"sync", "clone", "bundle apply", "git import"})
+    return done.code == KILLED or bool(commands & {"sync", "clone", "git import"})

@@ -68,14 +68,6 @@ def sync_with_folder(world: World, name: str) -> None:
         _note_sent(world, name, outcome.after)
 
 
-def apply_bundle(world: World, name: str) -> None:
-    other = world.other(name)
-    with exchanging(world, name, other):
-        if world.shell.pyvcs(other, "bundle", "create", "../x.bundle").code == 0:
-            _note_sent(world, other, world.state(other))
-            checked(world, name, "bundle", "apply", "../x.bundle")
-
-
 def clone_again(world: World, name: str) -> None:
     """Lose a replica, and clone another one."""
     _lose(world, name)

@@ -4,7 +4,7 @@ Usage: python tests/support/replication/record_release.py FOLDER
 
 The repository has packs in both orders, a text with versions in several blocks, a file in chunks,
 two commits that were made at the same time, a conflict, a tag, a deleted branch and an erased file.
-It has no cache, and no replica id. The storages and the bundle have the same history.
+It has no cache, and no replica id. The storages have the same history.
 """
 
 from __future__ import annotations
@@ -59,13 +59,12 @@ def history() -> Repository:
 
 
 def record_history(folder: Path) -> None:
-    """Write the history as a repository, a storage, an encrypted one with its key, and a bundle."""
+    """Write the history as a repository, a storage, and an encrypted one with its key."""
     made = history()
     for key in (key for prefix in KEPT for key in made._replica.backend.keys(prefix)):
         path = folder / "repository" / key
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_bytes(made._replica.backend.read(key) or b"")
-    made.bundle(folder / "history.bundle")
     made.sync(init_folder(folder / "storage"))
     os.environ["PYVCS_KEY"] = new_key()
     (folder / "encrypted-storage.key").write_text(os.environ["PYVCS_KEY"], encoding="ascii")

@@ -192,8 +192,9 @@ def test_paths_of_a_command_there_start_here(
 ) -> None:
     machines.use("one")
     monkeypatch.chdir(tmp_path)
-    assert run(["-C", machines.address, "bundle", "create", "notes.bundle"]) == 0
-    assert run(["clone", "notes.bundle", "here"]) == 0
+    assert run(["init", "--folder", "stick"]) == 0
+    assert run(["-C", machines.address, "sync", "stick"]) == 0
+    assert run(["clone", "stick", "here"]) == 0
     before = machines.stored()
     assert run(["-C", machines.address, "sync", "nowhere"]) != 0
     assert machines.stored() == before

@@ -28,17 +28,10 @@ def by_folder(sender: Repository, receiver: Repository, folder: Path) -> None:
     assert receiver.sync(os.fspath(folder / "stick")).notes == ()
 
 
-def by_bundle(sender: Repository, receiver: Repository, folder: Path) -> None:
-    """Carry everything in a file."""
-    sender.bundle(os.fspath(folder / "file"))
-    receiver.apply_bundle(os.fspath(folder / "file"))
-
-
 WAYS: dict[str, Way] = {
     "path": lambda sender, receiver, _: sender.sync(receiver),
     "session": lambda sender, receiver, _: run_session(receiver._replica, sender._replica),
     "folder": by_folder,
-    "bundle": by_bundle,
 }
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Callable
 from pathlib import Path
 
@@ -14,7 +13,6 @@ from terminal import Terminal
 
 import pyvcs
 from pyvcs import Oid, Repository
-from pyvcs.errors import Refused
 from pyvcs.refs.ref import Position, Ref, Refs
 from pyvcs.sync.client import Client
 from pyvcs.sync.protocol.messages import EndOfMessage, Message, RefStates
@@ -48,11 +46,6 @@ def by_clone(source: Repository, folder: Path) -> Repository:
     return Repository.clone(str(source.root), folder)
 
 
-def by_bundle(source: Repository, folder: Path) -> Repository:
-    source.bundle(f"{folder}.bundle")
-    return Repository.clone(f"{folder}.bundle", folder)
-
-
 def by_folder(source: Repository, folder: Path) -> Repository:
     pyvcs.init_folder(f"{folder}.drop")
     source.sync(f"{folder}.drop")
@@ -65,7 +58,7 @@ def by_server(source: Repository, folder: Path) -> Repository:
         return Repository.clone(server.url, folder, token=token)
 
 
-WAYS = pytest.mark.parametrize("way", [by_sync, by_clone, by_bundle, by_folder, by_server])
+WAYS = pytest.mark.parametrize("way", [by_sync, by_clone, by_folder, by_server])
 
 
 def assert_no_trace(other: Repository, private: Oid) -> None:
@@ -176,13 +169,6 @@ def test_new_branches_are_shared_by_a_setting_and_without_a_working_tree(ada: Re
     ada.sync(hub)
     assert hub.branches() == ["bare", "main", "open"]
     assert [each.name for each in ada.list_branches() if each.is_private] == ["secret-plan"]
-
-
-def test_a_private_branch_cannot_be_bundled_by_name(ada: Repository, tmp_path: Path) -> None:
-    for name in ("secret-plan", "secret-tag"):
-        with pytest.raises(Refused, match="private"):
-            ada.bundle(tmp_path / "x.bundle", [name])
-    assert not os.path.exists(tmp_path / "x.bundle")
 
 
 def test_a_tag_of_an_automatic_merge_of_shared_commits_is_sent(ada: Repository) -> None:

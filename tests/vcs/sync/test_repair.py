@@ -144,14 +144,10 @@ def test_lost_packs_come_back_from_another_replica(work: Path) -> None:
         assert check(reopened(work)._replica).is_clean
 
 
-@pytest.mark.parametrize("kind", ["bundle", "folder"])
-def test_lost_packs_come_back_from_a_bundle_and_a_plain_folder(work: Path, kind: str) -> None:
-    source = os.fspath(work.parent / kind)
-    if kind == "bundle":
-        reopened(work).bundle(source)
-    else:
-        init_folder(source)
-        reopened(work).sync(source)
+def test_lost_packs_come_back_from_a_plain_folder(work: Path) -> None:
+    source = os.fspath(work.parent / "folder")
+    init_folder(source)
+    reopened(work).sync(source)
     for pack in (work / ".pyvcs" / "objects").iterdir():
         pack.unlink()
     assert repair(reopened(work)._replica, source=source)

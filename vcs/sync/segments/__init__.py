@@ -1,1 +1,1 @@
-"""Sync through a storage, where no program runs: a directory, a bucket or a bundle."""
+"""Sync through a storage, where no program runs: a directory or a bucket."""

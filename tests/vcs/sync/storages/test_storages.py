@@ -1,4 +1,4 @@
-"""One contract for all storages, and what is special about directories and zip files.
+"""One contract for all storages, and what is special about directories.
 
 `make test` uses moto as the bucket; `make test-s3` and `make test-azure` use real services. For
 another one, set PYVCS_TEST_STORAGE to an address there.
@@ -6,15 +6,12 @@ another one, set PYVCS_TEST_STORAGE to an address there.
 
 from __future__ import annotations
 
-import io
 import os
 import shutil
 import subprocess
 import time
-import zipfile
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
@@ -27,19 +24,13 @@ from pyvcs.errors import Corrupt, NotFound, Refused
 from pyvcs.sync.storages.bucket_storage import BucketStorage
 from pyvcs.sync.storages.directory_storage import DAY, DirectoryStorage
 from pyvcs.sync.storages.storage import Storage
-from pyvcs.sync.storages.zip_storage import read_zip, write_zip
 
 SERVICE = pytest.param("service", marks=[pytest.mark.storage, needs_service])
-CHANGEABLE = ["memory", "directory", "s3", "gs", SERVICE]
-can_delete = pytest.mark.parametrize("storage", CHANGEABLE, indirect=True)
 
 
-@pytest.fixture(params=[*CHANGEABLE, "zip"])
+@pytest.fixture(params=["memory", "directory", "s3", "gs", SERVICE])
 def storage(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Storage]:
-    if request.param == "zip":
-        with write_zip(io.BytesIO()) as zipped:
-            yield zipped
-    elif request.param == "memory":
+    if request.param == "memory":
         yield MemoryStorage()
     elif request.param == "directory":
         yield DirectoryStorage(tmp_path)
@@ -108,14 +99,12 @@ def test_threads_see_whole_files_or_none(storage: Storage) -> None:
     assert sorted(storage.list("packs")) == [f"packs/{number}" for number in range(4)]
 
 
-@can_delete
 def test_a_listing_says_when_a_file_was_written(storage: Storage) -> None:
     before = time.time()
     storage.put("packs/1", b"")
     assert before - 2 <= storage.list("packs")["packs/1"].modified <= time.time() + 2
 
 
-@can_delete
 def test_delete_goes_on_after_a_missing_file(storage: Storage) -> None:
     names = [*(f"packs/{number}" for number in range(12)), "segments/1"]
     for name in [*names, "packs/stays"]:
@@ -196,36 +185,3 @@ def test_what_a_killed_writer_left_is_hidden_and_removed_after_a_day(tmp_path: P
     assert storage.list("") == {}
     storage.delete(["other"])
     assert os.listdir(tmp_path) == [".~pyvcs-2.tmp"]
-
-
-@pytest.fixture
-def bundle(tmp_path: Path) -> Path:
-    with (tmp_path / "bundle").open("wb") as file, write_zip(file) as storage:
-        storage.put("packs/1", b"content")
-    return tmp_path / "bundle"
-
-
-def test_a_finished_zip_file_can_only_be_read(bundle: Path) -> None:
-    with read_zip(str(bundle)) as storage:
-        for call in (partial(storage.put, "packs/2", b""), partial(storage.delete, ["packs/1"])):
-            with pytest.raises(Refused, match="bundle can't be changed"):
-                call()
-        assert storage.get("packs/1", limit=7) == b"content"
-
-
-def test_no_damage_to_a_zip_file_gives_a_traceback(bundle: Path) -> None:
-    whole = bundle.read_bytes()
-    for at in range(len(whole)):
-        flipped = [whole[:at] + bytes([whole[at] ^ bits]) + whole[at + 1 :] for bits in (1, 255)]
-        for damaged in (whole[:at], *flipped):
-            bundle.write_bytes(damaged)
-            with suppress(Corrupt), read_zip(str(bundle)) as storage:
-                storage.list("packs")
-                assert storage.get("packs/1", limit=100) in (None, b"content")
-
-
-def test_a_zip_bomb_is_not_expanded(bundle: Path) -> None:
-    with zipfile.ZipFile(bundle, "w", zipfile.ZIP_DEFLATED) as archive:
-        archive.writestr("packs/1", bytes(1000))
-    with read_zip(str(bundle)) as storage, pytest.raises(Corrupt, match="is compressed"):
-        storage.get("packs/1", limit=1000)

@@ -119,11 +119,11 @@ def test_an_interrupted_sync_with_stubs_goes_on() -> None:
     assert_whole([new])
 
 
-@pytest.mark.parametrize("source", ["repository", "bundle"])
+@pytest.mark.parametrize("source", ["repository", "folder"])
 def test_a_clone_has_stubs(source: str, tmp_path: Path) -> None:
     _, ann, _ = leaked()
-    if source == "bundle":
-        ann.bundle(tmp_path / source, ["main"])
+    if source == "folder":
+        ann.sync(init_folder(tmp_path / source))
     else:
         Repository.init(tmp_path / source, bare=True).sync(ann)
     clone = Repository.clone(tmp_path / source, tmp_path / "clone")
