@@ -23,11 +23,11 @@ from pyvcs.merge.file_format import format_of
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.merged_file import MergedFile
 from pyvcs.merge.rules.rules import BUILTIN, Rules, rules_for_path
+from pyvcs.merge.rules.rules_file import read_rules
 from pyvcs.merge.suggestions.checks import with_checks
 from pyvcs.merge.suggestions.names import is_changelog
 from pyvcs.merge.text.conflict_markers import Labels, Style
 from pyvcs.state.atomic_write import replace_file
-from pyvcs.state.load_merge_rules import rules_at
 
 
 @click.command("merge-file")
@@ -144,9 +144,10 @@ def _rules(session: Session, path: str | None, keys: tuple[str, ...], name: byte
 
 
 def _read_rules(session: Session, path: str) -> Rules:
-    """Read a rules file. Its schemas are in the same folder or below."""
+    """Read a rules file. Raises InvalidConfig if it is invalid."""
     try:
-        return rules_at(session.resolve_path(path))
+        with open(session.resolve_path(path), "rb") as file:
+            return read_rules(file.read())
     except InvalidRules as error:
         raise InvalidConfig(f"{path}: {error}", hint="see docs/formats/rules.md") from None
 
@@ -191,7 +192,7 @@ def _reviewed(
     The content is None if there are no suggestions, or if it would fail a check.
     """
     base, ours, theirs = contents
-    checked = partial(with_checks, name, base=base or None, ours=ours, theirs=theirs, rules=rules)
+    checked = partial(with_checks, name, base=base or None, ours=ours, theirs=theirs)
     merged = checked(merged)
     if merged.is_clean:
         return merged, None

@@ -137,7 +137,7 @@ def merge_file(
 
     `rules` are what `read_rules` returns, or those of `merge_json`; without them, the built-in
     rules apply. A driver in them sets the format; without one, the file name does. Each conflict
-    has a `suggestion`, or None. A failed check of a lock file, a changelog or a schema is a
+    has a `suggestion`, or None. A failed check of a lock file or a changelog is a
     conflict of the kind `check`, with a `reason`. The other arguments are those of `merge_text`.
     An invalid document is merged as text, and `note` says why. Raises InvalidRules for a rule that
     does not exist.
@@ -159,7 +159,7 @@ def merge_file(
         style=style,
         marker_length=marker_length,
     )
-    merged = with_checks(path, merged, base=base, ours=ours, theirs=theirs, rules=rules)
+    merged = with_checks(path, merged, base=base, ours=ours, theirs=theirs)
     if merged.is_clean:
         return merged
     return with_suggestions(path, merged, base=base, ours=ours, theirs=theirs)

@@ -181,14 +181,13 @@ def test_comments_do_not_count() -> None:
     assert without_comments("\n\na\n# b\n\nc  \n#d\n\n") == "a\n\nc\n"
 
 
-def test_rules_and_schemas_that_count_for_nothing_are_told_of(terminal: Terminal) -> None:
+def test_rules_that_count_for_nothing_are_told_of(terminal: Terminal) -> None:
     terminal.write("rules", "version = 1\n[[file]]\npath = 'a'\nschema = 'schema'\n")
     (terminal.folder / ".pyvcs.toml").symlink_to("rules")
     assert "is ignored: it is not a file" in terminal.run("commit", "-m", "a link").err
     (terminal.folder / "rules").replace(terminal.folder / ".pyvcs.toml")
-    terminal.write("schema", '{"type": ')
-    assert "schema that checks nothing: not JSON" in terminal.run("commit", "-m", "schema").err
-    terminal.write("schema", "{}")
+    assert "in a pre-commit hook" in terminal.run("commit", "-m", "schema").err
+    terminal.write(".pyvcs.toml", "version = 1\n")
     assert terminal.run("commit", "-m", "valid").err == ""
 
 

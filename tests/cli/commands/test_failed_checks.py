@@ -19,7 +19,7 @@ from pyvcs.merge import merge_file, read_rules
 
 
 def lock(**packages: object) -> str:
-    return json.dumps({"packages": {f"node_modules/{k}": v for k, v in packages.items()}}, indent=2)
+    return json.dumps({"packages": {f"node_modules/{k}": v for k, v in packages.items()}, indent=2)
 
 
 LOG = "## Unreleased\n\n- a\n\n## 1.0\n\n- first\n"
@@ -30,24 +30,18 @@ FILES = {
         lock(log={}, mid={}, **{"web\x1b": {"dependencies": {"log": "^1"}}}),
     ),
     "CHANGELOG.md": (LOG, LOG.replace("Unreleased", "1.1"), LOG.replace("- a\n", "- a\n- b\n")),
-    "team.yaml": ("bob: 1\n", "ada: 1\nbob: 1\n", "bob: 1\ncy: 1\n"),
 }
 """Base, ours and theirs. Each merge is clean, but wrong."""
 
 REASONS = {
     "package-lock.json": "needs log, which is missing",
     "CHANGELOG.md": "'- b' is in the published release '## 1.1'",
-    "team.yaml": "(maxProperties)",
-}
-RULES = {
-    ".pyvcs.toml": "version = 1\n[[file]]\npath = 'team.yaml'\nschema = 'team.schema'\n",
-    "team.schema": '{"maxProperties": 2}',
 }
 CORRECTED = "## Unreleased\n\n- b\n\n## 1.1\n\n- a\n\n## 1.0\n\n- first\n"
 
 
 def version(number: int) -> Mapping[str, str]:
-    return {**RULES, **{name: versions[number] for name, versions in FILES.items()}}
+    return {name: versions[number] for name, versions in FILES.items()}
 
 
 @pytest.mark.parametrize("name", FILES)
@@ -56,7 +50,7 @@ def test_merge_file_stops(tmp_path: Path, name: str) -> None:
     for number in range(3):
         for path, content in version(number).items():
             terminal.write(f"{number}/{path}", content)
-    command = "merge-file", *(f"{n}/{name}" for n in range(3)), "--rules", "0/.pyvcs.toml"
+    command = "merge-file", *(f"{n}/{name}" for n in range(3))
     done = terminal.run(*command, check=False)
     assert done.code == 1
     assert REASONS[name] in done.err
@@ -70,9 +64,8 @@ def test_merge_file_stops(tmp_path: Path, name: str) -> None:
 
 @pytest.mark.parametrize("name", FILES)
 def test_the_library_reports_a_conflict(name: str) -> None:
-    rules = read_rules(RULES[".pyvcs.toml"].encode(), lambda path: RULES[path.decode()].encode())
     base, ours, theirs = (each.encode() for each in FILES[name])
-    [conflict] = merge_file(name, base=base, ours=ours, theirs=theirs, rules=rules).conflicts
+    [conflict] = merge_file(name, base=base, ours=ours, theirs=theirs).conflicts
     assert REASONS[name] in conflict.reason
 
 
@@ -88,9 +81,8 @@ def test_git_stops_except_for_a_changelog_that_the_driver_corrects(tmp_path: Pat
     assert done.code == 1
     assert all(reason in done.err for reason in REASONS.values())
     unmerged = git.git("diff", "--name-only", "--diff-filter=U").split()
-    assert unmerged == ["package-lock.json", "team.yaml"]
+    assert unmerged == ["package-lock.json"]
     assert terminal.read("CHANGELOG.md") == CORRECTED
-    assert terminal.read("team.yaml") == "ada: 1\nbob: 1\ncy: 1\n"
     assert terminal.run("resolve", "--suggested", check=False).code == 1
     assert git.git("diff", "--name-only", "--diff-filter=U").split() == unmerged
 
@@ -118,30 +110,7 @@ def diverged(tmp_path: Path) -> tuple[Terminal, Terminal]:
     return ada, bob
 
 
-def test_a_sync_warns_but_never_loads_the_library_for_schemas(tmp_path: Path) -> None:
+def test_a_sync_warns(tmp_path: Path) -> None:
     _, bob = diverged(tmp_path)
-    bob.environ["PYTHONPROFILEIMPORTTIME"] = "1"  # this process is both ends of the sync
-    said = bob.run_process("sync").err
-    assert [name for name, reason in REASONS.items() if reason in said] == [*FILES][:2]
-    assert "check_lock_file" in said
-    assert "jsonschema" not in said
-
-
-def test_the_watcher_and_the_server_never_load_it_either(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setenv("PYTHONPROFILEIMPORTTIME", "1")
-    ada, bob = diverged(tmp_path)
-    log = tmp_path / "log"
-    with Server(ada.folder) as server, log.open("w") as stderr:
-        environ = {**bob.environ, "PYVCS_TOKEN": new_token(Repository.open(ada.folder))}
-        command = [sys.executable, "-m", "pyvcs", "sync", "--watch", server.url]
-        with subprocess.Popen(command, cwd=bob.folder, env=environ, stderr=stderr) as watcher:
-            try:
-                wait_until(lambda: "pulled 1 commit" in log.read_text(), "a sync")
-            finally:
-                watcher.terminate()
-    assert bob.read("team.yaml") == "ada: 1\nbob: 1\ncy: 1\n"
-    for said in (log.read_text(), "".join(server.said)):
-        assert "pyvcs.sync" in said
-        assert "jsonschema" not in said
+    said = bob.run("sync").err
+    assert all(reason in said for reason in REASONS.values())

@@ -64,7 +64,7 @@ def test_a_pattern_of_many_stars_takes_no_time() -> None:
 
 
 def test_the_documented_example_is_read() -> None:
-    rules = read_rules(example(), lambda path: b"{}" if path == b"schemas/stats.json" else None)
+    rules = read_rules(example())
     assert rules.off == {"notebooks"}
     locale = rules_for_path(rules, b"locale/de.json")
     assert locale.driver == "json"
@@ -72,7 +72,6 @@ def test_the_documented_example_is_read() -> None:
     assert locale.rule_for(("entries",)).merge_key == "key"
     assert rules_for_path(rules, b"other/de.txt").places == ()
     stats = rules_for_path(rules, b"deep/below/stats.json")
-    assert stats.schema == b"{}"
     assert stats.rule_for(("visits",)).merger is MERGERS["counter"]
     assert stats.rule_for(("people", "ada")).name == "register"
     assert rules_for_path(rules, b"CHANGES").driver == "union"

@@ -20,11 +20,11 @@ from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.merged_file import FileConflict, FileVersion, MergedFile, MergedVersion
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind
 from pyvcs.merge.rules.rules import BUILTIN, rules_for_path
+from pyvcs.merge.rules.rules_file import read_rules
 from pyvcs.merge.suggestions.checks import with_checks
 from pyvcs.merge.suggestions.names import SETTING, accepted_names
 from pyvcs.merge.text.conflict_markers import Labels, Style
 from pyvcs.state.config import load_config
-from pyvcs.state.load_merge_rules import rules_at
 from pyvcs.state.location import RepositoryLocation
 
 IN_CONFLICT = 10
@@ -74,7 +74,7 @@ def merge_for_git(
     rules, errors = _rules_for(name, top)
     # Git passes an empty base if both sides added the file.
     base, ours, theirs = versions[0] or None, versions[1], versions[2]
-    checked = partial(with_checks, name, base=base, ours=ours, theirs=theirs, rules=rules)
+    checked = partial(with_checks, name, base=base, ours=ours, theirs=theirs)
     merge = partial(_merge, name, versions, rules, _labels(labels))
     done = merge("diff3")
     merged = checked(done.file)
@@ -152,7 +152,8 @@ def _rules_for(name: bytes, top: str) -> tuple[FileRules, tuple[str, ...]]:
     errors: tuple[str, ...] = ()
     if os.path.isfile(place):
         try:
-            found = rules_at(place)
+            with open(place, "rb") as file:
+                found = read_rules(file.read())
         except InvalidRules as invalid:
             errors = (f"{RULES_FILE} is ignored: {invalid}",)
     return rules_for_path(found, name), errors
