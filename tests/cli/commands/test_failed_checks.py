@@ -3,23 +3,18 @@
 from __future__ import annotations
 
 import json
-import subprocess
-import sys
 from collections.abc import Mapping
 from pathlib import Path
 
 import pytest
 from git_histories import GitHistory
-from servers import Server, new_token
 from terminal import Terminal
-from waiting import wait_until
 
-from pyvcs import Repository
-from pyvcs.merge import merge_file, read_rules
+from pyvcs.merge import merge_file
 
 
 def lock(**packages: object) -> str:
-    return json.dumps({"packages": {f"node_modules/{k}": v for k, v in packages.items()}, indent=2)
+    return json.dumps({"packages": {f"node_modules/{k}": v for k, v in packages.items()}}, indent=2)
 
 
 LOG = "## Unreleased\n\n- a\n\n## 1.0\n\n- first\n"
