@@ -197,7 +197,6 @@ def test_a_tool_that_was_closed_without_an_edit_resolves_nothing(terminal: Termi
 
 
 def test_a_conflict_in_another_merge_is_open_again(terminal: Terminal) -> None:
-    terminal.run("config", "resolve.reuse", "true")  # earlier versions had this setting
     terminal.run("resolve", "x.json", "--theirs")
     terminal.commit("two, and both letters", {"t.txt": "B and β\n"})
     terminal.run("switch", "-c", "again", "HEAD~1^1")

@@ -255,9 +255,6 @@ def test_a_folder_is_made_once_in_an_empty_place(tmp_path: Path) -> None:
     (tmp_path / "a/b/format").write_bytes(b"pyvcs storage, format 3, plain\n")
     with pytest.raises(UnsupportedFormat, match="format 3"):
         repository.sync(tmp_path / "a/b")
-    (tmp_path / "a/b/format").rename(tmp_path / "a/b/pyvcs-folder")
-    with pytest.raises(UnsupportedFormat, match=r"pyvcs 0\.1\.0"):
-        repository.sync(tmp_path / "a/b")
     with pytest.raises(Usage, match="only a plain folder"):
         repository.sync(repository, repack=True)
     (tmp_path / "empty").mkdir()

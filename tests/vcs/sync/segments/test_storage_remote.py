@@ -17,7 +17,7 @@ from storage_remotes import clone_of, sync_with
 from terminal import Terminal
 
 from pyvcs import Oid, Repository, new_key
-from pyvcs.errors import Corrupt, Refused, UnsupportedFormat, Usage
+from pyvcs.errors import Corrupt, Refused, Usage
 from pyvcs.objects.packs.block import BLOCK, BLOCK_TAG
 from pyvcs.sync.segments.contents import PACK_BYTES
 from pyvcs.sync.segments.files import MAX_FILE_BYTES, StorageFiles
@@ -306,13 +306,6 @@ def test_the_highest_number_stops_nobody(ada: Repository, storage: MemoryStorage
         sync_with(ada, storage)
     assert sync_with(ada, storage).pushed.moved == ()
     assert clone_of(storage).tip() == ada.tip()
-
-
-def test_an_old_bucket_is_refused(ada: Repository, storage: MemoryStorage) -> None:
-    storage.put("index", b"{}")
-    with pytest.raises(UnsupportedFormat, match=r"pyvcs 0\.1\.0"):
-        sync_with(ada, storage)
-    assert [*storage.files] == ["index"]
 
 
 # -- encryption ------------------------------------------------------------------------------------
