@@ -98,7 +98,7 @@ def merge_three_files(
     shown = _labels(labels, (base, ours, theirs))
     contents = [session.read(path) for path in (base, ours, theirs)]
     merged = _merged(name, contents, kind, wanted, shown, style)
-    merged, suggested = _reviewed(name, merged, contents, wanted)
+    merged, suggested = _reviewed(name, merged, contents)
     if output is not None:
         replace_file(session.resolve_path(output), merged.content)
     if as_json:
@@ -185,7 +185,7 @@ def _merged(
 
 
 def _reviewed(
-    name: bytes, merged: MergedFile, contents: list[bytes], rules: FileRules
+    name: bytes, merged: MergedFile, contents: list[bytes]
 ) -> tuple[MergedFile, bytes | None]:
     """Return a merge with its failed checks and suggestions, and its content with all of those.
 
