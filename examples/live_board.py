@@ -93,7 +93,7 @@ def play(folder: Path, browser: Browser, pictures: Path | None) -> None:
     run("pyvcs", "clone", "server", "cleo", at=folder)
     with (
         running("serve", "--http", "127.0.0.1:0", at=server) as serving,
-        running("sync", "--watch", "--commit", "--every", "0.5", at=clone),
+        running("watch", "--every", "0.5", at=clone),
     ):
         assert serving.stdout is not None
         url = serving.stdout.readline().strip()

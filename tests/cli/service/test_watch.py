@@ -1,4 +1,4 @@
-"""`watch` and `sync --watch`: real processes that commit, sync, run hooks, and log."""
+"""`watch`: real processes that commit, sync, run hooks, and log."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def here(tmp_path: Path) -> Terminal:
 
 @contextmanager
 def watching(
-    here: Terminal, *options: str, words: str = "sync --watch", terminal: int | None = None
+    here: Terminal, *options: str, words: str = "watch --no-commit", terminal: int | None = None
 ) -> Iterator[Path]:
     """Run a watcher during the block; the file has what it says, unless it has a terminal."""
     command = [sys.executable, "-m", "pyvcs", *words.split(), "--every", "0.05", *options]
@@ -60,10 +60,19 @@ def events(log: Path) -> list[str]:
     return [match.group(1) for match in matches if match]
 
 
-@pytest.mark.parametrize("option", ["--pull", "--push", "--no-merge", "--repack"])
-def test_refuses_options_that_it_would_ignore(option: str, here: Terminal) -> None:
-    done = here.run("sync", "--watch", option, "--branch", "unknown", check=False)
-    assert "--watch can't be combined" in done.err
+def test_no_commit_creates_no_repository(tmp_path: Path) -> None:
+    done = Terminal(tmp_path / "notes").run("watch", "--no-commit", "../stick", check=False)
+    assert done.code != 0
+    assert not (tmp_path / "notes/.pyvcs").exists()
+    assert not (tmp_path / "stick").exists()
+
+
+def test_no_commit_creates_no_folder_and_no_remote(here: Terminal) -> None:
+    with watching(here, "../stick") as log:
+        wait_until(lambda: "WARNING" in log.read_text(), "a failed sync")
+    assert not (here.folder.parent / "stick").exists()
+    assert not (here.folder / ".pyvcs/exclude").exists()
+    assert "stick" not in here.run("remote").out
 
 
 def test_keeps_in_step_and_logs_only_what_happened(here: Terminal) -> None:
@@ -79,7 +88,7 @@ def test_edits_are_committed_when_they_have_settled(here: Terminal) -> None:
     there = here.at(here.folder.parent / "there")
     here.write(".pyvcs/hooks/post-commit", "#!/bin/sh\ntouch ../committed\n")
     (here.folder / ".pyvcs/hooks/post-commit").chmod(0o755)
-    with watching(here, "--commit") as log:
+    with watching(here, words="watch") as log:
         here.write("depth.txt", "4 m\n")
         wait_until(lambda: "Edit depth.txt" in there.run("log").out, "the commit over there")
         here.write("id_rsa", "secret\n")
