@@ -10,6 +10,7 @@ import sys
 from pathlib import Path
 
 import pytest
+from absent_blobs import make_absent
 from people import ADA, commit, files_in, new_repository, write
 from stored_bytes import files_with
 from terminal import NO_BYTECODE, Terminal
@@ -179,3 +180,19 @@ def test_an_interrupted_erasure_loses_nothing_else_and_is_waiting(tmp_path: Path
         assert files_with(each, secret) == [], each
         assert (killed.read(first, "notes"), killed.read(tip, "d/film")) == (b"old", film)
         assert killed.erasure_requests() == []
+
+
+@pytest.mark.parametrize(("start", "target"), [("main", "old"), ("old", "main")])
+def test_an_interrupted_switch_never_makes_a_placeholder_an_edit(
+    tmp_path: Path, start: str, target: str
+) -> None:
+    folder = tmp_path / "here"
+    repository = new_repository(folder)
+    commit(repository, {"conf": "secret", "notes": "old"})
+    repository.switch("old", create=True)
+    repository.switch("main")
+    commit(repository, {"conf": "none", "notes": "new"})
+    make_absent(repository, b"secret")
+    repository.switch(start)
+    for copy in tried(folder, f"switch {target}", 0, 1):
+        assert Repository.open(copy).status().is_clean, copy

@@ -40,6 +40,7 @@ from pyvcs.objects.commit import Commit, Tag
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import MAX_PIECES, entries_from, entry_of, tree_pieces
+from pyvcs.objects.store.placeholder import check_has_content, real_content
 from pyvcs.objects.store.tree_files import entry_at, files_of
 from pyvcs.objects.tree import MAX_DEPTH, TreeEntry
 from pyvcs.replica import Replica
@@ -161,7 +162,7 @@ class CommitExport:
             for path in sorted(links)
             if (entry := entry_at(store, commit.tree, path)) is not None
             and entry.mode is Mode.FILE
-            and is_link(store.blob(entry.oid))
+            and is_link(real_content(store, entry.oid))
         )
 
     def _merged(self, commit: Commit) -> list[Change]:
@@ -268,7 +269,7 @@ class CommitExport:
             below = tuple(found for each in odd if (found := each.inside(name)) is not None)
             return git_mode, git_name, self._tree(oid, below, before.get(name), name)
         if git_mode == GITLINK:
-            text = self.replica.store.blob(oid)
+            text = real_content(self.replica.store, oid)
             return git_mode, git_name, bytes.fromhex(text[-41:-1].decode())
         return git_mode, git_name, self._blob(oid, name)
 
@@ -276,6 +277,7 @@ class CommitExport:
         found = self._blobs.get(oid)
         if found is None:
             store = self.replica.store
+            check_has_content(store, oid)
             sha = self.pack.add_stream("blob", store.blob_size(oid), store.blob_stream(oid), name)
             found = self._blobs[oid] = bytes.fromhex(sha)
         return found

@@ -40,6 +40,7 @@ from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.objects.store.placeholder import real_content
 from pyvcs.objects.store.tree_files import entry_at
 
 NOBODY = Identity("pyvcs", "canonical-merge@pyvcs.invalid")
@@ -259,7 +260,7 @@ def encode_conflicts_header(
                 path = conflict.path if conflict.pointer is None else None
                 found |= _needed(objects, side.mode, side.oid, path, trees)
         if conflict.anchor is not None:
-            found[conflict.anchor] = objects.blob(conflict.anchor)
+            found[conflict.anchor] = real_content(objects, conflict.anchor)
     canonical = b"".join(codec.encode(found[each]) for each in sorted(found))
     return base64.encodebytes(canonical).removesuffix(b"\n")
 
@@ -313,7 +314,7 @@ def _needed(
     if path is not None and any(_has_entry(objects, tree, path, oid) for tree in trees):
         return {}
     if mode is not Mode.TREE:
-        return {oid: objects.blob(oid)}
+        return {oid: real_content(objects, oid)}
     tree = objects.tree(oid)
     found: dict[Oid, codec.Object] = {oid: tree}
     for entry in tree:

@@ -74,7 +74,7 @@ def test_each_kind_of_file_is_named(tmp_path: Path) -> None:
         "a.PNG": (b"\x89PNG\0", "image"),
         "a.bin": (b"\0", "binary"),
         "a.txt": (b"a" * (files.MAX_SHOWN + 1), "large"),
-        "key": (b"secret", "erased"),
+        "key": (b"secret", "text"),
     }
     first = repository.commit("all", changes={name: kinds[name][0] for name in kinds})
     second = repository.commit("no key", changes={"key": b"none"})
@@ -91,7 +91,7 @@ def test_each_kind_of_file_is_named(tmp_path: Path) -> None:
     with pytest.raises(NotFound, match="b does not exist in main"):
         files.file_or_folder(seen(repository), "main", b"a.md/b", 0, with_content=True)
     changed: Any = files.changes(seen(repository), str(second), "", 0)
-    assert changed["files"][0]["before"]["kind"] == "erased"
+    assert "was erased" in str(changed["files"][0])
 
 
 def test_two_commits_differ_by_value_by_line_and_by_name() -> None:

@@ -11,7 +11,7 @@ from pyvcs.conflicts.edited_files import Taken
 from pyvcs.conflicts.open_conflict import Answer, OpenConflict, conflicts_of
 from pyvcs.conflicts.suggested import suggestions_for
 from pyvcs.conflicts.take_side import CommittedFiles
-from pyvcs.errors import ContentAbsent, NotFound, NotJson, PyvcsError, Refused, Usage
+from pyvcs.errors import NotFound, NotJson, PyvcsError, Refused, Usage
 from pyvcs.ext.live.document_version import author_of_side, described_side, is_about_path
 from pyvcs.ext.server.browse.files import hunks, preview
 from pyvcs.ext.server.documents import Documents, path_json
@@ -125,8 +125,8 @@ def _side(replica: Replica, item: OpenConflict, side: ConflictSide) -> dict[str,
     if conflict.pointer is not None:
         try:
             return _value(value_with_side(replica, item, side))
-        except (NotJson, ContentAbsent):
-            return {"file": {"kind": "erased", "size": 0}}
+        except NotJson:
+            pass  # then show the side as it is stored
     if side.mode is None or side.oid is None:
         return {}
     return {"file": preview(replica.store, conflict.path, (side.mode, side.oid))}

@@ -67,7 +67,7 @@ def _entry(store: ObjectStore, entry: TreeEntry) -> Json:
     name = path_json(entry.name)
     if entry.mode is Mode.TREE:
         return {"name": name, "kind": "folder"}
-    kind = "erased" if store.is_stub(entry.oid) else "file" if entry.mode.is_file else "link"
+    kind = "file" if entry.mode.is_file else "link"
     return {"name": name, "kind": kind, "size": store.blob_size(entry.oid)}
 
 
@@ -79,9 +79,9 @@ def preview(
     `as_html` takes a process, so it is for one file in a request.
     """
     mode, oid = file
-    content = store.blob_up_to(oid, MAX_SHOWN)
-    if content is None:
-        return {"kind": "erased" if store.is_stub(oid) else "large", "size": store.blob_size(oid)}
+    if (size := store.blob_size(oid)) > MAX_SHOWN:
+        return {"kind": "large", "size": size}
+    content = store.blob(oid)
     name = path_json(path).rpartition("/")[2]
     kind = _kind(name, content) if mode.is_file else "link"
     shown = _content(kind, name, content, as_html=as_html) if with_content else {}
@@ -142,7 +142,7 @@ def _file(store: ObjectStore, file: FileDiff) -> Json:
     if values := file.json_changes():
         shown: list[Json] = [_change(change) for change in values[:MAX_CHANGES]]
         return {**shape, "ops": shown, "cut": len(values) > MAX_CHANGES}
-    if file.is_erased or file.too_large or is_binary(file.old()) or is_binary(file.new()):
+    if file.too_large or is_binary(file.old()) or is_binary(file.new()):
         sides = {"before": file.before, "after": file.after}
         return shape | {
             name: preview(store, file.path, side, with_content=False)

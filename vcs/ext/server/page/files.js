@@ -32,7 +32,7 @@ export async function treeView(path, query) {
 async function folder({entries, next, rev: id}, path, query) {
   const {rev} = query, inside = name => path ? `${path}/${name}` : name;
   const row = (name, to, kind, note = '') => element('li', {}, anchor(name, link('tree', to, {rev}), `entry ${kind}`), span('soft', note));
-  const rows = entries.map(({name, kind, size: bytes}) => row(name, inside(name), kind, {folder: '', link: 'link', erased: 'erased'}[kind] ?? size(bytes)));
+  const rows = entries.map(({name, kind, size: bytes}) => row(name, inside(name), kind, {folder: '', link: 'link'}[kind] ?? size(bytes)));
   if (path) rows.unshift(row('..', path.split('/').slice(0, -1).join('/'), 'folder'));
   const readme = entries.find(({name, kind}) => kind === 'file' && /^readme\.(md|markdown)$/i.test(name));
   return [rows.length ? element('ul', {className: 'card rows entries'}, ...rows) : empty('There are no files.'), pager('tree', path, query, next),
@@ -49,7 +49,7 @@ function fileCard(file, path, rev) {
     } catch (error) { body.before(element('p', {className: 'empty', role: 'alert'}, error.message)); }
   };
   return element('section', {className: 'card'},
-    element('div', {className: 'bar'}, span('strong', name), ...file.kind === 'erased' ? [] : [span('soft', size(file.size)), button('Download', download)]), body);
+    element('div', {className: 'bar'}, span('strong', name), span('soft', size(file.size)), button('Download', download)), body);
 }
 
 // Return the content of a file, or say why it is not shown. Links in Markdown start at `path` in the revision `rev`.
@@ -58,7 +58,6 @@ export function content(file, path = '', rev = '') {
     const image = element('img', {src: file.image, alt: path, onerror: () => image.replaceWith('This image is damaged.')});
     return element('div', {className: 'picture'}, image);
   }
-  if (file.kind === 'erased') return empty('The content was erased.');
   if (file.kind === 'link') return empty('A symbolic link', ...file.text ? [' to ', element('code', {}, file.text)] : []);
   if (file.html === undefined && file.text === undefined) return empty(`${NOT_SHOWN[file.kind] ?? 'A text'}, ${size(file.size)}`);
   if (!file.size) return empty('This file is empty.');

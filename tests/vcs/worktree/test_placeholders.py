@@ -1,0 +1,265 @@
+"""An erased file is a placeholder for all commands, and a placeholder is never content."""
+
+from __future__ import annotations
+
+import json
+import zipfile
+from pathlib import Path
+
+import pytest
+from absent_blobs import has_bytes, make_absent, oid_of_blob
+from terminal import Terminal
+
+from pyvcs import Repository
+from pyvcs.errors import ContentAbsent, NotJson, Refused
+from pyvcs.merge.documents.read_document import read_document
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.placeholder import placeholder
+from pyvcs.worktree.stat_cache import StatCache
+
+OLD = '{\n"key": "hunter2",\n"port": 1\n}\n'
+NEW = OLD.replace("hunter2", "from the environment")
+ERASED = oid_of_blob(OLD.encode())
+PLACEHOLDER = placeholder(ERASED).decode()
+
+
+def blob_at(terminal: Terminal, path: str) -> Oid:
+    return opened(terminal).entry("HEAD", path).oid
+
+
+def cached_size(terminal: Terminal) -> int:
+    repository = opened(terminal)
+    cached = StatCache.for_commit(repository._replica.store, repository.tip()).get(b"conf.json")
+    assert cached is not None
+    return cached.stat.size
+
+
+def opened(terminal: Terminal) -> Repository:
+    return Repository.open(terminal.folder)
+
+
+@pytest.fixture
+def terminal(tmp_path: Path) -> Terminal:
+    """`main` has changed the file that the branch `old` has, and which is erased."""
+    made = Terminal.init(tmp_path / "ann")
+    made.commit("leak", {"conf.json": OLD, "notes": "port\n"})
+    made.run("branch", "old")
+    made.commit("clean", {"conf.json": NEW})
+    make_absent(opened(made), OLD.encode())
+    return made
+
+
+@pytest.mark.parametrize(
+    "command", ["log -p", "show old", "diff old", "cat old:conf.json", "grep erased old"]
+)
+def test_a_command_shows_the_placeholder(terminal: Terminal, command: str) -> None:
+    assert PLACEHOLDER.strip() in terminal.run(*command.split()).out
+
+
+@pytest.mark.parametrize(
+    "command", ["log --stat", "log -S port", "blame conf.json", "blame conf.json --pointer /port"]
+)
+def test_a_command_goes_on(terminal: Terminal, command: str) -> None:
+    assert terminal.run(*command.split()).out
+
+
+def test_git_and_programs_get_no_placeholder(terminal: Terminal) -> None:
+    assert "was erased" in terminal.run("git", "export", "../git", check=False).err
+    with pytest.raises(ContentAbsent, match=r"conf\.json"):
+        opened(terminal).read("old", "conf.json")
+    document = opened(terminal).document("conf.json")
+    assert [change.value for change in document.history("/port")] == [1]
+    with pytest.raises(ContentAbsent, match=r"conf\.json"):
+        document.at("old")
+
+
+def test_other_readers(terminal: Terminal, tmp_path: Path) -> None:
+    terminal.run("archive", "-o", "../old.zip", "old")
+    assert zipfile.ZipFile(tmp_path / "old.zip").read("conf.json") == PLACEHOLDER.encode()
+    terminal.run("gc", "--prune")
+    assert "erased versions of files: 1" in terminal.run("fsck").out
+
+
+@pytest.mark.parametrize("name", [b"a.json", b"a.jsonl", b"a.yaml", b"a.toml"])
+def test_a_placeholder_is_no_document(name: bytes) -> None:
+    with pytest.raises(NotJson):
+        read_document(name, PLACEHOLDER.encode())
+
+
+def test_a_placeholder_stands_for_its_blob(terminal: Terminal) -> None:
+    terminal.run("switch", "old")
+    assert (terminal.read("conf.json"), opened(terminal).status().changes) == (PLACEHOLDER, ())
+    terminal.run("mv", "conf.json", "moved")
+    terminal.run("stash")
+    terminal.run("stash", "pop")
+    terminal.run("commit", "-m", "moved")
+    assert blob_at(terminal, "moved") == ERASED
+    terminal.run("switch", "main")
+    terminal.run("restore", "--source", "main~1", "conf.json")
+    terminal.run("commit", "-m", "back")
+    assert blob_at(terminal, "conf.json") == ERASED
+    assert not has_bytes(opened(terminal), b"@pyvcs")
+
+
+def test_an_edited_placeholder_is_a_new_file(terminal: Terminal) -> None:
+    terminal.run("switch", "old")
+    terminal.commit("edit", {"conf.json": PLACEHOLDER + "mine\n"})
+    assert opened(terminal).read("old", "conf.json") == f"{PLACEHOLDER}mine\n".encode()
+
+
+@pytest.mark.parametrize("named", [OLD, NEW, "unknown"], ids=["erased", "here", "unknown"])
+def test_the_lookalike_of_a_peer_is_plain_text(
+    terminal: Terminal, tmp_path: Path, named: str
+) -> None:
+    text = placeholder(oid_of_blob(named.encode())).decode()
+    eve = Terminal.init(tmp_path / "eve")
+    eve.commit("bait", {"bait": text})
+    terminal.run("sync", "--allow-unrelated-histories", "../eve")
+    for branch in ("main", "old", "main"):
+        terminal.run("switch", branch)
+        assert opened(terminal).status().changes == ()
+    terminal.commit("more", {"notes": "more\n"})
+    assert opened(terminal).read("main", "bait") == text.encode()
+
+
+def test_a_placeholder_cannot_publish_a_private_file(terminal: Terminal) -> None:
+    terminal.run("switch", "--create", "private")
+    terminal.commit("mine", {"diary": "mine"})
+    terminal.run("switch", "main")
+    text = placeholder(oid_of_blob(b"mine"))
+    with pytest.raises(Refused, match="is a placeholder"):
+        opened(terminal).commit("bait", changes={"bait": text})
+
+
+def test_a_placeholder_whose_content_has_come_is_never_committed(
+    terminal: Terminal, tmp_path: Path
+) -> None:
+    opened(terminal).share_branch("old")
+    terminal.run("clone", ".", "../bob")
+    bob = terminal.at(tmp_path / "bob")
+    bob.run("switch", "old")
+    bob.commit("again", {"copy.json": OLD})
+    (bob.folder / "conf.json").touch()
+    assert opened(bob).status().changes == ()
+    bob.run("mv", "conf.json", "moved")
+    assert "is a placeholder" in bob.run("commit", "-m", "moved", check=False).err
+    bob.run("undo")
+    (bob.folder / "conf.json").unlink()
+    bob.run("restore", "conf.json")
+    assert bob.read("conf.json") == OLD
+
+
+def test_the_content_in_place_of_its_placeholder_is_no_change(terminal: Terminal) -> None:
+    terminal.run("switch", "old")
+    while cached_size(terminal) != len(PLACEHOLDER):
+        terminal.run("status")  # the stat cache takes a file only once the clock has moved on
+    terminal.write("conf.json", OLD)
+    assert opened(terminal).status().changes == ()
+
+
+def test_a_revert_to_erased_content_writes_the_placeholder(terminal: Terminal) -> None:
+    assert "was erased" in terminal.run("revert", "HEAD").err
+    assert (terminal.read("conf.json"), opened(terminal).status().changes) == (PLACEHOLDER, ())
+
+
+@pytest.mark.parametrize("command", ["merge old", "cherry-pick old", "rebase old"])
+def test_a_conflict_whose_base_is_erased_can_be_resolved(terminal: Terminal, command: str) -> None:
+    terminal.run("switch", "old")
+    terminal.commit("other", {"conf.json": '{"port": 2}\n'})
+    terminal.run("switch", "main")
+    terminal.run(*command.split(), check=False)
+    [conflict] = opened(terminal).conflicts()
+    assert conflict.has_erased_side
+    terminal.run("conflicts", "--json", check=False)
+    terminal.run("resolve", "--base", "conf.json")
+    assert terminal.read("conf.json") == PLACEHOLDER
+    terminal.run("undo")
+    terminal.run("resolve", "--theirs", "conf.json")
+    terminal.run("commit", "-m", "resolved")
+    assert opened(terminal).conflicts() == []
+
+
+def test_a_side_of_a_whole_file_answers_the_conflicts_of_an_erased_version(tmp_path: Path) -> None:
+    made = Terminal.init(tmp_path / "bob")
+    made.commit("base", {"a.json": '{"v": 0}'})
+    for number, name in enumerate(("one", "two", "other"), 1):
+        made.run("switch", "--create", name, "main")
+        made.commit(name, {"a.json": f'{{"v": {number}}}'})
+    made.run("switch", "one")
+    made.run("merge", "two", check=False)
+    made.commit("an edit beside the conflict", {"a.json": made.read("a.json")[:-1] + ', "k": 7}'})
+    erased = made.read("a.json").encode()
+    made.run("switch", "other")
+    make_absent(opened(made), erased)
+    made.run("merge", "one", check=False)
+    assert {each.kind for each in opened(made).conflicts()} == {"unmerged", "value"}
+    made.run("resolve", "--ours", "a.json")
+    made.run("commit", "-m", "resolved")
+    assert (opened(made).conflicts(), made.read("a.json")) == ([], '{"v": 3}')
+
+
+def test_a_side_is_not_taken_in_a_text_that_is_erased(terminal: Terminal) -> None:
+    terminal.commit("here", {"notes": "here\n"})
+    terminal.run("switch", "--create", "other", "main~1")
+    terminal.commit("there", {"notes": "there\n"})
+    terminal.run("merge", "main", check=False)
+    marked = terminal.read("notes").encode()
+    terminal.run("switch", "main")
+    make_absent(opened(terminal), marked)
+    terminal.run("switch", "other", check=False)
+    assert "was erased" in terminal.run("resolve", "--ours", "notes", check=False).err
+    assert len(opened(terminal).open_conflicts()) == 1
+
+
+def test_the_removal_of_an_erased_file_is_undone(terminal: Terminal) -> None:
+    terminal.run("switch", "old")
+    terminal.run("rm", "conf.json")
+    terminal.run("undo")
+    assert "D conf.json" not in terminal.run("status").out
+    terminal.run("redo")
+    assert "D conf.json" in terminal.run("status").out
+
+
+def test_a_version_in_place_of_an_erased_file_is_undone(terminal: Terminal) -> None:
+    terminal.run("switch", "old")
+    terminal.run("restore", "--source", "main", "conf.json")
+    terminal.run("undo")
+    assert json.loads(terminal.run("status", "--json").out)["changes"] == []
+    terminal.run("redo")
+    assert "M conf.json" in terminal.run("status").out
+
+
+def test_redo_writes_an_erased_file_that_replaces_an_edit(terminal: Terminal) -> None:
+    terminal.run("switch", "old")
+    terminal.write("conf.json", NEW)
+    terminal.run("stash")
+    terminal.run("undo")
+    assert terminal.read("conf.json") == NEW
+    terminal.run("redo")
+    assert terminal.read("conf.json") == PLACEHOLDER
+    assert "working tree is clean" in terminal.run("status").out
+
+
+def test_two_erased_files_are_not_taken_for_a_rename(terminal: Terminal) -> None:
+    terminal.run("rm", "conf.json")
+    terminal.commit("another", {"other.json": "[1]"})
+    make_absent(opened(terminal), b"[1]")
+    files = json.loads(terminal.run("diff", "--json", "old", "main").out)
+    assert [file["change"] for file in files] == ["deleted", "added"]
+
+
+def test_a_merge_is_not_checked_against_a_placeholder(terminal: Terminal) -> None:
+    base = "# Changelog\n\n## Unreleased\n\n- one\n- two\n\n## 1.0.0\n\n- first\n"
+    released = base.replace("Unreleased", "1.1.0")
+    terminal.commit("base", {"CHANGELOG.md": base})
+    terminal.run("switch", "--create", "topic")
+    terminal.commit("more", {"CHANGELOG.md": base.replace("- two\n", "- two\n- three\n")})
+    terminal.run("switch", "main")
+    terminal.commit("release", {"CHANGELOG.md": released})
+    terminal.run("merge", "topic", check=False)
+    merge = opened(terminal).tip()
+    assert merge is not None
+    assert opened(terminal).check_merge(merge)
+    terminal.commit("later", {"notes": "later\n"})
+    make_absent(opened(terminal), released.encode())
+    assert opened(terminal).check_merge(merge) == {}
