@@ -91,11 +91,6 @@ def _is_count(word: str) -> bool:
     return word[:1] == "-" and word[1:].isdecimal() and word.isascii()
 
 
-force_option = click.option(
-    "--force", is_flag=True, help="Allow removing shared commits, on every replica."
-)
-
-
 def unrelated_option(verb: str) -> Callable[[F], F]:
     """Return the option `allow_unrelated`, whose help begins with a verb."""
     return click.option(

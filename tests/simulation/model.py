@@ -37,15 +37,13 @@ class Model:
     synced: dict[tuple[str, Oid], set[str]] = field(default_factory=dict)
     """For a branch and a commit on it: the replicas that synced it, and did not go back."""
     rewound: set[str] = field(default_factory=set)
-    """Branches that were deleted, renamed or reset. They may lose commits."""
+    """Branches that were deleted or renamed. They may lose commits."""
     offered: set[Oid] = field(default_factory=set)
     """Commits that were on a shared branch during an exchange. No others may travel."""
     known: dict[str, set[Oid]] = field(default_factory=dict)
     """For each replica and backup: the commits that it has sent or received."""
     dropped: set[Oid] = field(default_factory=set)
     """Commits that a person took from a shared branch."""
-    replaced: set[tuple[str, Oid]] = field(default_factory=set)
-    """A branch, and a commit that somebody has replaced on it. Only that commit may be lost."""
     listed: set[Oid] = field(default_factory=set)
     """Blobs that any replica has erased or lost."""
     erased: dict[str, set[Oid]] = field(default_factory=dict)

@@ -241,7 +241,7 @@ def results() -> list[Any]:
     return [
         *(entry, entry.commit, repository.tag("v1"), repository.conflicts()[0]),
         *(repository.blame("a/b.json")[0][1], repository.merge("main~1")),
-        *(repository.sync(other), repository.undo(), repository.undo(force=True).operations[0]),
+        *(repository.sync(other), repository.undo(), repository.redo().operations[0]),
         *(merged, merged.conflicts[0], pyvcs.merge.diff_json({"x": 1}, {"x": 2})[0]),
         pyvcs.merge.merge_text(base=b"a\n", ours=b"b\n", theirs=b"c\n"),
     ]

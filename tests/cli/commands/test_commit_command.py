@@ -119,14 +119,15 @@ def test_you_stay_the_committer_of_what_others_wrote(terminal: Terminal) -> None
     assert terminal.run(*people).out == "Bob, Ada\n"
 
 
-def test_a_shared_commit_is_amended_only_by_force(terminal: Terminal) -> None:
+def test_a_shared_commit_is_amended_only_on_a_new_branch(terminal: Terminal) -> None:
     terminal.run("commit", "-m", "first")
     terminal.run("clone", ".", f"../{terminal.folder.name}-other")
     use_editor(terminal, "open(path, 'w').write('better')")
     done = terminal.run("commit", "--amend", check=False)
     assert done.code == 5
-    assert "--force" in done.err
-    terminal.run(*done.err.split("`")[-2].split()[1:], "--force")  # with the saved message
+    assert "`pyvcs switch --create NAME main`" in done.err
+    terminal.run("switch", "--create", "better", "main")
+    terminal.run(*done.err.split("`")[-2].split()[1:])  # with the saved message
     assert message(terminal) == "better\n"
 
 

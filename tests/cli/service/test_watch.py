@@ -205,13 +205,13 @@ def test_a_yes_on_the_terminal_deletes_most_files_everywhere(here: Terminal) -> 
 
 def test_the_log_names_removed_commits_and_private_branches(here: Terminal) -> None:
     there = here.at(here.folder.parent / "there")
+    here.run("switch", "-c", "topic")
     here.commit("deeper", {"depth.txt": "4 m\n"})
-    here.run("sync")
-    there.run("merge")
-    there.run("switch", "-C", "main", "HEAD~1", "--force")
-    here.run("switch", "-c", "draft")
+    here.run("sync", "-b", "topic")
+    there.run("branch", "-D", "topic")
+    here.run("switch", "-c", "draft", "main")
     here.commit("mine", {"draft.txt": ""})
     with watching(here) as log:
-        wait_until(lambda: "pyvcs branch --restore main" in log.read_text(), "a warning")
-    assert re.search("WARNING a sync removed 1 commit from main: .*deeper", log.read_text())
+        wait_until(lambda: "pyvcs branch --restore topic" in log.read_text(), "a warning")
+    assert re.search("WARNING a sync removed 1 commit from topic: .*deeper", log.read_text())
     assert log.read_text().count("draft is private") == 1

@@ -100,12 +100,13 @@ def check_survivors(
 
 
 def _check_undo(world: World, name: str, outcome: Outcome) -> None:
-    """Undo and redo a command. Only removing commits, or bringing them back, may take force."""
+    """Undo and redo a command, unless one of the two would remove shared commits."""
     what, had = outcome.words[0], on_shared_branches(world, outcome.before)
     back = (on_shared_branches(world, outcome.after) - had) & world.model.dropped
-    is_forced = bool(back or {"--force", "-D", "-f", "--restore"} & {*outcome.words})
+    if what != "sync" and (back or "-D" in outcome.words):
+        return
     for command, expected in (("undo", outcome.before), ("redo", outcome.after)):
-        done = world.shell.pyvcs(name, command, *["--force"] * is_forced)
+        done = world.shell.pyvcs(name, command)
         state = world.state(name)
         if (differences := state.differences(_healed(world, expected, state))) or done.code:
             world.fault(command, f"of {what}: {differences} {done.err}")

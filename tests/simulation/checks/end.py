@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import ERASED_BRANCH
 from simulation.checks.erased import check_erased
 from simulation.checks.history import ancestors, check_new_commits, check_nothing_made_up
@@ -18,17 +17,15 @@ def check_end(world: World) -> None:
     for name in names:
         world.state(name)
     rounds, known = [], len(world.versions.commits)
-    # Whoever replaces the first commit by force has an unrelated history, and follows the hint.
-    anyway = ["--allow-unrelated-histories"] * (len({_roots(world, x) for x in names}) > 1)
     if world.has_weak_merges:
-        _check_ring(world, anyway)
+        _check_ring(world)
     for _ in range(3):
         if world.server is not None:
-            world.shell.pyvcs(first, "sync", world.server.url, *anyway)
+            world.shell.pyvcs(first, "sync", world.server.url)
         for name in others:
-            world.shell.pyvcs(name, "sync", f"../{first}", *anyway)
+            world.shell.pyvcs(name, "sync", f"../{first}")
         if world.server is not None:
-            world.shell.pyvcs(first, "sync", world.server.url, *anyway)
+            world.shell.pyvcs(first, "sync", world.server.url)
         rounds.append([world.state(name) for name in names])
     check_new_commits(world)
     agreed = rounds[-1][0]
@@ -42,15 +39,7 @@ def check_end(world: World) -> None:
     _check_synced_commits(world, agreed)
 
 
-def _roots(world: World, name: str) -> frozenset[Oid]:
-    """Return the first commits of the shared branches of a replica."""
-    refs = world.state(name).refs
-    tips = (tip for branch, tip in refs.tips.items() if branch not in refs.private)
-    commits = world.versions.commits
-    return frozenset(oid for oid in ancestors(world.versions, tips) if not commits[oid].parents)
-
-
-def _check_ring(world: World, options: list[str]) -> None:
+def _check_ring(world: World) -> None:
     """Let all replicas pull from their left neighbours at the same time, until they agree.
 
     The heads need one way around the ring, and the best merge of them another one.
@@ -61,7 +50,7 @@ def _check_ring(world: World, options: list[str]) -> None:
             world.shell.pyvcs(name, "init", "--folder", f"../{name}.{turn}")
             world.shell.pyvcs(name, "sync", "--push", f"../{name}.{turn}")
         for left, name in zip(names[-1:] + names[:-1], names, strict=True):
-            world.shell.pyvcs(name, "sync", "--pull", f"../{left}.{turn}", *options)
+            world.shell.pyvcs(name, "sync", "--pull", f"../{left}.{turn}")
         first, *others = (_shared(world, world.state(name)) for name in names)
         if all(each == first for each in others):
             return
@@ -90,5 +79,5 @@ def _check_synced_commits(world: World, state: State) -> None:
         if not names or branch in world.model.rewound:
             continue
         for oid in ancestors(versions, [tip]) - reached.get(branch, set()):
-            if not (versions.commits[oid].is_canonical or (branch, oid) in world.model.replaced):
+            if not versions.commits[oid].is_canonical:
                 world.fault("lost-commit", f"{branch}: {oid.short()}")

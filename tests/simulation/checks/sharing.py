@@ -1,4 +1,4 @@
-"""Check that private commits stay at home, and that shared ones leave only by force, and loudly.
+"""Check that private commits stay at home, and that shared ones leave only with their branch.
 
 The model learns what is shared from the steps, not from the record of pyvcs.
 """
@@ -62,8 +62,8 @@ def note_received(world: World, name: str, before: State, after: State) -> None:
     known |= has - had
     for branch in before.refs.tips:
         lost = on_branch(world, before, branch) - on_branch(world, after, branch)
-        if any((branch, oid) not in world.model.replaced for oid in lost):
-            world.model.rewound.add(branch)
+        if lost and branch not in world.model.rewound:
+            world.fault("lost-commit", f"{name} lost {min(lost).short()} of {branch}")
 
 
 def check_removals(
@@ -79,7 +79,7 @@ def check_removals(
             world.fault("silent-removal", f"{words[0]}: {unnamed[0].short()}")
         return
     note_dropped(world, before, after)
-    is_allowed = {"--force", "-D"} & {*words} or (words[0] == "undo" and _undid_a_sync(done))
+    is_allowed = "-D" in words or (words[0] == "undo" and _undid_a_sync(done))
     for branch in after.refs.private - before.refs.private:  # the others keep what they got
         gone -= on_branch(world, before, branch)
     if not is_allowed and (shared := gone & model.known.get(name, set())):

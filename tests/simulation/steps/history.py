@@ -5,6 +5,7 @@ from __future__ import annotations
 from simulation.checks.command import checked, run
 from simulation.checks.history import ancestors
 from simulation.contents import COUNTER
+from simulation.versions import State
 from simulation.world import World
 
 TOPICS = ("b1", "b2")
@@ -74,27 +75,28 @@ def _pick(world: World, name: str, command: str, start: str, back: int) -> None:
 
 def undo(world: World, name: str) -> None:
     """Go back for good. What is gone now may be committed as removed, or come back with a sync."""
-    outcome, model = run(world, name, "undo", *["--force"] * world.chance(0.3)), world.model
+    outcome = run(world, name, "undo")
     if world.start not in ancestors(world.versions, outcome.after.refs.tips.values()):
-        world.shell.pyvcs(name, "redo", "--force")  # or the next commit would begin another project
+        world.shell.pyvcs(name, "redo")  # or the next commit would begin another project
         return
-    model.removed |= outcome.before.shown - outcome.after.shown
-    model.copied |= outcome.after.shown
-    model.rewound |= outcome.before.refs.tips.keys() ^ outcome.after.refs.tips.keys()
-    if "--force" in outcome.words:
-        model.rewound |= {
-            each
-            for each, tip in outcome.before.refs.tips.items()
-            if outcome.after.refs.tips.get(each) != tip
-        }
+    _note_undone(world, name, outcome.before, outcome.after)
+
+
+def _note_undone(world: World, name: str, before: State, after: State) -> None:
+    model = world.model
+    model.removed |= before.shown - after.shown
+    model.copied |= after.shown
+    model.rewound |= before.refs.tips.keys() ^ after.refs.tips.keys()
     model.note_going_back(name)
 
 
 def undo_and_redo(world: World, name: str) -> None:
     before, times = world.state(name), world.random.choice([1, 1, 2, 3])
     undone = sum(world.shell.pyvcs(name, "undo").code == 0 for _ in range(times))
-    said = [world.shell.pyvcs(name, "redo", "--force").err for _ in range(undone)]
-    if differences := world.state(name).differences(before):
+    said = [world.shell.pyvcs(name, "redo").err for _ in range(undone)]
+    if any("deletes the branch for everybody" in message for message in said):
+        _note_undone(world, name, before, world.state(name))  # only `branch -D` may do that again
+    elif differences := world.state(name).differences(before):
         world.fault("redo", f"{undone} times: {differences} {said}")
 
 

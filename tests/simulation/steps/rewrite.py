@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from simulation.checks.command import Outcome, checked
+from simulation.checks.command import checked
 from simulation.checks.history import ancestors
 from simulation.steps.files import edit, note_decisions
 from simulation.world import World
@@ -39,7 +39,7 @@ def stash_pop(world: World, name: str) -> None:
 
 def amend(world: World, name: str) -> None:
     note_decisions(world, name)
-    outcome = _rewrite(world, name, "commit", "--amend", "-m", "amended")
+    outcome = checked(world, name, "commit", "--amend", "-m", "amended")
     if outcome.has_run and not outcome.after.is_clean:
         world.fault("dirty", "after commit")
 
@@ -47,25 +47,12 @@ def amend(world: World, name: str) -> None:
 def rebase(world: World, name: str) -> None:
     """Rebase onto a branch, or onto one side of a merge."""
     refs = world.state(name).refs
-    _rewrite(world, name, "rebase", world.random.choice([*sorted(refs.tips), "HEAD^1", "HEAD^2"]))
+    checked(world, name, "rebase", world.random.choice([*sorted(refs.tips), "HEAD^1", "HEAD^2"]))
 
 
 def squash(world: World, name: str) -> None:
     """The tip must keep its files and conflicts."""
-    outcome = _rewrite(world, name, "squash", "--into", f"HEAD~{world.random.randint(1, 3)}")
+    outcome = checked(world, name, "squash", "--into", f"HEAD~{world.random.randint(1, 3)}")
     before, after = outcome.before, outcome.after
     if not before.refs.is_behind and before.committed != after.committed:
         world.fault("lost-in-merge", "squash changed the tip")
-
-
-def _rewrite(world: World, name: str, *words: str) -> Outcome:
-    """Run a command that replaces commits. Those may leave their branch, but no token may."""
-    outcome = checked(world, name, *words, *["--force"] * world.chance(0.3))
-    branch = outcome.before.refs.position.branch
-    if outcome.is_logged and branch is not None:
-        old, new = (
-            ancestors(world.versions, state.refs.branch(branch).oids)
-            for state in (outcome.before, outcome.after)
-        )
-        world.model.replaced |= {(branch, oid) for oid in old - new}
-    return outcome

@@ -1,4 +1,4 @@
-"""Share branches, remove shared commits, and get them back."""
+"""Share branches, try to rewrite them, and restore deleted ones."""
 
 from __future__ import annotations
 
@@ -15,15 +15,13 @@ def share(world: World, name: str) -> None:
 
 
 def reset(world: World, name: str) -> None:
-    """Take the last commit off the current branch; with --force, also a shared one."""
+    """Take the last commit off the current branch. This is refused for a shared one."""
     refs = world.state(name).refs
     branch, commit = refs.position.branch, refs.position.commit
     parents = () if commit is None else world.versions.commits[commit].parents
     if branch is None or world.start not in ancestors(world.versions, parents[:1]):
         return
-    force = ["--force"] * world.chance(0.5)
-    if checked(world, name, "switch", "-C", branch, "HEAD~1", *force, leaves=True).is_logged:
-        world.model.rewound.add(branch)
+    checked(world, name, "switch", "-C", branch, "HEAD~1", leaves=True)
 
 
 def restore(world: World, name: str) -> None:

@@ -51,7 +51,7 @@ def test_is_refused_where_it_would_split(tmp_path: Path) -> None:
     other = Repository.clone(str(tmp_path / "here"), str(tmp_path / "there"))
     for replica in (repository, other):
         write(Path(replica._replica.worktree.root.decode()), {"a": "2"})
-        with pytest.raises(Refused, match="1 shared commit"):
+        with pytest.raises(Refused, match="can't be rewritten"):
             commit_worktree(replica._replica, "x", amend=True)
     mine = commit(repository, {"b": "1"})
     theirs = commit(other, {"c": "1"})
@@ -72,5 +72,5 @@ def test_is_refused_for_what_a_known_peer_was_given_at_once(tmp_path: Path) -> N
         commit(repository, {"a": number})
         repository.sync(str(tmp_path / "there"))
         write(tmp_path / "here", {"a": "better"})
-        with pytest.raises(Refused, match="1 shared commit"):
+        with pytest.raises(Refused, match="can't be rewritten"):
             commit_worktree(repository._replica, "x", amend=True)

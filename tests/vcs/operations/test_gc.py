@@ -107,9 +107,11 @@ def test_an_expired_operation_is_not_redone(tmp_path: Path) -> None:
 def test_commits_stay_shared_when_their_descendants_are_pruned(tmp_path: Path) -> None:
     repository = new_repository(tmp_path)
     commit(repository, {"a": "1"})
+    repository.switch("topic", create=True)
     removed = commit(repository, {"a": "2"})
-    repository.sync(Repository.in_memory())
-    repository.undo(force=True)
+    repository.sync(Repository.in_memory(), share=["topic"])
+    repository.switch("main")
+    repository.delete_branch("topic", force=True)
     repository.gc(prune=True, expire=repository.now())
     assert not repository.has_object(removed)
     with pytest.raises(Refused, match="shared commit"):

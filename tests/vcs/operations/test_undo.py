@@ -323,7 +323,7 @@ def test_redo_brings_back_an_edit_that_undo_merged_into_the_old_file(tmp_path: P
         assert here.read("l.json") == expected
 
 
-def test_a_rebase_that_was_never_sent_is_undone_without_force(tmp_path: Path) -> None:
+def test_a_rebase_that_was_never_sent_can_be_undone(tmp_path: Path) -> None:
     here = Terminal.init(tmp_path / "here")
     here.commit("first", {"a": "1"})
     here.run("branch", "topic")

@@ -1,4 +1,4 @@
-"""Removing shared commits needs force, is reported, and can be taken back."""
+"""Shared commits are never rewritten. Deleting them is reported, and can be taken back."""
 
 from __future__ import annotations
 
@@ -52,45 +52,107 @@ def has_invoice(person: Terminal) -> bool:
     return (person.folder / "invoice").exists()
 
 
-@pytest.mark.parametrize("words", [RESET, ("commit", "--amend", "-m", "other"), ("undo",)])
-def test_removing_a_shared_commit_needs_force(people: People, words: tuple[str, ...]) -> None:
-    ann, ben = people.ann, people.ben
+def share_topic(people: People) -> None:
+    """Give everybody the branch `topic`, with the commit "The work". All stay on `main`."""
+    people.ann.run("switch", "-c", "topic")
+    people.ann.commit("The work", {"work": "1"})
+    people.ann.run("switch", "main")
+    people.ann.run("sync", "-b", "topic")
+    people.ben.run("sync")
+
+
+@pytest.mark.parametrize(
+    "words", [RESET, ("commit", "--amend", "-m", "other"), ("squash",), ("undo",)], ids=" ".join
+)
+def test_a_shared_commit_is_never_rewritten(people: People, words: tuple[str, ...]) -> None:
+    ben = people.ben
+    before = ben.run("log").out
     refused = ben.run(*words, check=False)
     assert refused.code == 5
-    assert "removes 1 shared commit from main, on every replica" in refused.err
-    assert "Add the invoice" in refused.err
-    assert "--force" in refused.err
-    ben.run(*words, "--force")
-    ben.run("sync")
-    assert "origin removed 1 commit from main" in ann.run("sync", "-q").err
-    assert "Add the invoice" not in ann.run("log").out
+    for text in ("Add the invoice", "pyvcs revert", "pyvcs erase", "new branch"):
+        assert text in refused.err
+    assert ben.run(*words, "--force", check=False).code == 2
+    assert ben.run("log").out == before
+
+
+def test_undoing_a_shared_first_commit_does_not_delete_the_branch(tmp_path: Path) -> None:
+    here = new_repository(tmp_path)
+    commit(here, {"a": "1"})
+    here.sync(Repository.in_memory())
+    with pytest.raises(Refused, match="can't be rewritten"):
+        here.undo()
+
+
+def test_an_earlier_amend_does_not_replace_a_commit_that_is_shared_by_now(tmp_path: Path) -> None:
+    here = new_repository(tmp_path)
+    there = Repository.in_memory()
+    commit(here, {"a": "1"})
+    original = commit(here, {"a": "2"})
+    here.commit("better", amend=True)
+    amend = next(here.operations())
+    here.undo()
+    here.sync(there)
+    with pytest.raises(Refused, match="can't be rewritten"):
+        here.redo()
+    here.restore_operation(amend.number)
+    here.sync(there)
+    assert original in there.heads()
+
+
+def test_redo_names_the_command_that_deletes_a_shared_branch_again(people: People) -> None:
+    share_topic(people)
+    people.ann.run("branch", "-D", "topic")
+    people.ann.run("undo")
+    refused = people.ann.run("redo", check=False)
+    assert refused.code == 5
+    people.ann.run(*refused.err.split("`")[1].split()[1:])
+    assert "topic" not in people.ann.run("branch").out
 
 
 def test_status_warns_until_the_next_commit_and_one_command_restores(people: People) -> None:
     ann, ben = people.ann, people.ben
-    ann.run(*RESET, "--force")
+    share_topic(people)
+    ann.run("branch", "-D", "topic")
     ann.run("sync", "../ben")
-    assert "pyvcs branch --restore main" in ben.run("status").err
-    ben.run("merge")
+    assert "pyvcs branch --restore topic" in ben.run("status").err
     ben.commit("later", {"b": "1"})
-    ben.run("commit", "--amend", "-m", "later, and better")
     assert ben.run("status").err == ""
-    ben.run("branch", "--restore", "main")
+    ben.run("branch", "--restore", "topic")
     ben.run("sync")
-    assert "main: 1 removed commit is back" in ann.run("sync").err
-    assert has_invoice(ann)
-    assert has_invoice(ben)
-    assert ann.run("log", "--oneline").out.count("later") == 1
+    assert "topic: 1 removed commit is back" in ann.run("sync").err
+    assert ann.run("cat", "topic:work").out == "1"
 
 
-def test_a_concurrent_commit_brings_it_back_and_the_one_who_forced_is_told(people: People) -> None:
-    people.ann.run(*RESET, "--force")
-    people.ben.commit("more", {"b": "1"})
-    people.ben.run("sync")
-    assert "1 removed commit is back" in people.ann.run("sync").err
+def test_a_branch_that_was_deleted_and_created_again_can_be_restored(people: People) -> None:
+    ann, ben = people.ann, people.ben
+    share_topic(people)
+    ann.run("branch", "-D", "topic")
+    ann.run("switch", "-c", "topic")
+    ann.commit("Other work", {"other": "2"})
+    ann.run("sync", "-b", "topic")
+    assert "origin removed 1 commit from topic" in ben.run("sync").err
+    ben.run("branch", "--restore", "topic")
+    assert ben.run("cat", "topic:work").out == "1"
+    assert ben.run("cat", "topic:other").out == "2"
 
 
-def test_undoing_a_sync_needs_no_force_and_removes_nothing(people: People) -> None:
+@pytest.mark.parametrize("remote", ["../hub", "../folder"])
+@pytest.mark.parametrize("options", [[], ["--push"]], ids=["both ways", "push"])
+def test_a_concurrent_commit_brings_a_branch_back_with_a_warning(
+    people: People, remote: str, options: list[str]
+) -> None:
+    ann, ben = people.ann, people.ben
+    share_topic(people)
+    ann.run("init", "--folder", "../folder")
+    ann.run("branch", "-D", "topic")
+    ann.run("sync", remote)
+    ben.run("switch", "topic")
+    ben.commit("A note", {"note": "1"})
+    ben.run("sync", remote, *options)
+    assert "1 removed commit is back" in ann.run("sync", remote).err
+
+
+def test_undoing_a_sync_removes_nothing(people: People) -> None:
     people.ann.run("undo")
     assert not has_invoice(people.ann)
     assert people.ann.run("sync").err == ""
@@ -133,15 +195,15 @@ def test_a_changed_tag_is_reported_and_can_be_set_back(
     assert ann.run("tag", "--json").out == tags
 
 
-def test_an_amend_after_a_copy_replaces_the_commit_there_too(tmp_path: Path) -> None:
+def test_an_amend_after_a_copy_removes_nothing_there(tmp_path: Path) -> None:
     here = new_repository(tmp_path / "here")
     commit(here, {"a": "1"})
     old = commit(here, {"a": "2"})
     copy = Repository.open(shutil.copytree(tmp_path / "here", tmp_path / "copy"))
     (tmp_path / "here" / "a").write_text("3")
     new = here.commit("better", amend=True)
-    assert copy.sync(here).removed[0].commits == (old,)
-    assert copy.heads() == here.heads() == (new,)
+    assert copy.sync(here).removed == ()
+    assert copy.heads() == here.heads() == tuple(sorted([old, new]))
 
 
 def test_a_commit_is_shared_also_if_the_answer_is_lost(tmp_path: Path) -> None:
@@ -172,7 +234,9 @@ def test_the_guide_runs_as_it_is_shown(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    "words", [(*RESET, "--force"), ("branch", "-D", "topic"), ("tag", "-d", "v1")], ids=" ".join
+    "words",
+    [("tag", "--force", "v1"), ("branch", "-D", "topic"), ("tag", "-d", "v1")],
+    ids=" ".join,
 )
 def test_an_undone_removal_stays_undone_after_it_was_synced(
     people: People, words: tuple[str, ...]

@@ -199,7 +199,7 @@ def test_squash_refuses_merges_and_other_branches(repository: Repository) -> Non
 
 
 @pytest.mark.parametrize("command", ["rebase", "squash", "drop", "amend"])
-def test_shared_commits_are_replaced_only_by_force_and_then_everywhere(
+def test_shared_commits_are_replaced_only_on_a_new_branch(
     repository: Repository, tmp_path: Path, command: str
 ) -> None:
     repository.switch("main")
@@ -210,17 +210,19 @@ def test_shared_commits_are_replaced_only_by_force_and_then_everywhere(
     commit(repository, {"side": "1\n"})
     repository.switch("main")
 
-    def rewrite(*, force: bool) -> object:
+    def rewrite() -> object:
         if command == "amend":
-            return repository.commit("better", amend=True, force=force)
+            return repository.commit("better", amend=True)
         if command == "rebase":
-            return repository.rebase("topic", force=force)
-        return repository.squash(force=force)
+            return repository.rebase("topic")
+        return repository.squash()
 
     with pytest.raises(Refused, match="shared commit"):
-        rewrite(force=False)
+        rewrite()
     assert repository.tip() == before
-    rewrite(force=True)
-    heads = repository.heads()
+    repository.switch("tidy", create=True)
+    rewrite()
+    repository.share_branch("tidy")
     other.sync("origin")
-    assert other.heads("main") == repository.heads() == heads != (before,)
+    assert other.tip("tidy") == repository.tip() != before
+    assert other.tip("main") == before
