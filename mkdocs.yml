@@ -46,7 +46,7 @@ nav:
       - Keep machines in sync: docs/watch.md
       - Branches: docs/branches.md
       - Merge driver for git: docs/git-driver.md
-      - In a git project: docs/git-project.md
+      - Import from git: docs/git-project.md
       - Python library: docs/library.md
       - Live documents: docs/live.md
       - Servers: docs/serving.md

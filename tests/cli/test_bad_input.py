@@ -116,10 +116,6 @@ CASES: list[tuple[list[str], int, str]] = [
     *((["log", "-n", "9" * digits], 0, "") for digits in (30, 5_000)),
     (["log", "-" + "9" * 30], 0, ""),
     *((["op", "log", "-n", "9" * digits], 0, "") for digits in (30, 5_000)),
-    *(
-        (["git", "replay", ".", "--limit", "9" * digits], 3, "not a git repository")
-        for digits in (30, 5_000)
-    ),
     (["op", "restore", "9" * 5_000], 4, "no operation"),
     (["config", "x.y", "9" * 5_000], 0, "note: pyvcs doesn't use x.y"),
     *((["serve", "--http", f"127.0.0.1:{port}"], 2, "HOST:PORT") for port in ("²", "9" * 5_000)),

@@ -6,7 +6,6 @@ No ref has moved then, what came is whole, and the same words go on from there.
 from __future__ import annotations
 
 import os
-import shutil
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
@@ -200,21 +199,6 @@ def test_the_same_words_again_fill_the_folder(tmp_path: Path, git: GitHistory) -
         there = person.at(tmp_path / words[-1])
         assert files_in(there.folder) == files, moment
         assert "no problem" in there.run("fsck").out
-        assert "working tree is clean" in there.run("status").out
-
-
-def test_undo_after_an_interrupted_import_in_place_keeps_the_branches_of_git(
-    tmp_path: Path, git: GitHistory
-) -> None:
-    words, watched = ["git", "import", "."], "os.link os.remove os.rename"
-    first = Terminal(Path(shutil.copytree(git.folder, tmp_path / "first")))
-    calls = calls_of(interrupted(first, words, 0, watched))
-    for moment in range(calls - 5, calls + 1):
-        there = Terminal(Path(shutil.copytree(git.folder, tmp_path / f"at {moment}")))
-        check_interrupted(interrupted(there, words, moment, watched), moment)
-        there.run("undo", check=False)
-        assert GitRepository(os.fspath(there.folder)).refs("refs/heads/") != {}, moment
-        there.run(*words)
         assert "working tree is clean" in there.run("status").out
 
 

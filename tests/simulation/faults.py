@@ -35,7 +35,6 @@ KINDS = {
     "redo": "redo doesn't restore the state before an undo",
     "half-done": "a command failed or was killed, but changed files or refs",
     "dirty": "the files differ from the commit, although nothing was edited",
-    "git-differs": "git and pyvcs disagree about the folder that they share",
 }
 
 

@@ -55,7 +55,7 @@ def plan(seed: int, *, changes_case: bool = False) -> list[Step]:
         for action, weight in profile_of(seed).weights.items()
         if action in ALWAYS or action not in EVERYDAY.weights or random.random() < 0.7
     }
-    if changes_case and profile_of(seed).name != "git":  # git doesn't see such renames there
+    if changes_case:
         weights |= CASE
     actions = random.choices(list(weights), list(weights.values()), k=STEPS)
     return [

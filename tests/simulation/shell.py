@@ -8,7 +8,6 @@ import os
 import shlex
 import shutil
 import signal
-import subprocess
 import sys
 import tempfile
 import traceback
@@ -78,18 +77,6 @@ class Shell:
         if not done.out:
             raise Fault("bad-exit", f"{command}: {done.err}")
         return json.loads(done.out)
-
-    def git(self, folder: str, *words: str, is_logged: bool = True) -> Done:
-        """Run git, at the time of the machine."""
-        self.machine.seconds += 1
-        line, date = ["git", "-C", folder, *words], f"{self.machine.seconds} +0000"
-        environ = {**os.environ, "GIT_AUTHOR_DATE": date, "GIT_COMMITTER_DATE": date}
-        ran = subprocess.run(line, env=environ, capture_output=True, text=True, check=False)
-        done = Done(ran.returncode, ran.stdout, ran.stderr)
-        if is_logged:
-            self.script.append(shlex.join(line))
-            self._note_exit(done)
-        return done
 
     def write(self, folder: str, path: str, file: File) -> None:
         """Write a file or a symlink, in place of any that is there."""
@@ -199,6 +186,4 @@ def _healthy(command: str, done: Done) -> Done:
         raise Fault("fsck", done.out + done.err)
     if exit_codes.LOCKED <= done.code <= exit_codes.SYSTEM:
         raise Fault("bad-exit", f"{command}: {done.err}")
-    if "are not in step" in done.err:
-        raise Fault("git-differs", f"{command}: {done.err}")
     return done

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -12,10 +11,10 @@ import pytest
 
 pytestmark = pytest.mark.skipif(not hasattr(os, "fork"), reason="the simulation needs os.fork")
 
-PROFILES = 16
+PROFILES = 15
 """Seeds that differ by this number have the same profile, see `profiles.py`."""
 
-SERVER, GIT = 6, 11
+SERVER = 6
 
 
 def simulate(*words: str, hash_seed: str = "random") -> str:
@@ -34,8 +33,6 @@ def simulate(*words: str, hash_seed: str = "random") -> str:
 
 @pytest.mark.parametrize("seed", range(PROFILES))
 def test_nothing_goes_wrong(seed: int) -> None:
-    if seed == GIT and shutil.which("git") is None:
-        pytest.skip("needs git")
     assert "faults: 0" in simulate(str(seed))
 
 

@@ -9,12 +9,9 @@ from urllib.request import url2pathname
 
 import httpx
 import pytest
-from git_histories import GitHistory
 from people import commit, files_in, merged_branches, new_repository, root_of, write
 from servers import Ui, new_token
 from waiting import wait_until
-
-from pyvcs import import_from_git
 
 
 def client_of(ui: Ui) -> httpx.Client:
@@ -75,18 +72,3 @@ def test_files_follow_the_page_and_uncommitted_work_stays(tmp_path: Path) -> Non
         assert files_in(tmp_path) == before
         worktree = owner.get("status").json()["worktree"]
         assert worktree == {"changed": 2, "behind": True, "in_the_way": ["keep"]}
-
-
-def test_an_edit_is_in_step_with_git_at_once(tmp_path: Path) -> None:
-    project = GitHistory(tmp_path / "project")
-    project.commit({"a.txt": b"first\n"})
-    import_from_git(project.folder, project.folder)
-    project.git("config", "user.name", "Ada")
-    project.git("config", "user.email", "ada@example.org")
-    with Ui(project.folder, "--no-browser") as ui, client_of(ui) as owner:
-        typed = {"op": "replace", "path": "", "value": "typed\n"}
-        edit = {"id": "1", "rev": owner.get("status").json()["rev"], "ops": [typed]}
-        project.git("switch", "--create", "topic")
-        owner.post("documents/a.txt", json=edit).raise_for_status()
-        assert project.git("show", "topic:a.txt", "main:a.txt") == "typed\nfirst"
-        assert project.git("status", "--short") == ""

@@ -12,7 +12,6 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
-from git_histories import GitHistory
 from terminal import Terminal
 from waiting import wait_until
 
@@ -134,19 +133,6 @@ def test_conflicts_and_files_left_behind_are_logged_and_listed_with_the_peers(
         here.run("commit", "-m", "settled")
         wait_until(lambda: f"INFO settled: {conflict}" in log.read_text(), "no conflict")
     assert here.run("peers").out == ""
-
-
-def test_commits_of_git_travel_too(tmp_path: Path) -> None:
-    git = GitHistory(tmp_path / "project")
-    git.commit({"depth.txt": b"3 m\n"})
-    here = Terminal(git.folder)
-    here.run("git", "import", ".")
-    here.run("clone", ".", "../replica")
-    replica = here.at(tmp_path / "replica")
-    with watching(here, "../replica"):
-        git.commit({"depth.txt": b"4 m\n"}, "deeper")
-        wait_until(lambda: "deeper" in replica.run("log").out, "what git committed")
-    assert replica.run("cat", "main:depth.txt").out == "4 m\n"
 
 
 def _is_synced(status: str) -> bool:

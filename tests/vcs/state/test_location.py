@@ -87,26 +87,13 @@ def test_a_repository_that_git_checked_out_is_never_used(tmp_path: Path) -> None
     for folder in (".pyvcs", "docs/.pyvcs", "bare"):
         plant(terminal.folder / folder, tmp_path / "ran")
     git(terminal.folder, "add", "--force", ".")
-    for words in ("commit", "-C docs commit", "-C bare commit", "git import ."):
+    for words in ("commit", "-C docs commit", "-C bare commit"):
         assert "git tracks" in terminal.run(*words.split(), check=False).err
     terminal.type_line("git -c user.name=A -c user.email=a@b commit -qm planted")
+    assert terminal.run("git", "import", ".", check=False).code != 0
     terminal.run("clone", ".", "../copy", check=False)
     terminal.run("-C", "../copy", "commit", check=False)
     assert not (tmp_path / "ran").exists()
-
-
-def test_a_repository_that_git_pulls_later_changes_nothing(tmp_path: Path) -> None:
-    terminal = Terminal(tmp_path / "project")
-    git(terminal.folder, "init", "-q")
-    terminal.type_line("touch a; git add a; git -c user.name=A -c user.email=a@b commit -qm a")
-    terminal.run("git", "import", ".")
-    for folder in (".pyvcs", "docs/.pyvcs"):
-        plant(terminal.folder / folder, tmp_path / "ran")
-    git(terminal.folder, "add", "--force", ".")
-    for folder in (".", "docs"):
-        assert (
-            Repository.open(terminal.folder / folder).directory == f"{terminal.folder}/.git/pyvcs"
-        )
 
 
 def test_git_never_finds_a_committed_repository_for_us(tmp_path: Path) -> None:
@@ -117,7 +104,8 @@ def test_git_never_finds_a_committed_repository_for_us(tmp_path: Path) -> None:
     settings = f'[core]\nbare = false\nworktree = .\nfsmonitor = "touch {ran}; false"\n'
     terminal.write("docs/config", f"[core]\nrepositoryformatversion = 0\n{settings}")
     terminal.type_line("git add .; git -c user.name=A -c user.email=a@b commit -qm a")
-    terminal.run("git", "import", ".")
+    terminal.run("init")
+    terminal.run("commit", "-m", "a")
     for words in ("resolve --suggested", "git install-driver", "git import ."):
         terminal.run("-C", "docs", *words.split(), check=False)
         assert not ran.exists(), words

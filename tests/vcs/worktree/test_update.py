@@ -9,7 +9,6 @@ from pathlib import Path
 import pytest
 from git_histories import GitHistory
 from people import commit, files_in, new_repository, write
-from shared_project import Project
 
 from pyvcs.conflicts.open_conflict import open_conflicts
 from pyvcs.errors import ChangedWhileRead, PyvcsError, WouldOverwrite
@@ -196,15 +195,6 @@ def test_an_import_from_git_restores_the_files_of_a_killed_command(
         repository._replica, GitRepository.at(os.fspath(history.folder)), allow_unrelated=True
     )
     assert files_in(tmp_path / "here") == before
-
-
-@CAN_FORK
-def test_a_new_branch_of_git_keeps_no_file_of_a_killed_command_away(tmp_path: Path) -> None:
-    project = Project(tmp_path / "project")
-    replace_and_die(Repository.open(project.history.folder), dict.fromkeys([b"a.txt", b"d/b.txt"]))
-    project.git("branch", "of-git")
-    project.pyvcs("tag", "any-change")
-    assert project.changes() == ""
 
 
 @CAN_FORK

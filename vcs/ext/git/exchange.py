@@ -17,7 +17,7 @@ from pyvcs.objects.arguments import FilePath
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.operations.follow import check_out_tip, update_worktree
 from pyvcs.replica import Replica
-from pyvcs.state.location import FOLDER
+from pyvcs.state.location import FOLDER, git_import_hint
 
 
 class Git:
@@ -89,7 +89,7 @@ def import_from_git(
         if known is not None:
             known.progress = progress
             return _import(known, git, branches, allow_unrelated=allow_unrelated)
-        with _created(folder) as replica:
+        with _created(folder, place) as replica:
             replica.progress = progress
             imported = import_git(replica, git, branches=branches, allow_unrelated=allow_unrelated)
             check_out_tip(replica)
@@ -97,11 +97,11 @@ def import_from_git(
 
 
 @contextmanager
-def _created(folder: str) -> Iterator[Replica]:
+def _created(folder: str, source: str) -> Iterator[Replica]:
     """Yield a new repository. If the import fails before it stores anything, remove it again."""
     existed = os.path.isdir(folder)
     if existed and {*os.listdir(folder)} - {os.fsdecode(FOLDER)}:
-        raise Refused(f"{folder} is not empty", hint="import into a new folder")
+        raise Refused(f"{folder} is not empty", hint=git_import_hint(source, folder))
     replica = Replica.init(folder)
     try:
         with replica.ref_store.one_command():

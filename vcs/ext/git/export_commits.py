@@ -54,7 +54,7 @@ RAW_TAG = "git-tag"
 
 @contextmanager
 def exporting(
-    replica: Replica, target: GitRepository, there: Collection[Sha] = ()
+    replica: Replica, target: GitRepository, there: Collection[Sha]
 ) -> Iterator[CommitExport]:
     """Yield an export to git. Git gets all objects at the end.
 

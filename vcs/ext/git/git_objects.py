@@ -5,14 +5,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from hashlib import sha1
 from typing import TypeAlias
 
 from pyvcs.errors import InvalidObject
 from pyvcs.objects.commit import Identity, Timestamp
 from pyvcs.objects.partial_decode import PIECE_ENTRIES
 
-HEAD, HEADS, TAGS = "HEAD", "refs/heads/", "refs/tags/"
+HEADS = "refs/heads/"
+TAGS = "refs/tags/"
 
 Sha: TypeAlias = str
 """The hash of a git object: 40 hex digits."""
@@ -57,11 +57,6 @@ class GitCommit:
         return (self.first(b"encoding") or b"utf-8").decode("ascii", "replace")
 
 
-def hash_object(kind: str, body: bytes) -> Sha:
-    """Return the git hash of an object."""
-    return sha1(b"%s %d\0" % (kind.encode(), len(body)) + body, usedforsecurity=False).hexdigest()
-
-
 def read_tree(body: bytes) -> list[Row]:
     """Return the entries of a tree. Raises InvalidObject if it is damaged."""
     found: list[Row] = _ENTRY.findall(body)
@@ -89,14 +84,9 @@ def rank(row: Row) -> bytes:
 
 
 def are_in_order(rows: Iterable[Row]) -> bool:
-    """Return whether entries are in git's order, so that `write_tree` gives the same bytes."""
+    """Return whether entries are in git's order."""
     ranks = list(map(rank, rows))
     return ranks == sorted(ranks)
-
-
-def write_tree(rows: Iterable[Row]) -> bytes:
-    """Return the bytes of a tree, in git's order."""
-    return b"".join([b"%s %s\0%s" % row for row in sorted(rows, key=rank)])
 
 
 def read_commit(body: bytes) -> GitCommit:

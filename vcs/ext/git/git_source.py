@@ -1,4 +1,4 @@
-"""Git repositories that a person names by a path or a URL: recognize, open and clone them."""
+"""Open the git repository that a person names by a path or a URL."""
 
 from __future__ import annotations
 
@@ -20,21 +20,21 @@ def opened(source: str) -> Iterator[GitRepository]:
         yield GitRepository.at(source)
         return
     with tempfile.TemporaryDirectory(prefix="pyvcs-import-") as folder:
-        yield git_clone(source, folder, "--bare")
+        yield _clone(source, folder)
 
 
-def git_clone(source: str, folder: str, *options: str) -> GitRepository:
+def _clone(source: str, folder: str) -> GitRepository:
     """Run `git clone`, and open the result. Git may ask for a password on the terminal.
 
     Raises Usage if git might take `source` for an option or a command, and GitFailed.
     """
-    if not os.path.isdir(source) and not _is_url(source):
+    if not _is_url(source):
         raise Usage(
             f"{source!r} is neither a folder nor a URL that git supports",
             hint="for example https://git.example/project.git",
         )
     here = GitRepository(os.curdir, called=repr(folder))
-    here.run("clone", "--quiet", *options, "--", source, folder)
+    here.run("clone", "--quiet", "--bare", "--", source, folder)
     return GitRepository.at(folder, called=_without_login(source))
 
 

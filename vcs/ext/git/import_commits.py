@@ -23,7 +23,6 @@ from pyvcs.ext.git.git_commits import (
 )
 from pyvcs.ext.git.git_ids import GitIds
 from pyvcs.ext.git.git_objects import (
-    HEAD,
     HEADS,
     TAGS,
     GitCommit,
@@ -48,10 +47,8 @@ process that is killed loses at most half of its work, and there are few packs t
 
 
 @contextmanager
-def importing(
-    replica: Replica, source: GitRepository, known: Mapping[Sha, Oid] | None = None
-) -> Iterator[CommitImport]:
-    """Yield an import from git. `known` are some commits that are here, and need no search.
+def importing(replica: Replica, source: GitRepository) -> Iterator[CommitImport]:
+    """Yield an import from git.
 
     Packs are published one by one, even if the import fails, and before any ref points to them.
     Commits are written after everything that they refer to, so the next import can continue there.
@@ -59,7 +56,7 @@ def importing(
     with source.objects() as git, StoreWriter(replica.store) as writer:
         trees = TreeImport(git, replica.store, writer)
         ids = GitIds(replica.store)
-        run = CommitImport(replica, source, git, writer, trees, ids, dict(known or {}))
+        run = CommitImport(replica, source, git, writer, trees, ids)
         try:
             yield run
         except BaseException:
@@ -80,7 +77,7 @@ class CommitImport:
     writer: StoreWriter
     trees: TreeImport
     ids: GitIds
-    known: dict[Sha, Oid]
+    known: dict[Sha, Oid] = field(default_factory=dict)
     """The commits that were found or imported so far."""
     recent: dict[Oid, tuple[Clock, tuple[Oid, ...]]] = field(default_factory=dict)
     facts: dict[Oid, CommitFacts] = field(default_factory=dict)
@@ -208,8 +205,7 @@ class CommitImport:
         for full_name, sha in refs.items():
             name = full_name.removeprefix(HEADS).removeprefix(TAGS)
             try:
-                if full_name != HEAD:
-                    check_ref_name(name)
+                check_ref_name(name)
                 found[full_name] = self.tag(sha)[0]
             except (InvalidObject, Usage) as error:
                 kind = "tag" if full_name.startswith(TAGS) else "branch"

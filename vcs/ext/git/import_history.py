@@ -12,7 +12,7 @@ from pyvcs.ext.git.import_commits import importing
 from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.repack import merge_packs, packs_out_of_order
-from pyvcs.operations.heads import rewritten, without_branch
+from pyvcs.operations.heads import rewritten
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.sync.transfer.merge_refs import are_related, unrelated
@@ -59,7 +59,7 @@ def import_git(
             or _has_our_commits(source, replica)
         ):
             raise unrelated()
-        new, kept = with_changes_of_git(replica, old, {}, found)
+        new, kept = _with_refs_of_git(replica, old, found)
         tx.record(_follow_head(old, new, source), "git import")
         # Git may have tags on no branch. They are shared, like all that comes from there.
         theirs = {name: ref for name, ref in new.tags.items() if TAGS + name in found}
@@ -105,83 +105,49 @@ def _wanted(source: GitRepository, branches: Collection[str]) -> dict[str, Sha]:
     return {name: sha for name, sha in there.items() if name in wanted}
 
 
-def with_changes_of_git(
-    replica: Replica, refs: Refs, before: Mapping[str, Oid], after: Mapping[str, Oid]
+def _with_refs_of_git(
+    replica: Replica, refs: Refs, targets: Mapping[str, Oid]
 ) -> tuple[Refs, list[str]]:
-    """Return `refs` after git has changed its branches and tags, and notes for the user.
+    """Return `refs` with git's branches and tags added, and notes for the user.
 
-    Git asks for no `force` when it resets, amends, rebases or deletes. So commits that other
-    replicas may have stay where a command of pyvcs would be refused, and a note names them.
+    `targets` has them by their full names in git. A tag that other replicas may have stays where
+    it is, and a note says so.
     """
     notes = []
-    # Deletions come last, because a branch may have been renamed.
-    for name in sorted({*before, *after}, key=lambda name: (name not in after, name)):
-        old, new = before.get(name), after.get(name)
-        if old != new:
-            changed = _with_ref(replica, refs, name, old, new)
-            try:
-                replica.shared.check(refs, changed, force=False)
-            except Refused:
-                changed, note = _with_shared_commits(replica, refs, changed, name, new)
-                notes.append(note)
-            refs = changed
+    for full_name, target in sorted(targets.items()):
+        if full_name.startswith(HEADS):
+            refs = _with_head(replica, refs, full_name.removeprefix(HEADS), target)
+            continue
+        name = full_name.removeprefix(TAGS)
+        try:
+            refs = _with_tag(replica, refs, name, target)
+        except Refused:
+            commit = replica.store.commits_of([target])[0]
+            notes.append(
+                f"git moved the shared tag {name}, but pyvcs does not;"
+                f" `pyvcs tag --force {name} {commit.short()}` does it for everybody"
+            )
     return refs, notes
 
 
-def _with_shared_commits(
-    replica: Replica, refs: Refs, changed: Refs, full_name: str, target: Oid | None
-) -> tuple[Refs, str]:
-    """Return the part of git's change that removes no shared commit, and a note about the rest."""
-    name = full_name.removeprefix(TAGS if full_name.startswith(TAGS) else HEADS)
-    to = "" if target is None else f" {replica.store.commits_of([target])[0].short()}"
-    if full_name.startswith(TAGS):
-        what, result = f"{'moved' if to else 'deleted'} the shared tag {name}", refs
-        command = f"tag --force {'' if to else '-d '}{name}{to}"
-    else:
-        heads = changed.branch(name).oids
-        lost = replica.shared.among(replica.shared.compare.only_in(refs.branch(name).oids, heads))
-        newest = f"{lost[0].short()} {replica.store.commit(lost[0]).byline}"
-        more = f", and {len(lost) - 1} more" if lost[1:] else ""
-        what = f"removed shared commits from {name} ({newest}{more})"
-        result = rewritten(replica, refs, name, [*heads, *lost])
-        command = f"switch --force -C {name}{to}" if to else f"branch -D {name}"
-    return result, f"git {what}, but pyvcs does not; `pyvcs {command}` does it for everybody"
-
-
-def _with_ref(
-    replica: Replica, refs: Refs, full_name: str, before: Oid | None, after: Oid | None
-) -> Refs:
-    """Return `refs` after git has moved a branch or tag from `before`, or created it."""
-    if full_name.startswith(TAGS):
-        name = full_name.removeprefix(TAGS)
-        ref = refs.tag(name)
-        if ref.oids == (after,):
-            return refs
-        return refs.with_tag(name, ref.moved([] if after is None else [after], deleted=ref.heads))
-    if full_name.startswith(HEADS):
-        return _with_branch(replica, refs, full_name.removeprefix(HEADS), before, after)
-    return refs
-
-
-def _with_branch(
-    replica: Replica, refs: Refs, name: str, before: Oid | None, after: Oid | None
-) -> Refs:
-    """Return `refs` with git's change to a branch.
-
-    The new head replaces only heads that git's old commit contained. The others came from other
-    replicas, and stay.
-    """
-    is_ancestor = replica.history.is_ancestor
-    heads = refs.branch(name).oids
-    gone = [head for head in heads if before is not None and is_ancestor(head, before)]
-    if after is not None and not gone and any(is_ancestor(after, head) for head in heads):
+def _with_tag(replica: Replica, refs: Refs, name: str, target: Oid) -> Refs:
+    """Return `refs` with a tag at `target`. Raises Refused if this would move a shared tag."""
+    tag = refs.tag(name)
+    if tag.oids == (target,):
         return refs
-    new = [*(head for head in heads if head not in gone), *([] if after is None else [after])]
-    if not new:
-        return without_branch(replica, refs, name) if heads else refs
-    moved = rewritten(replica, refs, name, new)
-    if not heads and _has_private_commits(replica, refs, new):  # it was renamed or copied in git
-        moved = replace(moved, private=moved.private | {name})
+    moved = refs.with_tag(name, tag.moved([target], deleted=tag.heads))
+    replica.shared.check(refs, moved, force=False)
+    return moved
+
+
+def _with_head(replica: Replica, refs: Refs, branch: str, commit: Oid) -> Refs:
+    """Return `refs` with a commit of git added to the heads of a branch."""
+    heads = refs.branch(branch).oids
+    if any(replica.history.is_ancestor(commit, head) for head in heads):
+        return refs
+    moved = rewritten(replica, refs, branch, [*heads, commit])
+    if not heads and _has_private_commits(replica, refs, [commit]):  # renamed or copied in git
+        return replace(moved, private=moved.private | {branch})
     return moved
 
 

@@ -102,18 +102,6 @@ def _without_labels(content: bytes) -> bytes:
     return _LABEL.sub(rb"\1\2", content)
 
 
-def git_conflicts(folder: str) -> list[bytes]:
-    """Return the files in conflict in the git working tree around a folder, from its top.
-
-    Raises GitFailed if there is no such working tree.
-
-    >>> _ = repository.git.export("../project")
-    >>> pyvcs.git_conflicts("../project")
-    []
-    """
-    return list(_unmerged_files(folder))
-
-
 def accept_suggestions_in_git(folder: str, paths: Sequence[str] = ()) -> Iterator[Acceptance]:
     """Accept the suggestions for the conflicts of git's merge, rebase or cherry-pick.
 

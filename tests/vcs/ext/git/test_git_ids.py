@@ -43,9 +43,8 @@ def test_a_lookup_makes_no_pass_over_the_commits(git: GitHistory, tmp_path: Path
 
 def test_daily_work_reads_few_commits(tmp_path: Path) -> None:
     git = long_history(tmp_path / "git", COMMITS)
-    shared, copy = Terminal(git.folder), Terminal(tmp_path).at(tmp_path / "copy")
-    shared.run("git", "import", ".")
-    shared.run("git", "import", ".", "../copy")
+    copy = Terminal(tmp_path / "copy")
+    copy.run("git", "import", "../git", ".")
 
     def run(person: Terminal, *words: str) -> str:
         with counted_calls() as calls:
@@ -53,14 +52,9 @@ def test_daily_work_reads_few_commits(tmp_path: Path) -> None:
         assert 0 < calls["record"] + calls["begin"] < COMMITS / 4, words  # reads here and in git
         return out
 
-    assert "commit 99" in run(shared, "show", git.git("rev-parse", "--short", "HEAD~200"))
+    assert "commit 99" in run(copy, "show", git.git("rev-parse", "--short", "HEAD~200"))
     git.commit({"new": b"1\n"})
     assert run(copy, "git", "import", "../git").startswith("imported 1 commit,")
-    git.git("tag", "old", "HEAD~100")
-    run(shared, "status")
-    git.git("checkout", "--quiet", "-b", "older", "HEAD~200")
-    assert "older" in run(shared, "status")
-    assert shared.run("rev-parse", "old").out == shared.run("rev-parse", "main~100").out
     copy.run("gc")
     assert "commit 9\n" in run(copy, "show", git.git("rev-parse", "main~291"))
 

@@ -86,14 +86,6 @@ def test_line_endings_are_those_of_a_checkout(tmp_path: Path) -> None:
     assert git.git("diff --stat").out == ""
 
 
-def test_it_works_in_a_folder_that_git_and_pyvcs_share(tmp_path: Path) -> None:
-    git = Git(tmp_path / "git").diverge(RAISED)
-    git.run("git", "import", ".")
-    git.git("merge topic")
-    git.run("resolve", "--suggested")
-    assert (git.read(PATH), git.is_unmerged) == (RAISED[2], False)
-
-
 def test_without_a_conflict_it_says_so(tmp_path: Path) -> None:
     git = Git(tmp_path / "git").diverge(RAISED)
     assert "git has no conflict" in git.run("resolve", "--suggested", check=False).err

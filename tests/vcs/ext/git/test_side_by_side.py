@@ -1,4 +1,4 @@
-"""git and pyvcs side by side, or in one folder: no work is lost, and git's ids are names here."""
+"""git and pyvcs side by side: no work is lost, and git's ids are names here."""
 
 from __future__ import annotations
 
@@ -7,8 +7,11 @@ import shutil
 from pathlib import Path
 
 import pytest
+from absent_blobs import has_bytes
 from git_histories import ENVIRON, GitHistory
 from terminal import Terminal
+
+from pyvcs import Repository
 
 
 def at(folder: Path) -> Terminal:
@@ -23,6 +26,13 @@ def project(folder: Path) -> GitHistory:
     return git
 
 
+def imported(source: Path) -> Terminal:
+    """Import a git repository into a folder beside it, and return a terminal there."""
+    person = at(source.with_name(f"{source.name}-copy"))
+    person.run("git", "import", os.fspath(source), ".")
+    return person
+
+
 def side_by_side(folder: Path) -> tuple[GitHistory, Terminal]:
     """A project of git, and its import in the next folder, with a commit more."""
     git = project(folder)
@@ -32,28 +42,18 @@ def side_by_side(folder: Path) -> tuple[GitHistory, Terminal]:
     return git, person
 
 
-def test_an_import_in_place_adopts_the_files(tmp_path: Path) -> None:
+def test_git_and_pyvcs_commit_in_turns(tmp_path: Path) -> None:
     git = project(tmp_path)
-    (git.folder / "a.txt").write_text("edited\n")
-    at(git.folder / "d").run("git", "import", ".")
-    person = at(git.folder)
-    assert person.run("status", "--short").out == " M a.txt\n"
-    assert git.git("status", "--porcelain") == " M a.txt"
-
-
-def test_git_and_pyvcs_commit_in_turns_in_one_folder(tmp_path: Path) -> None:
-    git = project(tmp_path)
-    person = at(git.folder)
-    person.run("git", "import", ".", ".")
+    person = imported(git.folder)
     for turn in range(3):
         person.write(f"pyvcs-{turn}", "x\n")
-        (git.folder / ("d/b.txt" if turn == 1 else f"git-{turn - 1}")).unlink(missing_ok=True)
+        (person.folder / ("d/b.txt" if turn == 1 else f"git-{turn - 1}")).unlink(missing_ok=True)
         person.run("commit", "-m", f"pyvcs {turn}")
-        person.write("a.txt", f"{turn}\n")
-        person.run("git", "export", ".")
+        (git.folder / "a.txt").write_text(f"{turn}\n")
+        person.run("git", "export", "../git")
         assert git.git("status", "--porcelain") == " M a.txt"
         git.commit({f"git-{turn}": b"x\n"}, f"git {turn}")
-        person.run("git", "import", ".")
+        person.run("git", "import", "../git")
         assert person.run("status", "--short").out == ""
     log = git.git("log", "--format=%s").split("\n")
     assert log == ["git 2", "pyvcs 2", "git 1", "pyvcs 1", "git 0", "pyvcs 0", "first"]
@@ -154,7 +154,7 @@ def test_a_folder_that_is_not_empty_stays_as_it_is(tmp_path: Path) -> None:
     assert os.listdir(person.folder) == ["mine"]
 
 
-@pytest.mark.parametrize("directory", ["ours", "git", "empty"])
+@pytest.mark.parametrize("directory", ["ours", "empty"])
 def test_an_import_that_fails_leaves_nothing(tmp_path: Path, directory: str) -> None:
     git = project(tmp_path)
     (tmp_path / "empty").mkdir()
@@ -208,17 +208,19 @@ def test_a_commit_of_git_resolves_only_the_conflicts_that_it_edits(tmp_path: Pat
     git = GitHistory(tmp_path / "git")
     document = '{\n  "port": %d,\n  "host": "%s"\n}\n'
     git.commit({"a.json": (document % (80, "sea")).encode(), "a.txt": b"1\n2\n3\n"})
-    here = at(git.folder)
-    here.run("git", "import", ".")
+    here = imported(git.folder)
     for name, port in (("one", 81), ("two", 82)):
         here.run("switch", "--create", name, "main")
         here.commit(name, {"a.json": document % (port, "sea"), "a.txt": f"1\n{port}\n3\n"})
     here.run("merge", "one", check=False)
+    here.run("git", "export", "../git")
+    git.git("switch", "--quiet", "two")
     git.commit({"a.json": (document % (82, "lake")).encode()}, "another value")
     (git.folder / "a.txt").write_text((git.folder / "a.txt").read_text() + "4\n")
     git.git("commit", "--quiet", "--all", "--message", "another line")
     git.git("mv", "a.json", "b.json")
     git.git("commit", "--quiet", "--message", "another name")
+    here.run("git", "import", "../git")
     shown = here.run("conflicts").out
     assert "b.json at /port" in shown
     assert "81" in shown
@@ -228,54 +230,58 @@ def test_a_commit_of_git_resolves_only_the_conflicts_that_it_edits(tmp_path: Pat
     there.run("switch", "two")
     assert there.run("conflicts").out.count("to do") == 2
     git.commit({"b.json": (document % (83, "lake")).encode(), "a.txt": b"1\n83\n3\n"})
+    here.run("git", "import", "../git")
     assert here.run("conflicts").out == ""
 
 
 def test_a_merge_of_git_keeps_what_one_side_resolved(tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "git")
     git.commit({"a.json": b'{"port": 80}\n'})
-    here = at(git.folder)
-    here.run("git", "import", ".")
+    here = imported(git.folder)
     for name, port in (("one", 81), ("two", 82)):
         here.run("switch", "--create", name, "main")
         here.commit(name, {"a.json": f'{{"port": {port}}}\n'})
     here.run("merge", "one", check=False)
+    here.run("git", "export", "../git")
+    git.git("switch", "--quiet", "two")
     git.git("switch", "--quiet", "--create", "aside")
     git.commit({"other.txt": b"x\n"})
+    here.run("git", "import", "../git")
+    here.run("switch", "aside")
     assert "a.json at /port" in here.run("conflicts").out
+    here.run("switch", "two")
     git.git("switch", "--quiet", "two")
     here.run("resolve", "a.json", "--ours")
     here.run("commit", "-m", "82 is right")
+    here.run("git", "export", "../git")
     git.git("merge", "--quiet", "--message", "both", "aside")
+    here.run("git", "import", "../git")
     assert here.run("conflicts").out == ""
 
 
-def test_a_clone_of_what_was_exported_is_adopted_as_it_is(tmp_path: Path) -> None:
+def test_a_clone_of_what_was_exported_is_imported_as_it_is(tmp_path: Path) -> None:
     git = project(tmp_path)
-    ada = at(git.folder)
-    ada.run("git", "import", ".")
+    ada = imported(git.folder)
     ada.run("switch", "--create", "topic")
     ada.commit("topic", {"topic": "x\n"})
     ada.run("switch", "main")
     ada.commit("new", {"new": "x\n"})
     ada.run("merge", "topic")
-    ada.run("git", "export", ".")
+    ada.run("git", "export", "../git")
     git.git("clone", "--quiet", ".", "../clone")
-    bob = at(tmp_path / "clone")
-    bob.run("git", "import", ".")
+    bob = imported(tmp_path / "clone")
     assert bob.run("status", "--short").out == ""
     sha = git.git("rev-parse", "HEAD").strip()
     assert bob.run("rev-parse", sha).out == ada.run("rev-parse", "HEAD").out
 
 
-def test_a_second_working_tree_of_git_is_adopted_too(tmp_path: Path) -> None:
+def test_a_second_working_tree_of_git_is_imported_too(tmp_path: Path) -> None:
     git = project(tmp_path)
     git.git("worktree", "add", "--quiet", "-b", "topic", "../second")
-    person = at(tmp_path / "second")
-    person.run("git", "import", ".")
+    person = imported(tmp_path / "second")
     assert person.run("status", "--short").out == ""
     person.commit("three", {"a.txt": "three\n"})
-    person.run("git", "export", ".")
+    person.run("git", "export", "../second")
     assert git.git("show", "topic:a.txt") == "three"
 
 
@@ -288,8 +294,7 @@ def test_a_submodule_stays_one(tmp_path: Path) -> None:
     link = git.git("ls-tree", "HEAD", "lib rary")
     git.git("clone", "--quiet", ".", "../not-fetched")
     for folder in (git.folder, tmp_path / "not-fetched"):
-        person = at(folder)
-        person.run("git", "import", ".")
+        person = imported(folder)
         assert person.run("status", "--short").out == ""
         person.run("switch", "--create", f"of-{folder.name}")
         person.write("a.txt", folder.name)
@@ -310,3 +315,29 @@ def test_a_repository_of_git_inside_is_left_out_unless_its_files_are_recorded(
     person.write("known/b", "2")
     shutil.copytree(git.folder / ".git", person.folder / "known/.git")
     assert person.run("status", "--short").out == "?? known/b\n"
+
+
+def test_an_import_brings_no_erased_bytes_back(tmp_path: Path) -> None:
+    git = GitHistory(tmp_path / "git")
+    git.commit({"conf": b"hunter2"})
+    git.commit({"conf": b"nothing"})
+    person = imported(git.folder)
+    person.run("erase", "--text", "--yes", stdin="hunter2")
+    git.commit({"copy": b"hunter2"}, "again")
+    person.run("git", "import", "../git")
+    assert "again" in person.run("log", "main").out
+    assert not has_bytes(Repository.open(person.folder), b"hunter2")
+
+
+def test_an_import_keeps_the_shared_commits_and_tags_that_git_has_replaced(tmp_path: Path) -> None:
+    git = project(tmp_path)
+    git.commit({"new": b"1"}, "second")
+    git.git("tag", "v1")
+    person = imported(git.folder)
+    person.run("init", "--bare", "../hub")
+    person.run("sync", "../hub")
+    git.git("commit", "--quiet", "--amend", "--message", "amended")
+    git.git("tag", "--force", "v1")
+    assert "git moved the shared tag v1" in person.run("git", "import", "../git").err
+    assert "second" in person.run("log", "v1").out
+    assert {"second", "amended"} <= set(person.run("log", "--format=%s").out.split())

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from pathlib import Path
 
 import pytest
-from git_histories import GitHistory
+from git_histories import ENVIRON, GitHistory
+from terminal import Terminal
 
-from pyvcs.ext.git.replay import Replayed, Verdict, replay_merges
+from pyvcs import Repository, import_from_git
 
 A, B, C = (digit * 40 for digit in "123")
 TEXT = "".join(f"line {number}\n" for number in range(10))
@@ -71,28 +73,25 @@ def tree_of(git: GitHistory, entries: Entries) -> str:
     return git.put("tree", b"".join(body))
 
 
-@pytest.fixture(scope="module")
-def replayed(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Replayed | None]:
-    """What came of each case; None for one that is clean in both, with the same tree."""
-    git = GitHistory(tmp_path_factory.mktemp("submodules") / "git")
-    merges = {}
-    for name, (*versions, _) in CASES.items():
-        base, ours, theirs = (tree_of(git, entries) for entries in versions)
-        root = git.raw_commit(base, [])
-        sides = [git.raw_commit(tree, [root], message=name.encode()) for tree in (ours, theirs)]
-        merges[git.raw_commit(ours, sides, message=name.encode())] = name
-        git.branch(name, next(reversed(merges)))
-    found = replay_merges(git.folder, jobs=1)
-    assert found.judged == len(CASES)
-    return {**dict.fromkeys(CASES), **{merges[one.commit]: one for one in found.notable}}
-
-
 @pytest.mark.parametrize("name", CASES)
-def test_a_submodule_merges_as_in_git(name: str, replayed: dict[str, Replayed | None]) -> None:
+def test_a_submodule_merges_as_in_git(name: str, tmp_path: Path) -> None:
     """Clean with git's tree, or in conflict in both. Nothing is known of their commits."""
-    one = replayed[name]
-    if one is None:
-        assert not CASES[name][3]
-        return
-    assert one.verdict is Verdict.NEITHER
-    assert {f"{kind} {path.decode()}" for kind, path, _ in one.conflicts} == CASES[name][3]
+    base, ours, theirs, expected = CASES[name]
+    git = GitHistory(tmp_path / "git")
+    root = git.raw_commit(tree_of(git, base), [])
+    git.branch("main", git.raw_commit(tree_of(git, ours), [root], message=b"ours"))
+    git.branch("topic", git.raw_commit(tree_of(git, theirs), [root], message=b"theirs"))
+    git.git("reset", "--quiet", "--hard")
+    import_from_git(git.folder, tmp_path / "ours")
+    repository = Repository.open(tmp_path / "ours")
+
+    conflicts = repository.merge("topic").conflicts
+    assert {f"{conflict.kind} {conflict.path.decode()}" for conflict in conflicts} == expected
+
+    person = Terminal(git.folder)
+    person.environ.update(ENVIRON)
+    assert person.type_line("git merge --no-edit topic").code == (1 if expected else 0)
+    if not expected:
+        import_from_git(git.folder, tmp_path / "merged")
+        merged_by_git = Repository.open(tmp_path / "merged").read_commit()
+        assert repository.read_commit().tree == merged_by_git.tree

@@ -601,5 +601,5 @@ def test_two_people_type_into_one_paragraph(
 
 
 def test_a_page_that_includes_live_js_loads_less_than_8_kb() -> None:
-    content = (ROOT / "vcs" / "server" / "page" / "live.js").read_bytes()
+    content = (ROOT / "vcs" / "ext" / "server" / "page" / "live.js").read_bytes()
     assert len(gzip.compress(content)) < 8 * 1024

@@ -1,0 +1,18 @@
+"""docs/git-project.md, typed as it stands by somebody with a project of git."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from git_histories import ENVIRON, GitHistory
+from house import ROOT
+from terminal import Terminal
+from transcripts import check
+
+
+def test_the_page_runs_as_it_is_shown(tmp_path: Path) -> None:
+    git = GitHistory(tmp_path / "project")
+    git.commit({"soup.json": b'{"serves": 4}\n'}, "a recipe")
+    person = Terminal(git.folder)
+    person.environ.update({**ENVIRON, "PATH": person.environ["PATH"]})
+    check((ROOT / "docs" / "git-project.md").read_text(encoding="utf-8"), person)
