@@ -68,6 +68,25 @@ class RefComparison:
         found = [Removal(each.name, self._named(each.commits, old)) for each, old in gained]
         return [removal for removal in found if removal.commits]
 
+    def revivals(self, *, ours: Refs, theirs: Refs) -> list[Removal]:
+        """Return the commits that `theirs` have deleted, and that our newer commits bring back.
+
+        Deletions that `ours` already know of don't count, nor do commits of other shared branches.
+        """
+        found = []
+        for name, their_branch in sorted(theirs.branches.items()):
+            our_branch = ours.shared(name)
+            if not their_branch.has_deleted_more_than(our_branch):
+                continue
+            newer_commits = self.only_in(our_branch.oids, their_branch.deleted)
+            if not newer_commits:
+                continue
+            other_heads = ours.with_branch(name, Ref(), None).shared_heads()
+            commits = self._named(self.only_in(our_branch.oids, other_heads), their_branch)
+            if commits:
+                found.append(Removal(name, commits))
+        return found
+
     def _named(self, commits: Iterable[Oid], ref: Ref) -> tuple[Oid, ...]:
         deleted = set(self.store.commits_of(ref.deleted))
         return tuple(oid for oid in commits if oid in deleted)

@@ -148,7 +148,12 @@ def test_a_concurrent_commit_brings_a_branch_back_with_a_warning(
     ann.run("sync", remote)
     ben.run("switch", "topic")
     ben.commit("A note", {"note": "1"})
-    ben.run("sync", remote, *options)
+    warning = ben.run("sync", remote, *options).err
+    assert "someone deleted topic, but your newer commits bring it back" in warning
+    assert "The work" in warning
+    ben.run("sync", remote)
+    ben.commit("Another note", {"note": "2"})
+    assert "removed" not in ben.run("sync", remote, *options).err
     assert "1 removed commit is back" in ann.run("sync", remote).err
 
 
