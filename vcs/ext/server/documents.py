@@ -39,6 +39,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.queries.blame import blame_values
 from pyvcs.queries.log import walk
 from pyvcs.queries.revision import commit_or_tip, resolve_revision
+from pyvcs.refs.names import full_name
 from pyvcs.refs.ref import Position, Ref, Refs
 from pyvcs.replica import Replica
 from pyvcs.sync.protocol.permissions import Rights
@@ -125,6 +126,7 @@ class Documents:
         if self.rights.is_owner:
             return resolve_revision(replica, refs, revision)
         start = re.split("[~^]", revision)[0]
+        full_name(refs, start)  # its error names only what is visible, so the client may see it
         if start != "-" and "@{" not in start:  # these read the operation log, which is private
             with suppress(RevisionUnknown, Ambiguous):
                 real = flatten(
