@@ -39,4 +39,4 @@ def _option_hint(error: click.NoSuchOption, command: str) -> str:
     similar = get_close_matches(error.option_name, error.possibilities or (), cutoff=_MIN_SIMILAR)
     close = " or ".join(similar)
     hint = f"did you mean {close}?" if close else f"`{command} --help` lists the options"
-    return git_hints.OPTIONS.get((command.rpartition(" ")[2], error.option_name), hint)
+    return git_hints.OPTIONS.get((command.removeprefix("pyvcs "), error.option_name), hint)

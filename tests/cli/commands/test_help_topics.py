@@ -19,6 +19,7 @@ from pyvcs.cli.commands.help import topic_text
 from pyvcs.cli.hooks import HOOKS
 from pyvcs.cli.parser.git_hints import COMMANDS as GIT_COMMANDS
 from pyvcs.cli.parser.git_hints import OPTIONS as GIT_OPTIONS
+from pyvcs.cli.parser.git_hints import SETTINGS
 from pyvcs.cli.root import root
 from pyvcs.state.config import KNOWN_KEYS
 
@@ -90,14 +91,24 @@ def test_a_command_of_git_is_answered_with_what_to_type(terminal: Terminal) -> N
         check_calls(hint)
 
 
+def test_a_removed_setting_is_answered_with_what_to_do(terminal: Terminal) -> None:
+    for key, hint in SETTINGS.items():
+        assert hint in terminal.run("config", "--global", key.title(), "value").err
+        assert hint in terminal.run("config", "--global", key.title()).err
+        check_calls(hint)
+
+
 def test_an_option_of_git_is_answered_with_what_to_type(terminal: Terminal) -> None:
     for (name, option), hint in GIT_OPTIONS.items():
-        is_global = name == "pyvcs"
-        done = terminal.run(*([option] if is_global else [name, option]), check=False)
+        words = [] if name == "pyvcs" else name.split()
+        done = terminal.run(*words, option, check=False)
         assert done.code == 2
         assert done.err == f"error: there is no option {option}\nhint: {hint}\n"
         check_calls(hint)
-        command = root if is_global else root.get_command(click.Context(root), name)
+        command: click.Command | None = root
+        for word in words:
+            assert isinstance(command, click.Group)
+            command = command.get_command(click.Context(command), word)
         assert command is not None
         options = {each for parameter in command.params for each in parameter.opts}
         assert {*re.findall(r"`(--?[a-z-]+)", hint)} <= options, hint
