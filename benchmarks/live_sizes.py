@@ -21,6 +21,7 @@ from time import perf_counter
 
 from timing import ENVIRONMENT, PYVCS, QUICK
 
+from pyvcs.ext.live import open_document
 from pyvcs.repository import Repository
 
 EDITS = 500 if QUICK else 10_000
@@ -94,7 +95,7 @@ def with_pyvcs(folder: Path, board: object, edits: list[tuple[int, str]]) -> Non
     repository = Repository.init(os.fspath(folder), bare=True)
     content = json.dumps(board, indent=1).encode()
     repository.commit("a board", changes={"board.json": content})
-    document = repository.document("board.json")
+    document = open_document(repository, "board.json")
     for place, text in edits:
         document["cards"][place]["text"] = text
         document.flush()
@@ -141,7 +142,7 @@ def measure(name: str, folder: Path, last: tuple[int, str]) -> None:
     times = []
     for _ in range(OPENINGS):
         start = perf_counter()
-        value = Repository.open(os.fspath(folder), search=False).document("board.json")
+        value = open_document(Repository.open(os.fspath(folder), search=False), "board.json")
         times.append(1000 * (perf_counter() - start))
         assert value["cards"][last[0]]["text"] == last[1]
     show(name, size_of(folder), median(times))

@@ -11,6 +11,7 @@ from pathlib import Path
 from playwright.sync_api import Browser, sync_playwright
 
 import pyvcs
+from pyvcs.ext.live import open_document
 
 HERE = Path(__file__).parent
 PYVCS = (sys.executable, "-m", "pyvcs")
@@ -24,7 +25,7 @@ def take_history(folder: Path, browser: Browser) -> None:
         notes.commit("Start the notes of the club", changes=files, author=ada)
         notes.tag("v1.0", notes.commit("List the fees", changes={"fees.csv": b""}, author=bob))
         for number in range(12):
-            board = notes.document("board.json", author=(ada, bob)[number % 2])
+            board = open_document(notes, "board.json", author=(ada, bob)[number % 2])
             board["boats"] += 1
             base = board.flush()
         for author, plan in ((ada, "Paint the hull first"), (bob, "Book the crane")):

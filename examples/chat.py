@@ -1,4 +1,4 @@
-"""A chat without a server: it replicates its state with `pyvcs.Reducer`, over TCP.
+"""A chat without a server: it replicates its state with `pyvcs.ext.live.Reducer`, over TCP.
 
     python examples/chat.py ada 7001
     python examples/chat.py bob 7002 7001           # bob connects to ada
@@ -18,7 +18,7 @@ import sys
 import uuid
 from contextlib import suppress
 
-from pyvcs import Reducer
+from pyvcs.ext.live import Reducer
 
 Messages = dict[str, str]
 """Lines of the chat, by a unique id."""

@@ -10,6 +10,7 @@ from house import ROOT
 from terminal import Terminal
 from transcripts import check
 
+from pyvcs.ext.live import open_document
 from pyvcs.merge import ABSENT
 from pyvcs.repository import Repository
 
@@ -91,7 +92,7 @@ def test_programs_get_the_suggestions(tmp_path: Path) -> None:
     repository.merge("topic")
     values = [each.suggestion and each.suggestion.value for each in repository.conflicts()]
     assert values == [["a", "b", "c"], b"title\n\nat ten on Monday\n", ABSENT, "^2.0", None]
-    live = repository.document("package.json").conflicts
+    live = open_document(repository, "package.json").conflicts
     assert [each.suggestion and each.suggestion.value for each in live] == values[2:]
 
 

@@ -23,7 +23,7 @@ from pyvcs.cli import exit_codes
 from pyvcs.errors import GitFailed, ObjectMissing
 from pyvcs.ext.git import import_commits
 from pyvcs.ext.git.git_ids import GitIds
-from pyvcs.ext.git.import_history import import_git
+from pyvcs.ext.git.import_refs import import_git
 from pyvcs.ext.git.run_git import GitReader, GitRepository
 from pyvcs.objects.progress import Progress
 from pyvcs.operations.gc import collect
@@ -109,13 +109,14 @@ def test_a_git_that_is_killed_is_told_and_what_came_is_kept(
 
 
 KILLED = """
-import os, sys, pyvcs
+import os, sys
+from pyvcs.ext.git import import_from_git
 
 def progress(step, done, total):
     if step == sys.argv[1] and done > 0.9 * total:
         os.kill(os.getpid(), 9)
 
-pyvcs.import_from_git("git", "ours", progress=progress)
+import_from_git("git", "ours", progress=progress)
 """
 
 

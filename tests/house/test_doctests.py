@@ -49,6 +49,7 @@ def test_the_examples_in_docstrings_are_true(
         folder.mkdir(parents=True)
         monkeypatch.chdir(folder)
         code = "".join(each.source for each in example.examples)
-        if example.docstring != first and NEEDS_THE_FIRST_EXAMPLE.search(code):
-            example.globs = run(doctest.DocTestParser().get_doctest(first, {}, "first", None, 0))
+        continues_first = room == "pyvcs.ext" or NEEDS_THE_FIRST_EXAMPLE.search(code)
+        if example.docstring != first and continues_first:
+            example.globs |= run(doctest.DocTestParser().get_doctest(first, {}, "first", None, 0))
         run(example)

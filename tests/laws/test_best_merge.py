@@ -248,7 +248,7 @@ def test_a_server_commits_no_merge_that_missed_a_blob(team: list[Person]) -> Non
     ann.commit("rules", {".pyvcs.toml": "# none\n"})
     erase(ann, "HEAD", ".pyvcs.toml")
     with ann.open() as server, ben.open() as client:
-        server._replica.is_server = True
+        server._replica.makes_server_merges = True
         Client(client._replica, LocalTransport(server._replica), SyncOptions(pull=False)).run()
         assert len(server.heads()) == 2
 

@@ -58,7 +58,7 @@ def test_servers_in_a_ring_settle_and_then_write_no_more_commits(size: int, *, c
     for replica in team.replicas[1:]:
         pull_from(replica._replica, team.replicas[0]._replica)
     for replica in team.replicas:
-        replica._replica.is_server = True
+        replica._replica.makes_server_merges = True
 
     def pull_all_at_once() -> None:
         before = [snapshot(replica._replica) for replica in team.replicas]

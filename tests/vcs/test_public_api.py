@@ -1,4 +1,4 @@
-"""Everything that a user needs is in `pyvcs`, `pyvcs.merge` or `pyvcs.errors`, and described."""
+"""Everything that a user needs has a public name, and is described."""
 
 from __future__ import annotations
 
@@ -16,16 +16,21 @@ import pytest
 import pyvcs
 import pyvcs.errors
 import pyvcs.merge
+from pyvcs.ext import git, live, server, watch
 
 PUBLIC = {
     f"{door.__name__}.{name}": getattr(door, name)
-    for door in (pyvcs, pyvcs.merge, pyvcs.errors)
-    for name in dir(door)
+    for door in (pyvcs, pyvcs.merge, pyvcs.errors, git, live, server, watch)
+    for name in getattr(door, "__all__", dir(door))
     if not name.startswith("_")
 }
 WITH_OPERATIONS = (
-    *(pyvcs.Repository, pyvcs.Remotes, pyvcs.Bisect, pyvcs.Git, pyvcs.PeerGroup, pyvcs.Tokens),
-    *(pyvcs.Config, pyvcs.Document, pyvcs.HttpServer),
+    pyvcs.Repository,
+    pyvcs.Remotes,
+    pyvcs.Bisect,
+    pyvcs.Config,
+    live.Document,
+    server.HttpServer,
 )
 """The classes that do something. The others are values."""
 

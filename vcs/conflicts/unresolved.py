@@ -2,20 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Hashable, Iterable, Mapping
-from functools import cache, partial
-from itertools import combinations
+from collections.abc import Collection, Iterable, Mapping
 from typing import TYPE_CHECKING
 
 from pyvcs.errors import Refused
-from pyvcs.merge.result import TEXT_KINDS, ConflictKind
-from pyvcs.merge.tree.path_conflicts import shown_paths
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.store_writer import StoreWriter
-from pyvcs.objects.store.tree_files import content_at, differences
 from pyvcs.refs.ref import Position
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import Change
@@ -54,7 +49,9 @@ def unresolved_in_commit(
     """Store the conflicts that stay open in a commit of these changes, and return their oids."""
     if position.commit is None:
         return ()
-    return _put(replica, _in_worktree(replica, position.commit, changed), position.resolved)
+    return store_open_conflicts(
+        replica, _in_worktree(replica, position.commit, changed), position.resolved
+    )
 
 
 def check_whole_renames(
@@ -103,52 +100,16 @@ def unresolved_after(
         for oid, conflict in edited.conflicts.items()
         if conflict.path in contents and (conflict.pointer or "") in resolved
     }
-    return _put(replica, edited, done | ({taken.conflict} if taken and taken.conflict else set()))
+    return store_open_conflicts(
+        replica, edited, done | ({taken.conflict} if taken and taken.conflict else set())
+    )
 
 
-def _put(replica: Replica, edited: EditedFiles, resolved: Collection[Oid]) -> tuple[Oid, ...]:
+def store_open_conflicts(
+    replica: Replica, edited: EditedFiles, resolved: Collection[Oid]
+) -> tuple[Oid, ...]:
     """Store the conflicts that stay open in one pack, and return their sorted oids."""
     with StoreWriter(replica.store) as writer:
         oids = set(map(writer.put, edited.after_edits(writer, resolved)))
         writer.publish()
     return tuple(sorted(oids))
-
-
-def unresolved_by(replica: Replica, commit: Commit) -> tuple[Oid, ...]:
-    """Return the conflicts of the parents that a commit of git leaves open.
-
-    A conflict without markers or a value is resolved if its file was changed, and one between two
-    names if one of them is gone. A merge keeps what one of its parents resolved.
-    """
-    if not any(replica.store.commit(parent).conflicts for parent in commit.parents):
-        return ()
-    left = cache(partial(_left_open, replica, commit.tree))
-    found = {key: oid for parent in commit.parents for key, oid in left(parent).items()}
-    for one, other in combinations(commit.parents, 2):
-        for base in replica.history.merge_bases([one], [other]):
-            for key in (left(one).keys() ^ left(other).keys()) & left(base).keys():
-                found.pop(key, None)
-    return tuple(sorted(set(found.values())))
-
-
-def _left_open(replica: Replica, tree: Oid, ancestor: Oid) -> dict[Hashable, Oid]:
-    """Return the conflicts of an ancestor that are open in a tree, by place and sides."""
-    store, old = replica.store, replica.store.commit(ancestor)
-    if not old.conflicts:
-        return {}
-    from pyvcs.conflicts.edited_files import EditedFiles
-
-    changed = {path: new for path, _, new in differences(store, old.tree, tree)}
-    edited = EditedFiles(store, old, changed, partial(content_at, store, tree))
-    done = {
-        oid
-        for oid, conflict in edited.conflicts.items()
-        if conflict.pointer is None
-        and conflict.kind not in (*TEXT_KINDS, ConflictKind.RENAME_RENAME)
-        and not shown_paths(conflict).isdisjoint(changed)
-    }
-    conflicts = {oid: store.conflict(oid) for oid in _put(replica, edited, done)}
-    return {
-        (each.kind, each.path, each.pointer, frozenset(side.oid for side in each.sides)): oid
-        for oid, each in conflicts.items()
-    }

@@ -10,6 +10,7 @@ from copy import deepcopy
 from typing import Any
 
 from pyvcs.errors import PathUnknown
+from pyvcs.ext.live import open_document
 from pyvcs.ext.live.document import Document
 from pyvcs.merge.json.json_diff import compare_json
 from pyvcs.objects.oid import Oid
@@ -68,7 +69,7 @@ def _document(world: World, name: str) -> tuple[str, Document] | None:
     if name not in world.documents:
         files = world.versions[refs.tips.get(refs.position.branch or "")].files
         if path := world.choose_path(path for path in files if path.endswith(".json")):
-            world.documents[name] = path, Repository.open(name).document(path)
+            world.documents[name] = path, open_document(Repository.open(name), path)
     return world.documents.get(name)
 
 

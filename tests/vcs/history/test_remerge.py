@@ -99,7 +99,7 @@ def test_changed_values_and_added_and_deleted_files_are_shown() -> None:
 
 def test_honest_merges_of_many_heads_change_nothing_and_are_checked_once() -> None:
     server, *writers = (Repository.in_memory() for _ in range(4))
-    server._replica.is_server = True
+    server._replica.makes_server_merges = True
     commit(server, {"list": "[]\n", "lines": LINES})
     for step in range(4):
         for writer in writers:

@@ -29,7 +29,7 @@ def server(tmp_path: Path) -> Repository:
     ada = Repository.clone(os.fspath(tmp_path / "server"), os.fspath(tmp_path / "ada"))
     commit(server, {"b": "2"}, "theirs")
     commit(ada, {"c": "3"}, "ours")
-    server._replica.is_server = True
+    server._replica.makes_server_merges = True
     server.sync(ada, push=False)
     return server
 
@@ -94,7 +94,7 @@ def test_without_merging_the_files_stay_and_the_heads_of_people_are_listed(
 
 def test_a_server_merge_takes_in_new_heads_although_another_head_conflicts_with_all() -> None:
     server = Repository.in_memory()
-    server._replica.is_server = True
+    server._replica.makes_server_merges = True
     lines = [b"%d\n" % number for number in range(60)]
     first = server.commit("start", changes={"a": b"".join(lines)})
 

@@ -11,6 +11,7 @@ import pytest
 from people import ADA, commit, files_in, new_repository
 
 from pyvcs.errors import Corrupt, NotFound, Refused
+from pyvcs.ext.live import open_document
 from pyvcs.operations.fsck import check
 from pyvcs.operations.gc import collect
 from pyvcs.refs.ref_codec import add_checksum, encode_refs, remove_checksum
@@ -41,7 +42,7 @@ def test_live_edits_of_a_minute_are_one_operation() -> None:
     now = [1_700_000_000_000]
     repository = Repository.in_memory(now_ms=lambda: now[0])
     start = repository.commit("a board", changes={"board.json": b'{"n": 0}'}, author=ADA)
-    board = repository.document("board.json", author=ADA)
+    board = open_document(repository, "board.json", author=ADA)
     ends = []
     for seconds in (0, 59, 61):
         now[0] += 1000 * seconds
@@ -63,7 +64,7 @@ def test_after_the_clock_was_set_back_undo_still_takes_back_a_minute() -> None:
     now = [1_700_000_000_000]
     repository = Repository.in_memory(now_ms=lambda: now[0])
     repository.commit("a board", changes={"board.json": b'{"n": 0}'}, author=ADA)
-    board = repository.document("board.json", author=ADA)
+    board = open_document(repository, "board.json", author=ADA)
     for minutes in (0, -60, 30):
         now[0] += 60_000 * minutes
         board["n"] += 1
@@ -75,7 +76,7 @@ def test_after_the_clock_was_set_back_undo_still_takes_back_a_minute() -> None:
 def test_an_operation_in_between_ends_a_run_of_edits() -> None:
     repository = Repository.in_memory()
     repository.commit("a board", changes={"board.json": b'{"n": 0}'}, author=ADA)
-    board = repository.document("board.json", author=ADA)
+    board = open_document(repository, "board.json", author=ADA)
     board["n"] = 1
     first = board.flush()
     repository.tag("v1")
@@ -89,7 +90,7 @@ def test_an_operation_in_between_ends_a_run_of_edits() -> None:
 def test_refs_come_back_with_all_edits_of_a_run(tmp_path: Path) -> None:
     repository = new_repository(tmp_path)
     commit(repository, {"board.json": '{"n": 0}'})
-    board = repository.document("board.json", author=ADA)
+    board = open_document(repository, "board.json", author=ADA)
     for _ in range(10):
         board["n"] += 1
         board.flush()

@@ -17,6 +17,7 @@ from waiting import wait_until
 import pyvcs
 from pyvcs.cli.main import run
 from pyvcs.errors import ContentAbsent, NotARepository, PyvcsError, Refused
+from pyvcs.ext.server import add_token, list_tokens, revoke_token
 from pyvcs.ext.server.tokens import find_client, hash_of
 from pyvcs.sync.open_replica import open_replica
 from pyvcs.sync.storages.bucket_storage import BucketStorage
@@ -204,12 +205,12 @@ def test_paths_of_a_command_there_start_here(
 def test_all_machines_share_the_tokens(machines: Machines, bucket: MotoBucket) -> None:
     opened = {name: machines.open(name) for name in ("ada", "bob", "eve")}
     with ThreadPoolExecutor() as pool:
-        ada, bob, _ = pool.map(lambda name: opened[name].tokens.add(name, move=["topic"]), opened)
-    assert [token.name for token in opened["ada"].tokens.all()] == ["ada", "bob", "eve"]
-    assert all(token.rights.move == ("topic",) for token in opened["bob"].tokens.all())
+        ada, bob, _ = pool.map(lambda name: add_token(opened[name], name, move=["topic"]), opened)
+    assert [token.name for token in list_tokens(opened["ada"])] == ["ada", "bob", "eve"]
+    assert all(token.rights.move == ("topic",) for token in list_tokens(opened["bob"]))
     with pytest.raises(Refused, match="'bob' already exists"):
-        opened["ada"].tokens.add("bob")
-    opened["ada"].tokens.revoke("bob")
+        add_token(opened["ada"], "bob")
+    revoke_token(opened["ada"], "bob")
     bucket.requests.clear()
     assert [machines.client("eve", secret) for secret in (ada, bob)] == ["ada", None]
     assert len(bucket.requests) == 2
@@ -219,7 +220,7 @@ def test_a_damaged_token_allows_nothing_and_stops_nobody_else(
     machines: Machines, caplog: pytest.LogCaptureFixture
 ) -> None:
     one = machines.open("one")
-    ada = one.tokens.add("ada")
+    ada = add_token(one, "ada")
     machines.storage.put(f"tokens/{hash_of('damaged')}", b"{")
     machines.storage.put(f"tokens/{hash_of('copy')}", machines.stored()[f"tokens/{hash_of(ada)}"])
     assert [machines.client("one", each) for each in (ada, "damaged", "copy")] == [
@@ -227,8 +228,8 @@ def test_a_damaged_token_allows_nothing_and_stops_nobody_else(
         None,
         None,
     ]
-    one.tokens.revoke("ada")
-    assert one.tokens.all() == []
+    revoke_token(one, "ada")
+    assert list_tokens(one) == []
     assert f"tokens/{hash_of('damaged')} in s3://notes/" in caplog.text
 
 
@@ -239,7 +240,7 @@ def test_an_encrypted_bucket_shows_no_names_and_needs_its_key(
     machines = Machines(tmp_path, monkeypatch, pyvcs.init_folder(bucket.address(), key=key))
     monkeypatch.setenv("PYVCS_KEY", key)
     machines.open("one").commit("a secret plan", changes={"a": b"1"}, author=ADA)
-    secret = machines.open("one").tokens.add("a secret name")
+    secret = add_token(machines.open("one"), "a secret name")
     assert machines.client("two", secret) == "a secret name"
     assert machines.open("two").files() == ["a"]
     stored = machines.stored()
@@ -256,7 +257,7 @@ def test_an_encrypted_bucket_shows_no_names_and_needs_its_key(
 def test_of_two_servers_any_can_die_and_they_survive_a_failing_bucket(
     machines: Machines, bucket: MotoBucket
 ) -> None:
-    token = machines.open("one").tokens.add("ada")
+    token = add_token(machines.open("one"), "ada")
     team = Team(2)
     ada, bob = team.replicas
     with Server(machines.address) as first:

@@ -13,6 +13,7 @@ from terminal import Terminal
 
 import pyvcs
 from pyvcs import Oid, Repository
+from pyvcs.ext.server import add_token
 from pyvcs.refs.ref import Position, Ref, Refs
 from pyvcs.sync.client import Client
 from pyvcs.sync.protocol.messages import EndOfMessage, Message, RefStates
@@ -53,7 +54,7 @@ def by_folder(source: Repository, folder: Path) -> Repository:
 
 
 def by_server(source: Repository, folder: Path) -> Repository:
-    token = source.tokens.add(folder.name)
+    token = add_token(source, folder.name)
     with HttpServer(root_of(source)) as server:
         return Repository.clone(server.url, folder, token=token)
 
@@ -96,7 +97,7 @@ def test_a_deleted_private_branch_leaves_no_trace(
 
 
 def test_the_pages_of_a_server_show_nothing_private(ada: Repository) -> None:
-    private, headers = ada.resolve("HEAD"), {"authorization": f"Bearer {ada.tokens.add('ben')}"}
+    private, headers = ada.resolve("HEAD"), {"authorization": f"Bearer {add_token(ada, 'ben')}"}
     with HttpServer(root_of(ada)) as server, httpx.Client(headers=headers) as client:
         url = f"{server.url.rstrip('/')}/api/documents/plan.json"
         refused = client.get(url)
@@ -109,7 +110,7 @@ def test_the_pages_of_a_server_show_nothing_private(ada: Repository) -> None:
 
 
 def test_a_client_cannot_claim_a_private_commit_by_its_id(ada: Repository) -> None:
-    thief, token = Repository.in_memory()._replica, ada.tokens.add("eve")
+    thief, token = Repository.in_memory()._replica, add_token(ada, "eve")
     claim = Refs(Position(None), {"mine": Ref({ada.resolve("HEAD"): 0})})
     with HttpServer(root_of(ada)) as server, open_transport(thief, server.url, token=token) as way:
         request: list[Message] = [hello(thief), RefStates(tuple(named_refs(claim))), EndOfMessage()]

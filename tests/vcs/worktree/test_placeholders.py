@@ -12,6 +12,7 @@ from terminal import Terminal
 
 from pyvcs import Repository
 from pyvcs.errors import ContentAbsent, NotJson, Refused
+from pyvcs.ext.live import open_document
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.placeholder import placeholder
@@ -67,7 +68,7 @@ def test_git_and_programs_get_no_placeholder(terminal: Terminal) -> None:
     assert "was erased" in terminal.run("git", "export", "../git", check=False).err
     with pytest.raises(ContentAbsent, match=r"conf\.json"):
         opened(terminal).read("old", "conf.json")
-    document = opened(terminal).document("conf.json")
+    document = open_document(opened(terminal), "conf.json")
     assert [change.value for change in document.history("/port")] == [1]
     with pytest.raises(ContentAbsent, match=r"conf\.json"):
         document.at("old")

@@ -12,7 +12,7 @@ from people import commit, files_in, new_repository, write
 
 from pyvcs.conflicts.open_conflict import open_conflicts
 from pyvcs.errors import ChangedWhileRead, PyvcsError, WouldOverwrite
-from pyvcs.ext.git.import_history import import_git
+from pyvcs.ext.git.import_refs import import_git
 from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import File

@@ -1,4 +1,4 @@
-"""`repository.git` and `import_from_git`: exchange commits with git repositories."""
+"""Exchange commits with git repositories. See docs/formats/git.md."""
 
 from __future__ import annotations
 
@@ -9,53 +9,55 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 
 from pyvcs.errors import NotARepository, PyvcsError, Refused
-from pyvcs.ext.git.export_history import Exported, export_git
+from pyvcs.ext.git.export_refs import Exported, export_git
 from pyvcs.ext.git.git_source import opened
-from pyvcs.ext.git.import_history import Imported, import_git
+from pyvcs.ext.git.import_refs import Imported, import_git
 from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.arguments import FilePath
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.operations.follow import check_out_tip, update_worktree
 from pyvcs.replica import Replica
+from pyvcs.repository import Repository
 from pyvcs.state.location import FOLDER, git_import_hint
 
 
-class Git:
-    """`repository.git`: exchange commits with git. See docs/formats/git.md.
+def export_history(
+    repository: Repository, folder: FilePath, *, branches: Collection[str] = ()
+) -> Exported:
+    """Export to the git repository in a folder, which is created if necessary.
 
-    `branches` selects branches, by default all; tags always come along. All methods raise NotFound
-    for an unknown branch, and GitFailed if git fails or is not installed.
+    Imported commits get their git ids back. Several heads become one merge commit, the same
+    from every replica. Raises Refused if commits or edits that only git has would be lost.
+    `branches` and the other errors are those of `import_history`.
+
+    >>> export_history(repository, "../project").commits
+    2
     """
+    target = GitRepository.init(os.fsdecode(folder))
+    return export_git(repository._replica, target, branches=branches)
 
-    def __init__(self, replica: Replica) -> None:
-        self._replica = replica
 
-    def export(self, directory: FilePath, *, branches: Collection[str] = ()) -> Exported:
-        """Export to the git repository in a folder, which is created if necessary.
+def import_history(
+    repository: Repository,
+    source: FilePath,
+    *,
+    branches: Collection[str] = (),
+    allow_unrelated: bool = False,
+) -> Imported:
+    """Import a git repository from a folder or a URL, and update the working tree.
 
-        Imported commits get their git ids back. Several heads become one merge commit, the same
-        from every replica. Raises Refused if commits or edits that only git has would be lost.
+    A git commit becomes the same commit on every machine. Raises Refused if the two histories
+    have no common commit, unless you `allow_unrelated` ones.
 
-        >>> repository.git.export("../project").commits
-        2
-        """
-        target = GitRepository.init(os.fsdecode(directory))
-        return export_git(self._replica, target, branches=branches)
+    `branches` selects branches, by default all; tags always come along. Raises NotFound for an
+    unknown branch, and GitFailed if git fails or is not installed.
 
-    def import_(
-        self, source: FilePath, *, branches: Collection[str] = (), allow_unrelated: bool = False
-    ) -> Imported:
-        """Import a git repository from a folder or a URL, and update the working tree.
-
-        A git commit becomes the same commit on every machine. Raises Refused if the two histories
-        have no common commit, unless you `allow_unrelated` ones.
-
-        >>> _ = repository.git.export("../project")
-        >>> pyvcs.Repository.in_memory().git.import_("../project").branches
-        ('main',)
-        """
-        with opened(os.fsdecode(source)) as git:
-            return _import(self._replica, git, branches, allow_unrelated=allow_unrelated)
+    >>> _ = export_history(repository, "../project")
+    >>> import_history(pyvcs.Repository.in_memory(), "../project").branches
+    ('main',)
+    """
+    with opened(os.fsdecode(source)) as git:
+        return _import(repository._replica, git, branches, allow_unrelated=allow_unrelated)
 
 
 def _import(
@@ -76,11 +78,11 @@ def import_from_git(
 ) -> Imported:
     """Import a git repository into the repository at `path`, which is created if necessary.
 
-    The other arguments and the errors are those of `Git.import_` and `Repository.open`.
+    The other arguments and the errors are those of `import_history` and `Repository.open`.
     Raises Refused if `path` is another folder that is not empty.
 
-    >>> _ = repository.git.export("../project")
-    >>> pyvcs.import_from_git("../project", "../copy").commits
+    >>> _ = export_history(repository, "../project")
+    >>> import_from_git("../project", "../copy").commits
     2
     """
     place, folder = os.fsdecode(source), os.fsdecode(path)

@@ -27,7 +27,7 @@ from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.objects.packs.pack import PackReader
 from pyvcs.objects.packs.pack_index import CODES
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.pack_list import MIN_PREFIX_DIGITS, PACK_PREFIX, PACK_SUFFIX
+from pyvcs.objects.store.pack_list import PACK_PREFIX, PACK_SUFFIX
 
 FIELD = "git"
 """The extra field of an imported commit that contains its git hash."""
@@ -86,17 +86,14 @@ class GitIds:
         return _Table(rows[: len(rows) // 2]), _Table(rows[len(rows) // 2 :])
 
 
-def commit_by_git_id(store: ObjectStore, prefix: str) -> Oid | None:
-    """Return the commit whose git hash begins with these hex digits (four or more), or None.
+def commit_by_git_id(store: ObjectStore, digits: str) -> Oid | None:
+    """Return the commit whose git hash begins with these lower-case hex digits, or None.
 
-    Raises Ambiguous if several match.
+    The core calls this through an entry point. Raises Ambiguous if several match.
     """
-    digits = prefix.lower()
-    if len(digits) < MIN_PREFIX_DIGITS or set(digits) - set("0123456789abcdef"):
-        return None
     found = GitIds(store).find(digits)
     if len(found) > 1:
-        raise Ambiguous(f"{prefix} matches {len(found)} git commits: {', '.join(sorted(found))}")
+        raise Ambiguous(f"{digits} matches {len(found)} git commits: {', '.join(sorted(found))}")
     return next(iter(found.values()), None)
 
 

@@ -7,8 +7,8 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 
-from pyvcs.conflicts.unresolved import unresolved_by
 from pyvcs.errors import InvalidObject, ObjectMissing, Refused, Usage
+from pyvcs.ext.git.carried_conflicts import unresolved_by
 from pyvcs.ext.git.export_commits import RAW_TAG, TAG_SIGNATURE, tag_to_git
 from pyvcs.ext.git.git_commits import (
     CONFLICTS,

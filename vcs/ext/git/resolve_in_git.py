@@ -109,8 +109,9 @@ def accept_suggestions_in_git(folder: str, paths: Sequence[str] = ()) -> Iterato
     Files without conflicts are staged, and files that you have edited stay as they are. Raises
     NotFound if git has no conflict at a path.
 
-    >>> _ = repository.git.export("../project")
-    >>> list(pyvcs.accept_suggestions_in_git("../project"))
+    >>> from pyvcs.ext.git import export_history
+    >>> _ = export_history(repository, "../project")
+    >>> list(accept_suggestions_in_git("../project"))
     Traceback (most recent call last):
     pyvcs.errors.NotFound: git has no conflict in ...
     """

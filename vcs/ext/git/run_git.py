@@ -288,7 +288,7 @@ def git_worktree(source: str) -> str | None:
 
     Raises GitFailed if git finds a repository there, but can't open it.
 
-    >>> print(pyvcs.git_worktree("."))
+    >>> print(git_worktree("."))
     None
     """
     if not os.path.isdir(source) or not find_program("git"):

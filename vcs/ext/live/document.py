@@ -29,13 +29,14 @@ from pyvcs.ext.live.value_history import ValueChange, value_history
 from pyvcs.merge.documents.json_file import with_plain_numbers
 from pyvcs.merge.json.json_diff import compare_json
 from pyvcs.merge.json.json_patch import Operation, patch_in_place
-from pyvcs.merge.json.value import Json
+from pyvcs.objects.arguments import FilePath, check_type
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import display
 from pyvcs.queries.revision import resolve_revision
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
+from pyvcs.repository import Repository
 from pyvcs.state.unsaved import unsaved
 
 if TYPE_CHECKING:
@@ -52,16 +53,31 @@ POLL_SECONDS = 0.1
 
 
 def open_document(
-    replica: Replica, path: bytes, *, create: Json = None, author: Identity | None = None
+    repository: Repository,
+    path: FilePath,
+    *,
+    create: dict[str, Any] | list[Any] | None = None,
+    author: Identity | None = None,
 ) -> Document:
-    """Return the live document at a path of the current branch. A missing one starts as `create`.
+    r"""Return a JSON file of the current branch as a live document: edit it like a dict or a list.
 
-    Raises PathUnknown if the file does not exist, InvalidObject if it is not an object or a list.
+    If there is no such file, commit the value `create` with the merge rules of live documents;
+    without one, raise PathUnknown. `author` makes its commits. See docs/live.md. Raises
+    InvalidObject if the file is not a JSON object or list.
+
+    >>> soup = open_document(repository, "soup.json")
+    >>> soup["price"] = 6
+    >>> repository.read(soup.flush(), "soup.json")
+    b'{"price": 6}\n'
     """
+    check_type("author", author, Identity, type(None))
+    check_type("create", create, dict, list, type(None))
+    replica = repository._replica
+    path_in_commit = replica.path(path)
     if create is not None:
-        create_if_missing(replica, path, create, author or replica.identity())
+        create_if_missing(replica, path_in_commit, create, author or replica.identity())
     refs = replica.refs
-    seen = _read_tip(replica, refs, path)
+    seen = _read_tip(replica, refs, path_in_commit)
     kind: Any = DictDocument if isinstance(seen.value, dict) else ListDocument
     document: Document = kind(with_plain_numbers(seen.value), lambda: document._edit())
     document._begin(replica, refs.position.branch, seen, author or replica.identity())
@@ -97,14 +113,14 @@ class Document(_DictOrList):
         self._is_closed = False
         self._listeners: list[tuple[str, Listener]] = []
         self._followers: list[Follower] = []
-        replica.documents[id(self)] = self
+        replica.add_dependent(self)
 
     def close(self) -> None:
         """Commit the waiting edits, as the end of `with` does. Later edits raise Refused.
 
         If the commit fails, you get its error, and the document still has your values.
 
-        >>> with repository.document("soup.json") as soup:
+        >>> with open_document(repository, "soup.json") as soup:
         ...     soup["price"] = 6
         >>> repository.read_value("main", "soup.json")
         {'price': 6}
@@ -128,7 +144,7 @@ class Document(_DictOrList):
     def change(self, message: str = "") -> Iterator[Self]:
         """Commit all edits in the block together, or none of them if it raises an error.
 
-        >>> soup = repository.document("soup.json")
+        >>> soup = open_document(repository, "soup.json")
         >>> with soup.change("a new soup"):
         ...     soup["name"], soup["price"] = "Leek", 6
         """
@@ -144,7 +160,7 @@ class Document(_DictOrList):
     def flush(self, message: str = "") -> Oid:
         """Commit the edits made so far; return the commit that the document is based on.
 
-        >>> soup = repository.document("soup.json")
+        >>> soup = open_document(repository, "soup.json")
         >>> soup["price"] = 6
         >>> soup.flush("raise the price") == repository.tip()
         True
@@ -172,7 +188,7 @@ class Document(_DictOrList):
             if self._is_closed:
                 raise Refused(
                     f"{display(self._seen.path)} is closed",
-                    hint="open it again with `Repository.document`",
+                    hint="open it again with `open_document`",
                 )
             yield
             unsaved[id(self)] = self.close
@@ -186,7 +202,7 @@ class Document(_DictOrList):
     def poll(self) -> Changes:
         """Commit your edits, load those that others committed, and return the changes of others.
 
-        >>> soup = repository.document("soup.json")
+        >>> soup = open_document(repository, "soup.json")
         >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}'})
         >>> _ = soup.poll()
         >>> soup["price"]
@@ -202,7 +218,7 @@ class Document(_DictOrList):
 
         It runs inside `poll`, and never for your own edits.
 
-        >>> soup = repository.document("soup.json")
+        >>> soup = open_document(repository, "soup.json")
         >>> _ = soup.subscribe("/price")(lambda changes: print(len(changes)))
         >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}'})
         >>> _ = soup.poll()
@@ -218,7 +234,7 @@ class Document(_DictOrList):
     async def changes(self, pointer: str = "") -> AsyncIterator[Changes]:
         """Yield the changes of others at or below a pointer as they arrive, until `close`.
 
-        >>> soup = repository.document("soup.json")
+        >>> soup = open_document(repository, "soup.json")
         >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}'})
         >>> import asyncio
         >>> async def wait():
@@ -254,7 +270,7 @@ class Document(_DictOrList):
         `token` is for a server reached by HTTP. If the remote can't be reached, both log a warning
         and try again later. They raise other errors, such as Refused for an invalid token.
 
-        >>> soup = repository.document("soup.json")
+        >>> soup = open_document(repository, "soup.json")
         >>> store = pyvcs.Repository.init("../store", bare=True)
         >>> soup.follow("../store")
         >>> _ = soup.poll()
@@ -309,7 +325,7 @@ class Document(_DictOrList):
         document follows. Raises NotFound if the conflict is no longer open.
 
         >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}'}, onto=first)
-        >>> soup = repository.document("soup.json")
+        >>> soup = open_document(repository, "soup.json")
         >>> soup.resolve(soup.conflicts[0], 7)
         >>> soup["price"], soup.conflicts
         (7, [])
@@ -355,7 +371,7 @@ class Document(_DictOrList):
     def at(self, revision: str) -> Any:
         """Return the value of the document in a revision, as plain dicts and lists.
 
-        >>> soup = repository.document("soup.json")
+        >>> soup = open_document(repository, "soup.json")
         >>> soup.at("main~1")
         {'price': 4}
         """
@@ -365,7 +381,7 @@ class Document(_DictOrList):
     def history(self, pointer: str = "") -> Iterator[ValueChange]:
         """Yield the commits that set the value at a pointer, newest first.
 
-        >>> soup = repository.document("soup.json")
+        >>> soup = open_document(repository, "soup.json")
         >>> len(list(soup.history("/price")))
         2
         """
@@ -374,7 +390,7 @@ class Document(_DictOrList):
     def blame(self, pointer: str = "") -> ValueChange:
         """Return the commit that set the value at a pointer.
 
-        >>> soup = repository.document("soup.json")
+        >>> soup = open_document(repository, "soup.json")
         >>> soup.blame("/price") == next(soup.history("/price"))
         True
         """

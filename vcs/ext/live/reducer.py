@@ -49,7 +49,7 @@ class Reducer(Generic[Event, State]):
     def update(self, event: Event) -> None:
         """Apply a local event, and send its news. Raises InvalidValue if its update is not JSON.
 
-        >>> seen = pyvcs.Reducer(
+        >>> seen = Reducer(
         ...     map=lambda name: {name: True},
         ...     reduce=lambda old, new: (old | new, {k: new[k] for k in new.keys() - old}),
         ...     initial={},

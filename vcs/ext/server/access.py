@@ -59,7 +59,7 @@ class Access:
     def open_replica(self) -> Replica:
         """Open the repository. The server keeps no state, so each request does this again."""
         replica = open_replica(self._folder)
-        replica.is_server = True
+        replica.makes_server_merges = True
         return replica
 
     @contextmanager

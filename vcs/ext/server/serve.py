@@ -11,8 +11,8 @@ from functools import partial
 from pyvcs.errors import INSTALL, Refused
 from pyvcs.ext.server.limits import Limits
 from pyvcs.ext.server.tokens import has_tokens
+from pyvcs.ext.watch.background import in_background
 from pyvcs.ext.watch.gossip import EVERY_SECONDS, Gossip, Meeting, patterns_of
-from pyvcs.ext.watch.peer_group import in_background
 from pyvcs.objects.arguments import FilePath, check_several, path_bytes
 from pyvcs.state.location import is_bucket
 from pyvcs.sync.open_replica import open_replica
@@ -37,7 +37,7 @@ class HttpServer:
     use, and Refused without the extra `server`.
 
     >>> from threading import Thread
-    >>> server = pyvcs.HttpServer(".", "127.0.0.1:0", public_read=True)
+    >>> server = HttpServer(".", "127.0.0.1:0", public_read=True)
     >>> thread = Thread(target=server.run)
     >>> thread.start()
     >>> pyvcs.Repository.clone(server.url, "../laptop").tip() == second
@@ -104,7 +104,7 @@ class HttpServer:
 
         Every few seconds, `after_round` gets the syncs with the peers that were due.
 
-        >>> server = pyvcs.HttpServer(".", "127.0.0.1:0")
+        >>> server = HttpServer(".", "127.0.0.1:0")
         >>> server.stop()
         >>> server.run()
         """
@@ -121,7 +121,7 @@ class HttpServer:
     def stop(self) -> None:
         """Let `run` return when the running requests have finished. Any thread may call this.
 
-        >>> server = pyvcs.HttpServer(".", "127.0.0.1:0")
+        >>> server = HttpServer(".", "127.0.0.1:0")
         >>> server.stop()
         >>> server.run()
         """

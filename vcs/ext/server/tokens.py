@@ -21,6 +21,7 @@ from pyvcs.errors import Corrupt, NotFound, Refused, UnsupportedFormat, Usage
 from pyvcs.objects.arguments import check_several
 from pyvcs.objects.backends.base import Backend
 from pyvcs.replica import Replica
+from pyvcs.repository import Repository
 from pyvcs.state.location import TOKENS_KEY
 from pyvcs.state.state_file import StateFile
 from pyvcs.sync.bucket_repository import BucketReplica
@@ -214,49 +215,45 @@ def _has_unsupported_limit(entry: Mapping[str, Any]) -> bool:
     return has_hidden_branches or bool(entry.get("add_only"))
 
 
-class Tokens:
-    """`repository.tokens`: the tokens that clients of an `HttpServer` need."""
+def add_token(
+    repository: Repository,
+    name: str,
+    *,
+    move: Iterable[str] = EVERYTHING,
+    days: int | None = None,
+) -> str:
+    """Create a token that expires after `days`, or never. Returns its secret, only this once.
 
-    def __init__(self, replica: Replica) -> None:
-        self._replica = replica
+    Every token may read all shared branches and tags. `move` are patterns of the branches that
+    it may change, such as `topic/*`, or `tag:NAME` for tags; `()` only allows reads.
+    Raises Refused if the name is taken.
 
-    def add(
-        self,
-        name: str,
-        *,
-        move: Iterable[str] = EVERYTHING,
-        days: int | None = None,
-    ) -> str:
-        """Create a token that expires after `days`, or never. Returns its secret, only this once.
+    >>> secret = add_token(repository, "laptop", move=["topic/*"], days=90)
+    """
+    rights = Rights(move=tuple(check_several("move", move, str)))
+    now_ms = repository._replica.now_ms()
+    expires_ms = None if days is None else now_ms + days * 86_400_000
+    store = _tokens_of(repository._replica)
+    return store.add(name, rights, now_ms=now_ms, expires_ms=expires_ms)[1]
 
-        Every token may read all shared branches and tags. `move` are patterns of the branches that
-        it may change, such as `topic/*`, or `tag:NAME` for tags; `()` only allows reads.
-        Raises Refused if the name is taken.
 
-        >>> secret = repository.tokens.add("laptop", move=["topic/*"], days=90)
-        """
-        rights = Rights(move=tuple(check_several("move", move, str)))
-        now_ms = self._replica.now_ms()
-        expires_ms = None if days is None else now_ms + days * 86_400_000
-        store = _tokens_of(self._replica)
-        return store.add(name, rights, now_ms=now_ms, expires_ms=expires_ms)[1]
+def list_tokens(repository: Repository) -> list[Token]:
+    """Return all tokens, sorted by name, without their secrets.
 
-    def all(self) -> list[Token]:
-        """Return all tokens, sorted by name, without their secrets.
+    >>> secret = add_token(repository, "reader", move=())
+    >>> [(token.name, token.rights.move) for token in list_tokens(repository)]
+    [('reader', ())]
+    """
+    return _tokens_of(repository._replica).all()
 
-        >>> secret = repository.tokens.add("reader", move=())
-        >>> [(token.name, token.rights.move) for token in repository.tokens.all()]
-        [('reader', ())]
-        """
-        return _tokens_of(self._replica).all()
 
-    def revoke(self, name: str) -> None:
-        """Revoke a token: new requests with it are refused. Raises NotFound.
+def revoke_token(repository: Repository, name: str) -> None:
+    """Revoke a token: new requests with it are refused. Raises NotFound.
 
-        >>> secret = repository.tokens.add("laptop")
-        >>> repository.tokens.revoke("laptop")
-        """
-        _tokens_of(self._replica).revoke(name)
+    >>> secret = add_token(repository, "laptop")
+    >>> revoke_token(repository, "laptop")
+    """
+    _tokens_of(repository._replica).revoke(name)
 
 
 _TOKENS = StateFile[list[Token]](

@@ -113,7 +113,7 @@ def prepare_watch(
 
     Raises NotARepository or Refused for an address that can't be used, and the errors of `sync`.
 
-    >>> pyvcs.prepare_watch(".", "../stick").remote
+    >>> prepare_watch(".", "../stick").remote
     'origin'
     >>> repository.sync("../stick").pushed.commits
     2

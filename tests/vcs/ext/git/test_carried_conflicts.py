@@ -10,8 +10,8 @@ from git_histories import GitHistory
 from people import ADA
 from replicas import assert_whole
 
-from pyvcs.ext.git.export_history import export_git
-from pyvcs.ext.git.import_history import import_git
+from pyvcs.ext.git.export_refs import export_git
+from pyvcs.ext.git.import_refs import import_git
 from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.oid import Oid
 from pyvcs.repository import Repository

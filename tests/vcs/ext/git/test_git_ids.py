@@ -12,6 +12,7 @@ from people import ADA
 from terminal import Terminal
 
 from pyvcs.errors import Ambiguous, RevisionUnknown
+from pyvcs.ext.git import export_history, import_history
 from pyvcs.ext.git.git_ids import IDS_PREFIX, NAMES_KEY, GitIds
 from pyvcs.repository import Repository
 
@@ -20,7 +21,7 @@ COMMITS = 300
 
 def imported(git: GitHistory) -> Repository:
     repository = Repository.in_memory()
-    repository.git.import_(git.folder)
+    import_history(repository, git.folder)
     return repository
 
 
@@ -33,7 +34,7 @@ def git(tmp_path_factory: pytest.TempPathFactory) -> GitHistory:
 def test_a_lookup_makes_no_pass_over_the_commits(git: GitHistory, tmp_path: Path) -> None:
     ours, sha = imported(git), git.git("rev-parse", "HEAD~200")
     ours.commit("ours", changes={"ours": b"1"}, author=ADA)
-    exported = ours.git.export(tmp_path / "back").refs["refs/heads/main"]
+    exported = export_history(ours, tmp_path / "back").refs["refs/heads/main"]
     ours.resolve(exported)  # this reads the pack of the last commit
     for name, revision in ((sha[:11], "main~201"), (exported[:8], "main")):
         expected = ours.resolve(revision)
@@ -56,6 +57,7 @@ def test_daily_work_reads_few_commits(tmp_path: Path) -> None:
     git.commit({"new": b"1\n"})
     assert run(copy, "git", "import", "../git").startswith("imported 1 commit,")
     copy.run("gc")
+    copy.run("show", git.git("rev-parse", "main"))  # the first lookup indexes the new pack
     assert "commit 9\n" in run(copy, "show", git.git("rev-parse", "main~291"))
 
 
@@ -65,7 +67,7 @@ def test_commits_from_a_sync_are_found_and_not_imported_again(git: GitHistory) -
         ours.resolve(sha)
     ours.sync(imported(git))
     assert ours.resolve(sha) == ours.resolve("main~7")
-    assert ours.git.import_(git.folder).commits == 0
+    assert import_history(ours, git.folder).commits == 0
 
 
 def test_a_prefix_finds_exactly_the_hashes_that_begin_with_it(git: GitHistory) -> None:
@@ -90,11 +92,12 @@ def test_damaged_and_outdated_tables_are_replaced(tmp_path: Path) -> None:
     git = long_history(tmp_path / "git", 3)
     ours = imported(git)
     git.commit({"new": b"1\n"})
-    ours.git.import_(git.folder)
+    import_history(ours, git.folder)
     ours.commit("ours", changes={"ours": b"1"}, author=ADA)
     back = os.fspath(tmp_path / "back")
-    tip = ours.git.export(back).refs["refs/heads/main"]
+    tip = export_history(ours, back).refs["refs/heads/main"]
     ours.gc()
+    ours.resolve(tip)
     backend = ours._replica.backend
     assert len([*backend.keys(IDS_PREFIX)]) == len(ours._replica.store.packs)
     for key in (*backend.keys(IDS_PREFIX), NAMES_KEY):
@@ -102,5 +105,5 @@ def test_damaged_and_outdated_tables_are_replaced(tmp_path: Path) -> None:
         backend.swap(key, expected=content, new=bytes(20) + content[20:])
     for back_by, sha in enumerate(git.git("rev-list", "HEAD").split(), 1):
         assert ours.resolve(sha) == ours.resolve(f"main~{back_by}")
-    ours.git.export(back)
+    export_history(ours, back)
     assert ours.resolve(tip) == ours.resolve("main")

@@ -12,7 +12,7 @@ from git_histories import GitHistory
 
 from pyvcs.errors import InvalidObject
 from pyvcs.ext.git.git_pack import PackStream
-from pyvcs.ext.git.import_history import import_git
+from pyvcs.ext.git.import_refs import import_git
 from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.tree import MAX_DEPTH
 from pyvcs.repository import Repository

@@ -17,9 +17,10 @@ from terminal import Terminal
 
 from pyvcs.cli import exit_codes
 from pyvcs.errors import InvalidObject, NotARepository, NotFound, Refused
-from pyvcs.ext.git.export_history import export_git
+from pyvcs.ext.git import import_history
+from pyvcs.ext.git.export_refs import export_git
 from pyvcs.ext.git.git_ids import GitIds
-from pyvcs.ext.git.import_history import Imported, import_git
+from pyvcs.ext.git.import_refs import Imported, import_git
 from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.tree import MAX_DEPTH
@@ -252,7 +253,7 @@ def test_folders_of_any_name_and_a_head_of_any_name(tmp_path: Path) -> None:
     git.git("symbolic-ref", "HEAD", b"refs/heads/caf\xe9")
     replica = new(tmp_path / "ours")
     assert GitRepository.at(folder).folder == os.path.join(folder, ".git")
-    assert "main" in replica.git.import_(f"file://{folder}").branches
+    assert "main" in import_history(replica, f"file://{folder}").branches
 
 
 def test_what_cannot_be_imported_is_told(tmp_path: Path) -> None:

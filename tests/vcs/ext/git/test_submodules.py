@@ -9,7 +9,8 @@ import pytest
 from git_histories import ENVIRON, GitHistory
 from terminal import Terminal
 
-from pyvcs import Repository, import_from_git
+from pyvcs import Repository
+from pyvcs.ext.git import import_from_git
 
 A, B, C = (digit * 40 for digit in "123")
 TEXT = "".join(f"line {number}\n" for number in range(10))

@@ -21,6 +21,7 @@ from people import ADA, new_repository, root_of
 from waiting import wait_until
 
 from pyvcs.errors import InvalidObject, NotFound, PathUnknown, Refused, Usage
+from pyvcs.ext.live import open_document
 from pyvcs.ext.live.document import DictDocument, Document
 from pyvcs.merge import ABSENT, Operation
 from pyvcs.objects.commit import Identity
@@ -47,7 +48,7 @@ def repository() -> Repository:
 
 
 def open_board(repository: Repository, author: Identity = ADA) -> Any:
-    document = repository.document("board.json", author=author)
+    document = open_document(repository, "board.json", author=author)
     assert isinstance(document, DictDocument)
     return document
 
@@ -103,9 +104,10 @@ def test_a_program_that_ends_has_saved_its_last_edit(tmp_path: Path) -> None:
     repository = new_repository(tmp_path)
     repository.commit("first", changes={"board.json": BOARD}, author=ADA)
     program = (
+        "from pyvcs.ext.live import open_document;"
         "import sys, pyvcs; repository = pyvcs.Repository.open(sys.argv[1]);"
         "author = next(repository.log('main')).commit.author;"
-        "repository.document('board.json', author=author)['title'] = 'Dock'"
+        "open_document(repository, 'board.json', author=author)['title'] = 'Dock'"
     )
     subprocess.run([sys.executable, "-c", program, root_of(repository)], check=True)
     assert open_board(repository)["title"] == "Dock"
@@ -113,8 +115,10 @@ def test_a_program_that_ends_has_saved_its_last_edit(tmp_path: Path) -> None:
 
 def test_a_program_fails_if_its_last_edit_cannot_be_saved() -> None:
     program = (
+        "from pyvcs.ext.live import open_document;"
         "import pyvcs; repository = pyvcs.Repository.in_memory(); ada = pyvcs.Identity('Ada', '');"
-        "repository.document('a.json', create={}, author=ada)['text'] = '\\ud800'; print('end')"
+        "open_document(repository, 'a.json', create={}, author=ada)['text'] = '\\ud800';"
+        "print('end')"
     )
     done = subprocess.run([sys.executable, "-c", program], capture_output=True, check=False)
     assert (done.returncode, done.stdout.strip()) == (1, b"end")
@@ -123,10 +127,10 @@ def test_a_program_fails_if_its_last_edit_cannot_be_saved() -> None:
 
 def test_closing_commits_the_waiting_edits_and_refuses_later_ones(tmp_path: Path) -> None:
     with new_repository(tmp_path) as repository:
-        with repository.document("board.json", create={"cards": []}) as board:
+        with open_document(repository, "board.json", create={"cards": []}) as board:
             board["title"] = "Dock"
         assert repository.read_value("main", "board.json") == {"cards": [], "title": "Dock"}
-        cards = repository.document("board.json", create={})["cards"]
+        cards = open_document(repository, "board.json", create={})["cards"]
         cards.append(1)
     for edit in (board.clear, cards.clear):
         with pytest.raises(Refused, match=r"'board\.json' is closed"):
@@ -137,7 +141,7 @@ def test_closing_commits_the_waiting_edits_and_refuses_later_ones(tmp_path: Path
 
 def test_closing_raises_the_error_of_one_document_and_saves_the_others(tmp_path: Path) -> None:
     repository = new_repository(tmp_path)
-    documents = [repository.document(f"{name}.json", create=[]) for name in "abc"]
+    documents = [open_document(repository, f"{name}.json", create=[]) for name in "abc"]
     for document, item in zip(documents, (1, "\ud800", 1), strict=True):
         document.append(item)
     with pytest.raises(InvalidObject, match=r"b\.json"):
@@ -152,7 +156,7 @@ def test_copies_of_a_document_are_plain(repository: Repository, value: Any) -> N
     class Holder:
         document: Document
 
-    document = repository.document("new.json", create=value, author=ADA)
+    document = open_document(repository, "new.json", create=value, author=ADA)
     for found in (
         copy.deepcopy(document),
         pickle.loads(pickle.dumps(document)),
@@ -201,7 +205,7 @@ def test_others_see_what_i_did_and_i_never_hear_of_it(repository: Repository) ->
 
 
 def test_a_coroutine_hears_of_changes_as_they_come(repository: Repository) -> None:
-    ada = repository.document("board.json", author=ADA)
+    ada = open_document(repository, "board.json", author=ADA)
     bob = open_board(repository, BOB)
     bob["cards"].clear()
     bob["title"] = "Dock"
@@ -215,7 +219,7 @@ def test_a_coroutine_hears_of_changes_as_they_come(repository: Repository) -> No
 
 
 def test_a_coroutine_stops_waiting_when_the_repository_closes(repository: Repository) -> None:
-    changes = repository.document("board.json", author=ADA).changes()
+    changes = open_document(repository, "board.json", author=ADA).changes()
 
     async def all_changes() -> list[Changes]:
         asyncio.get_running_loop().call_soon(repository.close)
@@ -366,12 +370,12 @@ def test_what_is_no_document_is_refused(
 ) -> None:
     repository.commit("more", changes={"text": b"hello\n", "7": b"7\n"}, author=ADA)
     with pytest.raises(error):
-        repository.document(path, author=ADA)
+        open_document(repository, path, author=ADA)
 
 
 def test_a_list_is_a_document_too(repository: Repository) -> None:
     repository.commit("log", changes={"log.jsonl": b'{"n": 1}\n{"n": 2}\n'}, author=ADA)
-    log = repository.document("log.jsonl", author=ADA)
+    log = open_document(repository, "log.jsonl", author=ADA)
     assert isinstance(log, list)
     log.append({"n": 3})
     log[:1] = []
@@ -416,7 +420,7 @@ def test_a_document_that_both_renamed_follows_the_chosen_name() -> None:
     for name in ("pier.json", "quay.json"):
         changes = {"board.json": None, name: text}
         repository.commit(name, changes=changes, onto=seen, author=ADA)
-    document = repository.document("pier.json", author=ADA)
+    document = open_document(repository, "pier.json", author=ADA)
     [conflict] = document.conflicts
     assert conflict.is_about_file
     with pytest.raises(Usage, match="about the file"):

@@ -16,10 +16,12 @@ from ports import reserved_ports
 from servers import new_token, serving
 from waiting import PATIENCE_SECONDS
 
-from pyvcs import Limits, Repository
+from pyvcs import Repository
 from pyvcs.errors import Refused
+from pyvcs.ext.live import open_document
 from pyvcs.ext.live.document import Document
 from pyvcs.ext.live.follower import Follower
+from pyvcs.ext.server import Limits, revoke_token
 from pyvcs.sync.protocol.permissions import Rights
 from pyvcs.sync.transports.http import announced_tips
 
@@ -65,7 +67,7 @@ def test_a_follower_only_syncs_if_either_side_has_news(
     caplog: pytest.LogCaptureFixture,
 ) -> None:
     monkeypatch.setattr("pyvcs.ext.live.document.POLL_SECONDS", 0.001)
-    mine, sync_if_due = here.document("a.json", author=ADA), Follower.sync_if_due
+    mine, sync_if_due = open_document(here, "a.json", author=ADA), Follower.sync_if_due
     rounds: list[Follower] = []
 
     async def counted(follower: Follower) -> None:
@@ -99,7 +101,7 @@ def test_a_follower_warns_once_and_catches_up_when_the_server_is_back(
     caplog: pytest.LogCaptureFixture,
 ) -> None:
     monkeypatch.setattr("pyvcs.ext.live.follower.RETRY_SECONDS", 0.01)
-    mine = here.document("a.json", author=ADA)
+    mine = open_document(here, "a.json", author=ADA)
 
     async def work(port: int) -> None:
         async with following(mine):
@@ -118,12 +120,12 @@ def test_a_follower_learns_that_its_token_was_revoked(
     here: Repository, there: Repository, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("pyvcs.ext.server.event_stream.BEAT_SECONDS", 0.05)
-    mine = here.document("a.json", author=ADA)
+    mine = open_document(here, "a.json", author=ADA)
 
     async def work() -> None:
         async with asyncio.timeout(PATIENCE_SECONDS):
             async for _ in mine.changes():
-                there.tokens.revoke("ada")
+                revoke_token(there, "ada")
 
     with serving(there) as url:
         mine.follow(url, token=new_token(there))
@@ -133,7 +135,7 @@ def test_a_follower_learns_that_its_token_was_revoked(
 
 
 def test_a_folder_is_followed_without_events(here: Repository, there: Repository) -> None:
-    mine = here.document("a.json", author=ADA)
+    mine = open_document(here, "a.json", author=ADA)
     mine.follow(str(root_of(there)))
 
     async def work() -> None:

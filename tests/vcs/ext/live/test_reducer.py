@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from pyvcs import Reducer
 from pyvcs.errors import InvalidValue, RemoteProtocolError
+from pyvcs.ext.live import Reducer
 
 State = dict[str, Any]
 

@@ -13,6 +13,7 @@ from servers import new_token, serving
 
 from pyvcs import Identity, Repository
 from pyvcs.errors import NotFound, Refused
+from pyvcs.ext.live import open_document
 from pyvcs.ext.live.document_version import DocumentReader
 from pyvcs.ext.server.browse import conflicts, files, history, render
 from pyvcs.ext.server.documents import Documents
@@ -42,7 +43,7 @@ def test_the_history_has_pages() -> None:
 def test_the_live_edits_of_two_people_and_their_merges_are_one_row() -> None:
     repository = Repository.in_memory()
     start = repository.commit("start", changes={"a.json": b'{"a": 0, "b": 0}'}, author=ADA)
-    ada, bob = (repository.document("a.json", author=each) for each in (ADA, BOB))
+    ada, bob = (open_document(repository, "a.json", author=each) for each in (ADA, BOB))
     for n in (1, 2, 3):
         ada["a"], bob["b"] = n, n
         ada.flush(), bob.flush(), ada.poll(), bob.poll()

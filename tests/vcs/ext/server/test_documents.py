@@ -17,8 +17,8 @@ from people import ADA, new_repository, root_of
 from servers import Server, new_token, serving
 from waiting import PATIENCE_SECONDS, wait_until
 
-from pyvcs import HttpServer
 from pyvcs.errors import Usage
+from pyvcs.ext.server import HttpServer
 from pyvcs.repository import Repository
 from pyvcs.sync.protocol.permissions import READ_ONLY, Rights
 

@@ -32,7 +32,7 @@ BOARD = {"title": "Harbour", "cards": [{"id": n, "text": f"card {n}"} for n in r
 @pytest.fixture
 def repository() -> Repository:
     repository = Repository.in_memory()
-    repository._replica.is_server = True
+    repository._replica.makes_server_merges = True
     repository.commit("first", changes={"board.json": json.dumps(BOARD).encode()}, author=ADA)
     return repository
 

@@ -14,7 +14,8 @@ from people import commit, new_repository
 from servers import new_token, serving
 from waiting import PATIENCE_SECONDS, wait_until
 
-from pyvcs import Limits, Repository
+from pyvcs import Repository
+from pyvcs.ext.server import Limits
 from pyvcs.sync.transports.base import MEDIA_TYPE
 
 TYPES = {"/": MEDIA_TYPE, "/api/documents/a": "application/json"}

@@ -20,6 +20,7 @@ from wires import Wire
 
 from pyvcs import init_folder
 from pyvcs.errors import InvalidConfig, Refused, Usage
+from pyvcs.ext.watch import list_peers
 from pyvcs.ext.watch.gossip import AddressPattern, Gossip
 from pyvcs.replica import Replica
 from pyvcs.repository import Repository
@@ -56,8 +57,8 @@ def test_lists_of_peers_travel_with_a_sync(tmp_path: Path) -> None:
 def test_a_name_that_others_would_refuse_never_gets_into_the_list(name: str) -> None:
     ada = Repository.in_memory()
     with pytest.raises(Usage, match="name of a peer"):
-        ada.peers.add("https://a.example/", name)
-    assert not ada.peers.all()
+        add_peer(ada._replica, "https://a.example/", name)
+    assert not list_peers(ada)
 
 
 @pytest.mark.parametrize("login", ["https://ada:pass", "https://pass", "ssh://ada:pass"])

@@ -11,8 +11,9 @@ from queue import Queue
 import pytest
 from moto_service import moto_bucket
 
-from pyvcs import Identity, Meeting, Repository, new_key, prepare_watch
+from pyvcs import Identity, Repository, new_key
 from pyvcs.errors import NotARepository, Refused
+from pyvcs.ext.watch import Meeting, prepare_watch, watch
 
 
 @pytest.fixture(autouse=True)
@@ -124,8 +125,8 @@ def test_a_new_watcher_joins_the_first_history_that_it_meets_and_no_other() -> N
         Path("other stick").rename("stick")
 
     steps: list[Callable[[], object]] = [swap_sticks, lambda: here.commit("first")]
-    with here.peers.watch(
-        every=0.01, before_round=lambda: steps and steps.pop()(), after_round=rounds.put
+    with watch(
+        here, every=0.01, before_round=lambda: steps and steps.pop()(), after_round=rounds.put
     ):
         (first,), (second,) = rounds.get(timeout=60), rounds.get(timeout=60)
     assert (first.error, second.error) == ("", "the two repositories have no commit in common")

@@ -44,7 +44,7 @@ def test_a_push_that_lacks_objects_fails_alone_and_the_others_are_one_operation(
     for number, writer in enumerate(writers, 1):
         pull_from(writer._replica, there._replica)
         team.commit(number, {f"{number}": b"mine"})
-    there._replica.is_server = True
+    there._replica.makes_server_merges = True
     before = there._replica.refs.operation
     pushes = [
         received(writer._replica, there._replica, is_whole=number != 2)
@@ -73,7 +73,7 @@ def test_threads_that_push_at_once_all_get_their_work_in(tmp_path: Path) -> None
 
     def push(writer: Repository) -> int:
         replica = Replica.open(folder)
-        replica.is_server = True
+        replica.makes_server_merges = True
         mine = received(writer._replica, replica)
         start.wait(60)
         return queue.publish(replica, mine).commits

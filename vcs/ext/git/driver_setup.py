@@ -127,8 +127,9 @@ def install_merge_driver(
     A call that asks for nothing new never changes the working tree, so a hook may repeat it on any
     commit. Raises NotARepository if the folder is no git repository, and GitFailed.
 
-    >>> _ = repository.git.export("../project")
-    >>> pyvcs.install_merge_driver("../project", patterns=["*.json"]).patterns
+    >>> from pyvcs.ext.git import export_history
+    >>> _ = export_history(repository, "../project")
+    >>> install_merge_driver("../project", patterns=["*.json"]).patterns
     ('*.json',)
     """
     git = _repository(folder, is_global=is_global)
@@ -167,8 +168,9 @@ def merge_driver_status(folder: str) -> DriverStatus:
 
     Raises NotARepository if the folder is no git repository, and GitFailed.
 
-    >>> _ = repository.git.export("../project")
-    >>> pyvcs.merge_driver_status("../project").is_active
+    >>> from pyvcs.ext.git import export_history
+    >>> _ = export_history(repository, "../project")
+    >>> merge_driver_status("../project").is_active
     False
     """
     if find_in_git(folder, "--absolute-git-dir") is None:
@@ -203,8 +205,9 @@ def uninstall_merge_driver(folder: str, *, is_global: bool = False) -> bool:
 
     The arguments and errors are those of `install_merge_driver`.
 
-    >>> _ = repository.git.export("../project")
-    >>> pyvcs.uninstall_merge_driver("../project")
+    >>> from pyvcs.ext.git import export_history
+    >>> _ = export_history(repository, "../project")
+    >>> uninstall_merge_driver("../project")
     False
     """
     git = _repository(folder, is_global=is_global)

@@ -1,0 +1,77 @@
+"""`pyvcs peers`: the replicas to stay in sync with."""
+
+from __future__ import annotations
+
+import click
+
+from pyvcs.cli.format.status import attention_lines
+from pyvcs.cli.format.text import counted, when_text
+from pyvcs.cli.parser.groups import Group
+from pyvcs.cli.session import Session
+from pyvcs.cli.terminal.output import write, write_json
+from pyvcs.ext.watch import PeerRecord, add_peer, list_peers, remove_peer
+
+
+@click.group("peers", cls=Group, invoke_without_command=True)
+@click.option("--json", "as_json", is_flag=True, help="Print the peers as JSON.")
+@click.pass_obj
+def peers(session: Session, as_json: bool) -> None:
+    """List, add or remove the replicas to stay in sync with.
+
+    The list is shared: every sync passes it on. `serve --peer` and `watch` sync with the
+    peers that you added here, and with those that the setting gossip.learn allows. For each
+    peer, you see the last successful sync, how many commits it was missing then (behind), and how
+    many new ones it had for you (ahead). Below, you see what is left to do: open conflicts, and
+    files that could not be updated.
+
+    \b
+    Example:
+      pyvcs peers
+    """
+    if click.get_current_context().invoked_subcommand:
+        return
+    repository = session.repository
+    peers = list_peers(repository)
+    if as_json:
+        write_json(
+            [{"address": it.address, "name": it.name, **it.record.as_json()} for it in peers]
+        )
+        return
+    for peer in peers:
+        write(_peer_line(peer.name, peer.address, peer.record))
+    for line in attention_lines(repository):
+        write(line)
+
+
+@peers.command("add")
+@click.argument("url")
+@click.option("--name", default="", help="A name for the peer.")
+@click.pass_obj
+def peers_add(session: Session, url: str, name: str) -> None:
+    """Add a peer.
+
+    \b
+    Example:
+      pyvcs peers add https://harbour.example:8080/ --name harbour
+    """
+    add_peer(session.repository, url, name)
+
+
+@peers.command("remove")
+@click.argument("url")
+@click.pass_obj
+def peers_remove(session: Session, url: str) -> None:
+    """Remove a peer, here and on every replica that syncs."""
+    remove_peer(session.repository, url)
+
+
+def _peer_line(name: str, address: str, record: PeerRecord) -> str:
+    words = [name or "-", address]
+    if record.seen_ms is None:
+        words.append("never seen")
+    else:
+        words.append(f"seen {when_text(record.seen_ms)}")
+        words.append(f"behind {record.behind}, ahead {record.ahead}")
+    if record.error:
+        words.append(f"failed {counted(record.failures, 'time')}: {record.error}")
+    return "\t".join(words)

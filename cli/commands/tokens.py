@@ -1,0 +1,101 @@
+"""`pyvcs token`: who may use the HTTP server."""
+
+from __future__ import annotations
+
+import time
+
+import click
+
+from pyvcs.cli.format.json import Shape
+from pyvcs.cli.format.text import when_text
+from pyvcs.cli.parser.groups import Group
+from pyvcs.cli.parser.parameters import number
+from pyvcs.cli.session import Session
+from pyvcs.cli.terminal.output import info, write, write_json
+from pyvcs.errors import Usage
+from pyvcs.ext.server import Token, add_token, list_tokens, revoke_token
+
+
+@click.group("token", cls=Group, invoke_without_command=True)
+@click.option("--json", "as_json", is_flag=True, help="Print the tokens as JSON.")
+@click.pass_obj
+def token(session: Session, as_json: bool) -> None:
+    """Create, list and revoke tokens for `pyvcs serve --http`.
+
+    The list doesn't show their secrets.
+
+    \b
+    Example:
+      pyvcs token
+    """
+    if click.get_current_context().invoked_subcommand:
+        return
+
+    tokens = list_tokens(session.repository)
+    if as_json:
+        write_json([_token_shape(token) for token in tokens])
+        return
+    for token in tokens:
+        moves = " ".join(token.rights.move) or "nothing"
+        write(f"{token.name}\tmoves {moves}{_expiry_column(token)}")
+
+
+def _expiry_column(token: Token) -> str:
+    if token.expires_ms is None:
+        return ""
+    if token.is_expired(time.time_ns() // 1_000_000):
+        return "\texpired"
+    return f"\tuntil {when_text(token.expires_ms)}"
+
+
+@token.command("add")
+@click.argument("name")
+@click.option(
+    "--move",
+    multiple=True,
+    metavar="PATTERN",
+    help="Branches that it may change (default: all).",
+)
+@click.option("--read-only", is_flag=True, help="The token can't change anything.")
+@click.option("--days", type=number(1, 36_500), help="Days until the token expires.")
+@click.pass_obj
+def add(
+    session: Session,
+    name: str,
+    move: tuple[str, ...],
+    read_only: bool,
+    days: int | None,
+) -> None:
+    """Create a token, and print its secret once.
+
+    Patterns work as for file names, but `*` also matches slashes: `topic/*`. Write tags as
+    `tag:NAME`.
+
+    \b
+    Example:
+      pyvcs token add laptop --move 'topic/*' --days 90
+    """
+    if read_only and move:
+        raise Usage("use either --read-only or --move")
+    if not move and not read_only:
+        move = ("*",)
+    write(add_token(session.repository, name, move=move, days=days))
+    info("Copy the secret now: pyvcs doesn't show it again. On the client, set PYVCS_TOKEN to it,")
+    info("or run `pyvcs config remote.NAME.token TOKEN`.")
+
+
+@token.command("revoke")
+@click.argument("name")
+@click.pass_obj
+def revoke(session: Session, name: str) -> None:
+    """Revoke a token: new requests with it are refused."""
+    revoke_token(session.repository, name)
+
+
+def _token_shape(token: Token) -> Shape:
+    return {
+        "name": token.name,
+        "move": list(token.rights.move),
+        "created": token.created_ms,
+        "expires": token.expires_ms,
+    }

@@ -1,0 +1,105 @@
+"""Stay in sync with remotes and peers, in a thread."""
+
+from __future__ import annotations
+
+import random
+import threading
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
+from functools import partial
+
+from pyvcs.errors import PyvcsError, Refused
+from pyvcs.ext.watch.gossip import EVERY_SECONDS, Gossip, Meeting, patterns_of
+from pyvcs.operations.follow import update_worktree
+from pyvcs.operations.status import WATCHER
+from pyvcs.replica import Replica
+from pyvcs.repository import Repository
+from pyvcs.sync.open_replica import open_replica
+from pyvcs.sync.report import SyncReport
+from pyvcs.sync.sync import sync
+
+_JOIN_SECONDS = 2.0
+
+
+def watch(
+    repository: Repository,
+    remote: str | None = None,
+    *,
+    every: float = EVERY_SECONDS,
+    token: str | None = None,
+    allow_unrelated: bool = False,
+    before_round: Callable[[], object] = lambda: None,
+    around_sync: Callable[[str], AbstractContextManager[object]] = nullcontext,
+    after_round: Callable[[list[Meeting]], None] = lambda _meetings: None,
+) -> AbstractContextManager[None]:
+    """Keep syncing with `remote`, or with all peers and remotes, during a `with` block.
+
+    A thread pauses for `every` seconds on average. It calls `before_round`, which can skip the
+    round by raising a PyvcsError. Then it syncs with each folder and with one peer in the
+    network, each inside `around_sync(address)`. `after_round` gets the reports and errors.
+    `token` is only sent to peers that were added here; `allow_unrelated` is that of `sync`.
+    A repository without commits joins the first history that it meets, even if it commits
+    before: two machines that start at the same time make a first commit each.
+    Raises Refused for a repository in memory, and InvalidConfig if gossip.learn is invalid.
+
+    >>> import queue
+    >>> rounds, stick = queue.Queue(), pyvcs.init_folder("../stick")
+    >>> with watch(repository, stick, every=0.01, after_round=rounds.put):
+    ...     [meeting.report.pushed.commits for meeting in rounds.get()]
+    [2]
+    """
+    if repository._replica.location is None:
+        raise Refused("a repository in memory can't be watched", hint="call `sync` yourself")
+    folder = repository._replica.location.name
+    patterns_of(repository._replica)  # raises an error now if they are invalid
+    is_new = not repository._replica.refs.tips
+
+    def reopen() -> Replica:
+        before_round()
+        return Replica.open(folder, search=False)
+
+    def sync_once(replica: Replica, address: str, token: str | None) -> SyncReport:
+        nonlocal is_new
+        may_mix = allow_unrelated or is_new
+        with around_sync(address):
+            try:
+                report = sync(replica, address, token=token, allow_unrelated=may_mix)
+            except OSError:  # a stick that is full or read-only still brings commits
+                update_worktree(replica)
+                raise
+        is_new = is_new and not replica.refs.tips
+        return report
+
+    only = () if remote is None else (remote,)
+    gossip = Gossip(reopen, random.Random(), every=every, only=only, token=token, sync=sync_once)
+    return in_background(partial(gossip.run, after_round=after_round), folder)
+
+
+def note_waiting(repository: Repository, lines: Iterable[str]) -> None:
+    """Record what your watcher is waiting for, so that `status` shows it in any process.
+
+    >>> note_waiting(repository, ["the stick is not connected"])
+    >>> repository.status().watcher
+    ('the stick is not connected',)
+    """
+    WATCHER.update(repository._replica.backend, lambda _old: tuple(lines))
+
+
+@contextmanager
+def in_background(work: Callable[[threading.Event], None], folder: str) -> Iterator[None]:
+    """Run `work` during the block. It gets an event that tells it to stop.
+
+    A sync may wait long for a silent peer, so the command ends without it. But it never interrupts
+    a change of files, which happens under the lock of the repository in `folder`.
+    """
+    stop = threading.Event()
+    thread = threading.Thread(target=work, args=(stop,), daemon=True)
+    thread.start()
+    try:
+        yield
+    finally:
+        stop.set()
+        thread.join(_JOIN_SECONDS)
+        if thread.is_alive():
+            with suppress(PyvcsError), open_replica(folder).transaction("stop"):
+                pass
