@@ -1,1 +1,1 @@
-"""`serve --http`, `ui` and `watch`, which run until they are stopped."""
+"""The terminal side of `serve --http`, `ui` and `watch`: log, signals, hooks and questions."""

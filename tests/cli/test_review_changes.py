@@ -11,7 +11,7 @@ import pytest
 from pseudo_terminal import on_a_terminal
 from terminal import Terminal
 
-from pyvcs.cli.review_changes import MANY_FILES
+from pyvcs.worktree.unwanted_files import MANY_FILES
 
 
 def project(folder: Path, *names: str) -> Terminal:

@@ -11,10 +11,11 @@ from pathlib import Path
 import pytest
 from terminal import Terminal
 
-from pyvcs.cli.review_changes import MANY_FILES
-from pyvcs.cli.service.auto_commit import MAX_NEW_BYTES, AutoCommitter
+from pyvcs.cli.service.auto_commit import auto_committer
 from pyvcs.cli.session import Session
 from pyvcs.errors import Refused
+from pyvcs.ext.watch.auto_commit import MAX_NEW_BYTES
+from pyvcs.worktree.unwanted_files import MANY_FILES
 
 NOTES = {f"notes/{name}.md": f"all about {name}\n" for name in "abcd"}
 
@@ -27,14 +28,14 @@ class Watched:
         self.here.run("config", "user.name", "Ada")
         self.here.run("config", "user.email", "ada@example.org")
         self.here.commit("first", NOTES)
-        self.committer = AutoCommitter(verify=True)
+        self.session = Session(os.fspath(folder))
+        self.committer = auto_committer(self.session, verify=True)
 
     def poll(self, times: int = 2) -> str:
         """Poll, and return the short status."""
         for _ in range(times):
-            session = Session(os.fspath(self.here.folder))
-            self.committer.poll(session)
-            session.close()
+            self.committer.poll(self.session.open(self.session.folder))
+            self.session.close()
         return self.here.run("status", "--short").out
 
 
@@ -94,8 +95,8 @@ def test_an_unreadable_folder_holds_back_only_itself(watched: Watched) -> None:
     here.write("new.md", "")
     poll = (
         "from pyvcs.cli.service.auto_commit import *\n"
-        "committer = AutoCommitter(verify=True)\n"
-        "for _ in range(2): committer.poll(Session('.'))"
+        "committer = auto_committer(Session('.'), verify=True)\n"
+        "for _ in range(2): committer.poll(Session('.').repository)"
     )
     as_user = "" if os.geteuid() else "setpriv --bounding-set=-dac_override,-dac_read_search"
     (here.folder / "notes").chmod(0)

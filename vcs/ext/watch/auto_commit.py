@@ -1,0 +1,237 @@
+"""Commit edits without a person: when they have settled, and unless they look like a mistake."""
+
+from __future__ import annotations
+
+import logging
+import os
+import platform
+import shlex
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from contextlib import suppress
+from typing import Protocol
+
+from pyvcs.errors import IdentityUnknown, InvalidObject, NothingToCommit, PyvcsError, Refused
+from pyvcs.objects.oid import Oid
+from pyvcs.operations.commit import Contents
+from pyvcs.repository import Repository
+from pyvcs.worktree.changes import Change
+from pyvcs.worktree.path_text import path_text, some_of
+from pyvcs.worktree.unwanted_files import MANY_FILES, is_secret, new_files_by_folder
+
+MAX_NEW_BYTES = 100 * 1024 * 1024
+"""A larger new file needs a person: it stays in every history, and may fill a stick."""
+
+_log = logging.getLogger(__name__)
+
+
+class CommitHooks(Protocol):
+    """Programs that run before and after a commit."""
+
+    def before_commit(self, paths: Sequence[bytes], message: str) -> str:
+        """Return the message for a commit of `paths`, or of all files. May raise Refused."""
+
+    def after_commit(self, commit: Oid) -> None:
+        """Report a new commit."""
+
+
+class Question(Protocol):
+    """A way to ask a person whether vanished files should be deleted everywhere."""
+
+    def confirms(self, deleted: set[bytes]) -> bool:
+        """Return whether the answer for these files was yes, without waiting for it."""
+
+    def withdraw(self) -> None:
+        """Forget the question and its answer."""
+
+
+class AutoCommitter:
+    """Commits each change that was the same in two polls (debounce).
+
+    A file that looks like a mistake, or whose commit fails, holds back only itself.
+    `with_hint` turns the message and the hint of an error into one line for the log.
+    """
+
+    def __init__(
+        self, hooks: CommitHooks, question: Question, with_hint: Callable[[str, str], str]
+    ) -> None:
+        self.warnings: list[str] = []
+        """What the last poll did not commit, and why."""
+        self._hooks = hooks
+        self._with_hint = with_hint
+        self._seen: list[Change] = []
+        self._renamed: set[bytes] = set()
+        self._failed: dict[Change, str] = {}
+        self._question = question
+
+    def poll(self, repository: Repository) -> None:
+        """Commit what has settled. Raises Refused if most files have vanished: don't sync then."""
+        try:
+            warnings = self._poll(repository)
+        except _Vanished:
+            raise
+        except (PyvcsError, OSError) as error:
+            warnings = [f"your edits are not committed: {self._reason(error)}"]
+        for warning in warnings:
+            if warning not in self.warnings:
+                _log.warning(warning)
+        self.warnings = warnings
+
+    def _poll(self, repository: Repository) -> list[str]:
+        status = repository.status()
+        before, changes = self._seen, list(status.changes)
+        if changes != before:
+            self._seen, self._renamed = changes, _renamed_paths(repository, changes)
+        unmoved = [change for change in changes if change.path not in self._renamed]
+        self._check_deletions(repository, _deleted(unmoved))
+        if status.branch is None:
+            raise Refused("you are not on a branch", hint="`pyvcs switch BRANCH` goes back")
+        added = [change for change in unmoved if change.before is None]
+        doubts = dict(_doubts(added, is_first=status.commit is None))
+        held = {path for paths in doubts.values() for path in paths}
+        settled = [change for change in _settled(changes, before) if change.path not in held]
+        self._commit_settled(repository, settled)
+        if status.resolved and not changes:  # a side was taken that the files already show
+            self._commit(repository, [])
+        skipped = [
+            f"not committed: {path_text(path)} ({reason}); list it in .pyvcsignore to hide this"
+            for path, reason in sorted(status.skipped)
+        ]
+        return [*doubts, *self._failure_lines(), *skipped]
+
+    def _check_deletions(self, repository: Repository, deleted: set[bytes]) -> None:
+        """Raise _Vanished if these are most of the files, unless a person has confirmed it."""
+        total = len(repository.files("HEAD")) if len(deleted) > 1 else 0
+        if not total or 2 * len(deleted) <= total:
+            self._question.withdraw()
+        elif not self._question.confirms(deleted):
+            raise _Vanished(
+                f"stopped, because {len(deleted):,} of {total:,} files have vanished"
+                f" ({_listed(sorted(deleted), limit=3)})",
+                hint="to delete them everywhere, run `pyvcs commit -m delete`; to get them back,"
+                " connect their drive, or run `pyvcs restore .`",
+            )
+
+    def _commit_settled(self, repository: Repository, settled: list[Change]) -> None:
+        """Commit new changes. Of those that failed, try one: if it works now, all get a new try."""
+        current = set(settled)
+        self._failed = {change: why for change, why in self._failed.items() if change in current}
+        fresh = [change for change in settled if change not in self._failed]
+        if oldest := next(iter(self._failed), None):
+            del self._failed[oldest]
+            self._commit_or_split(repository, [oldest])
+            if oldest not in self._failed:
+                self._failed.clear()
+        if fresh:
+            self._commit_or_split(repository, fresh)
+
+    def _commit_or_split(self, repository: Repository, changes: list[Change]) -> None:
+        """Commit changes. If a file may be why this fails, find it by bisection."""
+        try:
+            self._commit(repository, changes)
+        except IdentityUnknown:
+            raise
+        except (InvalidObject, Refused, OSError) as error:
+            if len(changes) == 1:
+                self._failed[changes[0]] = self._reason(error)
+                return
+            middle = len(changes) // 2
+            self._commit_or_split(repository, changes[:middle])
+            self._commit_or_split(repository, changes[middle:])
+
+    def _commit(self, repository: Repository, changes: list[Change]) -> None:
+        paths, deleted = [change.path for change in changes], _deleted(changes)
+        is_all = len(changes) == len(self._seen)
+
+        def choose(found: list[Change], _skipped: Mapping[bytes, str]) -> Contents:
+            """Take the files as the hook left them, but no deletion that is new."""
+            wanted = set(paths)
+            chosen = [each for each in found if each.path in wanted]
+            return {it.path: it.found for it in chosen if it.found or it.path in deleted}
+
+        message = self._hooks.before_commit([] if is_all else paths, _message(changes))
+        # With paths, conflicts that were resolved in other files stay open.
+        only = paths if not is_all and repository.head().resolved else None
+        with suppress(NothingToCommit):  # someone else has just committed them
+            oid = repository.commit(
+                message,
+                paths=only,
+                choose=choose,
+            )
+            _log.info(f"committed {oid.short()} {_message(changes)}")
+            for warning in repository.check_rules():
+                _log.warning(warning)
+            self._hooks.after_commit(oid)
+
+    def _reason(self, error: PyvcsError | OSError) -> str:
+        if isinstance(error, PyvcsError):
+            return self._with_hint(error.message, error.hint)
+        path = "" if error.filename is None else f" ({os.fsdecode(error.filename)})"
+        return f"{error.strerror or error}{path}"
+
+    def _failure_lines(self) -> list[str]:
+        by_reason: dict[str, list[bytes]] = {}
+        for change, reason in self._failed.items():
+            by_reason.setdefault(reason, []).append(change.path)
+        return sorted(
+            f"not committed: {_listed(sorted(paths))}: {reason}"
+            for reason, paths in by_reason.items()
+        )
+
+
+class _Vanished(Refused):
+    """Most files are gone. A sync must wait, too: it would write into an empty mount point."""
+
+
+def _deleted(changes: Collection[Change]) -> set[bytes]:
+    return {change.path for change in changes if change.found is None}
+
+
+def _settled(changes: list[Change], before: list[Change]) -> list[Change]:
+    """Return the changes that were there before. Deletions settle together: `rm -r` takes time."""
+    known, is_deleting = set(before), _deleted(changes) != _deleted(before)
+    return [each for each in changes if each in known and (each.found or not is_deleting)]
+
+
+def _renamed_paths(repository: Repository, changes: list[Change]) -> set[bytes]:
+    """Return the old and new paths of renamed files. These have neither vanished, nor are new."""
+    candidates = [each for each in changes if each.before is None or each.found is None]
+    if len(_deleted(changes)) in (0, len(candidates)):
+        return set()
+    try:
+        files = repository.diff_changes(candidates)
+    except (PyvcsError, OSError):  # a new file can't be read, or is being written
+        return set()
+    return {path for file in files if file.source for path in (file.source, file.path)}
+
+
+def _doubts(added: list[Change], *, is_first: bool) -> Iterator[tuple[str, list[bytes]]]:
+    """Yield a warning and its paths for new files that people often add by mistake."""
+    folders = {} if is_first else new_files_by_folder([change.path for change in added])
+    crowded = tuple(folder for folder, count in folders.items() if count >= MANY_FILES)
+    for folder in crowded:
+        paths = [change.path for change in added if change.path.startswith(folder)]
+        yield _doubt(folder, f"has {MANY_FILES:,} new files or more"), paths
+    for change in added:
+        if change.found is None or change.path.startswith(crowded):
+            continue
+        if is_secret(change.path):
+            yield _doubt(change.path, "may contain passwords or private keys"), [change.path]
+        elif change.found.stat.size > MAX_NEW_BYTES:
+            yield _doubt(change.path, f"is larger than {MAX_NEW_BYTES >> 20} MiB"), [change.path]
+
+
+def _doubt(path: bytes, why: str) -> str:
+    command = f"pyvcs commit -m add {shlex.quote(os.fsdecode(path))}"
+    return f"not committed: {path_text(path)} {why}; run `{command}`, or list it in .pyvcsignore"
+
+
+def _message(changes: list[Change]) -> str:
+    """Return the message of a commit. It names the machine, as one person may have several."""
+    paths = [change.path for change in changes]
+    verb = "Delete" if len(_deleted(changes)) == len(paths) else "Edit"
+    what = f"{verb} {_listed(paths, limit=3)}" if paths else "Resolve conflicts"
+    return f"{what} on {platform.node().partition('.')[0] or 'this machine'}"
+
+
+def _listed(paths: Sequence[bytes], limit: int = 5) -> str:
+    return some_of([path_text(path) for path in paths], limit)
