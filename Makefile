@@ -16,7 +16,7 @@ SCRATCH = .venv/bin/uv venv --quiet --clear --python $(SCRATCH_PYTHON) build/scr
 # Without buffers, they would not see what happens if output can't be written.
 unexport PYTHONDONTWRITEBYTECODE PYTHONUNBUFFERED
 
-.PHONY: test demo test-s3 test-azure test-windows test-npm oldest check docs pin site \
+.PHONY: test test-core demo test-s3 test-azure test-windows test-npm oldest check docs pin site \
   bench simulate oracle fuzz soak clean FORCE
 .SILENT:
 
@@ -24,6 +24,16 @@ test: .venv/with-test
 	$(PYTEST)
 demo: .venv/with-core
 	.venv/bin/pyvcs demo
+
+# The core must work without the extensions. tests/house is about the whole project.
+test-core: .venv/with-dev
+	rm -rf build/core && mkdir build/core
+	cp -R $(LINTED) fixtures *.md LICENSE setup.py build/core
+	cd build/core && rm -r vcs/ext tests/vcs/ext tests/house
+	grep -v '^ *"pyvcs\.ext[a-z.]*",$$' pyproject.toml > build/core/pyproject.toml
+	$(SCRATCH) './build/core[test]'
+	cd build/core && ../scratch/bin/pyvcs --help > /dev/null && ../scratch/bin/pyvcs demo > /dev/null
+	cd build/core && ../scratch/bin/pytest -q -n $(JOBS) --dist worksteal -m 'not extension' $(TESTS)
 
 test-s3: SERVICE = ceph
 test-azure: SERVICE = azurite

@@ -6,11 +6,11 @@ import json
 from collections.abc import Mapping
 from pathlib import Path
 
+import pytest
 from house import ROOT
 from terminal import Terminal
 from transcripts import check
 
-from pyvcs.ext.live import open_document
 from pyvcs.merge import ABSENT
 from pyvcs.repository import Repository
 
@@ -87,7 +87,10 @@ def test_edits_since_the_merge_are_kept(tmp_path: Path) -> None:
     assert "list.json" in suggestions(terminal)
 
 
+@pytest.mark.extension
 def test_programs_get_the_suggestions(tmp_path: Path) -> None:
+    from pyvcs.ext.live import open_document
+
     repository = Repository.open(diverged(tmp_path, FILES).folder)
     repository.merge("topic")
     values = [each.suggestion and each.suggestion.value for each in repository.conflicts()]

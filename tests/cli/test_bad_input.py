@@ -144,9 +144,13 @@ def terminal(tmp_path: Path) -> Terminal:
     return terminal
 
 
-@pytest.mark.parametrize(
-    ("arguments", "code", "words"), CASES, ids=[" ".join(c[0])[:60] for c in CASES]
-)
+def as_parameters(arguments: list[str], code: int, words: str) -> object:
+    needs_extension = arguments[0] in ("git", "serve", "watch")
+    marks = [pytest.mark.extension] if needs_extension else []
+    return pytest.param(arguments, code, words, id=" ".join(arguments)[:60], marks=marks)
+
+
+@pytest.mark.parametrize(("arguments", "code", "words"), [as_parameters(*case) for case in CASES])
 def test_says_what_is_wrong_in_one_sentence(
     terminal: Terminal, arguments: list[str], code: int, words: str
 ) -> None:

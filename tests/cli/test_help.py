@@ -15,12 +15,11 @@ from pyvcs.cli import exit_codes
 from pyvcs.cli.command_list import COMMANDS
 from pyvcs.cli.main import run
 
-ALL = every_command()
 
-
+@pytest.mark.extension
 def test_every_command_has_an_example_that_it_takes() -> None:
     """Subcommands only where theirs says more than their name."""
-    for name, command in ALL.items():
+    for name, command in every_command().items():
         found = [words for line in examples(command) for words in calls(line)]
         assert found or " " in name, name
         assert not found or f"pyvcs {name}" in examples(command)[0], name
@@ -43,9 +42,10 @@ def test_an_example_that_is_wrong_would_be_seen() -> None:
     assert "Missing argument" in (usage_problem(["clone"]) or "")
 
 
+@pytest.mark.extension
 def test_every_command_and_option_says_what_it_is() -> None:
     """In a line that fits into the list of commands."""
-    for name, command in ALL.items():
+    for name, command in every_command().items():
         first = (command.help or "").partition("\n")[0]
         assert first[0].isupper(), name
         assert first.endswith((".", ":")), name
@@ -55,7 +55,9 @@ def test_every_command_and_option_says_what_it_is() -> None:
             assert not is_option or parameter.help, (name, parameter.name)
 
 
-@pytest.mark.parametrize("words", [[], ["op"], ["git"], ["bisect"]], ids=str)
+@pytest.mark.parametrize(
+    "words", [[], ["op"], pytest.param(["git"], marks=pytest.mark.extension), ["bisect"]], ids=str
+)
 def test_without_a_command_the_help_is_shown(
     words: list[str], capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -71,8 +73,10 @@ def test_the_version_is_that_of_the_package(capsys: pytest.CaptureFixture[str]) 
     assert capsys.readouterr().out == f"pyvcs {pyvcs.__version__}\n"
 
 
+@pytest.mark.extension
 def test_the_list_of_commands_has_the_first_line_of_their_help() -> None:
-    assert {name: ALL[name].short_help for name in COMMANDS} == COMMANDS
+    commands = every_command()
+    assert {name: commands[name].short_help for name in COMMANDS} == COMMANDS
 
 
 @pytest.mark.parametrize("folder", [[], ["-C", "."], ["-C", "../work"]])

@@ -16,6 +16,8 @@ from house import ROOT
 from ports import reserved_ports
 from waiting import wait_until
 
+pytestmark = pytest.mark.extension
+
 
 def test_a_chat_in_a_ring_converges_although_one_goes_away(tmp_path: Path) -> None:
     with reserved_ports(3) as ports, ExitStack() as stack:

@@ -16,6 +16,9 @@ from house import ROOT
 from terminal import Terminal
 from transcripts import check, steps
 
+pytestmark = pytest.mark.extension
+
+
 PAGE = (ROOT / "docs" / "git-driver.md").read_text(encoding="utf-8")
 
 

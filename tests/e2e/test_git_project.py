@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
 from git_histories import ENVIRON, GitHistory
 from house import ROOT
 from terminal import Terminal
 from transcripts import check
+
+pytestmark = pytest.mark.extension
 
 
 def test_the_page_runs_as_it_is_shown(tmp_path: Path) -> None:

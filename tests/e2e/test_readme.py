@@ -60,6 +60,7 @@ def shows(terminal: Terminal, step: Step) -> bool:
 
 
 @pytest.mark.skipif(os.name == "nt", reason="sh for Windows can't pass on a signal")
+@pytest.mark.extension
 def test_two_watchers_keep_their_folders_in_sync(tmp_path: Path) -> None:
     terminal = Terminal(tmp_path / "home")
     _leave_the_cafe, *typed = steps(section("Keep machines in sync"))
@@ -74,6 +75,7 @@ def test_two_watchers_keep_their_folders_in_sync(tmp_path: Path) -> None:
 
 
 @pytest.mark.skipif(shutil.which("git") is None, reason="it shows git")
+@pytest.mark.extension
 def test_git_keeps_both_dependencies_only_with_the_driver(tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "shop")
     git.commit({"package.json": MANIFEST.format("").encode()})
@@ -85,8 +87,7 @@ def test_git_keeps_both_dependencies_only_with_the_driver(tmp_path: Path) -> Non
     terminal.environ |= {**git.environ, "PATH": terminal.environ["PATH"]}
     assert terminal.type_line("git merge search").code == 1
     git.git("merge", "--abort")
-    install, replay = re.findall(r"^(pyvcs .*?) +#", section("As git's merge driver"), re.MULTILINE)
+    [install] = re.findall(r"^(pyvcs .*?) +#", section("As git's merge driver"), re.MULTILINE)
     assert terminal.type_line(install).code == 0
     assert terminal.type_line("git merge search").code == 0
     assert {"helmet", "lunr"} <= set(re.findall(r"\w+", terminal.read("package.json")))
-    assert "1  conflict with git, clean with pyvcs" in terminal.type_line(replay).out

@@ -19,6 +19,9 @@ from people import files_in
 from terminal import Terminal
 from waiting import wait_until
 
+pytestmark = pytest.mark.extension
+
+
 PAGE = (ROOT / "docs" / "serving.md").read_text(encoding="utf-8")
 PROGRAMS = Path(sys.executable).parent
 

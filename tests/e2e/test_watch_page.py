@@ -17,6 +17,9 @@ from house import ROOT
 from terminal import Terminal
 from transcripts import check
 
+pytestmark = pytest.mark.extension
+
+
 PAGE = (ROOT / "docs" / "watch.md").read_text(encoding="utf-8")
 
 SSH = """\

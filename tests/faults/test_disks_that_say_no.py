@@ -118,6 +118,7 @@ def test_on_a_full_disk_nothing_is_lost(terminal: Terminal, disk: Path, words: l
     assert "no problem" in terminal.run("fsck").out
 
 
+@pytest.mark.extension
 def test_a_page_saves_its_edit_once_there_is_room(terminal: Terminal, disk: Path) -> None:
     repository = Repository.open(terminal.folder)
     token, seen = new_token(repository), str(repository.tip())
@@ -134,6 +135,7 @@ def test_a_page_saves_its_edit_once_there_is_room(terminal: Terminal, disk: Path
     assert "Traceback" not in "".join(server.said)
 
 
+@pytest.mark.extension
 def test_an_import_that_does_not_fit_goes_on_when_there_is_room(disk: Path, tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "git")
     for number in range(6):

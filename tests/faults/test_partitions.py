@@ -20,6 +20,9 @@ from waiting import wait_until
 
 from pyvcs.repository import Repository
 
+pytestmark = pytest.mark.extension
+
+
 SIZE, DIVISIONS = (9, 12) if "PYVCS_SOAK" in os.environ else (4, 2)
 PORT = 8000
 EVERY_SECONDS = 0.2 * SIZE / 4

@@ -15,6 +15,13 @@ PROFILES = 15
 """Seeds that differ by this number have the same profile, see `profiles.py`."""
 
 SERVER = 6
+WITH_EXTENSIONS = (4, 5, SERVER, 12, 14)
+"""The profiles with live documents or a server."""
+
+SEEDS = [
+    pytest.param(seed, marks=pytest.mark.extension) if seed in WITH_EXTENSIONS else seed
+    for seed in range(PROFILES)
+]
 
 
 def simulate(*words: str, hash_seed: str = "random") -> str:
@@ -31,11 +38,12 @@ def simulate(*words: str, hash_seed: str = "random") -> str:
     return done.stdout
 
 
-@pytest.mark.parametrize("seed", range(PROFILES))
+@pytest.mark.parametrize("seed", SEEDS)
 def test_nothing_goes_wrong(seed: int) -> None:
     assert "faults: 0" in simulate(str(seed))
 
 
+@pytest.mark.extension
 def test_a_seed_gives_the_same_commands_and_commits_each_time() -> None:
     first, second = (
         simulate(str(SERVER), "--script", "--steps", "60", hash_seed=each) for each in "12"

@@ -27,7 +27,6 @@ from pyvcs.errors import (
     RevisionUnknown,
     Usage,
 )
-from pyvcs.ext.live import open_document
 from pyvcs.repository import Repository
 
 ADA = pyvcs.Identity("Ada", "ada@example.org")
@@ -80,7 +79,6 @@ WRONG: list[tuple[str, Callable[[Repository], object]]] = [
     ("name", lambda r: r.tag(typing.cast("str", 3))),
     ("resolved", lambda r: r.commit("x", changes={"a": b""}, resolved=typing.cast("Any", [b""]))),
     ("resolved", lambda r: r.commit("x", resolved=[""])),
-    ("author", lambda r: open_document(r, "a/b.json", author=typing.cast("Any", "Ada"))),
     ("branch", lambda r: r.in_memory(branch=typing.cast("str", None))),
     ("token", lambda r: r.sync("http://[::1]:1/", token=typing.cast("str", 3))),
     ("number", lambda r: r.restore_operation(typing.cast("int", "1"))),
@@ -89,6 +87,7 @@ WRONG: list[tuple[str, Callable[[Repository], object]]] = [
 
 
 @pytest.mark.parametrize(("name", "call"), WRONG)
+@pytest.mark.extension
 def test_a_wrong_type_is_named(name: str, call: Callable[[Repository], object]) -> None:
     repository = shop()
     before = repository._replica.refs

@@ -10,6 +10,9 @@ import pytest
 from git_histories import GitHistory
 from terminal import Terminal
 
+pytestmark = pytest.mark.extension
+
+
 LINES = "".join(f"{number}\n" for number in range(30))
 
 

@@ -114,6 +114,7 @@ def test_an_option_of_git_is_answered_with_what_to_type(terminal: Terminal) -> N
         assert {*re.findall(r"`(--?[a-z-]+)", hint)} <= options, hint
 
 
+@pytest.mark.extension
 def test_what_git_must_be_told_and_pyvcs_does_anyway_is_accepted(terminal: Terminal) -> None:
     terminal.run("init")
     terminal.write("a", "1\n")

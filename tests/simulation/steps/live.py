@@ -7,11 +7,9 @@ from __future__ import annotations
 
 import json
 from copy import deepcopy
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from pyvcs.errors import PathUnknown
-from pyvcs.ext.live import open_document
-from pyvcs.ext.live.document import Document
 from pyvcs.merge.json.json_diff import compare_json
 from pyvcs.objects.oid import Oid
 from pyvcs.repository import Repository
@@ -20,6 +18,9 @@ from simulation.contents import COUNTER, File, Tokens, parse, tokens
 from simulation.server import HUB
 from simulation.shell import crash_is_fault
 from simulation.world import World
+
+if TYPE_CHECKING:  # most profiles run without the extensions
+    from pyvcs.ext.live import Document
 
 
 def live_edit(world: World, name: str) -> None:
@@ -65,6 +66,8 @@ def live_resolve(world: World, name: str) -> None:
 
 def _document(world: World, name: str) -> tuple[str, Document] | None:
     """Return the open document of a replica. If there is none, open one if possible."""
+    from pyvcs.ext.live import open_document
+
     refs = world.state(name).refs
     if name not in world.documents:
         files = world.versions[refs.tips.get(refs.position.branch or "")].files

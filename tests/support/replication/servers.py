@@ -13,8 +13,6 @@ from typing import Any, Self
 from people import root_of
 from processes import STOPPABLE_PYVCS, ask_to_stop
 
-from pyvcs.ext.server.serve import HttpServer
-from pyvcs.ext.server.tokens import TokenStore
 from pyvcs.replica import Replica
 from pyvcs.repository import Repository
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS, Rights
@@ -91,6 +89,8 @@ class Server:
 @contextmanager
 def serving(there: Repository, address: str = "127.0.0.1:0", **options: Any) -> Iterator[str]:
     """The URL of an `HttpServer` in a thread, which starts sooner than a process."""
+    from pyvcs.ext.server.serve import HttpServer
+
     server = HttpServer(root_of(there), address, **options)
     thread = threading.Thread(target=server.run)
     thread.start()
@@ -111,5 +111,7 @@ class Ui(Server):
 
 def new_token(there: Repository, name: str = "ada", rights: Rights = ALL_RIGHTS) -> str:
     """The secret of a new token for a repository."""
+    from pyvcs.ext.server.tokens import TokenStore
+
     replica = Replica.open(os.fspath(root_of(there)))
     return TokenStore(replica.backend).add(name, rights, now_ms=replica.now_ms())[1]

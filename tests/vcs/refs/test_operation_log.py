@@ -11,7 +11,6 @@ import pytest
 from people import ADA, commit, files_in, new_repository
 
 from pyvcs.errors import Corrupt, NotFound, Refused
-from pyvcs.ext.live import open_document
 from pyvcs.operations.fsck import check
 from pyvcs.operations.gc import collect
 from pyvcs.refs.ref_codec import add_checksum, encode_refs, remove_checksum
@@ -38,7 +37,10 @@ def test_each_state_follows_from_the_one_after_it(tmp_path: Path) -> None:
     assert [each.before["tips"]["main"] for each in (newest, *earlier)] == [*oids[1::-1], None]
 
 
+@pytest.mark.extension
 def test_live_edits_of_a_minute_are_one_operation() -> None:
+    from pyvcs.ext.live import open_document
+
     now = [1_700_000_000_000]
     repository = Repository.in_memory(now_ms=lambda: now[0])
     start = repository.commit("a board", changes={"board.json": b'{"n": 0}'}, author=ADA)
@@ -60,7 +62,10 @@ def test_live_edits_of_a_minute_are_one_operation() -> None:
     assert repository.tip() == ends[2]
 
 
+@pytest.mark.extension
 def test_after_the_clock_was_set_back_undo_still_takes_back_a_minute() -> None:
+    from pyvcs.ext.live import open_document
+
     now = [1_700_000_000_000]
     repository = Repository.in_memory(now_ms=lambda: now[0])
     repository.commit("a board", changes={"board.json": b'{"n": 0}'}, author=ADA)
@@ -73,7 +78,10 @@ def test_after_the_clock_was_set_back_undo_still_takes_back_a_minute() -> None:
     assert json.loads(repository.read("main", "board.json")) == {"n": 2}
 
 
+@pytest.mark.extension
 def test_an_operation_in_between_ends_a_run_of_edits() -> None:
+    from pyvcs.ext.live import open_document
+
     repository = Repository.in_memory()
     repository.commit("a board", changes={"board.json": b'{"n": 0}'}, author=ADA)
     board = open_document(repository, "board.json", author=ADA)
@@ -87,7 +95,10 @@ def test_an_operation_in_between_ends_a_run_of_edits() -> None:
     assert "v1" in repository._replica.refs.tags
 
 
+@pytest.mark.extension
 def test_refs_come_back_with_all_edits_of_a_run(tmp_path: Path) -> None:
+    from pyvcs.ext.live import open_document
+
     repository = new_repository(tmp_path)
     commit(repository, {"board.json": '{"n": 0}'})
     board = open_document(repository, "board.json", author=ADA)

@@ -80,6 +80,7 @@ def test_a_file_named_format_is_no_repository(tmp_path: Path, others: Files) -> 
     assert files_in(tmp_path) == before
 
 
+@pytest.mark.extension
 def test_a_repository_that_git_checked_out_is_never_used(tmp_path: Path) -> None:
     terminal = Terminal(tmp_path / "project")
     git(terminal.folder, "init", "-q")
@@ -96,6 +97,7 @@ def test_a_repository_that_git_checked_out_is_never_used(tmp_path: Path) -> None
     assert not (tmp_path / "ran").exists()
 
 
+@pytest.mark.extension
 def test_git_never_finds_a_committed_repository_for_us(tmp_path: Path) -> None:
     terminal, ran = Terminal(tmp_path / "project"), tmp_path / "ran"
     if [int(each) for each in git(tmp_path, "version").split()[2].split(".")[:2]] < [2, 38]:

@@ -17,8 +17,6 @@ from waiting import wait_until
 import pyvcs
 from pyvcs.cli.main import run
 from pyvcs.errors import ContentAbsent, NotARepository, PyvcsError, Refused
-from pyvcs.ext.server import add_token, list_tokens, revoke_token
-from pyvcs.ext.server.tokens import find_client, hash_of
 from pyvcs.sync.open_replica import open_replica
 from pyvcs.sync.storages.bucket_storage import BucketStorage
 
@@ -57,6 +55,8 @@ class Machines:
 
     def client(self, name: str, secret: str) -> str | None:
         """Return who has a secret, as a server on this machine finds out."""
+        from pyvcs.ext.server.tokens import find_client
+
         self.use(name)
         token = find_client(open_replica(self.address), secret)
         return None if token is None else token.name
@@ -202,7 +202,10 @@ def test_paths_of_a_command_there_start_here(
     assert (tmp_path / "here" / "a").read_bytes() == b"1"
 
 
+@pytest.mark.extension
 def test_all_machines_share_the_tokens(machines: Machines, bucket: MotoBucket) -> None:
+    from pyvcs.ext.server import add_token, list_tokens, revoke_token
+
     opened = {name: machines.open(name) for name in ("ada", "bob", "eve")}
     with ThreadPoolExecutor() as pool:
         ada, bob, _ = pool.map(lambda name: add_token(opened[name], name, move=["topic"]), opened)
@@ -216,9 +219,13 @@ def test_all_machines_share_the_tokens(machines: Machines, bucket: MotoBucket) -
     assert len(bucket.requests) == 2
 
 
+@pytest.mark.extension
 def test_a_damaged_token_allows_nothing_and_stops_nobody_else(
     machines: Machines, caplog: pytest.LogCaptureFixture
 ) -> None:
+    from pyvcs.ext.server import add_token, list_tokens, revoke_token
+    from pyvcs.ext.server.tokens import hash_of
+
     one = machines.open("one")
     ada = add_token(one, "ada")
     machines.storage.put(f"tokens/{hash_of('damaged')}", b"{")
@@ -233,9 +240,12 @@ def test_a_damaged_token_allows_nothing_and_stops_nobody_else(
     assert f"tokens/{hash_of('damaged')} in s3://notes/" in caplog.text
 
 
+@pytest.mark.extension
 def test_an_encrypted_bucket_shows_no_names_and_needs_its_key(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, bucket: MotoBucket
 ) -> None:
+    from pyvcs.ext.server import add_token
+
     key = pyvcs.new_key()
     machines = Machines(tmp_path, monkeypatch, pyvcs.init_folder(bucket.address(), key=key))
     monkeypatch.setenv("PYVCS_KEY", key)
@@ -254,9 +264,12 @@ def test_an_encrypted_bucket_shows_no_names_and_needs_its_key(
     assert machines.stored() == stored
 
 
+@pytest.mark.extension
 def test_of_two_servers_any_can_die_and_they_survive_a_failing_bucket(
     machines: Machines, bucket: MotoBucket
 ) -> None:
+    from pyvcs.ext.server import add_token
+
     token = add_token(machines.open("one"), "ada")
     team = Team(2)
     ada, bob = team.replicas

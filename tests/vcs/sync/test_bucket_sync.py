@@ -105,6 +105,7 @@ def test_one_way_only(address: str) -> None:
     assert ada.tip() == bob.tip()
 
 
+@pytest.mark.extension
 def test_a_misspelled_address_is_no_folder(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:

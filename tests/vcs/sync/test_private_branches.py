@@ -13,7 +13,6 @@ from terminal import Terminal
 
 import pyvcs
 from pyvcs import Oid, Repository
-from pyvcs.ext.server import add_token
 from pyvcs.refs.ref import Position, Ref, Refs
 from pyvcs.sync.client import Client
 from pyvcs.sync.protocol.messages import EndOfMessage, Message, RefStates
@@ -54,12 +53,16 @@ def by_folder(source: Repository, folder: Path) -> Repository:
 
 
 def by_server(source: Repository, folder: Path) -> Repository:
+    from pyvcs.ext.server import add_token
+
     token = add_token(source, folder.name)
     with HttpServer(root_of(source)) as server:
         return Repository.clone(server.url, folder, token=token)
 
 
-WAYS = pytest.mark.parametrize("way", [by_sync, by_clone, by_folder, by_server])
+WAYS = pytest.mark.parametrize(
+    "way", [by_sync, by_clone, by_folder, pytest.param(by_server, marks=pytest.mark.extension)]
+)
 
 
 def assert_no_trace(other: Repository, private: Oid) -> None:
@@ -96,7 +99,10 @@ def test_a_deleted_private_branch_leaves_no_trace(
     assert_no_trace(way(ada, tmp_path / "other"), private)
 
 
+@pytest.mark.extension
 def test_the_pages_of_a_server_show_nothing_private(ada: Repository) -> None:
+    from pyvcs.ext.server import add_token
+
     private, headers = ada.resolve("HEAD"), {"authorization": f"Bearer {add_token(ada, 'ben')}"}
     with HttpServer(root_of(ada)) as server, httpx.Client(headers=headers) as client:
         url = f"{server.url.rstrip('/')}/api/documents/plan.json"
@@ -109,7 +115,10 @@ def test_the_pages_of_a_server_show_nothing_private(ada: Repository) -> None:
     assert "private" in refused.text
 
 
+@pytest.mark.extension
 def test_a_client_cannot_claim_a_private_commit_by_its_id(ada: Repository) -> None:
+    from pyvcs.ext.server import add_token
+
     thief, token = Repository.in_memory()._replica, add_token(ada, "eve")
     claim = Refs(Position(None), {"mine": Ref({ada.resolve("HEAD"): 0})})
     with HttpServer(root_of(ada)) as server, open_transport(thief, server.url, token=token) as way:

@@ -12,7 +12,6 @@ from terminal import Terminal
 
 from pyvcs import Repository
 from pyvcs.errors import ContentAbsent, NotJson, Refused
-from pyvcs.ext.live import open_document
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.placeholder import placeholder
@@ -64,7 +63,10 @@ def test_a_command_goes_on(terminal: Terminal, command: str) -> None:
     assert terminal.run(*command.split()).out
 
 
+@pytest.mark.extension
 def test_git_and_programs_get_no_placeholder(terminal: Terminal) -> None:
+    from pyvcs.ext.live import open_document
+
     assert "was erased" in terminal.run("git", "export", "../git", check=False).err
     with pytest.raises(ContentAbsent, match=r"conf\.json"):
         opened(terminal).read("old", "conf.json")

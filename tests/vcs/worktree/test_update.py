@@ -12,8 +12,6 @@ from people import commit, files_in, new_repository, write
 
 from pyvcs.conflicts.open_conflict import open_conflicts
 from pyvcs.errors import ChangedWhileRead, PyvcsError, WouldOverwrite
-from pyvcs.ext.git.import_refs import import_git
-from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import File
 from pyvcs.operations.gc import collect
@@ -184,9 +182,13 @@ def test_what_took_the_place_of_a_removed_file_blocks_no_command(
 
 
 @CAN_FORK
+@pytest.mark.extension
 def test_an_import_from_git_restores_the_files_of_a_killed_command(
     repository: Repository, tmp_path: Path
 ) -> None:
+    from pyvcs.ext.git.import_refs import import_git
+    from pyvcs.ext.git.run_git import GitRepository
+
     history = GitHistory(tmp_path / "git")
     history.commit({"theirs": b"1"}, "theirs")
     before = files_in(tmp_path / "here")

@@ -431,3 +431,9 @@ def test_a_document_that_both_renamed_follows_the_chosen_name() -> None:
     document["title"] = "Quay"
     document.flush()
     assert json.loads(repository.read("main", "quay.json"))["title"] == "Quay"
+
+
+def test_an_author_of_the_wrong_type_is_named() -> None:
+    author: Any = "Ada"
+    with pytest.raises(TypeError, match="author"):
+        open_document(Repository.in_memory(), "a.json", author=author)

@@ -34,6 +34,7 @@ from pyvcs.sync.transports import http as transport
 from pyvcs.sync.transports.base import MEDIA_TYPE
 
 
+@pytest.mark.extension
 class TestHttp(TransportContract):
     @pytest.fixture
     def reach(self, here: Repository) -> Iterator[Reach]:
@@ -70,6 +71,7 @@ def server(there: Repository) -> Iterator[Server]:
         yield server
 
 
+@pytest.mark.extension
 def test_a_clone_keeps_in_step_with_its_server(
     there: Repository, server: Server, tmp_path: Path
 ) -> None:
@@ -91,6 +93,7 @@ def test_a_clone_keeps_in_step_with_its_server(
     assert token not in (root_of(there) / ".pyvcs" / "tokens").read_text()
 
 
+@pytest.mark.extension
 def test_nobody_gets_anything_without_a_token(
     here: Repository, there: Repository, server: Server
 ) -> None:
@@ -103,6 +106,7 @@ def test_nobody_gets_anything_without_a_token(
     assert here.tip() is None
 
 
+@pytest.mark.extension
 def test_a_token_that_is_revoked_is_of_no_use(
     here: Repository, there: Repository, server: Server, tmp_path: Path
 ) -> None:
@@ -116,6 +120,7 @@ def test_a_token_that_is_revoked_is_of_no_use(
     assert at_server.run("token", "revoke", "boat", check=False).code == 4
 
 
+@pytest.mark.extension
 def test_who_may_read_may_not_write(here: Repository, there: Repository, server: Server) -> None:
     token = new_token(there, rights=READ_ONLY)
     here.sync(server.url, token=token)
@@ -128,6 +133,7 @@ def test_who_may_read_may_not_write(here: Repository, there: Repository, server:
     assert here.sync(server.url, push=False, token=token).pulled.commits == 0
 
 
+@pytest.mark.extension
 def test_everybody_may_read_what_is_public(here: Repository, there: Repository) -> None:
     with Server(root_of(there), "--public-read") as server:
         here.sync(server.url, push=False)
@@ -137,6 +143,7 @@ def test_everybody_may_read_what_is_public(here: Repository, there: Repository) 
             here.sync(server.url)
 
 
+@pytest.mark.extension
 def test_rights_go_by_branch(here: Repository, there: Repository, server: Server) -> None:
     create_branch(there._replica, "secret/plan")
     create_branch(there._replica, "topic/a")
@@ -163,6 +170,7 @@ def test_a_secret_in_an_address_is_refused_and_not_repeated(here: Repository) ->
         add_remote(here._replica, "host", "https://pass@host/")
 
 
+@pytest.mark.extension
 def test_tls_is_checked(here: Repository, there: Repository, tmp_path: Path) -> None:
     authority = trustme.CA()
     certificate = tmp_path / "server.pem"
@@ -181,6 +189,7 @@ def test_tls_is_checked(here: Repository, there: Repository, tmp_path: Path) -> 
     assert here.tip() == there.tip()
 
 
+@pytest.mark.extension
 def test_a_body_that_is_too_long_is_refused(here: Repository, there: Repository) -> None:
     with Server(root_of(there), "--max-body", "1") as server:
         token = new_token(there)
@@ -193,6 +202,7 @@ def test_a_body_that_is_too_long_is_refused(here: Repository, there: Repository)
         assert server.stop() == 0
 
 
+@pytest.mark.extension
 def test_too_many_requests_are_told(here: Repository, there: Repository) -> None:
     with Server(root_of(there), "--max-rate", "1", "--public-read") as server:
         here.sync(server.url, push=False)
@@ -200,6 +210,7 @@ def test_too_many_requests_are_told(here: Repository, there: Repository) -> None
             here.sync(server.url, push=False)
 
 
+@pytest.mark.extension
 def test_a_caller_that_says_nothing_is_cut(there: Repository) -> None:
     with Server(root_of(there), "--idle", "0.2", "--public-read") as server:
         with socket.create_connection(("127.0.0.1", server.port)) as client:
@@ -214,6 +225,7 @@ def test_a_caller_that_says_nothing_is_cut(there: Repository) -> None:
         assert server.process.poll() is None
 
 
+@pytest.mark.extension
 def test_other_requests_are_refused_in_a_sentence(there: Repository, server: Server) -> None:
     ada = {"authorization": f"Bearer {new_token(there)}"}
     ours = {"content-type": MEDIA_TYPE}
@@ -235,6 +247,7 @@ def test_other_requests_are_refused_in_a_sentence(there: Repository, server: Ser
         assert response.read()
 
 
+@pytest.mark.extension
 def test_noise_is_answered_with_a_sentence(there: Repository) -> None:
     with Server(root_of(there), "--public-read") as server:
         for noise in (b"", b"\x00" * 100, os.urandom(1000), b"\x01\xff\xff\xff\xff"):
@@ -247,6 +260,7 @@ def test_noise_is_answered_with_a_sentence(there: Repository) -> None:
         assert not any("Traceback" in line for line in server.said)
 
 
+@pytest.mark.extension
 def test_what_is_no_pyvcs_is_told(here: Repository, tmp_path: Path) -> None:
     (tmp_path / "web").mkdir()
     command = [sys.executable, "-u", "-m", "http.server", "--bind", "127.0.0.1", "0"]
@@ -268,6 +282,7 @@ def test_an_address_where_nobody_answers_is_told(here: Repository) -> None:
         here.sync(f"http://127.0.0.1:{port}/")
 
 
+@pytest.mark.extension
 def test_a_server_on_this_machine_needs_no_proxy(
     there: Repository, here: Repository, server: Server, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -283,6 +298,7 @@ def test_what_is_no_address_is_refused(here: Repository, url: str) -> None:
         here.sync(url)
 
 
+@pytest.mark.extension
 def test_a_path_without_a_repository_is_refused_at_the_start(tmp_path: Path) -> None:
     done = Terminal(tmp_path).run_process("serve", "--http", "127.0.0.1:0", check=False)
     assert done.code == 3
@@ -290,11 +306,13 @@ def test_a_path_without_a_repository_is_refused_at_the_start(tmp_path: Path) -> 
 
 
 @pytest.mark.parametrize("address", ["127.0.0.1", "x:99999", "no such host:1", ":x"])
+@pytest.mark.extension
 def test_a_bad_address_to_listen_on_is_refused(here: Repository, address: str) -> None:
     done = Terminal(root_of(here)).run_process("serve", "--http", address, check=False)
     assert done.code == 2, done
 
 
+@pytest.mark.extension
 def test_an_address_in_use_is_told(here: Repository, server: Server) -> None:
     address = f"127.0.0.1:{server.port}"
     done = Terminal(root_of(here)).run_process("serve", "--http", address, check=False)
@@ -302,6 +320,7 @@ def test_an_address_in_use_is_told(here: Repository, server: Server) -> None:
     assert address in done.err
 
 
+@pytest.mark.extension
 def test_a_running_turn_may_end_when_the_server_stops(there: Repository) -> None:
     with Server(root_of(there), "--public-read") as server:
         with socket.create_connection(("127.0.0.1", server.port)) as client:
@@ -321,6 +340,7 @@ def test_a_running_turn_may_end_when_the_server_stops(there: Repository) -> None
         assert server.process.wait(60) == 0
 
 
+@pytest.mark.extension
 def test_a_cut_sync_goes_on_where_it_was(
     here: Repository, there: Repository, server: Server, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -352,6 +372,7 @@ def test_a_cut_sync_goes_on_where_it_was(
     assert rest < 6_000_000 - 2_000_000
 
 
+@pytest.mark.extension
 def test_missing_objects_come_from_a_server_that_wants_a_token(
     there: Repository, server: Server, tmp_path: Path
 ) -> None:

@@ -1,0 +1,80 @@
+"""The public names of the core and of the extensions are complete, typed and have examples."""
+
+from __future__ import annotations
+
+import inspect
+import typing
+from collections.abc import Iterator
+from typing import Any
+
+import pyvcs
+import pyvcs.errors
+import pyvcs.merge
+from pyvcs.ext import git, live, server, watch
+
+PUBLIC = {
+    f"{door.__name__}.{name}": getattr(door, name)
+    for door in (pyvcs, pyvcs.merge, pyvcs.errors, git, live, server, watch)
+    for name in getattr(door, "__all__", dir(door))
+    if not name.startswith("_")
+}
+WITH_OPERATIONS = (
+    pyvcs.Repository,
+    pyvcs.Remotes,
+    pyvcs.Bisect,
+    pyvcs.Config,
+    live.Document,
+    server.HttpServer,
+)
+"""The classes that do something. The others are values."""
+
+
+def members(cls: type) -> Iterator[Any]:
+    """Yield the public methods of a class, and the getters of its properties."""
+    for name, member in vars(cls).items():
+        if not name.startswith("_"):
+            found = member.fget if isinstance(member, property) else getattr(cls, name)
+            if inspect.isfunction(found) or inspect.ismethod(found):
+                yield found
+
+
+def functions_and_classes() -> Iterator[Any]:
+    for each in PUBLIC.values():
+        if inspect.isfunction(each) or inspect.isclass(each):
+            yield each
+        if each in WITH_OPERATIONS:
+            yield from members(each)
+
+
+def classes_in(hint: object) -> Iterator[type]:
+    origin = typing.get_origin(hint) or hint
+    if isinstance(origin, type) and origin.__module__.startswith("pyvcs"):
+        yield origin
+    for argument in hint if isinstance(hint, list) else typing.get_args(hint):
+        yield from classes_in(argument)
+
+
+def test_every_type_in_a_public_signature_or_field_is_public() -> None:
+    private = {
+        f"{cls.__module__}.{cls.__name__} in {each.__qualname__}"
+        for each in functions_and_classes()
+        for name, hint in typing.get_type_hints(each).items()
+        for cls in classes_in(hint)
+        if not name.startswith("_") and not any(cls is public for public in PUBLIC.values())
+    }
+    assert sorted(private) == []
+
+
+def test_the_methods_of_values_have_type_hints_too() -> None:
+    classes = filter(inspect.isclass, PUBLIC.values())
+    methods = [method for cls in classes for method in members(cls)]
+    assert [each for each in methods if "return" not in typing.get_type_hints(each)] == []
+
+
+def test_every_public_function_and_method_has_an_example() -> None:
+    """tests/house/test_doctests.py runs them."""
+    getters = [
+        it.fget for cls in WITH_OPERATIONS for it in vars(cls).values() if hasattr(it, "fget")
+    ]
+    functions = [it for it in functions_and_classes() if not inspect.isclass(it)]
+    assert [it for it in functions if it not in getters and ">>>" not in it.__doc__] == []
