@@ -25,6 +25,8 @@ from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.tree import MAX_DEPTH
 from pyvcs.operations.branch import create_branch
+from pyvcs.operations.heads import publish_object
+from pyvcs.refs.ref import Ref
 from pyvcs.repository import Repository
 
 BOB = Identity("Bob", "bob@example.org")
@@ -213,6 +215,23 @@ def test_a_tag_that_was_made_here_comes_back_as_itself(tmp_path: Path) -> None:
     assert not eve._replica.store.tag(tags["v1"][0]).extra
     eve.sync(ada)
     assert {name: ref.oids for name, ref in ada._replica.refs.tags.items()} == tags
+
+
+def test_what_an_earlier_version_signed_keeps_its_id(tmp_path: Path) -> None:
+    ada, eve = new(tmp_path / "ada"), new(tmp_path / "eve")
+    replica = ada._replica
+    unsigned = ada.read_commit(ada.commit("first", changes={"a": b"1"}, author=ADA))
+    signed_commit = publish_object(replica, replace(unsigned, signature=b"signed\nby Ada"))
+    ada.create_branch("signed", signed_commit)
+    [unsigned_tag] = ada.tag("v1", message="release").heads
+    tag = replace(replica.store.tag(unsigned_tag), signature=b"signed\nby Ada")
+    signed_tag = publish_object(replica, tag)
+    with replica.transaction("tag") as tx:
+        tx.commit(tx.refs.with_tag("v1", Ref().moved([signed_tag])), "tag v1")
+
+    import_git(eve._replica, taken_back(ada, tmp_path / "back"))
+    assert eve.tip("signed") == signed_commit
+    assert eve.tags()[0].heads == (signed_tag,)
 
 
 def test_the_commands(tmp_path: Path) -> None:
