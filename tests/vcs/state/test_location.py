@@ -13,7 +13,7 @@ from terminal import Terminal
 from pyvcs import init_folder
 from pyvcs.errors import NotARepository
 from pyvcs.repository import Repository
-from pyvcs.state.location import OLD_FOLDER_MARK, STORAGE_FORMAT, RepositoryLocation
+from pyvcs.state.location import STORAGE_FORMAT, RepositoryLocation
 
 
 def git(folder: Path, *arguments: str) -> str:
@@ -48,7 +48,7 @@ def test_committed_files_never_decide_the_repository(tmp_path: Path) -> None:
     theirs = new_repository(tmp_path / "theirs")
     for folder in ("docs", "."):
         plant(tmp_path / "theirs" / folder, tmp_path / "ran")
-    commit(theirs, {"scripts/format": "ruff", OLD_FOLDER_MARK: "", "stick/format": STORAGE_FORMAT})
+    commit(theirs, {"scripts/format": "ruff", "stick/format": STORAGE_FORMAT})
     mine = Repository.clone(tmp_path / "theirs", tmp_path / "mine")
     assert mine.tip() == theirs.tip()
     for folder in (".", "docs", "docs/hooks", "scripts", "stick", ".pyvcs"):
