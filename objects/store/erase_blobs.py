@@ -20,7 +20,13 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack import decode_chunk_list
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.pack_list import DAMAGED_PREFIX, ERASED_KEY, PARTIAL_PREFIX, read_oids
+from pyvcs.objects.store.pack_list import (
+    DAMAGED_PREFIX,
+    ERASED_KEY,
+    LOST_KEY,
+    PARTIAL_PREFIX,
+    read_oids,
+)
 from pyvcs.objects.store.repack import merge_packs
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.verify_objects import verify_copy
@@ -55,6 +61,9 @@ def erase_blobs(
     chunks = (_chunks(store, doomed) | read_oids(store.backend, ERASING_KEY)) - in_use - doomed
     if chunks:
         chunks -= _files(store)
+    if not for_good:
+        lost = store.lost | (doomed - before)
+        overwrite(store.backend, LOST_KEY, b"".join(sorted(lost)))
     _write_stubs(store, doomed)
     overwrite(store.backend, ERASING_KEY, b"".join(sorted(chunks)))
     overwrite(store.backend, ERASED_KEY, b"".join(sorted(doomed)))

@@ -31,6 +31,9 @@ DAMAGED_PREFIX = "damaged/"
 ERASED_KEY = "erased"
 """The oids of the blobs that the owner of this store has erased."""
 
+LOST_KEY = "lost"
+"""The oids of the blobs that the owner has given up as lost."""
+
 MANY_PACKS = 24
 """With more packs than this, commands that write one also merge packs of similar size."""
 
@@ -82,6 +85,11 @@ class PackList:
         if erased is None:
             self._erased = erased = read_oids(self.backend, ERASED_KEY)
         return erased
+
+    @property
+    def lost(self) -> frozenset[Oid]:
+        """The blobs that were given up as lost here. Their content may have turned up since."""
+        return read_oids(self.backend, LOST_KEY)
 
     def refresh(self) -> bool:
         """List the packs again, because other processes may have added or merged some.
