@@ -329,7 +329,7 @@ class StorageRemote:
         A stub that we didn't erase must not destroy content, so that is read from there first.
         """
         store = self._replica.store
-        if any(map(store.wants, {*stubs_here(self._replica)} - self._forgotten())):
+        if any(map(store.wants, {*stubs_here(self._replica)} - self.forgotten())):
             for segment in usable:
                 self._receive_segment(segment)
         written = self._write(refs, usable, replaces=self._live())
@@ -337,7 +337,7 @@ class StorageRemote:
             self._delete_replaced(0)
         self._delete_abandoned()
 
-    def _forgotten(self) -> set[Oid]:
+    def forgotten(self) -> set[Oid]:
         """Return the blobs for which a segment has a stub."""
         return {oid for each in self._segments.values() for oid in each.header.stubs}
 
@@ -371,7 +371,7 @@ class StorageRemote:
             number=number,
             level=level,
             replaces=replaces,
-            forgotten=self._forgotten(),
+            forgotten=self.forgotten(),
             may_forget=may_forget,
         )
         self._segments[segment.name] = segment

@@ -265,6 +265,11 @@ class ObjectReceiver:
                 return kind
         return self._store.local_kind(oid) or self.partial.local_kind(oid)
 
+    @property
+    def stubs(self) -> Collection[Oid]:
+        """The blobs for which the sender has sent only a stub."""
+        return self._stubs.keys()
+
     def check_connectivity(
         self, wants: Collection[Oid], *, commits: Collection[Oid], erasures: Collection[Oid] = ()
     ) -> None:
