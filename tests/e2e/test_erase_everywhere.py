@@ -29,7 +29,10 @@ def plant(people: list[Terminal]) -> None:
     """Put the secret into files, a chunk, sides of conflicts, earlier tips and virtual bases."""
     ann, ben, _ = people
     files = {"conf.json": conf(SECRET), "run.sh": LINES.replace("line 5\n", f"KEY={SECRET}\n")}
-    ann.commit("add the key", {**files, "big.bin": NOISE + SECRET.encode()})
+    # Amid new noise, the secret isn't compressed against another version, which would hide it.
+    noise = random.Random(2).randbytes(1_200_000)
+    big = NOISE + noise[:600_000] + SECRET.encode() + noise[600_000:]
+    ann.commit("add the key", {**files, "big.bin": big})
     ben.commit("other", {"conf.json": conf("other"), "run.sh": LINES.replace("line 5\n", "KEY\n")})
     assert ann.run("sync", "../ben", check=False).code == 1
     ann.run("resolve", "--ours", "conf.json", "run.sh")
