@@ -24,7 +24,9 @@ PLACEHOLDER = placeholder(ERASED).decode()
 
 
 def blob_at(terminal: Terminal, path: str) -> Oid:
-    return opened(terminal).entry("HEAD", path).oid
+    entry = opened(terminal).entry("HEAD", path)
+    assert entry is not None
+    return entry.oid
 
 
 def cached_size(terminal: Terminal) -> int:
