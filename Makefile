@@ -28,7 +28,7 @@ demo: .venv/with-core
 # The core must work without the extensions. tests/house is about the whole project.
 test-core: .venv/with-dev
 	rm -rf build/core && mkdir build/core
-	cp -R $(LINTED) fixtures *.md LICENSE setup.py build/core
+	cp -R $(LINTED) fixtures *.md LICENSE Makefile setup.py build/core
 	cd build/core && rm -r vcs/ext tests/vcs/ext tests/house
 	grep -v '^ *"pyvcs\.ext[a-z.]*",$$' pyproject.toml > build/core/pyproject.toml
 	$(SCRATCH) './build/core[test]'

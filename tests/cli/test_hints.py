@@ -7,6 +7,8 @@ import re
 from functools import cache
 from pathlib import Path
 
+import pytest
+
 from pyvcs.cli.hints import TRANSLATIONS, with_options
 
 ROOT = Path(__file__).parents[2]
@@ -50,6 +52,7 @@ def test_the_command_line_names_no_argument_of_python() -> None:
     assert [text for text in texts_of_errors() if ARGUMENT.search(with_options(text))] == []
 
 
+@pytest.mark.extension
 def test_every_translation_is_used() -> None:
     texts = "\n".join(texts_of_errors())
     assert [each for each in TRANSLATIONS if each.partition("{}")[0] not in texts] == []
