@@ -43,7 +43,8 @@ def plant(people: list[Terminal]) -> None:
         for person, key in zip(people, "abc", strict=True):
             now = json.loads(person.read("conf.json")) | {key: number}
             person.commit(f"{key}{number}", {"conf.json": conf(**now)})
-            person.run("clone", "--bare", ".", f"../snapshots/{key}")
+            person.run("init", "--folder", f"../snapshots/{key}")
+            person.run("sync", "--push", f"../snapshots/{key}")
         for person, key in zip(people, "bca", strict=True):
             person.run("sync", "--pull", f"../snapshots/{key}")
         shutil.rmtree(ann.folder.parent / "snapshots")
