@@ -18,8 +18,8 @@ from pyvcs.merge.documents.read_document import parse_document
 from pyvcs.merge.json.marks import Marks
 from pyvcs.merge.json.value import ABSENT
 from pyvcs.merge.result import Chunk
-from pyvcs.merge.text.blocks import blocks_of, merge_blocks
 from pyvcs.merge.text.conflict_markers import Block, Labels, Style, Text, as_block, write_markers
+from pyvcs.merge.text.merge_text import merge_blocks
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,12 +36,12 @@ class GitMarkers:
 
     def around_lines(self, versions: Sequence[bytes]) -> bytes:
         """Return base, ours and theirs as one text. If no lines conflict, all changes do."""
-        base, ours, theirs = ([version] for version in versions)
-        for old in base, []:
+        base, ours, theirs = versions
+        for old in base, b"":
             text = merge_blocks(
                 base=old, ours=ours, theirs=theirs, labels=self.labels, style=self.style
             )
-            if blocks_of(text):
+            if any(isinstance(part, Block) for part in text):
                 break
         return self.around_blocks(text)
 

@@ -34,7 +34,7 @@ def following_files(
 ) -> tuple[Paths, Paths]:
     """Return the new paths of new files of ours and of theirs whose folder the other side renamed.
 
-    `gone` are the folders that each side no longer has. A file in conflict keeps its path if its
+    `gone` are the folders that each side no longer has. A file keeps its path if its
     folder was split evenly, if the new path is taken, or if two files would get it.
     """
     base, ours, theirs = roots

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from pyvcs.conflicts.open_conflicts import conflicts_in_tree
+from pyvcs.merge.conflicts.conflict import Conflict
 from pyvcs.merge.tree.merge_trees import MergedTree, merge_trees
 from pyvcs.merge.tree.side import Side
 from pyvcs.objects.backends.memory import MemoryBackend
-from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
@@ -32,9 +33,9 @@ class Drawing:
             changes[path.encode()] = (mode, self.objects.put(content.encode()))
         return apply_changes(self.objects, self.objects, None, changes)
 
-    def side(self, files: Files, label: str, conflicts: tuple[Oid, ...] = ()) -> Side:
+    def side(self, files: Files, label: str) -> Side:
         """One side of a merge."""
-        return Side.of(self.objects, self.tree(files), conflicts, label)
+        return Side(self.objects.tree(self.tree(files)), label)
 
     def merge(self, base: Files, ours: Files, theirs: Files) -> MergedTree:
         """The merge of two trees over a base."""
@@ -46,32 +47,24 @@ class Drawing:
         )
 
     def files(self, tree: Oid) -> dict[str, str]:
-        """The files of a tree with their contents; modes other than file stand in brackets."""
+        """Return the files of a tree, except `*.conflict`. Unusual modes stand in brackets."""
         found = {}
         for path, (mode, oid) in files_of(self.objects, tree):
+            if path.endswith(b".conflict"):
+                continue
             name = path.decode() if mode is Mode.FILE else f"{path.decode()} [{mode.word}]"
             found[name] = self.objects.blob(oid).decode()
         return found
 
     def conflicts(self, merged: MergedTree) -> list[Conflict]:
         """The conflicts of a merge, sorted by path."""
-        found = [self.objects.conflict(oid) for oid in merged.conflicts]
+        found = conflicts_in_tree(self.objects, merged.tree)
         return sorted(found, key=lambda conflict: (conflict.path, conflict.kind))
 
     def told(self, merged: MergedTree) -> list[str]:
-        """The contents that the conflicts of a merge hold, those of whole folders as well."""
-        found: list[str] = []
-        for conflict in self.conflicts(merged):
-            for side in conflict.sides:
-                if side.oid is None:
-                    continue
-                is_folder = side.mode is Mode.TREE
-                files = self.files(side.oid) if is_folder else {"": self._text(side.oid)}
-                found += files.values()
-        return found
-
-    def _text(self, oid: Oid) -> str:
-        return self.objects.blob(oid).decode()
+        """The contents of the sides of all conflicts of a merge."""
+        places = [conflict.place for conflict in self.conflicts(merged)]
+        return [content.decode() for place in places for content in place.contents]
 
     def outline(self, merged: MergedTree) -> list[tuple[str, str]]:
         """Kind and path of each conflict."""

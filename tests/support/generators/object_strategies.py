@@ -7,7 +7,6 @@ from hypothesis import strategies as st
 from pyvcs.objects.clock import MAX_COUNTER, MAX_MILLISECONDS, Clock, ReplicaId
 from pyvcs.objects.codec import Object
 from pyvcs.objects.commit import MAX_ENGINE, MAX_OFFSET_MINUTES, Commit, Identity, Tag, Timestamp
-from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import OID_BYTES, Oid
 from pyvcs.objects.tree import Tree, TreeEntry, folded, is_own_folder
@@ -62,7 +61,6 @@ authored_commits = st.builds(
     author=identities,
     committer=identities,
     replica=st.none() | replica_ids,
-    conflicts=st.sets(oids, max_size=2).map(lambda found: tuple(sorted(found))),
     extra=extras,
     signature=signatures,
 )
@@ -80,7 +78,6 @@ def canonical_merges(draw: st.DrawFn) -> Commit:
         committed=time,
         clock=draw(clocks),
         engine=draw(st.integers(0, MAX_ENGINE)),
-        conflicts=tuple(sorted(draw(st.sets(oids, max_size=2)))),
     )
 
 
@@ -96,19 +93,6 @@ tags = st.builds(
     extra=extras,
     signature=signatures,
 )
-sides = st.builds(ConflictSide, lines) | st.builds(
-    ConflictSide, lines, st.sampled_from(list(Mode)), oids
-)
-pointers = st.none() | st.just("") | texts.map(lambda text: "/" + text)
-plain_conflicts = st.builds(
-    Conflict,
-    kind=lines.filter(bool),
-    path=paths,
-    pointer=pointers,
-    base=sides,
-    sides=st.lists(sides, min_size=2, max_size=3).map(tuple),
-)
-conflicts = plain_conflicts | st.builds(Conflict.at, plain_conflicts, paths)
-objects: st.SearchStrategy[Object] = st.one_of(blobs, trees, commits, tags, conflicts)
-structures: st.SearchStrategy[Object] = st.one_of(trees, commits, tags, conflicts)
+objects: st.SearchStrategy[Object] = st.one_of(blobs, trees, commits, tags)
+structures: st.SearchStrategy[Object] = st.one_of(trees, commits, tags)
 """Every kind but blobs."""

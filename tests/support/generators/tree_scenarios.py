@@ -94,10 +94,11 @@ def look_at(scenario: Scenario, git: GitMerge) -> str:
     if kinds != sorted(scenario.kinds):
         return f"the conflicts are {drawing.outline(merged)}"
     files = drawing.files(merged.tree)
-    if merged.is_clean and git.is_clean:
+    is_clean = not kinds
+    if is_clean and git.is_clean:
         is_same = files == git.files and mirrored.tree == merged.tree
     else:
-        is_same = merged.is_clean == git.is_clean and files.keys() == git.files.keys()
+        is_same = is_clean == git.is_clean and files.keys() == git.files.keys()
     if is_same == bool(scenario.differs):
         return f"git {_verdict(git.is_clean)} has {sorted(git.files)}, we have {sorted(files)}"
     return ""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import Any
 
@@ -12,6 +12,7 @@ from pinned_files import Family
 from pinned_values import drawn_object, edited_lines, edited_value, records, sentence, text_of
 from pinned_writers import write_json
 
+from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.merge.server_merge import server_merge
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
@@ -98,11 +99,26 @@ def _child(
     dice: Dice, past: Past, parent: Oid, edits: int = 3, *, merging: tuple[Oid, ...] = ()
 ) -> Oid:
     """Commit a few edits, and keep most conflicts open. `merging` are parents to use instead."""
-    files = _files(past, parent)
+    files = {
+        path: file for path, file in _files(past, parent).items() if not _is_conflict_file(path)
+    }
     for _ in dice.times(1, edits):
         _edit_tree(dice, files)
-    still_open = tuple(oid for oid in past.objects.commit(parent).conflicts if not dice.one_in(4))
-    return past.commit(files, *(merging or [parent]), conflicts=still_open)
+    return past.commit({**_still_open(dice, past, [parent]), **files}, *(merging or [parent]))
+
+
+def _is_conflict_file(path: str) -> bool:
+    return parse_conflict_name(path.encode()) is not None
+
+
+def _still_open(dice: Dice, past: Past, parents: Sequence[Oid]) -> Files:
+    """Return most of the conflict files of some commits."""
+    return {
+        path: file
+        for parent in parents
+        for path, file in _files(past, parent).items()
+        if _is_conflict_file(path) and not dice.one_in(4)
+    }
 
 
 def _described(past: Past, merge: Oid | None) -> str:
@@ -163,9 +179,7 @@ def _documents(dice: Dice) -> str:
         files = {"b.json" if may_differ and dice.one_in(8) else "a.json": write_json(value, style)}
         if has_rules:
             files[".pyvcs.toml"] = RULES % (dice.pick(PATTERNS), dice.pick(("counter", "max", "?")))
-        known = [oid for parent in parents for oid in past.objects.commit(parent).conflicts]
-        still_open = tuple(oid for oid in known if not dice.one_in(4))
-        return past.commit(files, *parents, conflicts=still_open)
+        return past.commit({**_still_open(dice, past, parents), **files}, *parents)
 
     tip = commit(value, (), may_differ=False)
     for _ in dice.times(1, 3):

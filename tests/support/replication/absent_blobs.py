@@ -30,7 +30,7 @@ def list_as_erased(repository: Repository, *oids: Oid) -> None:
         model = replica.store.commit(next(iter(tx.refs.tips.values())))
         parents = tx.refs.branch(ERASED_BRANCH).oids
         clock = replica.clock_after(parents)
-        made = replace(model, tree=tree, parents=parents, clock=clock, conflicts=(), extra=())
+        made = replace(model, tree=tree, parents=parents, clock=clock, extra=())
         heads = put_all(replica.store, [made])
         tx.commit(with_heads(replica, tx.refs, ERASED_BRANCH, heads), "erase")
 

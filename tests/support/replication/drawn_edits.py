@@ -12,9 +12,8 @@ import random
 import re
 from collections.abc import Iterable
 
+from pyvcs.merge.conflicts.conflict import Conflict
 from pyvcs.objects.commit import Identity
-from pyvcs.objects.conflict import Conflict
-from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.repository import Repository
 
@@ -91,25 +90,14 @@ def tokens_in(text: str) -> set[str]:
 
 
 def _disputed(repository: Repository, seen: Oid, path: str) -> set[str]:
-    conflicts = map(
-        repository._replica.store.conflict, repository._replica.store.commit(seen).conflicts
-    )
-    return _tokens_of(repository, (each for each in conflicts if each.path == path.encode()))
+    conflicts = repository.conflicts(seen)
+    return _tokens_of(conflict for conflict in conflicts if conflict.path == path.encode())
 
 
-def _open(repository: Repository) -> tuple[Oid, ...]:
-    tip = repository.tip("main")
-    return () if tip is None else repository._replica.store.commit(tip).conflicts
-
-
-def _tokens_of(repository: Repository, conflicts: Iterable[Conflict]) -> set[str]:
-    blobs = (
-        repository._replica.store.blob(side.oid)
-        for conflict in conflicts
-        for side in (conflict.base, *conflict.sides)
-        if side.oid is not None and side.mode is Mode.FILE
-    )
-    return {token for blob in blobs for token in tokens_in(blob.decode())}
+def _tokens_of(conflicts: Iterable[Conflict]) -> set[str]:
+    places = [conflict.place for conflict in conflicts]
+    contents = [content for place in places for content in (place.base, *place.contents)]
+    return tokens_in(b" ".join(contents).decode())
 
 
 def edits_made(repository: Repository) -> set[str]:
@@ -120,7 +108,7 @@ def edits_made(repository: Repository) -> set[str]:
 
 def edits_disputed(repository: Repository) -> set[str]:
     """The tokens in the conflicts of the tip."""
-    return _tokens_of(repository, map(repository._replica.store.conflict, _open(repository)))
+    return _tokens_of(repository.conflicts("main"))
 
 
 def edits_told(repository: Repository) -> set[str]:

@@ -10,7 +10,6 @@ from tempfile import TemporaryFile
 from pyvcs.errors import ContentAbsent, Corrupt, InvalidObject
 from pyvcs.ext.git.git_commits import (
     Change,
-    encode_conflicts_header,
     oddities,
     sha_of,
     to_git,
@@ -110,7 +109,7 @@ class CommitExport:
                     f"the commit {oid} has folders that are nested more than {MAX_DEPTH} deep",
                     hint="git can't get this commit, so export other branches: `branches=[NAME]`",
                 ) from None
-            raw = to_git(commit, tree, parents, self._conflicts(oid, commit), self._merged(commit))
+            raw = to_git(commit, tree, parents, self._merged(commit))
             sha = self.pack.add("commit", raw)
             if original not in (None, sha):
                 raise Corrupt(
@@ -168,11 +167,6 @@ class CommitExport:
     def _merged(self, commit: Commit) -> list[Change]:
         store = self.replica.store
         return [Change.of(store.commit(oid)) for oid in commit.parents if commit.is_canonical]
-
-    def _conflicts(self, oid: Oid, commit: Commit) -> bytes:
-        if not commit.conflicts:
-            return b""
-        return encode_conflicts_header(self.replica.store, self.replica.history, oid, commit)
 
     def refs(self, refs: Mapping[str, Oid], haves: Collection[Oid] = ()) -> dict[str, Sha]:
         """Export the commits and tags that refs point to; return their hashes by the same names.

@@ -11,9 +11,7 @@ Result.      `to_ours` and `to_git`.
 
 from __future__ import annotations
 
-import base64
-import binascii
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
@@ -31,17 +29,12 @@ from pyvcs.ext.git.git_objects import (
 )
 from pyvcs.ext.git.git_trees import Oddity, TreePair
 from pyvcs.ext.git.run_git import GitReader, GitRepository
-from pyvcs.history.commit_history import CommitHistory
 from pyvcs.merge.canonical import MESSAGE
 from pyvcs.objects import codec
 from pyvcs.objects.clock import ZERO, Clock, tick
 from pyvcs.objects.commit import Commit, Identity, subject_of
-from pyvcs.objects.conflict import Conflict
-from pyvcs.objects.kind import Kind, Mode
-from pyvcs.objects.oid import OID_BYTES, Oid
-from pyvcs.objects.store.object_store import ObjectReader
-from pyvcs.objects.store.placeholder import real_content
-from pyvcs.objects.store.tree_files import entry_at
+from pyvcs.objects.kind import Kind
+from pyvcs.objects.oid import Oid
 
 NOBODY = Identity("pyvcs", "canonical-merge@pyvcs.invalid")
 """The committer of canonical merges."""
@@ -52,7 +45,6 @@ RAW, ENTRY, RAW_TREE = "git-commit", "git-entry", "git-tree"
 HEADER = b"pyvcs"
 """The header of a git commit that was exported from one of ours."""
 
-CONFLICTS = b"pyvcs-objects"
 """The header of a git commit that contains conflicts, and the objects that they need."""
 
 
@@ -132,12 +124,10 @@ def to_ours(
     return replace(commit, extra=(*commit.extra, (RAW, raw)))
 
 
-def to_git(
-    commit: Commit, tree: Sha, parents: Sequence[Sha], conflicts: bytes, merged: Sequence[Change]
-) -> bytes:
+def to_git(commit: Commit, tree: Sha, parents: Sequence[Sha], merged: Sequence[Change]) -> bytes:
     """Return the bytes of the git commit for one of ours.
 
-    `conflicts` is the value of CONFLICTS. `merged` are the parents of a canonical merge.
+    `merged` are the parents of a canonical merge.
     """
     raw = _extra_of(commit, RAW)
     if raw is not None:
@@ -146,8 +136,6 @@ def to_git(
     if _extra_of(commit, SHA) is None:
         _, body = codec.split(codec.encode(commit))
         headers.append((HEADER, body.partition(b"\n\n")[0]))
-        if conflicts:
-            headers.append((CONFLICTS, conflicts))
     message = _message_of_merge(merged) if merged else commit.message
     return write_commit(headers, message.encode())
 
@@ -220,7 +208,6 @@ def exported_commit(
     fields = git.first(HEADER)
     if fields is None:
         return None
-    conflicts = git.first(CONFLICTS) or b""
     body = fields + b"\n\n" + (MESSAGE.encode() if merged else git.message)
     try:
         value = codec.decode_canonical(codec.header(Kind.COMMIT, len(body)) + body)
@@ -229,100 +216,9 @@ def exported_commit(
     assert isinstance(value, Commit)
     if value.tree != tree.oid or value.parents != tuple(parents):
         return None
-    return value if to_git(value, git.tree, git.parents, conflicts, merged) == raw else None
+    return value if to_git(value, git.tree, git.parents, merged) == raw else None
 
 
 def is_canonical(git: GitCommit) -> bool:
     """Return whether a git commit was exported from a canonical merge."""
     return b"\ncanonical " in (git.first(HEADER) or b"")
-
-
-def encode_conflicts_header(
-    objects: ObjectReader, history: CommitHistory, oid: Oid, commit: Commit
-) -> bytes:
-    """Return the header for a commit; empty if it has no conflicts.
-
-    Idea.        A git commit can only refer to a tree and parents, so conflicts go into a header.
-                 It contains the conflicts that no parent has, and the parts of their sides that an
-                 import of the same history would not have: values inside documents, and versions
-                 that are in none of the trees that the conflict comes from.
-    Invariant.   The header depends only on the commit and its ancestors, so it is the same on every
-                 replica.
-    Cost.        A lookup in a few trees for each side of a new conflict.
-    """
-    known = {each for parent in commit.parents for each in objects.commit(parent).conflicts}
-    found: dict[Oid, codec.Object] = {}
-    for each in sorted(set(commit.conflicts) - known):
-        conflict = found[each] = objects.conflict(each)
-        trees = [commit.tree, *_trees_of_sides(objects, history, oid, conflict)]
-        for side in (conflict.base, *conflict.sides):
-            if side.oid is not None and side.mode is not None:
-                path = conflict.path if conflict.pointer is None else None
-                found |= _needed(objects, side.mode, side.oid, path, trees)
-        if conflict.anchor is not None:
-            found[conflict.anchor] = real_content(objects, conflict.anchor)
-    canonical = b"".join(codec.encode(found[each]) for each in sorted(found))
-    return base64.encodebytes(canonical).removesuffix(b"\n")
-
-
-def decode_conflicts_header(value: bytes) -> list[codec.Object]:
-    """Return the objects in a header. Raises InvalidObject if the header is invalid."""
-    try:
-        rest = base64.b64decode(value.replace(b"\n", b""), validate=True)
-    except binascii.Error as error:
-        raise InvalidObject(f"a header {CONFLICTS.decode()} is broken: {error}") from None
-    found: list[codec.Object] = []
-    while rest:
-        head, _, after = rest.partition(b"\0")
-        size = head.rpartition(b" ")[2]
-        if not size.isdigit() or len(size) > 18 or int(size) > len(after):
-            raise InvalidObject(f"a header {CONFLICTS.decode()} ends within an object")
-        end = len(head) + 1 + int(size)
-        found.append(codec.decode_canonical(rest[:end]))
-        rest = rest[end:]
-    return found
-
-
-def are_complete(
-    objects: Sequence[codec.Object], wanted: Sequence[Oid], has: Callable[[Oid], bool]
-) -> bool:
-    """Return whether the objects, and everything that they refer to, are complete.
-
-    Each of `wanted`, and each oid in an object, must be among the objects or exist already.
-    """
-    among = {codec.oid_of(codec.encode(each)) for each in objects}
-    named = [oid for each in objects for oid, _ in codec.links(each)]
-    return all(oid in among or has(oid) for oid in (*wanted, *named))
-
-
-def _trees_of_sides(
-    objects: ObjectReader, history: CommitHistory, oid: Oid, conflict: Conflict
-) -> Iterator[Oid]:
-    """Yield the trees of the ancestors that the labels of the sides name."""
-    for side in (conflict.base, *conflict.sides):
-        for part in side.label.split("+"):
-            if len(part) == 2 * OID_BYTES and part.isalnum():
-                named = Oid.from_hex(part)
-                if objects.has(named) and history.is_ancestor(named, oid):
-                    yield objects.commit(named).tree
-
-
-def _needed(
-    objects: ObjectReader, mode: Mode, oid: Oid, path: bytes | None, trees: Sequence[Oid]
-) -> dict[Oid, codec.Object]:
-    """Return a version with its objects, except those at the same path in one of the trees."""
-    if path is not None and any(_has_entry(objects, tree, path, oid) for tree in trees):
-        return {}
-    if mode is not Mode.TREE:
-        return {oid: real_content(objects, oid)}
-    tree = objects.tree(oid)
-    found: dict[Oid, codec.Object] = {oid: tree}
-    for entry in tree:
-        below = None if path is None else path + b"/" + entry.name
-        found |= _needed(objects, entry.mode, entry.oid, below, trees)
-    return found
-
-
-def _has_entry(objects: ObjectReader, tree: Oid, path: bytes, oid: Oid) -> bool:
-    entry = entry_at(objects, tree, path)
-    return entry is not None and entry.oid == oid

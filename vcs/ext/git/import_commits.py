@@ -8,13 +8,9 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 from pyvcs.errors import InvalidObject, ObjectMissing, Refused, Usage
-from pyvcs.ext.git.carried_conflicts import unresolved_by
 from pyvcs.ext.git.export_commits import RAW_TAG, TAG_SIGNATURE, tag_to_git
 from pyvcs.ext.git.git_commits import (
-    CONFLICTS,
     Change,
-    are_complete,
-    decode_conflicts_header,
     exported_commit,
     is_canonical,
     sha_of,
@@ -34,7 +30,7 @@ from pyvcs.ext.git.git_objects import (
 from pyvcs.ext.git.git_trees import TreeImport, TreePair
 from pyvcs.ext.git.run_git import GitReader, GitRepository
 from pyvcs.objects.clock import Clock
-from pyvcs.objects.commit import Commit, CommitFacts, Tag
+from pyvcs.objects.commit import CommitFacts, Tag
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
@@ -79,7 +75,7 @@ class CommitImport:
     ids: GitIds
     known: dict[Sha, Oid] = field(default_factory=dict)
     """The commits that were found or imported so far."""
-    recent: dict[Oid, tuple[Clock, tuple[Oid, ...]]] = field(default_factory=dict)
+    recent: dict[Oid, Clock] = field(default_factory=dict)
     facts: dict[Oid, CommitFacts] = field(default_factory=dict)
     count: int = 0
     published: int = 0
@@ -155,18 +151,14 @@ class CommitImport:
         before = self._tree_before(git, parents)
         imported = self.trees.tree(bytes.fromhex(git.tree), before=before)
         commit = exported_commit(raw, git, imported, parents, self._merged(git))
-        if commit is None or not self._store_conflicts(commit, git):
-            above = {oid: self._clock_and_conflicts(oid) for oid in parents}
-            clocks = {oid: clock for oid, (clock, _) in above.items()}
+        if commit is None:
+            clocks = {oid: self._clock(oid) for oid in parents}
             commit = to_ours(sha, raw, git, imported, clocks)
-            if any(conflicts for _, conflicts in above.values()):
-                self.publish()  # so that the trees can be read
-                commit = replace(commit, conflicts=unresolved_by(self.replica, commit))
         oid = self.writer.put(commit)
         self.known[sha] = oid
         if sha_of(commit) is None:
             self.ids.add_exported(oid, sha)
-        self.recent[oid] = commit.clock, commit.conflicts
+        self.recent[oid] = commit.clock
         self.facts[oid] = commit.facts
 
     def _tree_before(self, git: GitCommit, parents: Sequence[Oid]) -> TreePair | None:
@@ -180,20 +172,6 @@ class CommitImport:
         """Return the parents of a canonical merge that was exported, otherwise []."""
         shas = git.parents if is_canonical(git) else ()
         return [Change.of_git(read_commit(self.git.read(sha, "commit"))) for sha in shas]
-
-    def _store_conflicts(self, commit: Commit, git: GitCommit) -> bool:
-        """Store the conflicts of a commit that was created here. Returns False if incomplete."""
-        if not commit.conflicts:
-            return True
-        try:
-            objects = decode_conflicts_header(git.first(CONFLICTS) or b"")
-        except InvalidObject:
-            return False
-        if not are_complete(objects, commit.conflicts, self.writer.has):
-            return False
-        for each in objects:
-            self.writer.put(each)
-        return True
 
     def refs(self, refs: Mapping[str, Sha]) -> tuple[dict[str, Oid], list[str]]:
         """Return the oids of refs of git, by full name, and a note for each that can't exist here.
@@ -212,11 +190,11 @@ class CommitImport:
                 notes.append(f"the {kind} {name!r} is skipped: {error.message}")
         return found, notes
 
-    def _clock_and_conflicts(self, oid: Oid) -> tuple[Clock, tuple[Oid, ...]]:
+    def _clock(self, oid: Oid) -> Clock:
         if oid in self.recent:
             return self.recent[oid]
         commit = self.replica.store.commit(oid)
-        return commit.clock, commit.conflicts
+        return commit.clock
 
     def tag(self, sha: Sha) -> tuple[Oid, Kind]:
         """Import an annotated tag; return its oid and kind, or those of the object behind it."""

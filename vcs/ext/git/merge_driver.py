@@ -17,7 +17,7 @@ from pyvcs.merge.driver import merge_versions
 from pyvcs.merge.file_format import RULES_PATH
 from pyvcs.merge.json.marks import Mark, Marks
 from pyvcs.merge.json.value_rules import FileRules
-from pyvcs.merge.merged_file import FileConflict, FileVersion, MergedFile, MergedVersion
+from pyvcs.merge.merged_file import FileConflict, MergedFile, MergedVersion
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind
 from pyvcs.merge.rules.rules import BUILTIN, rules_for_path
 from pyvcs.merge.rules.rules_file import read_rules
@@ -106,8 +106,8 @@ def merge_for_git(
 def _merge(
     name: bytes, versions: Sequence[bytes], rules: FileRules, labels: Labels, style: Style
 ) -> MergedVersion:
-    base, ours, theirs = map(FileVersion, versions)
-    old = base if base.content else None
+    base, ours, theirs = versions
+    old = base or None
     return merge_versions(
         name, base=old, ours=ours, theirs=theirs, rules=rules, markers=labels, style=style
     )

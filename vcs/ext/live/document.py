@@ -11,8 +11,6 @@ from contextlib import contextmanager, suppress
 from threading import RLock, Timer
 from typing import TYPE_CHECKING, Any, Self, TypeAlias
 
-from pyvcs.conflicts.open_conflict import SideName
-from pyvcs.conflicts.take_side import taken_side
 from pyvcs.errors import InvalidObject, NotFound, PathUnknown, Refused, Usage
 from pyvcs.ext.live.document_version import (
     DocumentConflict,
@@ -332,9 +330,11 @@ class Document(_DictOrList):
         """
         with self._lock:
             if conflict.is_about_file:
-                self._take(conflict, value)
-                return
-            if conflict.pointer not in [each.pointer for each in self.conflicts]:
+                raise Usage(
+                    "this conflict is about the file", hint="use `Repository.resolve_conflicts`"
+                )
+            now = next((each for each in self.conflicts if each.id == conflict.id), None)
+            if now is None:
                 raise NotFound(
                     f"the conflict at {conflict.pointer or 'the top'} is no longer open",
                     hint="look at `conflicts` again",
@@ -342,29 +342,14 @@ class Document(_DictOrList):
             edit = DocumentEdit(
                 self._seen,
                 self._branch,
-                put_value(self._seen.value, conflict.pointer, value),
+                [] if now.pointer is None else put_value(self._seen.value, now.pointer, value),
                 f"resolve {conflict.pointer or 'a conflict'}",
                 self._author,
-                resolved=[conflict.pointer],
+                resolved=[conflict.id],
             )
             made = edit_document(self._reader, edit)
             with suppress(PathUnknown):
                 self._show(self._reader.read(made, self._seen.path))
-
-    def _take(self, conflict: DocumentConflict, value: Any) -> None:
-        """Take the side of a conflict about the path, mode or type of the file."""
-        sides: tuple[SideName, ...] = ("base", "ours", "theirs")
-        side = next((side for side in sides if getattr(conflict, side) == value), None)
-        if side is None:
-            raise Usage("this conflict is about the file", hint="choose the value of one side")
-        taken = taken_side(self._replica, self.flush(), str(conflict.oid), side)
-        message = f"take {value}"
-        edit = DocumentEdit(self._seen, self._branch, (), message, self._author, taken=taken)
-        made = edit_document(self._reader, edit)
-        for path in (self._seen.path, *taken.files):
-            with suppress(PathUnknown):
-                self._show(self._reader.read(made, path))
-                return
 
     # -- history -------------------------------------------------------------------------------
 

@@ -2,34 +2,33 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass, replace
 
-from pyvcs.conflicts.answers import text_with_side, value_with_side
-from pyvcs.conflicts.open_conflict import OpenConflict, conflicts_of
-from pyvcs.conflicts.origins import changing_commits, origin
-from pyvcs.conflicts.suggested import suggestions_for
+from pyvcs.conflicts.our_side import commits_of_side, our_sides
 from pyvcs.errors import InvalidObject, NotJson
+from pyvcs.merge.conflicts.conflict import Conflict, ConflictSide, Form
+from pyvcs.merge.conflicts.conflict_file import ConflictFile, load_conflict_file
+from pyvcs.merge.conflicts.find_files import folder_entries
+from pyvcs.merge.conflicts.list_conflicts import list_conflicts
+from pyvcs.merge.conflicts.names import subject_of
+from pyvcs.merge.conflicts.take_sides import choice_at, take_sides
+from pyvcs.merge.conflicts.value_places import decode_value
 from pyvcs.merge.documents.document import Document, replace_value
-from pyvcs.merge.documents.read_document import is_json, parse_document, read_document
+from pyvcs.merge.documents.read_document import is_json, parse_document
 from pyvcs.merge.json.json_patch import Operation
+from pyvcs.merge.json.marks import take
 from pyvcs.merge.json.pointer import resolve_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
-from pyvcs.merge.result import TEXT_KINDS, WHOLE_FILE_KINDS, ConflictKind, Suggestion
-from pyvcs.merge.tree.path_conflicts import shown_paths
+from pyvcs.merge.result import Suggestion
 from pyvcs.objects.commit import Identity
-from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import display
 from pyvcs.queries.commit_files import file_in, readable_file_in
 from pyvcs.replica import Replica
-from pyvcs.worktree.files import is_below
 
 MAX_CACHED = 16 * 1024 * 1024
 """Bytes of documents that a `DocumentReader` caches. The last one always stays."""
-
-_WHOLE_FILE = (ConflictKind.MODIFY_DELETE, ConflictKind.REVIEW, *WHOLE_FILE_KINDS)
-"""Conflicts about the whole file: its content, or whether it exists."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -125,10 +124,10 @@ class DocumentConflict:
     author of each further one.
     """
 
-    oid: Oid
+    id: str
     kind: str
     is_about_file: bool
-    pointer: str
+    pointer: str | None
     base: SideValue
     ours: SideValue
     theirs: SideValue
@@ -138,98 +137,68 @@ class DocumentConflict:
     others: tuple[tuple[SideValue, Identity | None], ...] = ()
 
 
+def _conflict_files(
+    replica: Replica, version: DocumentVersion
+) -> Iterator[tuple[bytes, ConflictFile]]:
+    """Yield the conflict files of a document. They are in its folder."""
+    store = replica.store
+    folder = version.path.rpartition(b"/")[0]
+    for path, entry in folder_entries(store, store.commit(version.commit).tree, folder):
+        is_beside = subject_of(path) == version.path and entry.mode.is_file
+        if is_beside and (file := load_conflict_file(store, path, entry.oid)):
+            yield path, file
+
+
 def document_conflicts(replica: Replica, version: DocumentVersion) -> list[DocumentConflict]:
-    """Return the conflicts of a document, sorted by position: about its path first."""
-    found = []
-    items = [
-        item
-        for item in conflicts_of(replica, version.commit)
-        if any(is_below(version.path, path) for path in shown_paths(item.conflict))
-    ]
-    suggestions = _suggestions(replica, version, items)
-    for item in items:
-        # A file that was edited since may no longer fit the sides.
-        with suppress(KeyError, NotJson, UnicodeDecodeError):
-            conflict = _with_values(replica, version, item)
-            suggestion = suggestions.get(item.oid)
-            if suggestion and isinstance(suggestion.value, bytes):
-                text = suggestion.value.decode()
-                suggestion = replace(suggestion, value=text) if version.is_text else None
-            found.append(replace(conflict, suggestion=suggestion))
-    return sorted(found, key=lambda conflict: (not conflict.is_about_file, conflict.pointer))
-
-
-def _suggestions(
-    replica: Replica, version: DocumentVersion, items: list[OpenConflict]
-) -> dict[Oid, Suggestion]:
-    if not items:
-        return {}
-    return suggestions_for(replica.store, items, {version.path: version.content}.get)
+    """Return the conflicts of a document. A value whose address leads nowhere has no pointer."""
+    files = dict(_conflict_files(replica, version))
+    found = list_conflicts(files, lambda _: version.content)
+    both = zip(found, our_sides(replica, found), strict=True)
+    return [_with_values(replica, version, files[x.file], x, ours or 0) for x, ours in both]
 
 
 def _with_values(
-    replica: Replica, version: DocumentVersion, item: OpenConflict
+    replica: Replica, version: DocumentVersion, file: ConflictFile, conflict: Conflict, ours: int
 ) -> DocumentConflict:
-    conflict = item.conflict
-    pointer, kind = conflict.pointer, conflict.kind
-    is_about_file = is_about_path(conflict)
+    place, is_value = conflict.place, file.form is Form.VALUES and not version.is_text
 
-    def value(side: ConflictSide) -> SideValue:
-        if is_about_file:
-            return described_side(conflict, side)
-        if pointer is not None:
-            return value_with_side(replica, item, side)
-        if kind in _WHOLE_FILE:
-            return _file_of(replica, version, side)
-        number = next((n for n, each in enumerate(conflict.sides, 1) if each is side), None)
-        text = text_with_side(replica, version.content, item, number or "base")
-        return text_with_side(replica, text, item, "ours").decode()  # blocks without this side
+    def value(side: bytes) -> SideValue:
+        if is_value:
+            choice = choice_at(version.value, place, side)
+            if choice is None and place.kind == "order":
+                return resolve_pointer(version.value, conflict.pointer or "")
+            if choice is None or choice[1].value is ABSENT:
+                stored: SideValue = decode_value(side)
+                return stored
+            taken = take(version.value, [choice])
+            return ABSENT if taken is ABSENT else resolve_pointer(taken, conflict.pointer or "")
+        text = take_sides(file, version.path, version.content, {place.id: side})
+        return (side if text is None or file.form is Form.PATHS else text).decode(errors="replace")
 
+    def author(side: ConflictSide) -> Identity | None:
+        return next((replica.store.commit(x).author for x in commits_of_side(replica, side)), None)
+
+    sides = [(value(side.content), author(side)) for side in place.sides]
+    (own, own_by), (other, other_by), *others = sides.pop(ours), *sides
+    is_about_file = not (
+        is_value or (version.is_text and file.form in (Form.LINES, Form.FILES, Form.VALUES))
+    )
+    pointer = conflict.pointer if is_value else ""
+    values = value(place.base), own, other, own_by, other_by
     return DocumentConflict(
-        item.oid,
-        str(kind),
-        is_about_file,
-        pointer or "",
-        value(conflict.base),
-        value(item.ours),
-        value(item.theirs),
-        author_of_side(replica, item, item.ours),
-        author_of_side(replica, item, item.theirs),
-        others=tuple((value(side), author_of_side(replica, item, side)) for side in item.others),
+        place.id, place.kind, is_about_file, pointer, *values, others=(*others,)
     )
 
 
-def is_about_path(conflict: Conflict) -> bool:
-    """Return whether a conflict is about the path, mode or type of a file, not its content."""
-    return conflict.pointer is None and conflict.kind not in (*TEXT_KINDS, *_WHOLE_FILE)
-
-
-def described_side(conflict: Conflict, side: ConflictSide) -> SideValue:
-    """Return the path, mode or type of a file on one side; ABSENT if it doesn't exist there."""
-    if side.oid is None or side.mode is None:
-        return ABSENT
-    if conflict.kind in (ConflictKind.MODE, ConflictKind.TYPE, ConflictKind.FILE_DIRECTORY):
-        return side.mode.word
-    path = conflict.path_of(side)
-    if conflict.kind == ConflictKind.NAME:  # its sides have different names in one folder
-        path = path.rpartition(b"/")[0] + b"/" * (b"/" in path) + side.label.encode()
-    return path.decode("utf-8", "replace")
-
-
-def _file_of(replica: Replica, version: DocumentVersion, side: ConflictSide) -> SideValue:
-    """Return the whole document on one side; ABSENT if that side deleted the file, or is erased."""
-    if side.oid is None or replica.store.is_stub(side.oid):
-        return ABSENT
-    content = replica.store.blob(side.oid)
-    return content.decode() if version.is_text else read_document(version.path, content)
-
-
-def author_of_side(replica: Replica, item: OpenConflict, side: ConflictSide) -> Identity | None:
-    """Return who set a side. If one person made all edits there, no version has to be parsed."""
-    authors = {replica.store.commit(oid).author for oid in changing_commits(replica, item, side)}
-    if len(authors) > 1 and (commit := origin(replica, item, side)):
-        return replica.store.commit(commit).author
-    return next(iter(authors), None)
+def without_places(
+    replica: Replica, version: DocumentVersion, ids: Collection[str]
+) -> dict[bytes, bytes | None]:
+    """Return the changes of conflict files that close some places."""
+    return {
+        path: rest.encode() if (rest := file.without(ids)).places else None
+        for path, file in (_conflict_files(replica, version) if ids else ())
+        if any(place.id in ids for place in file.places)
+    }
 
 
 def put_value(document: Json, pointer: str, value: SideValue) -> list[Operation]:

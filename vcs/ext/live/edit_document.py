@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
-from pyvcs.conflicts.edited_files import Taken
 from pyvcs.errors import InvalidObject, NothingToCommit, NotJson, PatchError, PyvcsError
-from pyvcs.ext.live.document_version import DocumentReader, DocumentVersion
+from pyvcs.ext.live.document_version import DocumentReader, DocumentVersion, without_places
 from pyvcs.merge.json.json_patch import Operation, Splice, patched
 from pyvcs.objects.commit import REQUEST, Identity
 from pyvcs.objects.oid import Oid
@@ -23,8 +22,7 @@ _REMOVAL = Operation("remove", "")
 class DocumentEdit:
     """An edit of the version `seen`.
 
-    Conflicts stay open, except those whose value the edit changes, and those at the pointers in
-    `resolved`. `taken` is a side of a conflict about the whole file; then there are no operations.
+    Conflicts stay open, except those whose ids are in `resolved`.
     `request` is the id of a request, so that `find_request` finds the commit, and `request_ms` is
     its time. `branch` is the one that the editor saw, even if another one is checked out by now.
     """
@@ -36,7 +34,6 @@ class DocumentEdit:
     author: Identity | None = None
     resolved: Collection[str] = ()
     request: str = ""
-    taken: Taken | None = None
     request_ms: int | None = None
 
     def applied(self) -> DocumentVersion | None:
@@ -51,18 +48,16 @@ class DocumentEdit:
         except (PatchError, NotJson, ValueError) as error:
             raise InvalidObject(f"cannot edit {display(self.seen.path)}: {error}") from None
 
-    def commit_of(self, after: DocumentVersion | None) -> NewEdit:
+    def commit_of(self, replica: Replica, after: DocumentVersion | None) -> NewEdit:
         """Return what to commit, if the document changes to this version."""
         path = self.seen.path
         content = None if after is None else after.content
         return NewEdit(
             self.message or f"edit {path.decode('utf-8', 'replace')}",
-            {} if self.taken else {path: content},
+            {path: content} | without_places(replica, self.seen, self.resolved),
             onto=self.seen.commit,
             author=self.author,
-            resolved=self.resolved,
             extra=((REQUEST, self.request.encode()),) if self.request or not self.message else (),
-            taken=self.taken,
             branch=self.branch,
             request_ms=self.request_ms,
         )
@@ -89,8 +84,8 @@ def edit_documents(
             made[n] = error
         else:
             is_edited = after is None or after.content != edit.seen.content
-            if is_edited or edit.resolved or edit.taken:
-                new[n] = edit.commit_of(after), None if edit.taken else after
+            if is_edited or edit.resolved:
+                new[n] = edit.commit_of(reader.replica, after), after
     if new:
         commits = commit_together(reader.replica, [edit for edit, _ in new.values()])
         for (n, (_, after)), commit in zip(new.items(), commits, strict=True):

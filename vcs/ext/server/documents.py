@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import TypeVar
 
+from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.errors import (
     Ambiguous,
     ContentAbsent,
@@ -225,7 +226,7 @@ class Documents:
             "time": commit.committed.seconds,
             "message": commit.message,
             "kind": commit.origin,
-            "conflicts": len(commit.conflicts),
+            "conflicts": len(conflicts(self.replica, oid)),
             "replica": "" if commit.replica is None else str(commit.replica),
             "branches": [name for name, tip in tips if tip == oid],
         }
@@ -245,7 +246,7 @@ def _conflict(conflict: DocumentConflict) -> Json:
     sides = {"base": conflict.base, "ours": conflict.ours, "theirs": conflict.theirs}
     authors = {"ours_by": conflict.ours_by, "theirs_by": conflict.theirs_by}
     return {
-        "id": str(conflict.oid),
+        "id": conflict.id,
         "pointer": conflict.pointer,
         "kind": conflict.kind,
         "about_file": conflict.is_about_file,

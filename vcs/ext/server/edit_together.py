@@ -9,9 +9,6 @@ from typing import TypeVar
 
 from blake3 import blake3
 
-from pyvcs.conflicts.edited_files import Taken
-from pyvcs.conflicts.open_conflict import SideName
-from pyvcs.conflicts.take_side import taken_side
 from pyvcs.errors import PathUnknown, PyvcsError, Refused, Usage
 from pyvcs.ext.live.document_version import DocumentReader
 from pyvcs.ext.live.edit_document import DocumentEdit, edit_documents, find_request
@@ -71,12 +68,10 @@ class EditRequest:
         return self._patch(request, branch, base)
 
     def _patch(self, request: dict[str, Json], branch: str, base: Oid) -> DocumentEdit:
-        documents, take = self.documents, request.get("take")
+        documents = self.documents
         operations, resolved = (request.get(name, []) for name in ("ops", "resolved"))
         if not (isinstance(operations, list) and isinstance(resolved, list)):
             raise Usage("ops and resolved are lists")
-        if operations and take is not None:
-            raise Usage("an edit has either ops or take", hint="send two edits")
         return DocumentEdit(
             documents.reader.read(base, self.path, as_text=self.as_text),
             branch,
@@ -85,7 +80,6 @@ class EditRequest:
             author=documents.identity,
             resolved=[str(pointer) for pointer in resolved],
             request=self.hash,
-            taken=None if take is None else _taken(documents.replica, base, take),
             request_ms=_time_of(request, documents.replica, base),
         )
 
@@ -178,13 +172,3 @@ def _operation(written: Json) -> Operation | Splice:
         return Operation.from_json(written)
     except ValueError as error:
         raise Usage(str(error)) from None
-
-
-def _taken(replica: Replica, commit: Oid, take: Json) -> Taken:
-    given = take if isinstance(take, dict) else {}
-    conflict, wanted = given.get("conflict"), given.get("side")
-    sides: tuple[SideName, ...] = ("base", "ours", "theirs")
-    for side in sides:
-        if side == wanted and isinstance(conflict, str):
-            return taken_side(replica, commit, conflict, side)
-    raise Usage("`take` has the id of a conflict, and base, ours or theirs as `side`")

@@ -90,8 +90,6 @@ class AutoCommitter:
         held = {path for paths in doubts.values() for path in paths}
         settled = [change for change in _settled(changes, before) if change.path not in held]
         self._commit_settled(repository, settled)
-        if status.resolved and not changes:  # a side was taken that the files already show
-            self._commit(repository, [])
         skipped = [
             f"not committed: {path_text(path)} ({reason}); list it in .pyvcsignore to hide this"
             for path, reason in sorted(status.skipped)
@@ -149,12 +147,9 @@ class AutoCommitter:
             return {it.path: it.found for it in chosen if it.found or it.path in deleted}
 
         message = self._hooks.before_commit([] if is_all else paths, _message(changes))
-        # With paths, conflicts that were resolved in other files stay open.
-        only = paths if not is_all and repository.head().resolved else None
         with suppress(NothingToCommit):  # someone else has just committed them
             oid = repository.commit(
                 message,
-                paths=only,
                 choose=choose,
             )
             _log.info(f"committed {oid.short()} {_message(changes)}")

@@ -1,0 +1,82 @@
+"""What a conflict consists of: a place with a base and sides, in a conflict file of some form."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from enum import StrEnum
+
+from pyvcs.merge.result import ConflictKind
+
+
+class Form(StrEnum):
+    """The forms of conflict files. The form tells what the content of a base or a side is."""
+
+    VALUES = "values"  # a value of a document as JSON text; empty if there is none
+    LINES = "lines"  # some lines of a text
+    FILES = "files"  # a whole version of a text
+    PATHS = "paths"  # the path that the file should have; empty if the side deleted it
+    COPY = "copy"  # the path that has this version: that of the file, or that of its copy
+    UNREADABLE = "unreadable"  # nothing, because the conflict file is damaged
+
+
+@dataclass(frozen=True, slots=True, order=True)
+class ConflictSide:
+    """One side of a conflict. See `Form` for its `content`. The `label` says who wrote it and when.
+
+    In a document, `commit` is the full id of the commit that wrote the value, and `writer` is a
+    hash of its author and replica. Each is empty if it is not known.
+    """
+
+    content: bytes
+    label: str = ""
+    commit: str = ""
+    writer: str = ""
+
+
+@dataclass(frozen=True, slots=True, order=True)
+class Place:
+    """One question that a merge left open, as its conflict file stores it.
+
+    `shown` is what the merge wrote there. There are two `sides`, or in a document two or more. If
+    one of them is shown, it comes first. In a document, `address` is JSON text that leads to the
+    value (see json/address.py). The `id` doesn't depend on the heads that were merged, so all
+    merges that find this place agree on it. It is unique among the places of one file.
+    """
+
+    id: str
+    kind: ConflictKind
+    base: bytes
+    sides: tuple[ConflictSide, ...]
+    shown: bytes
+    address: bytes = b""
+
+    @property
+    def contents(self) -> tuple[bytes, ...]:
+        """The content of each side."""
+        return tuple(side.content for side in self.sides)
+
+
+@dataclass(frozen=True, slots=True)
+class Conflict:
+    """An open conflict: a `place` in the file at `path`, which the conflict file `file` lists.
+
+    `pointer` (RFC 6901) is where the value is now. It is None if the conflict is not about a value,
+    or if its address fits no single value any more.
+    """
+
+    path: bytes
+    file: bytes
+    form: Form
+    place: Place
+    pointer: str | None = None
+
+    @property
+    def kind(self) -> ConflictKind:
+        """What the sides disagree about."""
+        return self.place.kind
+
+    @property
+    def paths(self) -> set[bytes]:
+        """All paths that a person may know it by: also those that the sides gave the file."""
+        wanted = self.place.contents if self.form is Form.PATHS else ()
+        return {self.path, self.file, *filter(None, wanted)}

@@ -1,0 +1,60 @@
+"""Find the files in trees that are named like conflict files, without reading any of them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pyvcs.merge.conflicts.names import parse_conflict_name
+from pyvcs.objects.kind import Mode
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.partial_decode import FOLDER, entry_of, tree_entries
+from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.objects.store.tree_files import entry_at
+from pyvcs.objects.tree import TreeEntry, is_too_deep
+
+MAX_CONFLICT_FILES = 100_000
+"""A search stops after so many. A small tree that repeats its folders can have billions."""
+
+
+def find_conflict_files(
+    objects: ObjectReader, tree: Oid, *, unless_in: Oid | None = None
+) -> dict[bytes, TreeEntry]:
+    """Return the conflict files of a tree by path, except those that `unless_in` has unchanged.
+
+    Folders that are equal in both trees are not opened. A folder without conflict files is opened
+    only once, however often the tree repeats it.
+    """
+    found: dict[bytes, TreeEntry] = {}
+    fruitless: set[tuple[Oid, Oid | None]] = set()
+
+    def search(prefix: bytes, folder: Oid, known: Oid | None) -> None:
+        if folder == known or (folder, known) in fruitless or is_too_deep(prefix):
+            return
+        count_before = len(found)
+        known_rows = set(tree_entries(objects.canonical(known))) if known else set()
+        known_folders = {name: oid for letter, name, oid in known_rows if letter == FOLDER}
+        for row in tree_entries(objects.canonical(folder)):
+            if row in known_rows or len(found) >= MAX_CONFLICT_FILES:
+                continue
+            letter, name, oid = row
+            if letter == FOLDER:
+                known_below = Oid(known_folders[name]) if name in known_folders else None
+                search(prefix + name + b"/", Oid(oid), known_below)
+            elif parse_conflict_name(name):
+                found[prefix + name] = entry_of(row)
+        if len(found) == count_before:
+            fruitless.add((folder, known))
+
+    search(b"", tree, unless_in)
+    return found
+
+
+def folder_entries(
+    objects: ObjectReader, tree: Oid, folder: bytes
+) -> Iterator[tuple[bytes, TreeEntry]]:
+    """Yield the path and the entry of everything directly in a folder, if the tree has it."""
+    found = entry_at(objects, tree, folder)
+    if found is not None and found.mode is Mode.TREE:
+        prefix = folder + b"/" if folder else b""
+        for entry in objects.tree(found.oid):
+            yield prefix + entry.name, entry

@@ -1,0 +1,129 @@
+"""The names of conflict files, and of files that stepped aside because their name was taken."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping
+from typing import NamedTuple
+
+from pyvcs.objects import codec
+from pyvcs.objects.oid import Oid
+
+ID_DIGITS = 10
+
+MAX_NAME = 220
+"""Bytes of a name that its conflict file keeps, so that the whole name has at most 255."""
+
+MAX_SUFFIX = 8
+"""Bytes after the last dot of a name that still count as its suffix."""
+
+_ID = rb"(?P<id>[0-9a-f]{%d})" % ID_DIGITS
+_SUFFIX = rb"(?P<suffix>(?:\.[^./]{1,%d})?)" % MAX_SUFFIX
+_WITH_ID = re.compile(rb"(?s)(?P<name>.+)\.%s\.conflict" % _ID)
+_WITHOUT_ID = re.compile(rb"(?s)(?P<name>.+)\.conflict")
+_COPY = re.compile(rb"(?s)(?P<stem>.+) \(conflict %s\)%s" % (_ID, _SUFFIX))
+_ASIDE = re.compile(rb"(?s)(?P<stem>.*[^/]) \(aside %s\)%s" % (_ID, _SUFFIX))
+
+
+class ConflictName(NamedTuple):
+    """What the path of a conflict file says. `subject` is the path of the file in conflict.
+
+    The conflict file of a document has no `id`. A copy keeps the suffix, so programs can open it.
+
+    >>> ConflictName(b"users.json").path
+    b'users.json.conflict'
+    >>> ConflictName(b"notes.txt", "3f2a9c1e00").path
+    b'notes.txt.3f2a9c1e00.conflict'
+    >>> ConflictName(b"mail/Letter.docx", "3f2a9c1e00", is_copy=True).path
+    b'mail/Letter (conflict 3f2a9c1e00).docx'
+    """
+
+    subject: bytes
+    id: str = ""
+    is_copy: bool = False
+
+    @property
+    def path(self) -> bytes:
+        """The path of the conflict file."""
+        subject = _shortened(self.subject, MAX_NAME)
+        if self.is_copy:
+            return _before_suffix(subject, f" (conflict {self.id})")
+        if self.id:
+            return subject + f".{self.id}.conflict".encode()
+        return subject + b".conflict"
+
+
+def parse_conflict_name(path: bytes) -> ConflictName | None:
+    """Return what the path of a conflict file says, or None if it has no such name."""
+    folder, slash, name = path.rpartition(b"/")
+    if b"conflict" not in name:
+        return None
+    prefix = folder + slash
+    if match := _WITH_ID.fullmatch(name):
+        return ConflictName(prefix + match["name"], match["id"].decode())
+    if match := _COPY.fullmatch(name):
+        subject = prefix + match["stem"] + match["suffix"]
+        return ConflictName(subject, match["id"].decode(), is_copy=True)
+    if match := _WITHOUT_ID.fullmatch(name):
+        return ConflictName(prefix + match["name"])
+    return None
+
+
+def subject_of(path: bytes) -> bytes:
+    """Return the file that a conflict file is about. For any other file, return its own path."""
+    name = parse_conflict_name(path)
+    return path if name is None else name.subject
+
+
+def moved_conflict_path(path: bytes, moves: Mapping[bytes, bytes]) -> bytes | None:
+    """Return the new path of a conflict file whose subject is a key of `moves`, or else None."""
+    name = parse_conflict_name(path)
+    if name is None or name.subject not in moves:
+        return None
+    return name._replace(subject=moves[name.subject]).path
+
+
+def short_id(*parts: bytes) -> str:
+    """Return a hash of some byte strings, with ID_DIGITS hexadecimal digits."""
+    joined = b"".join(b"%d:%s" % (len(part), part) for part in parts)
+    return str(codec.oid_of(codec.encode(joined)))[:ID_DIGITS]
+
+
+def aside_path(path: bytes, oid: Oid, is_taken: Callable[[bytes], bool]) -> bytes:
+    """Return a free path like `plan (aside 3f2a9c1e00).txt`, for a file whose own path is taken.
+
+    It is named after `oid`, so all replicas agree. The file there is an ordinary one: unlike a
+    conflict copy, it stays when its conflict is resolved.
+    """
+    digits = short_id(oid)
+    while True:
+        note = f" (aside {digits})"
+        candidate = _before_suffix(_shortened(path, MAX_NAME - len(note)), note)
+        if not is_taken(candidate):
+            return candidate
+        digits = short_id(digits.encode())
+
+
+def path_before_aside(path: bytes) -> bytes | None:
+    """Return the path that a file stepped aside from, or None if it has no such name.
+
+    >>> path_before_aside(b"work/plan (aside 3f2a9c1e00).txt")
+    b'work/plan.txt'
+    """
+    match = _ASIDE.fullmatch(path)
+    return None if match is None else match["stem"] + match["suffix"]
+
+
+def _shortened(path: bytes, max_bytes: int) -> bytes:
+    folder, slash, name = path.rpartition(b"/")
+    if len(name) > max_bytes:
+        name = name[:max_bytes].decode(errors="ignore").encode() or b"file"
+    return folder + slash + name
+
+
+def _before_suffix(path: bytes, note: str) -> bytes:
+    folder, slash, name = path.rpartition(b"/")
+    stem, dot, suffix = name.rpartition(b".")
+    if stem and 0 < len(suffix) <= MAX_SUFFIX:
+        return folder + slash + stem + note.encode() + dot + suffix
+    return path + note.encode()

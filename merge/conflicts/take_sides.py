@@ -1,0 +1,133 @@
+"""Put a side of a conflict into a text or a document, which may have been edited since the merge.
+
+Idea.        Taking a side is a three-way merge into the file as it is now: from the version with
+             the other side, to the version with this one. That also holds for the side that was
+             shown, because a save from an old buffer may have replaced it.
+Invariant.   An answer changes only its place, or it stops. An answer about an order only reorders.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from pyvcs.errors import NotJson
+from pyvcs.merge.conflicts.conflict import Form, Place
+from pyvcs.merge.conflicts.conflict_file import ConflictFile
+from pyvcs.merge.conflicts.value_places import decode_value, document_value
+from pyvcs.merge.documents.read_document import document_with
+from pyvcs.merge.json.address import index_of, locate
+from pyvcs.merge.json.equality import equal_values, identical_values
+from pyvcs.merge.json.marks import Choice, Mark, Side, take
+from pyvcs.merge.json.merge_json import merge_values
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
+from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.sequence.myers import common_prefix, common_suffix
+from pyvcs.merge.text.merge_text import merge_text
+
+
+def take_sides(
+    file: ConflictFile,
+    path: bytes,
+    content: bytes,
+    chosen: Mapping[str, bytes],
+    *,
+    overwrite: bool = False,
+) -> bytes | None:
+    """Return the `content` of the file at `path`, with what was `chosen` for some places, by id.
+
+    `file` is its conflict file, of values, lines or files. Returns None if the content has changed
+    at one of these places. With `overwrite`, a value of a document is set without a merge.
+    """
+    places = [place for place in file.places if place.id in chosen]
+    if file.form is Form.VALUES:
+        answers = {place: chosen[place.id] for place in places}
+        return _take_values(path, content, answers, overwrite=overwrite)
+    rejected = {
+        place.id: place.sides[1].content
+        for place in places
+        if file.form is Form.LINES and chosen[place.id] == place.shown
+    }
+    merged = merge_text(
+        base=file.text_with(rejected),
+        ours=content,
+        theirs=file.text_with(chosen),
+        resolve=_change_beside_an_edit,
+    )
+    return merged.content if merged.is_clean else None
+
+
+def _change_beside_an_edit(
+    before: list[bytes], now: list[bytes], after: list[bytes]
+) -> list[bytes] | None:
+    """Make a change whose lines are intact, although those next to them were edited."""
+    head = common_prefix(before, after)
+    tail = common_suffix(before[head:], after[head:])
+    old = before[head : len(before) - tail]
+    new = after[head : len(after) - tail]
+    # The change may be there already. The longer version comes first, as it may contain the other.
+    for lines in filter(None, sorted((old, new), key=len, reverse=True)):
+        starts = [start for start in range(len(now)) if now[start : start + len(lines)] == lines]
+        if len(starts) > 1:
+            return None
+        if starts:
+            return now[: starts[0]] + new + now[starts[0] + len(lines) :]
+    return None
+
+
+def _take_values(
+    path: bytes, content: bytes, answers: Mapping[Place, bytes], *, overwrite: bool
+) -> bytes | None:
+    document = document_value(path, content)
+    if document is ABSENT:
+        return None
+    try:
+        choices = []
+        for place, side in answers.items():
+            choice = choice_at(document, place, side, overwrite=overwrite)
+            if choice is None:
+                return None
+            choices.append(choice)
+        result = take(document, choices)
+        if result is ABSENT:
+            return None
+        if identical_values(result, document):
+            return content
+        return document_with(path, content, result)
+    except (NotJson, ValueError):  # the format of the document can't hold this value
+        return None
+
+
+def choice_at(
+    document: Json, place: Place, side: bytes, *, overwrite: bool = False
+) -> Choice | None:
+    """Return the change that takes a side, for `marks.take`. Returns None if the answer stops."""
+    path, now = locate(document, decode_value(place.address))
+    if now is ABSENT:
+        return None
+    if place.kind is ConflictKind.ORDER and not overwrite:
+        order = order_in(document, place, side)
+        if order is None:
+            return None
+        return Mark(path, place.kind, Side([], ""), (Side(order, ""),)), Side(order, "")
+    chosen = decode_value(side)
+    known = place.shown, *place.contents
+    is_edited = not any(equal_values(now, decode_value(content)) for content in known)
+    if is_edited and not overwrite:
+        if chosen is ABSENT:
+            return None
+        rejected = next((content for content in known if content != side), b"")
+        merged = merge_values(base=decode_value(rejected or side), ours=now, theirs=chosen)
+        if merged.conflicts:
+            return None
+        chosen = merged.value
+    return Mark(path, ConflictKind.VALUE, Side(now, ""), ()), Side(chosen, "")
+
+
+def order_in(document: SideValue, place: Place, side: bytes) -> list[int] | None:
+    """Return the indices that the items of a side of an order have now; None if one is missing."""
+    items = locate(document, decode_value(place.address)).value
+    steps = decode_value(side)
+    if not isinstance(items, list) or not isinstance(steps, list):
+        return None
+    indices = [index for step in steps if (index := index_of(items, step)) is not None]
+    return indices if len(set(indices)) == len(steps) else None

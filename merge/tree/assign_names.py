@@ -1,0 +1,76 @@
+"""Give each entry of a merged folder a name of its own.
+
+Two files, a file and a folder, or two spellings can want one name. A folder keeps it before a file,
+and a file that stayed before one that moved. The other one steps aside, and gets a conflict of
+paths: its own side wants it back, and the other side leaves it there. The contents never decide
+who keeps a name, since the two files would then swap whenever one of them is edited.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from pyvcs.merge.conflicts.names import aside_path, moved_conflict_path, parse_conflict_name
+from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.tree.directory_cache import is_folder
+from pyvcs.merge.tree.new_conflicts import NewConflicts
+from pyvcs.objects.tree import Tree, TreeEntry, folded
+
+
+class Candidate(NamedTuple):
+    """A merged file or folder, the name that it wants, and whether our side gave it that name."""
+
+    entry: TreeEntry
+    wanted: bytes
+    is_ours: bool
+
+
+def assign_names(prefix: bytes, candidates: Sequence[Candidate], conflicts: NewConflicts) -> Tree:
+    """Return the folder whose paths start with `prefix`. Conflict files follow their files."""
+    holders: dict[str, TreeEntry] = {}
+    reserved = {folded(candidate.entry.name) for candidate in candidates}
+    moved_files: dict[bytes, bytes] = {}
+    moved_folders: dict[bytes, bytes] = {}
+    stepped_aside: dict[bytes, Candidate] = {}
+    for candidate in sorted(candidates, key=_priority):
+        entry = candidate.entry
+        name = candidate.wanted
+        if not is_folder(entry) and (moved := moved_conflict_path(prefix + name, moved_files)):
+            name = moved.removeprefix(prefix)
+        is_equal_to_holder = holders.get(folded(name)) == entry._replace(name=name)
+        if folded(name) in holders and not is_equal_to_holder:
+            candidate = candidate._replace(wanted=name)
+            name = entry.name  # the rename plan may have put it aside already
+            if folded(name) in holders:
+                name = aside_path(name, entry.oid, lambda free: folded(free) in reserved)
+            stepped_aside[name] = candidate
+        holders[folded(name)] = entry._replace(name=name)
+        reserved.add(folded(name))
+        if name != entry.name:
+            moves = moved_folders if is_folder(entry) else moved_files
+            moves[prefix + entry.name] = prefix + name
+    if moved_files or moved_folders:
+        conflicts.follow(files=moved_files, folders=moved_folders)
+    for name, candidate in stepped_aside.items():
+        holder = holders[folded(candidate.wanted)]
+        are_alike = is_folder(holder) == is_folder(candidate.entry)
+        aside = prefix + name
+        wanted = prefix + candidate.wanted
+        conflicts.add_paths(
+            aside,
+            ConflictKind.NAME if are_alike else ConflictKind.FILE_DIRECTORY,
+            base=b"",
+            ours=wanted if candidate.is_ours else aside,
+            theirs=aside if candidate.is_ours else wanted,
+            shown=aside,
+        )
+    return Tree.of(holders.values())
+
+
+def _priority(candidate: Candidate) -> tuple[bool, bool, bool, bytes]:
+    entry = candidate.entry
+    is_file = not is_folder(entry)
+    is_conflict_file = parse_conflict_name(entry.name) is not None
+    found_name_taken = entry.name != candidate.wanted
+    return is_file, is_conflict_file, found_name_taken, entry.name

@@ -1,0 +1,132 @@
+"""Find the renames that matter to a merge, and the new files that follow a renamed folder.
+
+Cost.        Opens folders that both sides changed. Searches for renames only if one side deleted a
+             file that the other one changed, or a folder that the other one added files to, or if
+             both added a file at one path.
+Source.      git merge-ort.c (`collect_renames`).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from itertools import islice
+from typing import NamedTuple
+
+from pyvcs.merge.conflicts.names import parse_conflict_name, path_before_aside
+from pyvcs.merge.tree.directory_cache import DirectoryCache, Entries, entries_of, file_of, is_folder
+from pyvcs.merge.tree.renamed_folders import following_files
+from pyvcs.merge.tree.renames_of_side import MAX_CHANGED, renames_of_side
+from pyvcs.merge.tree.side import Objects, Side
+from pyvcs.objects.tree import is_too_deep
+
+
+class Moves(NamedTuple):
+    """New paths by old path: of the files that a side `renamed`, and of those of its files that
+    are `following` a folder which the other side renamed."""
+
+    renamed: Mapping[bytes, bytes]
+    following: Mapping[bytes, bytes]
+
+
+def find_moves(
+    objects: Objects,
+    folders: DirectoryCache,
+    *,
+    base: Side,
+    ours: Side,
+    theirs: Side,
+    also_changed: Collection[bytes],
+) -> tuple[Moves, Moves]:
+    """Return the moves of ours and of theirs. The files in `also_changed` count as edited."""
+    root = entries_of(base.tree)
+    by_us = _Deletions(folders, ours)
+    by_them = _Deletions(folders, theirs)
+    has_add_add = _compare_folders(folders, root, by_us, by_them)
+    renames = []
+    for deletions in (by_us, by_them):
+        if has_add_add:  # one of the two new files may be any file that was renamed
+            deletions.add_all(b"", root, deletions.root)
+        for path in also_changed:
+            if folders.file_at(root, path) and not folders.file_at(deletions.root, path):
+                deletions.files.add(path)
+        renames.append(renames_of_side(objects, folders, root, deletions.side, deletions.files))
+    roots = root, by_us.root, by_them.root
+    following = following_files(folders, roots, (by_us.folders, by_them.folders), renames)
+    our_moves, their_moves = map(Moves, renames, following)
+    return our_moves, their_moves
+
+
+class _Deletions:
+    """What one side deleted, and may in fact have renamed.
+
+    The other side changed these `files`, and added files to these `folders`.
+    """
+
+    def __init__(self, cache: DirectoryCache, side: Side) -> None:
+        self._cache = cache
+        self.side = side
+        self.root = entries_of(side.tree)
+        self.files: set[bytes] = set()
+        self.folders: set[bytes] = set()
+
+    def look_at(self, prefix: bytes, *, base: Entries, own: Entries, opposite: Entries) -> None:
+        """Add the deletions in one folder, given its entries on this side and the opposite one."""
+        keeps_a_file = any(file_of(base[name]) and name in own for name in base)
+        may_be_renamed = bool(prefix) and not keeps_a_file and _has_new_file(base, opposite)
+        if may_be_renamed and self._has_deleted(prefix[:-1], own):
+            self.folders.add(prefix[:-1])
+            self.add_all(prefix, base, own)  # its files show where it went
+        stepped_aside = {path_before_aside(name) for name in own.keys() - base.keys()}
+        for name, old in base.items():
+            if old in (own.get(name), opposite.get(name)) or is_folder(old):
+                continue
+            may_have_moved = file_of(own.get(name)) is None or name in stepped_aside
+            if may_have_moved and not parse_conflict_name(name):
+                self.files.add(prefix + name)
+
+    def add_all(self, prefix: bytes, base: Entries, own: Entries) -> None:
+        """Add all files that this side deleted in or below a folder."""
+        changes = list(islice(self._cache.changes(base, own, prefix), MAX_CHANGED + 1))
+        if len(changes) <= MAX_CHANGED:
+            self.files.update(path for path, old, _ in changes if old)
+
+    def _has_deleted(self, folder: bytes, entries: Entries) -> bool:
+        """Return whether the side, or one of its heads, deleted a folder that has these entries."""
+        if self.side.heads is None:
+            return not entries
+        return any(
+            is_folder(self._cache.entry_at(entries_of(base), folder))
+            and not is_folder(self._cache.entry_at(entries_of(head), folder))
+            for base, head in self.side.heads()
+        )
+
+
+def _compare_folders(
+    folders: DirectoryCache, root: Entries, by_us: _Deletions, by_them: _Deletions
+) -> bool:
+    """Collect deletions where both sides made changes. Return whether both added the same path."""
+    has_add_add = False
+    waiting = [(b"", root, by_us.root, by_them.root)]
+    while waiting:
+        prefix, base, ours, theirs = waiting.pop()
+        if is_too_deep(prefix):
+            continue
+        by_us.look_at(prefix, base=base, own=ours, opposite=theirs)
+        by_them.look_at(prefix, base=base, own=theirs, opposite=ours)
+        for name in base.keys() | (ours.keys() & theirs.keys()):
+            old = base.get(name)
+            both = ours.get(name), theirs.get(name)
+            if old in both:
+                continue
+            differ = both[0] != both[1]
+            if is_folder(old) or (differ and all(map(is_folder, both))):
+                in_ours, in_theirs = map(folders.below, both)
+                waiting.append((prefix + name + b"/", folders.below(old), in_ours, in_theirs))
+            is_added_twice = differ and not file_of(old) and all(map(file_of, both))
+            if is_added_twice and not parse_conflict_name(name):
+                has_add_add = True
+    return has_add_add
+
+
+def _has_new_file(base: Entries, side: Entries) -> bool:
+    return any(file_of(side[name]) and not file_of(base.get(name)) for name in side)

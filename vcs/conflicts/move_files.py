@@ -1,0 +1,76 @@
+"""Plan to move files and folders, all at once. Whatever is in the way steps aside."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import NamedTuple
+
+from pyvcs.conflicts.planned_files import PlannedFiles
+from pyvcs.merge.conflicts.names import ConflictName, aside_path, parse_conflict_name
+from pyvcs.merge.tree.directory_cache import folder_of, folders_above
+from pyvcs.objects.store.tree_files import File
+from pyvcs.objects.tree import check_path, folded
+
+
+class _Lifted(NamedTuple):
+    """A file or folder on its way: its `files` by the rest of their paths, and what follows it."""
+
+    files: dict[bytes, File]
+    conflict_files: dict[ConflictName, File]
+
+
+def move_files(files: PlannedFiles, moves: Mapping[bytes, bytes]) -> None:
+    """Plan moves, given as new paths by old path. Open conflict files follow their files.
+
+    Raises InvalidObject for an invalid path, and Refused if an ignored file would have to move.
+    """
+    for new in moves.values():
+        check_path(new)  # anybody can write a conflict file
+    # A file leaves its folder before that moves, and arrives after it.
+    lifted = {old: _lift(files, old) for old in sorted(moves, reverse=True)}
+    for old in sorted(moves, key=moves.__getitem__):
+        _put_down(files, lifted[old], moves[old])
+
+
+def _lift(files: PlannedFiles, top: bytes) -> _Lifted:
+    lifted = _Lifted({}, {})
+    for path in files.below(top):
+        if file := files.file(path):
+            files.check_not_ignored(path)
+            lifted.files[path.removeprefix(top)] = file
+            files.changes[path] = None
+    for path in files.children(folder_of(top)):
+        name = parse_conflict_name(path)
+        if name and name.subject == top and (file := files.file(path)):
+            lifted.conflict_files[name] = file
+            files.changes[path] = None
+    return lifted
+
+
+def _put_down(files: PlannedFiles, lifted: _Lifted, top: bytes) -> None:
+    if lifted.files:
+        _make_room(files, top)
+    for rest, file in lifted.files.items():
+        files.changes[top + rest] = file
+    for name, file in lifted.conflict_files.items():
+        path = name._replace(subject=top).path
+        _make_room(files, path)
+        files.changes[path] = file
+
+
+def _make_room(files: PlannedFiles, target: bytes) -> None:
+    for path in _blocking(files, target):
+        lifted = _lift(files, path)
+        oid = min(oid for _, oid in lifted.files.values())
+        _put_down(files, lifted, aside_path(path, oid, lambda free: bool(files.below(free))))
+
+
+def _blocking(files: PlannedFiles, target: bytes) -> Iterator[bytes]:
+    """Yield what has the name of a path, or of a folder above it, in any spelling."""
+    for wanted in filter(None, (target, *folders_above(target))):
+        for path in sorted({wanted, *files.children(folder_of(wanted))}):
+            if folded(path) != folded(wanted):
+                continue
+            may_be_folder = path == wanted and wanted != target
+            if files.file(path) or (not may_be_folder and files.below(path)):
+                yield path

@@ -1,0 +1,100 @@
+"""Find out which side of a conflict is ours: the one that this replica had before the merge."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from contextlib import suppress
+from itertools import islice
+
+from pyvcs.errors import PyvcsError
+from pyvcs.merge.conflicts.conflict import Conflict, ConflictSide, Form
+from pyvcs.merge.conflicts.labels import commit_prefixes
+from pyvcs.merge.conflicts.names import parse_conflict_name, short_id
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import commit_differences, file_at
+from pyvcs.queries.revision import resolve_commit
+from pyvcs.replica import Replica
+
+MAX_OPERATIONS = 1_000
+"""Entries of the operation log that are searched for commits that were checked out."""
+
+MAX_CHECKED_OUT = 64
+
+_THE_FILE, _THE_COPY = range(2)
+
+
+def our_sides(replica: Replica, conflicts: Collection[Conflict]) -> list[int | None]:
+    """Return for each conflict the index of our side in `place.sides`, or None if none is ours."""
+    checked_out = _checked_out(replica) if conflicts else []
+    return [_our_side(replica, conflict, checked_out) for conflict in conflicts]
+
+
+def commits_of_side(replica: Replica, side: ConflictSide) -> list[Oid]:
+    """Return the commits that the label of a side names, as far as this replica has them."""
+    commits = []
+    for prefix in commit_prefixes(side.label):
+        with suppress(PyvcsError):
+            commits.append(resolve_commit(replica, prefix))
+    return commits
+
+
+def _our_side(replica: Replica, conflict: Conflict, checked_out: Sequence[Oid]) -> int | None:
+    """Go back through the commits that were checked out, until one contains only one side."""
+    if conflict.form is Form.COPY:
+        return _our_version(replica, conflict, checked_out)
+    sides = [commits_of_side(replica, side) for side in conflict.place.sides]
+    made_here = [
+        index
+        for index, commits in enumerate(sides)
+        if any(replica.store.commit(oid).replica == replica.id for oid in commits)
+    ]
+    if len(sides) == 2:  # a revert goes back, so the later side is ours
+        if _contains(replica, later=sides[0], earlier=sides[1]):
+            return 0
+        if _contains(replica, later=sides[1], earlier=sides[0]):
+            return 1
+    elif made_here:
+        return made_here[0]
+    for head in checked_out:
+        contained = [
+            index
+            for index, commits in enumerate(sides)
+            if any(replica.history.is_ancestor(oid, head) for oid in commits)
+        ]
+        if len(contained) == 1:
+            return contained[0]
+    return made_here[0] if made_here else None
+
+
+def _contains(replica: Replica, *, later: Sequence[Oid], earlier: Sequence[Oid]) -> bool:
+    is_ancestor = replica.history.is_ancestor
+    return bool(earlier) and all(any(is_ancestor(old, new) for new in later) for old in earlier)
+
+
+def _our_version(replica: Replica, conflict: Conflict, checked_out: Sequence[Oid]) -> int | None:
+    """Return whether we had the file or its copy. A copy has no labels, but its id is a hash."""
+    store = replica.store
+    for commit in checked_out:
+        tree = store.commit(commit).tree
+        if file_at(store, tree, conflict.file):
+            continue
+        # The file may have had another path then, so look at all that have changed since.
+        files = {path: old for path, old, _ in commit_differences(store, commit, checked_out[0])}
+        files[conflict.path] = file_at(store, tree, conflict.path)
+        like_copy = [
+            path for path, file in files.items() if file and short_id(file[1]) == conflict.place.id
+        ]
+        if not any(map(parse_conflict_name, like_copy)):
+            return _THE_COPY if like_copy else _THE_FILE
+    return None
+
+
+def _checked_out(replica: Replica) -> list[Oid]:
+    """Return the commits that were checked out, latest first, and the current branch before all."""
+    position = replica.refs.position
+    operations = islice(replica.ref_store.operations(), MAX_OPERATIONS)
+    heads = [operation.before.get("head", {}) for operation in operations]
+    heads.sort(key=lambda head: head.get("branch") != position.branch)
+    commits = (Oid.from_hex(head["commit"]) for head in heads if head.get("commit"))
+    earlier = list(islice(filter(replica.store.has, commits), MAX_CHECKED_OUT))
+    return [position.commit, *earlier] if position.commit else earlier
