@@ -17,7 +17,7 @@ from pyvcs.merge.conflicts.value_places import decode_value, document_value
 from pyvcs.merge.documents.read_document import document_with
 from pyvcs.merge.json.address import index_of, locate
 from pyvcs.merge.json.equality import equal_values, identical_values
-from pyvcs.merge.json.marks import Choice, Mark, Side, take
+from pyvcs.merge.json.marks import Choice, Mark, take
 from pyvcs.merge.json.merge_json import merge_values
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.result import ConflictKind
@@ -108,7 +108,7 @@ def choice_at(
         order = order_in(document, place, side)
         if order is None:
             return None
-        return Mark(path, place.kind, Side([], ""), (Side(order, ""),)), Side(order, "")
+        return Mark(path, place.kind, [], (order, order)), order
     chosen = decode_value(side)
     known = place.shown, *place.contents
     is_edited = not any(equal_values(now, decode_value(content)) for content in known)
@@ -120,7 +120,7 @@ def choice_at(
         if merged.conflicts:
             return None
         chosen = merged.value
-    return Mark(path, ConflictKind.VALUE, Side(now, ""), ()), Side(chosen, "")
+    return Mark(path, ConflictKind.VALUE, now, (now, chosen)), chosen
 
 
 def order_in(document: SideValue, place: Place, side: bytes) -> list[int] | None:

@@ -39,10 +39,10 @@ class Narrowed(NamedTuple):
 
 
 def narrow(merged: Json, marks: Marks, base: SideValue) -> Narrowed:
-    """Return the sides of a merged value whose marks have two sides. `base` is its real base.
+    """Return the sides of a merged value. `base` is its real base.
 
-    >>> from pyvcs.merge.json.marks import ConflictKind, Side
-    >>> order = Mark((), ConflictKind.ORDER, Side([], ""), (Side([1], "Ada"), Side([2], "Bob")))
+    >>> from pyvcs.merge.json.marks import ConflictKind
+    >>> order = Mark((), ConflictKind.ORDER, [], ([1], [2]))
     >>> narrow(["a", "b", "c"], (order,), ["a"]).values
     [['a'], ['a', 'b'], ['a', 'c']]
     """
@@ -82,7 +82,7 @@ def _in_base(merged: dict[str, Json] | list[Json], base: SideValue) -> list[Side
 
 def _order(choices: Sequence[tuple[Mark, Any]], olds: Sequence[SideValue]) -> list[int | None]:
     """Return the indices of the members in one side's order; None for those it doesn't have."""
-    others = {n for mark, side in choices for n in mark.items - {*side.value}}
+    others = {n for mark, side in choices for n in mark.items - set(side)}
     order: Any = take([*range(len(olds))], choices)
     return [None if n in others and olds[n] is ABSENT else n for n in order]
 

@@ -121,7 +121,7 @@ def _after_accepting(
         if conflict.suggestion is None or conflict not in accepted:
             yield mark
         elif not mark.is_order:  # its list already shows the suggestion
-            side = mark.base._replace(value=conflict.suggestion.value)
+            side = conflict.suggestion.value
             yield mark._replace(base=side, sides=(side, side))
 
 
