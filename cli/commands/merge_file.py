@@ -11,7 +11,7 @@ import click
 
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.json import Shape
-from pyvcs.cli.format.suggestion import check_hints, printable, suggestion_line, suggestion_shape
+from pyvcs.cli.format.suggestion import check_hints, suggestion_line, suggestion_shape
 from pyvcs.cli.format.text import refresh_hints
 from pyvcs.cli.parser.parameters import git_defaults
 from pyvcs.cli.session import Session
@@ -28,6 +28,7 @@ from pyvcs.merge.suggestions.checks import with_checks
 from pyvcs.merge.suggestions.names import is_changelog
 from pyvcs.merge.text.conflict_markers import Labels, Style
 from pyvcs.state.atomic_write import replace_file
+from pyvcs.worktree.path_text import printable
 
 
 @click.command("merge-file")

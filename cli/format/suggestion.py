@@ -10,7 +10,7 @@ from pyvcs.merge.file_format import is_lock_file
 from pyvcs.merge.json.value import ABSENT, dump_json
 from pyvcs.merge.merged_file import FileConflict
 from pyvcs.merge.result import Suggestion
-from pyvcs.worktree.path_text import path_text
+from pyvcs.worktree.path_text import path_text, printable
 
 MAX_SHOWN = 200
 """Characters of a value in a line."""
@@ -52,11 +52,6 @@ def check_hints(path: bytes, conflicts: Sequence[FileConflict]) -> list[str]:
     if is_lock_file(path) or not any(each.reason for each in conflicts):
         return []
     return [f"hint: {path_text(path)} has the changes of both sides, without markers: correct it"]
-
-
-def printable(text: str) -> str:
-    """Return a text that quotes a file, with its control characters escaped."""
-    return "".join(each if each.isprintable() else repr(each)[1:-1] for each in text)
 
 
 def suggestion_shape(suggestion: Suggestion | None) -> Shape | None:

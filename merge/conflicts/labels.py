@@ -1,8 +1,10 @@
-"""The labels of sides in conflict files: who wrote a side, when, and in which commit."""
+"""The labels of sides in conflict files: who wrote a side, where, when, and in which commit."""
 
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
+from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
 from pyvcs.errors import PyvcsError
@@ -11,6 +13,27 @@ from pyvcs.objects.store.object_store import ObjectReader
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _WITHOUT_SEPARATORS = str.maketrans("+\r\n()", "     ")
+_LABEL = re.compile(
+    r"(?P<who>.*?)(?:, (?P<time>[0-9-]{10} [0-9:]{5}) UTC)? \((?P<commit>[0-9a-f]{12})\)"
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Origin:
+    """What a label says about one commit. `machine` and `time` are empty if they are unknown.
+
+    `time` is in UTC, like `2026-12-26 21:45`, and `commit` is an abbreviated id.
+    """
+
+    person: str
+    machine: str
+    time: str
+    commit: str
+
+    @property
+    def who(self) -> str:
+        """The person with the machine: `Ann on laptop`."""
+        return f"{self.person} on {self.machine}" if self.machine else self.person
 
 
 def commits_named(objects: ObjectReader, heads: str) -> list[Oid]:
@@ -27,7 +50,7 @@ def commits_named(objects: ObjectReader, heads: str) -> list[Oid]:
 
 
 def side_label(objects: ObjectReader, heads: str) -> str:
-    """Return a label like `Ann, 2026-12-26 21:45 UTC (3b92f665435f)` for a side of a merge.
+    """Return a label like `Ann on laptop, 2026-12-26 21:45 UTC (3b92f665435f)` for a side.
 
     `heads` has the ids of its commits, joined by `+`. If it names none, it is the label itself.
     """
@@ -40,9 +63,35 @@ def commit_prefixes(label: str) -> list[str]:
     return re.findall(r"\(([0-9a-f]{12})\)", label)
 
 
+def parse_label(label: str) -> list[Origin]:
+    """Return the origins that a label names. That of an uncommitted edit names none.
+
+    >>> parse_label("Ann on laptop, 2026-12-26 21:45 UTC (3b92f665435f)")
+    [Origin(person='Ann', machine='laptop', time='2026-12-26 21:45', commit='3b92f665435f')]
+    """
+    origins = []
+    for part in label.split(" + "):
+        if match := _LABEL.fullmatch(part):
+            who = match["who"]
+            person, machine = who.rsplit(" on ", 1) if " on " in who else (who, "")
+            origins.append(Origin(person, machine, match["time"] or "", match["commit"]))
+    return origins
+
+
+def first_with_same(objects: ObjectReader, head: Oid, look: Callable[[Oid], object]) -> Oid:
+    """Go back from a commit while `look` finds the same in a parent, and return where that ends."""
+    wanted = look(head)
+    while same := [oid for oid in objects.commit(head).parents if look(oid) == wanted]:
+        head = same[0]
+    return head
+
+
 def _commit_label(objects: ObjectReader, oid: Oid) -> str:
     commit = objects.commit(oid)
-    name = commit.author.name.translate(_WITHOUT_SEPARATORS) if commit.author else "a merge"
+    name = commit.author.name if commit.author else "a merge"
+    if commit.machine and commit.author == commit.committer:  # or else it is the committer's
+        name += f" on {commit.machine}"
+    name = name.translate(_WITHOUT_SEPARATORS)
     try:  # unlike gmtime and strftime, this gives the same text on every system
         time = _EPOCH + timedelta(seconds=commit.authored.seconds)
     except OverflowError:

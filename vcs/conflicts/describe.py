@@ -1,0 +1,143 @@
+"""Add what a conflict file doesn't say: which side is ours, who wrote a copy, and suggestions."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass, replace
+from functools import cache
+from typing import Any
+
+from pyvcs.conflicts.our_side import commits_of_side, our_sides
+from pyvcs.conflicts.sentences import conflict_sentence
+from pyvcs.conflicts.suggested import text_suggestion, value_suggestion
+from pyvcs.merge.conflicts.conflict import Conflict, Form
+from pyvcs.merge.conflicts.conflict_file import parse_conflict_file
+from pyvcs.merge.conflicts.labels import first_with_same, side_label
+from pyvcs.merge.conflicts.take_sides import order_in
+from pyvcs.merge.conflicts.value_places import document_value, encode_value
+from pyvcs.merge.json.pointer import resolve_pointer
+from pyvcs.merge.json.value import ABSENT, SideValue
+from pyvcs.merge.result import ConflictKind, Suggestion
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import content_at, file_at
+from pyvcs.queries.revision import Revision, resolve_commit
+from pyvcs.replica import Replica
+
+
+@dataclass(frozen=True, slots=True)
+class SideDetails:
+    """A side as people see it. The `label` names person, machine and time, as far as known.
+
+    `content` is JSON text, lines or a path (see `Form`); for an order, it is the list of its items.
+    `commit` wrote the side, and is None if this replica doesn't have it.
+    """
+
+    content: bytes
+    label: str
+    commit: Oid | None
+
+
+@dataclass(frozen=True, slots=True)
+class ConflictDetails:
+    """A conflict as people see it. `ours` is an index into `sides`, or None if no side is ours."""
+
+    conflict: Conflict
+    base: bytes
+    sides: tuple[SideDetails, ...]
+    ours: int | None
+    suggestion: Suggestion | None
+
+    @property
+    def sentence(self) -> str:
+        """What happened, such as `Ann and Bob both changed /price in menu.json`."""
+        return conflict_sentence(self.conflict)
+
+
+def describe_conflicts(
+    replica: Replica, conflicts: Collection[Conflict], revision: Revision | None = None
+) -> list[ConflictDetails]:
+    r"""Return the details of some conflicts of a commit, by default of the working tree.
+
+    >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}\n'}, onto=first)
+    >>> _ = repository.merge()  # the price is 5 on one side, and 6 on the other
+    >>> [details] = repository.describe_conflicts(repository.open_conflicts())
+    >>> details.base, details.sides[details.ours].content
+    (b'4', b'5')
+    """
+    if not conflicts:
+        return []
+    position = replica.refs.position
+    in_worktree = revision is None and replica.has_worktree
+    if in_worktree:
+        commit = position.commit
+    else:
+        commit = resolve_commit(replica, revision or position.branch or "HEAD")
+
+    def read(path: bytes) -> bytes | None:
+        if in_worktree or commit is None:
+            return replica.worktree.read(path)
+        return content_at(replica.store, replica.store.commit(commit).tree, path)
+
+    @cache
+    def document_at(path: bytes) -> SideValue:
+        return document_value(path, read(path))
+
+    @cache
+    def suggest_lines(path: bytes, conflict_path: bytes) -> Suggestion | None:
+        file = parse_conflict_file(conflict_path, read(conflict_path) or b"")
+        return None if file is None else text_suggestion(path, file)
+
+    def describe(conflict: Conflict, ours: int | None) -> ConflictDetails:
+        document: SideValue = ABSENT
+        suggestion = None
+        if conflict.form is Form.VALUES:
+            document = document_at(conflict.path)
+            suggestion = value_suggestion(conflict, document)
+        elif conflict.form is Form.LINES:
+            suggestion = suggest_lines(conflict.path, conflict.file)
+        elif conflict.form is Form.COPY and commit is not None:
+            conflict = _with_labels(replica, conflict, commit)
+        sides = tuple(
+            SideDetails(
+                content=_readable(conflict, document, side.content),
+                label=side.label,
+                commit=next(iter(commits_of_side(replica, side)), None),
+            )
+            for side in conflict.place.sides
+        )
+        base = _readable(conflict, document, conflict.place.base)
+        return ConflictDetails(conflict, base, sides, ours, suggestion)
+
+    return list(map(describe, conflicts, our_sides(replica, conflicts)))
+
+
+def _readable(conflict: Conflict, document: SideValue, content: bytes) -> bytes:
+    """Return a content as it is, except that the addresses in an order become their items."""
+    if conflict.kind is not ConflictKind.ORDER or conflict.pointer is None:
+        return content
+    indices = order_in(document, conflict.place, content)
+    if indices is None or document is ABSENT:
+        return content
+    items: Any = resolve_pointer(document, conflict.pointer)
+    return encode_value([items[index] for index in indices])
+
+
+def _with_labels(replica: Replica, copy: Conflict, commit: Oid) -> Conflict:
+    """Label a file and its copy with the commits that wrote them, which a copy can't store."""
+    store = replica.store
+
+    def blob_at(oid: Oid, path: bytes) -> Oid | None:
+        file = file_at(store, store.commit(oid).tree, path)
+        return None if file is None else file[1]
+
+    def label(path: bytes) -> str:
+        blob = blob_at(commit, path)
+        if blob is None:
+            return ""
+        writer = first_with_same(
+            store, commit, lambda oid: blob in (blob_at(oid, copy.path), blob_at(oid, copy.file))
+        )
+        return "" if store.commit(writer).is_automatic else side_label(store, str(writer))
+
+    sides = tuple(replace(side, label=label(side.content)) for side in copy.place.sides)
+    return replace(copy, place=replace(copy.place, sides=sides))

@@ -1,0 +1,123 @@
+"""Say in one sentence what a conflict is about, and whose changes met."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from pyvcs.merge.conflicts.conflict import Conflict, ConflictSide, Form
+from pyvcs.merge.conflicts.labels import Origin, parse_label
+from pyvcs.merge.result import ConflictKind
+from pyvcs.worktree.path_text import path_text, printable
+
+
+def conflict_sentence(conflict: Conflict) -> str:
+    """Return a sentence like `Ann and Bob both changed /price in menu.json`, without a full stop.
+
+    It is always one line, because control characters are escaped.
+    """
+    sentence = _about_paths(conflict) if conflict.form is Form.PATHS else _about_content(conflict)
+    return printable(sentence)
+
+
+def file_sentence(conflicts: Sequence[Conflict]) -> str:
+    """Return one sentence for all conflicts of one file."""
+    if len(conflicts) == 1:
+        return conflict_sentence(conflicts[0])
+    sides = [side for conflict in conflicts for side in conflict.place.sides]
+    people = {name for name in _names(sides).values() if name}
+    sentence = f"{path_text(conflicts[0].path)} has {len(conflicts)} conflicts"
+    if len(people) > 1:
+        sentence += f" between {_listed(people)}"
+    return printable(sentence)
+
+
+def place_name(conflict: Conflict) -> str:
+    """Return where a conflict is: `/price in menu.json`, or only the path."""
+    path = path_text(conflict.path)
+    if conflict.pointer:
+        return f"{printable(conflict.pointer)} in {path}"
+    is_lost = conflict.form is Form.VALUES and conflict.pointer is None
+    return f"a value in {path}" if is_lost else path
+
+
+def _about_content(conflict: Conflict) -> str:
+    place = place_name(conflict)
+    everybody = _everybody(conflict)
+    match conflict.kind:
+        case ConflictKind.UNREADABLE:
+            return f"{place} has a conflict, but {path_text(conflict.file)} can't be read"
+        case ConflictKind.COPY:
+            return f"{everybody} changed {place}; the other version is {path_text(conflict.file)}"
+        case ConflictKind.ORDER:
+            return f"{everybody} added or moved items of {place}, so their order is unclear"
+        case ConflictKind.REVIEW:
+            return f"{everybody} changed {place}, and the merged result needs a review"
+        case ConflictKind.KEY:
+            return f"{everybody} wrote the same key in {place}"
+        case ConflictKind.ADD_ADD:
+            return f"{everybody} added {place}"
+    if conflict.form is Form.LINES:
+        return f"{everybody} changed the same lines in {place}"
+    if conflict.form is Form.VALUES and b"" in conflict.place.contents:
+        return _against_deletion(conflict, f"changed {place}")
+    return f"{everybody} {'changed' if conflict.place.base else 'added'} {place}"
+
+
+def _about_paths(conflict: Conflict) -> str:
+    path = path_text(conflict.path)
+    old = path_text(conflict.place.base or conflict.path)
+    hidden = path_text(conflict.place.sides[1].content or conflict.path)
+    everybody = _everybody(conflict)
+    match conflict.kind:
+        case ConflictKind.MODIFY_DELETE:
+            return _against_deletion(conflict, f"changed {path}")
+        case ConflictKind.RENAME_DELETE:
+            return _against_deletion(conflict, f"renamed {old} to {path}")
+        case ConflictKind.RENAME_RENAME:
+            return f"{everybody} renamed {old}, one to {path} and one to {hidden}"
+        case ConflictKind.FILE_DIRECTORY:
+            return f"{everybody} used the name {hidden}, one for a folder; the file is now {path}"
+    return f"{everybody} used the name {hidden}; one of the two is now {path}"
+
+
+def _against_deletion(conflict: Conflict, change: str) -> str:
+    names = _names(conflict.place.sides)
+    keepers = {name for side, name in names.items() if side.content and name}
+    deleters = {name for side, name in names.items() if not side.content and name}
+    if not keepers or not deleters or keepers == deleters:
+        return f"One side {change}, but the other deleted it"
+    return f"{_listed(keepers)} {change}, but {_listed(deleters)} deleted it"
+
+
+def _everybody(conflict: Conflict) -> str:
+    """Return the subject of a sentence about all sides, such as `Ann and Bob both`."""
+    sides = conflict.place.sides
+    people = set(_names(sides).values())
+    if "" in people:
+        return "Both sides" if len(sides) == 2 else f"{len(sides)} sides"
+    if len(people) == 1:
+        count = "Two" if len(sides) == 2 else len(sides)
+        return f"{count} commits by {people.pop()}"
+    return f"{_listed(people)} {'both' if len(people) == 2 else 'all'}"
+
+
+def _names(sides: Iterable[ConflictSide]) -> dict[ConflictSide, str]:
+    """Return who wrote each side, or "". A person who used several machines is named with each."""
+    origins = {side: parse_label(side.label) for side in sides}
+    machines: dict[str, set[str]] = {}
+    for of_side in origins.values():
+        for origin in of_side:
+            machines.setdefault(origin.person, set()).add(origin.machine)
+
+    def name(origin: Origin) -> str:
+        return origin.who if len(machines[origin.person]) > 1 else origin.person
+
+    return {
+        side: " with ".join(sorted({name(origin) for origin in of_side}))
+        for side, of_side in origins.items()
+    }
+
+
+def _listed(names: Iterable[str]) -> str:
+    *first, last = sorted(names)
+    return f"{', '.join(first)} and {last}" if first else last
