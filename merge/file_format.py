@@ -9,6 +9,9 @@ RULES_PATH = b".pyvcs.toml"
 
 FileFormat: TypeAlias = Literal["json", "jsonl", "yaml", "toml", "ini", "lock", "union"]
 
+BY_VALUE = ("json", "jsonl", "yaml", "toml", "ini")
+"""Formats whose files merge by value."""
+
 NAMES: dict[FileFormat, tuple[str, ...]] = {
     "json": (
         *("*.json", "*.jsonc", "*.code-workspace", "*.ipynb", "*.geojson", "*.topojson"),

@@ -41,6 +41,7 @@ class Place:
     one of them is shown, it comes first. In a document, `address` is JSON text that leads to the
     value (see json/address.py). The `id` doesn't depend on the heads that were merged, so all
     merges that find this place agree on it. It is unique among the places of one file.
+    `format` is that of the document, such as "yaml", if its name doesn't tell.
     """
 
     id: str
@@ -49,6 +50,7 @@ class Place:
     sides: tuple[ConflictSide, ...]
     shown: bytes
     address: bytes = b""
+    format: str = ""
 
     @property
     def contents(self) -> tuple[bytes, ...]:

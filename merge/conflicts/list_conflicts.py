@@ -8,9 +8,9 @@ from pyvcs.merge.conflicts.conflict import Conflict, Form, Place
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.merge.conflicts.value_places import decode_value, document_value
-from pyvcs.merge.json.address import locate
+from pyvcs.merge.json.address import Addresses
 from pyvcs.merge.json.pointer import join_pointer
-from pyvcs.merge.json.value import ABSENT, SideValue
+from pyvcs.merge.json.value import ABSENT
 
 
 def list_conflicts(
@@ -25,15 +25,16 @@ def list_conflicts(
         if file is None:
             continue
         subject = subject_of(path)
-        document = document_value(subject, read(subject)) if file.form is Form.VALUES else ABSENT
+        content = read(subject) if file.form is Form.VALUES else None
+        addresses = Addresses(document_value(subject, content, file.format))
         for place in file.places:
-            pointer = _pointer(document, place)
+            pointer = _pointer(addresses, place)
             conflicts.append(Conflict(subject, path, file.form, place, pointer))
     return tuple(sorted(conflicts, key=lambda conflict: (conflict.path, conflict.file)))
 
 
-def _pointer(document: SideValue, place: Place) -> str | None:
-    if document is ABSENT:
+def _pointer(addresses: Addresses, place: Place) -> str | None:
+    if not place.address:
         return None
-    location = locate(document, decode_value(place.address))
+    location = addresses.locate(decode_value(place.address))
     return None if location.value is ABSENT else join_pointer(location.path)

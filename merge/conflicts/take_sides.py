@@ -13,13 +13,14 @@ from collections.abc import Mapping
 from pyvcs.errors import NotJson
 from pyvcs.merge.conflicts.conflict import Form, Place
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
-from pyvcs.merge.conflicts.value_places import decode_value, document_value
-from pyvcs.merge.documents.read_document import document_with
-from pyvcs.merge.json.address import index_of, locate
+from pyvcs.merge.conflicts.value_places import decode_value
+from pyvcs.merge.documents.document import Document, replace_value
+from pyvcs.merge.documents.read_document import parse_document
+from pyvcs.merge.json.address import Addresses, IndexedList, locate
 from pyvcs.merge.json.equality import equal_values, identical_values
 from pyvcs.merge.json.marks import Choice, Mark, take
 from pyvcs.merge.json.merge_json import merge_values
-from pyvcs.merge.json.value import ABSENT, Json, SideValue
+from pyvcs.merge.json.value import ABSENT, SideValue
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.sequence.myers import common_prefix, common_suffix
 from pyvcs.merge.text.merge_text import merge_text
@@ -41,7 +42,11 @@ def take_sides(
     places = [place for place in file.places if place.id in chosen]
     if file.form is Form.VALUES:
         answers = {place: chosen[place.id] for place in places}
-        return _take_values(path, content, answers, overwrite=overwrite)
+        try:
+            document = parse_document(path, content, file.format)
+            return _take_values(document, answers, overwrite=overwrite)
+        except (NotJson, ValueError):  # it is invalid, or its format can't hold this value
+            return None
     rejected = {
         place.id: place.sides[1].content
         for place in places
@@ -75,37 +80,32 @@ def _change_beside_an_edit(
 
 
 def _take_values(
-    path: bytes, content: bytes, answers: Mapping[Place, bytes], *, overwrite: bool
+    document: Document, answers: Mapping[Place, bytes], *, overwrite: bool
 ) -> bytes | None:
-    document = document_value(path, content)
-    if document is ABSENT:
-        return None
-    try:
-        choices = []
-        for place, side in answers.items():
-            choice = choice_at(document, place, side, overwrite=overwrite)
-            if choice is None:
-                return None
-            choices.append(choice)
-        result = take(document, choices)
-        if result is ABSENT:
+    addresses = Addresses(document.value)
+    choices = []
+    for place, side in answers.items():
+        choice = choice_at(addresses, place, side, overwrite=overwrite)
+        if choice is None:
             return None
-        if identical_values(result, document):
-            return content
-        return document_with(path, content, result)
-    except (NotJson, ValueError):  # the format of the document can't hold this value
+        choices.append(choice)
+    result = take(document.value, choices)
+    if result is ABSENT:
         return None
+    if identical_values(result, document.value):
+        return document.content
+    return replace_value(document, result).content
 
 
 def choice_at(
-    document: Json, place: Place, side: bytes, *, overwrite: bool = False
+    addresses: Addresses, place: Place, side: bytes, *, overwrite: bool = False
 ) -> Choice | None:
     """Return the change that takes a side, for `marks.take`. Returns None if the answer stops."""
-    path, now = locate(document, decode_value(place.address))
+    path, now = addresses.locate(decode_value(place.address))
     if now is ABSENT:
         return None
     if place.kind is ConflictKind.ORDER and not overwrite:
-        order = order_in(document, place, side)
+        order = _indices_in(now, side)
         if order is None:
             return None
         return Mark(path, place.kind, [], (order, order)), order
@@ -125,9 +125,13 @@ def choice_at(
 
 def order_in(document: SideValue, place: Place, side: bytes) -> list[int] | None:
     """Return the indices that the items of a side of an order have now; None if one is missing."""
-    items = locate(document, decode_value(place.address)).value
+    return _indices_in(locate(document, decode_value(place.address)).value, side)
+
+
+def _indices_in(items: SideValue, side: bytes) -> list[int] | None:
     steps = decode_value(side)
     if not isinstance(items, list) or not isinstance(steps, list):
         return None
-    indices = [index for step in steps if (index := index_of(items, step)) is not None]
+    indexed = IndexedList(items)
+    indices = [index for step in steps if (index := indexed.index_of(step)) is not None]
     return indices if len(set(indices)) == len(steps) else None

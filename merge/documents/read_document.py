@@ -52,16 +52,41 @@ def first_valid(formats: Iterable[DocumentFormat], read: Callable[[DocumentForma
     raise first
 
 
-def parse_document(path: bytes, content: bytes) -> Document:
+def parse_document(path: bytes, content: bytes, file_format: str = "") -> Document:
     """Parse a document; `replace_value` edits the result.
 
+    Without a `file_format`, it has the one that its path implies.
     Raises NotJson if it is invalid, or has a duplicate key.
     """
-    name = format_of(path, content) or "json"
+    name = file_format or format_of(path, content) or "json"
     found = first_valid(formats_of(name), lambda form: form.read(content))
     if not found.format.is_strict and (keys := duplicate_keys(found.value)):
         raise InvalidDocument(f"it contains the key {min(keys)!r} twice")
     return found
+
+
+def stays_valid(name: str, *, ours: bytes, theirs: bytes, merged: bytes) -> bool:
+    """Return whether a merged text is as valid in the format `name` as both of its sides.
+
+    It has to parse in the strictest way in which they do, and have no duplicate key of its own.
+    """
+    for form in formats_of(name, lenient=True):
+        in_merged = _duplicates_in(form, merged)
+        if in_merged == set():
+            return True
+        in_ours = _duplicates_in(form, ours)
+        in_theirs = _duplicates_in(form, theirs)
+        if in_ours is not None and in_theirs is not None:
+            return in_merged is not None and in_merged <= in_ours | in_theirs
+    return True
+
+
+def _duplicates_in(form: DocumentFormat, content: bytes) -> set[str] | None:
+    """Return the duplicate keys of a document, or None if it doesn't parse."""
+    try:
+        return duplicate_keys(form.read(content).value)
+    except NotJson:
+        return None
 
 
 def is_json(path: bytes) -> bool:

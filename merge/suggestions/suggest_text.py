@@ -6,8 +6,7 @@ from collections import Counter
 
 from pyvcs.errors import NotJson
 from pyvcs.merge.documents.read_document import parse_document
-from pyvcs.merge.driver import BY_VALUE
-from pyvcs.merge.file_format import format_of, is_binary, is_lock_file
+from pyvcs.merge.file_format import BY_VALUE, format_of, is_binary, is_lock_file
 from pyvcs.merge.result import Suggestion
 from pyvcs.merge.suggestions.changelog import suggest_changelog
 from pyvcs.merge.suggestions.names import is_changelog

@@ -16,6 +16,7 @@ from pyvcs.merge.conflicts.take_sides import choice_at, take_sides
 from pyvcs.merge.conflicts.value_places import decode_value
 from pyvcs.merge.documents.document import Document, replace_value
 from pyvcs.merge.documents.read_document import is_json, parse_document
+from pyvcs.merge.json.address import Addresses
 from pyvcs.merge.json.json_patch import Operation
 from pyvcs.merge.json.marks import take
 from pyvcs.merge.json.pointer import resolve_pointer
@@ -164,7 +165,7 @@ def _with_values(
 
     def value(side: bytes) -> SideValue:
         if is_value:
-            choice = choice_at(version.value, place, side)
+            choice = choice_at(Addresses(version.value), place, side)
             if choice is None and place.kind == "order":
                 return resolve_pointer(version.value, conflict.pointer or "")
             if choice is None or choice[1].value is ABSENT:
