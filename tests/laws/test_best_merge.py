@@ -46,6 +46,10 @@ class Person(Terminal):
         with self.open() as repository:
             return repository.resolve(branch)
 
+    def has_conflicts(self, branch: str = "main") -> bool:
+        with self.open() as repository:
+            return bool(repository.conflicts(branch))
+
     def merge(self, branch: str = "main") -> Commit:
         with self.open() as repository:
             return repository.read_commit(self.tip(branch))
@@ -116,7 +120,7 @@ def test_the_better_merge_is_taken(team: list[Person], weakness: str, way: Any) 
     WEAKNESSES[weakness](ben)
     merge_apart(ann, ben)
     best, weak = ann.tip(), ben.merge()
-    assert weak.conflicts
+    assert ben.has_conflicts()
     assert bool(weak.missed) == (weakness != "old")
     assert "took" not in way(ben, ann).err
     assert "main: took the merge of a" in way(ann, ben).err
@@ -226,7 +230,7 @@ def test_misses_of_a_virtual_base_count_each_time_and_are_not_cached(team: list[
     for name in ("first", "again"):
         ben.run("switch", "-c", name, "one")
         ben.run("merge", "two")
-        assert (ben.merge(name).missed, ben.merge(name).conflicts) == (3, ())
+        assert (ben.merge(name).missed, ben.has_conflicts(name)) == (3, False)
     RELEASES.clear()
     ben.run("merge")
     assert "missed" not in ben.run("log", "-1").out

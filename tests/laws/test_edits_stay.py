@@ -1,16 +1,14 @@
-"""An edit stays where it was made: with its item, or between the markers of a conflict."""
+"""An edit stays where it was made: with its item, or in a conflict file."""
 
 from __future__ import annotations
 
-import re
-from collections.abc import Callable
 from random import Random
 from typing import Any
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
-from replicas import Team, assert_whole
+from pasts import Past
 
 from pyvcs.merge.json.merge_json import merge_json
 
@@ -54,55 +52,19 @@ def test_no_item_gets_the_edit_of_another(seed: int) -> None:
             assert found[field] in (made or {old[field]})
 
 
-TEXT = b"top\n1\n2\n%s\n3\n"
-ELSEWHERE: dict[str, Callable[[bytes], bytes]] = {
-    "another line": lambda shown: shown.replace(b"top", b"TOP"),
-    "a side": lambda shown: shown.replace(b"side 0", b"SIDE 0"),
-    "the base": lambda shown: shown.replace(b"old", b"OLD"),
-    "an answer": lambda _: TEXT % b"ANSWER",
-}
+TEXT = "top\n1\n2\n%s\n3\n"
 
 
-@pytest.mark.parametrize("replaced", [0, 1])
-@pytest.mark.parametrize("other", ELSEWHERE)
-def test_no_edit_between_markers_is_lost(other: str, replaced: int) -> None:
-    """Insert or replace each line of a conflict with three sides, while another person edits."""
-    for at in range(3, 13):
-        team = Team(3)
-        ann, bob, cid = team.replicas
-        team.commit(0, {"f": TEXT % b"old"})
-        for number in (1, 2):
-            team.replicas[number].sync(ann)
-        for number in range(3):
-            team.commit(number, {"f": TEXT % (b"side %d" % number)})
-        for peer in (cid, bob):
-            ann.sync(peer)
-        shown = ann.read("main", "f")
-        lines = shown.splitlines(keepends=True)
-        lines[at : at + replaced] = [b"MINE\n"]
-        theirs = ELSEWHERE[other](shown)
-        team.commit(0, {"f": b"".join(lines)})
-        team.commit(1, {"f": theirs})
-        ann.sync(bob)
-        written = {b"MINE", *theirs.splitlines()} - {*shown.splitlines()}
-        assert written <= {*ann.read("main", "f").splitlines()}
-        assert_whole([ann])
-
-
-@pytest.mark.parametrize("edit", [b"new\n", b"old\ntop\n", b"3\nold\n", b"old\nold\n"])
-def test_an_edit_of_the_base_is_a_side_and_the_base_stays_whole(edit: bytes) -> None:
-    """Also if the edit only has lines that the file has elsewhere."""
-    team = Team(2)
-    ann, bob = team.replicas
-    team.commit(0, {"f": TEXT % b"old"})
-    bob.sync(ann)
-    for number in range(2):
-        team.commit(number, {"f": TEXT % (b"side %d" % number)})
-    ann.sync(bob)
-    shown = ann.read("main", "f")
-    team.commit(0, {"f": shown.replace(b"old\n", edit)})
-    team.commit(1, {"f": shown.replace(b"top", b"TOP")})
-    ann.sync(bob)
-    _, *parts, _ = re.split(rb"(?m)^[<|=>]{7}.*\n", ann.read("main", "f"))
-    assert parts.pop(1) == b"old\n"
-    assert sorted(parts) == sorted([b"side 0\n", b"side 1\n", edit])
+@pytest.mark.parametrize("edited_by_them", ["top", "side 2", "3"])
+@pytest.mark.parametrize("edited_by_us", ["top", "side 2", "3"])
+def test_no_edit_in_or_beside_an_open_conflict_is_lost(
+    edited_by_us: str, edited_by_them: str
+) -> None:
+    past = Past()
+    root = past.commit({"f": TEXT % "old"})
+    sides = ["side 0", "side 1", "side 2"]
+    seen = past.merge(*(past.commit({"f": TEXT % side}, root) for side in sides))
+    shown = past.files(seen)["f"]
+    ours = past.go_on(seen, {"f": shown.replace(edited_by_us, "OURS")})
+    theirs = past.go_on(seen, {"f": shown.replace(edited_by_them, "THEIRS")})
+    assert {"OURS", "THEIRS", *sides} <= past.told(past.merge(ours, theirs))

@@ -11,9 +11,11 @@ import pytest
 from drawn_renames import CLASHING, NAMES, Author, Lines, texts
 from pasts import Past
 
+from pyvcs.conflicts.open_conflicts import conflicts_in_tree
 from pyvcs.merge.tree.merge_trees import MergedTree
 from pyvcs.merge.virtual_bases import merge_commits
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import file_at
 
 Files = dict[str, str]
 
@@ -27,7 +29,10 @@ def folds(past: Past, heads: Sequence[Oid]) -> Iterator[MergedTree]:
 
 def outcomes(past: Past, heads: Sequence[Oid]) -> set[Oid | None]:
     """Return the trees of all orders, with None for a merge that has conflicts."""
-    return {merged.tree if merged.is_clean else None for merged in folds(past, heads)}
+    return {
+        None if conflicts_in_tree(past.objects, merged.tree) else merged.tree
+        for merged in folds(past, heads)
+    }
 
 
 def tree_of(past: Past, files: Files) -> Oid:
@@ -177,7 +182,7 @@ def test_a_renamed_folder_is_found_although_another_head_keeps_it_alive() -> Non
     root = past.commit(base)
     sides = {"e/a": "a\n"}, {**base, "d/sub/b": "b\n"}, {**base, "d/c": "c\n"}
     for merged in folds(past, [past.commit(files, root) for files in sides]):
-        assert b"e/c" in [past.objects.conflict(oid).path for oid in merged.conflicts]
+        assert file_at(past.objects, merged.tree, b"e/c")
 
 
 def test_an_edit_follows_a_file_that_one_head_renamed_into_a_folder_that_another_renamed() -> None:
@@ -225,4 +230,18 @@ def test_a_merge_that_continues_an_earlier_one_finds_the_same_renames() -> None:
     heads = [past.commit(files, root) for files in sides]
     before = merge_commits(past.objects, past.history, heads[:2])
     merged = merge_commits(past.objects, past.history, heads, before=before)
-    assert merged == MergedTree(tree_of(past, {"new.json": document(a=1, b=1)}), ())
+    assert merged == MergedTree(tree_of(past, {"new.json": document(a=1, b=1)}))
+
+
+MAX_RULE = 'version = 1\n[[file]]\npath = "d.json"\n[[file.place]]\npointer = "/a"\nmerge = "max"\n'
+
+
+def test_a_rule_that_one_head_brings_decides_between_all_others() -> None:
+    past = Past()
+    root = past.commit({"d.json": document()})
+    sides = {"d.json": document(a=1)}, {"d.json": document(a=2)}, {".pyvcs.toml": MAX_RULE}
+    heads = [past.go_on(root, files) for files in sides]
+    expected = tree_of(past, {"d.json": document(a=2), ".pyvcs.toml": MAX_RULE})
+    assert outcomes(past, heads) == {expected}
+    before = merge_commits(past.objects, past.history, heads[:2])
+    assert merge_commits(past.objects, past.history, heads, before=before).tree == expected

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hypothesis import assume, given
+from hypothesis import given
 from hypothesis import strategies as st
 from mirrored import with_side
 
@@ -14,7 +14,6 @@ from pyvcs.merge.text.conflict_markers import (
     Labels,
     PlainText,
     Style,
-    find_conflicts,
     parse_conflicts,
     render,
 )
@@ -54,8 +53,6 @@ def test_a_rendered_conflict_parses_to_its_sides(
 @given(lines, lines)
 def test_a_file_that_both_added_has_each_side_whole(ours: list[bytes], theirs: list[bytes]) -> None:
     one, other = b"".join(ours), b"".join(theirs)
-    # A text that quotes a whole conflict of the same commits can't be told from that conflict.
-    assume(not any(list(find_conflicts(side, (b"o", b"t"))) for side in (one, other)))
     content = merge_text(base=b"", ours=one, theirs=other, labels=LABELS).content
     if content not in (one, other):
         assert with_side(content, b"o", (b"o", b"t")) == one

@@ -48,7 +48,7 @@ def test_no_side_is_the_first(seed: int) -> None:
     drawing = Drawing()
     merged, mirrored = drawing.merge(base, ours, theirs), drawing.merge(base, theirs, ours)
     assert drawing.outline(merged) == drawing.outline(mirrored)
-    if merged.is_clean:
+    if drawing.is_clean(merged):
         assert merged.tree == mirrored.tree
     for one in (base, ours):
         assert drawing.merge(one, one, theirs).tree == drawing.tree(theirs)
@@ -65,7 +65,7 @@ def test_git_merges_alike(tmp_path: Path) -> None:
     for seed, (sides, git) in enumerate(zip(cases, answers, strict=True), 1000):
         drawing = Drawing()
         merged = drawing.merge(*map(texts, sides))
-        assert merged.is_clean == git.is_clean, (seed, drawing.outline(merged), git.says)
+        assert drawing.is_clean(merged) == git.is_clean, (seed, drawing.outline(merged), git.says)
         if git.is_clean:
             clean += 1
             assert drawing.files(merged.tree) == git.files, seed
@@ -104,7 +104,7 @@ def test_no_line_is_lost_in_a_criss_cross(seed: int) -> None:
     tree = b.tree()
     root = past.commit(texts(tree))
     x, y = past.commit(texts(x_.edited(tree)), root), past.commit(texts(y_.edited(tree)), root)
-    both = {path: _kept(text) for path, text in past.files(past.merge(x, y)).items()}
+    both = {path: text.splitlines() for path, text in past.ordinary_files(past.merge(x, y)).items()}
     m, n = m_.edited(both, 1), n_.edited(both, 1)
     one, other = past.commit(texts(m), x, y), past.commit(texts(n), y, x)
     c, d = c_.edited(m, 2), d_.edited(n, 2)
@@ -114,11 +114,3 @@ def test_no_line_is_lost_in_a_criss_cross(seed: int) -> None:
     wanted |= {line for side in (c, d) for line in lines_of(side) if line[:1] in "mncd"}
     wanted -= (lines_of(m) - lines_of(c)) | (lines_of(n) - lines_of(d))
     assert wanted <= past.told(merged)
-
-
-def _kept(text: str) -> list[str]:
-    """All lines that a text with markers shows, each once."""
-    lines = (
-        line for line in text.splitlines() if line[:7] not in ("<" * 7, "|" * 7, "=" * 7, ">" * 7)
-    )
-    return list(dict.fromkeys(lines))

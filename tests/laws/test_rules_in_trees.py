@@ -29,7 +29,7 @@ def visits(team: Team, name: str = "stats.json") -> tuple[object, int]:
     tip = replica.tip()
     assert tip is not None
     found = json.loads(replica.read("main", name))["visits"]
-    return found, len(replica._replica.store.commit(tip).conflicts)
+    return found, len(replica.conflicts(tip))
 
 
 def test_three_replicas_count_together() -> None:

@@ -73,8 +73,8 @@ def test_a_conflict_stays_with_its_item_when_a_third_head_moves_it(other: str) -
     one, two = past.commit(boats(2), base), past.commit(boats(3), base)
     for number in range(8):
         merged = past.merge(one, two, past.commit(boats(1, "Wren", f"Skua {number}"), base))
-        [oid] = past.objects.commit(merged).conflicts
-        assert past.objects.conflict(oid).pointer == "/boats/3/berth"
+        [conflict] = past.conflicts(merged)
+        assert conflict.pointer == "/boats/3/berth"
 
 
 def test_a_merge_of_another_engine_is_flattened() -> None:
@@ -107,7 +107,7 @@ def test_unrelated_histories_merge_over_nothing() -> None:
     one, two = past.commit({"a": "1"}), past.commit({"b": "2"})
     merged = past.merge(one, two)
     assert past.files(merged) == {"a": "1", "b": "2"}
-    assert past.objects.commit(merged).conflicts == ()
+    assert past.conflicts(merged) == []
 
 
 def test_a_criss_cross_merges_over_a_virtual_base() -> None:
@@ -132,7 +132,7 @@ def test_a_criss_cross_merges_over_a_virtual_base() -> None:
     d = past.commit({"t": both.replace("line 5", "D")}, n)
     assert past.merge_bases([c], [d]) == tuple(sorted([x, y]))
     merged = past.merge(c, d)
-    assert past.objects.commit(merged).conflicts == ()
+    assert past.conflicts(merged) == []
     assert past.files(merged)["t"] == both.replace("line 2", "C").replace("line 5", "D")
 
 
@@ -146,9 +146,8 @@ def test_two_resolutions_of_one_conflict_in_a_criss_cross_conflict_again(
     root = past.commit({name: base})
     one, two = past.commit({name: x}, root), past.commit({name: y}, root)
     m, n = past.commit({name: x}, one, two), past.commit({name: y}, one, two)
-    merged = past.objects.commit(past.merge(m, n))
-    [conflict] = [past.objects.conflict(oid) for oid in merged.conflicts]
-    sides = {side.oid and past.objects.blob(side.oid).strip() for side in conflict.sides}
+    [conflict] = past.conflicts(past.merge(m, n))
+    sides = {content.strip() for content in conflict.place.contents}
     assert sides == ({b"1", b"2"} if name == "t.json" else {x.strip().encode(), y.strip().encode()})
 
 
@@ -184,7 +183,7 @@ def test_arrival_in_any_order_ends_in_the_same_commit(texts: list[str], rng: obj
     assert past.merge(tip) == tip
 
 
-def test_conflicts_of_many_heads_nest_and_never_interleave() -> None:
+def test_conflicts_of_many_heads_keep_every_side_and_write_no_markers() -> None:
     """Each head changed the first lines, and one more line below that is not a conflict."""
     past = Past()
     base = past.commit({"t": lines("1", "2", "3", "4", "5")})
@@ -196,16 +195,5 @@ def test_conflicts_of_many_heads_nest_and_never_interleave() -> None:
     ]
     text = past.files(past.merge(*heads))["t"]
     assert text.endswith("4\nD5\n")
-    depth: list[int] = []
-    for line in text.splitlines():
-        sign = line[:1]
-        length = len(line) - len(line.lstrip(sign))
-        if length < 7 or sign not in "<|=>":
-            continue
-        if sign == "<":
-            assert all(length < outer for outer in depth)
-            depth.append(length)
-        assert depth[-1] == length
-        if sign == ">":
-            depth.pop()
-    assert depth == []
+    assert "<<<" not in text
+    assert {"A", "B", "B2", "C", "C3", "D"} <= past.told(past.merge(*heads))

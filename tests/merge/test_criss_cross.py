@@ -77,7 +77,8 @@ x and y gave it two names, and each side took another
     y     c:A
     m     b:A+m
     n     c:n+A
-    ends  modify/delete, modify/delete
+    ends  rename/rename
+    git   keeps both names
 
 x deleted what y edited; one side kept it
     root  a:A b:B
@@ -93,7 +94,8 @@ x deleted what y edited; both kept it
     y     a:A+y b:B
     m     a:m+A+y b:B
     n     a:A+y+n b:B
-    ends  add/add
+    ends  clean
+    git   has a conflict, as its virtual base lacks the edit of y
 
 x and y added it; both took that of x
     root  b:B
@@ -101,7 +103,7 @@ x and y added it; both took that of x
     y     a:C b:B
     m     a:A+m b:B
     n     a:n+A b:B
-    ends  contents
+    ends  contents, contents
 
 x and y added it; each side took another
     root  b:B
@@ -125,7 +127,7 @@ a file of x, a symlink of y
     y     a->t b:B
     m     a:A b:B
     n     a->t b:B
-    ends  type
+    ends  copy
     git   keeps both, under new names
 
 x renamed the folder, y put a file into it; both moved it
@@ -186,7 +188,7 @@ def test_a_criss_cross_ends_as_it_says(crossed: Crossed, answers: dict[str, GitM
     merged = past.merge(past.commit(m, one, two), past.commit(n, two, one))
     git = answers[crossed.story]
     assert sorted(conflict.kind for conflict in past.conflicts(merged)) == sorted(crossed.kinds)
-    files = past.files(merged)
+    files = past.ordinary_files(merged)
     if git.is_clean and not crossed.kinds:
         is_same = files == git.files
     else:

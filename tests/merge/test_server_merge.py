@@ -64,10 +64,10 @@ def test_a_conflict_that_is_open_already_holds_up_nobody() -> None:
     past = Past()
     base = past.commit({"a": "1"})
     clash = past.merge(*(past.commit({"a": value}, base) for value in "23"))
-    conflicts = past.objects.commit(clash).conflicts
-    seen = past.commit({**past.files(clash), "b": "x"}, clash, conflicts=conflicts)
+    conflicts = past.conflicts(clash)
+    seen = past.commit({**past.files(clash), "b": "x"}, clash)
     other = past.commit({"a": "1", "c": "x"}, base)
-    assert past.objects.commit(merged(past, seen, other)).conflicts == conflicts
+    assert past.conflicts(merged(past, seen, other)) == conflicts
 
 
 def test_servers_do_not_merge_the_merges_of_servers_alone() -> None:

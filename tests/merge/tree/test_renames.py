@@ -40,5 +40,5 @@ def test_a_file_does_not_follow_to_where_the_base_has_one(ours: str, expected: s
     base, theirs = tree("y/b:B y/c:C z/a:A z/k:K"), tree("z/b:B z/c:C z/a:A+e z/k:K")
     drawing = Drawing()
     merged = drawing.merge(base, tree(ours), theirs)
-    assert drawing.outline(merged) == [("location", "y/a")]
+    assert drawing.is_clean(merged)
     assert drawing.files(merged.tree) == tree(expected)

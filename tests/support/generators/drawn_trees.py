@@ -61,6 +61,15 @@ class Drawing:
         found = conflicts_in_tree(self.objects, merged.tree)
         return sorted(found, key=lambda conflict: (conflict.path, conflict.kind))
 
+    def is_clean(self, merged: MergedTree) -> bool:
+        """Return whether the merged tree has no conflict, neither a new nor an old one."""
+        return not self.conflicts(merged)
+
+    def all_files(self, tree: Oid) -> dict[str, str]:
+        """Return the content of every file of a tree, including the conflict files."""
+        files = files_of(self.objects, tree)
+        return {path.decode(): self.objects.blob(oid).decode() for path, (_, oid) in files}
+
     def told(self, merged: MergedTree) -> list[str]:
         """The contents of the sides of all conflicts of a merge."""
         places = [conflict.place for conflict in self.conflicts(merged)]

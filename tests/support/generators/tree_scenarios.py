@@ -4,7 +4,7 @@
         base    z/b:B z/c:C
         ours    y/b:B y/c:C
         theirs  z/b:B z/c:C z/d:D
-        ends    location
+        ends    clean
 
 What it ends in is the kinds of its conflicts, or that it is clean; a line `git` says why git ends
 otherwise: is clean or not, or leaves other paths.
