@@ -102,7 +102,7 @@ def import_from_git(
 def _created(folder: str, source: str) -> Iterator[Replica]:
     """Yield a new repository. If the import fails before it stores anything, remove it again."""
     existed = os.path.isdir(folder)
-    if existed and {*os.listdir(folder)} - {os.fsdecode(FOLDER)}:
+    if existed and set(os.listdir(folder)) - {os.fsdecode(FOLDER)}:
         raise Refused(f"{folder} is not empty", hint=git_import_hint(source, folder))
     replica = Replica.init(folder)
     try:

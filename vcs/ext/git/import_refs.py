@@ -156,7 +156,7 @@ def _has_private_commits(replica: Replica, refs: Refs, heads: Collection[Oid]) -
     shared = replica.shared
     sent = [*refs.shared_heads(), *shared.heads()]
     private = shared.compare.only_in([refs.tips[name] for name in refs.private], sent)
-    return bool(private) and not {*private}.isdisjoint(shared.compare.only_in(heads, sent))
+    return bool(private) and not set(private).isdisjoint(shared.compare.only_in(heads, sent))
 
 
 def _follow_head(before: Refs, refs: Refs, source: GitRepository) -> Refs:
