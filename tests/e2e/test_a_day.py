@@ -22,7 +22,6 @@ def at_work(folder: Path) -> Screen:
 
 
 @pytest.mark.skipif(os.name == "nt", reason="there are no pseudo-terminals")
-@pytest.mark.extension
 def test_a_whole_day_shows_what_people_expect(tmp_path: Path) -> None:
     check(DAY, at_work(tmp_path / "day"))
 

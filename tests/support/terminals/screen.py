@@ -40,7 +40,8 @@ class Screen(Terminal):
         words = plain_call(command)
         if words is not None:
             for name in COMMANDS:
-                root.get_command(click.Context(root), name)
+                if name in words:
+                    root.get_command(click.Context(root), name)
         process, ours = pty.fork()
         if process == 0:
             self._become(command, words)
