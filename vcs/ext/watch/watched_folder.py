@@ -111,6 +111,8 @@ def prepare_watch(
     those at the address; if there are none, it gets rules that merge notes by words. `token` is for
     a server.
 
+    Without an address, the repository must exist, because `path` may be an empty mount point.
+
     Raises NotARepository or Refused for an address that can't be used, and the errors of `sync`.
 
     >>> prepare_watch(".", "../stick").remote
@@ -119,7 +121,7 @@ def prepare_watch(
     2
     """
     notes: list[str] = []
-    with _open_or_create(path, notes) as replica:
+    with _open_or_create(path, notes, may_create=address is not None) as replica:
         root = os.fsdecode(replica.worktree.root)
         replica.progress = progress
         _ignore_litter(replica)
@@ -133,7 +135,7 @@ def prepare_watch(
 
 
 @contextmanager
-def _open_or_create(path: FilePath, notes: list[str]) -> Iterator[Replica]:
+def _open_or_create(path: FilePath, notes: list[str], *, may_create: bool) -> Iterator[Replica]:
     """Yield the repository around `path`, or a new one, which is removed if the block fails."""
     folder = Path(os.fsdecode(path)).absolute()
     try:
@@ -141,6 +143,12 @@ def _open_or_create(path: FilePath, notes: list[str]) -> Iterator[Replica]:
     except NotARepository:
         if (folder / ".git").exists() or any(map(_holds_history, (folder, *folder.parents))):
             raise  # it says why this one can't be used
+        if not may_create:
+            raise NotARepository(
+                f"{folder} is not in a repository",
+                hint="if its drive is not mounted, mount it;"
+                " `pyvcs watch ADDRESS` or `pyvcs init` creates a repository",
+            ) from None
     else:
         yield Replica.open(location.name, search=False)
         return

@@ -90,7 +90,7 @@ def test_a_wrong_address_leaves_nothing_behind(address: str) -> None:
 def test_the_folder_to_sync_through_is_not_made_a_repository() -> None:
     machine("a", {"n.md": ""})
     with pytest.raises(NotARepository, match="a folder to sync through"):
-        prepare_watch("stick")
+        prepare_watch("stick", "second stick")
 
 
 def test_with_a_key_the_stick_is_encrypted(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -137,3 +137,10 @@ def test_an_empty_bucket_is_set_up() -> None:
     address = moto_bucket().address()
     machine("a", {"n.md": "1\n"}, address)
     assert machine("b", {}, address).files() == [".pyvcs.toml", "n.md"]
+
+
+def test_a_start_at_login_creates_nothing_where_a_drive_is_not_mounted() -> None:
+    Path("mount point").mkdir()
+    with pytest.raises(NotARepository):
+        prepare_watch("mount point")
+    assert list(Path("mount point").iterdir()) == []
