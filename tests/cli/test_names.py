@@ -113,3 +113,9 @@ def test_a_stash_on_top_does_not_go_along(terminal: Terminal) -> None:
     terminal.write("file", "unfinished\n")
     terminal.run("stash")
     assert terminal.run("branch", "--share", "draft").err == ""
+
+
+def test_switch_moves_the_branch_that_a_full_name_means(terminal: Terminal) -> None:
+    terminal.run("switch", "-C", "refs/heads/draft", "main")
+    assert terminal.run("branch", "--show-current").out == "draft\n"
+    assert terminal.run("cat", "draft:file").out == "released\n"
