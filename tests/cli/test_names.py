@@ -119,3 +119,14 @@ def test_switch_moves_the_branch_that_a_full_name_means(terminal: Terminal) -> N
     terminal.run("switch", "-C", "refs/heads/draft", "main")
     assert terminal.run("branch", "--show-current").out == "draft\n"
     assert terminal.run("cat", "draft:file").out == "released\n"
+
+
+@pytest.mark.parametrize("command", ["diff", "log", "show"])
+def test_a_branch_hides_no_file(terminal: Terminal, command: str) -> None:
+    of_the_file = terminal.run(command, "file").out
+    terminal.run("branch", "file", "draft")
+    done = terminal.run(command, "file", check=False)
+    assert (done.code, done.out) == (4, "")
+    assert "`file --` for the revision, or `-- file` for the path" in done.err
+    assert terminal.run(command, "--", "file").out == of_the_file
+    assert "draft" in terminal.run(command, "file", "--").out
