@@ -130,3 +130,13 @@ def test_a_branch_hides_no_file(terminal: Terminal, command: str) -> None:
     assert "`file --` for the revision, or `-- file` for the path" in done.err
     assert terminal.run(command, "--", "file").out == of_the_file
     assert "draft" in terminal.run(command, "file", "--").out
+
+
+@pytest.mark.parametrize("command", ["merge", "merge -m merged", "rebase"])
+def test_taking_in_a_branch_names_the_private_ones_below(terminal: Terminal, command: str) -> None:
+    terminal.run("switch", "-c", "fix", "draft")
+    terminal.commit("fix", {"fix": ""})
+    terminal.run("switch", "main")
+    said = terminal.run(*command.split(), "fix").err
+    assert "also shares 1 commit of the private branch draft" in said
+    assert said.count("also shares") == 1
