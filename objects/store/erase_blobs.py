@@ -23,6 +23,7 @@ from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import (
     DAMAGED_PREFIX,
     ERASED_KEY,
+    ERASING_KEY,
     LOST_KEY,
     PARTIAL_PREFIX,
     read_oids,
@@ -30,9 +31,6 @@ from pyvcs.objects.store.pack_list import (
 from pyvcs.objects.store.repack import merge_packs
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.verify_objects import verify_copy
-
-ERASING_KEY = "erasing"
-"""The chunks that an erasure is dropping. Their lists may go first."""
 
 
 def erase_blobs(

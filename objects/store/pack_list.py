@@ -31,6 +31,9 @@ DAMAGED_PREFIX = "damaged/"
 ERASED_KEY = "erased"
 """The oids of the blobs that the owner of this store has erased."""
 
+ERASING_KEY = "erasing"
+"""The chunks that an erasure is dropping. Their lists may go first."""
+
 LOST_KEY = "lost"
 """The oids of the blobs that the owner has given up as lost."""
 

@@ -10,7 +10,10 @@ from stored_bytes import files_with
 from terminal import Terminal
 
 from pyvcs import Repository
+from pyvcs.objects.store.erase_blobs import is_unfinished
 from pyvcs.objects.store.repack import merge_packs
+from pyvcs.operations.erase.erase import erase
+from pyvcs.replica import Replica
 
 PIN = "PIN=7305\n"
 PIN_ID = oid_of_blob(PIN.encode())
@@ -110,3 +113,22 @@ def test_a_program_can_share_a_stub_that_another_process_has_made(ann: Terminal)
         program.share_branch("mine")
     ann.run("sync", "../ben")
     assert "was erased" in ann.run("-C", "../ben", "cat", "pin:door").out
+
+
+def test_an_interrupted_erasure_is_shown_until_it_is_finished(ann: Terminal) -> None:
+    hide_pin(ann, "a stash")
+
+    def interrupt(task: str, done: int, total: int | None) -> None:
+        if is_unfinished(replica.store):
+            raise KeyboardInterrupt
+
+    replica = Replica.open(ann.folder)
+    replica.progress = interrupt
+    with pytest.raises(KeyboardInterrupt):
+        erase(replica, text=PIN.encode())
+    assert files_with(ann.folder, PIN.encode()) != []
+    assert "`pyvcs erase --accept` finishes it" in ann.run("status").out
+    ann.run("erase", "--accept")
+    assert files_with(ann.folder, PIN.encode()) == []
+    assert "erase" not in ann.run("status").out
+    assert_keeps_the_id_to_herself(ann)
