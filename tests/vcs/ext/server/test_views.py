@@ -133,3 +133,24 @@ def test_look_around_by_keyboard_and_resolve_with_a_click(browser: Any, tmp_path
         person.sees_state("not saved: copy them")
         assert person.errors == []
         person.context.close()
+
+
+def test_a_branch_and_a_tag_of_one_name_can_both_be_opened(browser: Any, tmp_path: Path) -> None:
+    repository = new_repository(tmp_path)
+    commit(repository, {"a.txt": b"1"}, "the release")
+    repository.tag("v1")
+    commit(repository, {"a.txt": b"2"}, "later work")
+    repository.create_branch("v1")
+    repository.share_branch("v1")
+    with serving(repository) as url:
+        person = Person(browser, url, new_token(repository))
+        main = person.page.get_by_role("main")
+        person.go("#/branches")
+        main.get_by_role("link", name="v1").first.click()
+        menu = main.get_by_label("Branch or tag")
+        expect(menu).to_have_value("refs/heads/v1")
+        expect(main).to_contain_text("later work")
+        menu.select_option("refs/tags/v1")
+        expect(main).not_to_contain_text("later work")
+        expect(main).to_contain_text("the release")
+        person.context.close()

@@ -1,6 +1,6 @@
 // What a commit changed, and the changes between two commits.
 
-import {address, anchor, ask, counted, empty, link, pager, session, short, span, subject, title, when} from './common.js';
+import {address, anchor, ask, branchRevision, counted, empty, link, pager, session, short, span, subject, title, when} from './common.js';
 import {content} from './files.js';
 import {element} from './form.js';
 import {labels} from './history.js';
@@ -9,7 +9,7 @@ export async function commitView(rev, query) {
   const commit = await ask(address('commits', rev, {skip: query.skip})), {id, parents} = commit;
   const body = commit.message.trim().split('\n').slice(1).join('\n').trim();
   return [
-    title(subject(commit), span('actions', anchor('Compare…', link('compare', '', {base: id, rev: session.status.branch}), 'button'),
+    title(subject(commit), span('actions', anchor('Compare…', link('compare', '', {base: id, rev: branchRevision(session.status.branch)}), 'button'),
       anchor('Files', link('tree', '', {rev: id}), 'button'))),
     body ? element('p', {className: 'message'}, body) : null,
     element('p', {className: 'facts soft'}, span('', `${commit.author || 'Automatic merge'} · ${when(commit.time)}`),

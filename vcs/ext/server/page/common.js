@@ -62,17 +62,21 @@ export function breadcrumbs(path, rev) {
     n === names.length - 1 ? [name] : [anchor(name, link('tree', names.slice(0, n + 1).join('/'), {rev})), span('soft', '/')]));
 }
 
+// Return the revision for a branch, or for a tag: its full name if the short one means both.
+export const branchRevision = name => Object.hasOwn(session.status.tags, name) ? `refs/heads/${name}` : name;
+export const tagRevision = name => Object.hasOwn(session.status.branches, name) ? `refs/tags/${name}` : name;
+
 // Return a menu of branches and tags. It leads to the same view of another revision.
 export function revisionMenu(view, path, rev, ...more) {
   const {branch, branches, tags} = session.status;
   const option = (value, textContent = value) => element('option', {value, textContent});
-  const group = (label, names) => names.length ? element('optgroup', {label}, ...names.map(name => option(name))) : null;
+  const group = (label, names, revisionOf) => names.length ? element('optgroup', {label}, ...names.map(name => option(revisionOf(name), name))) : null;
   const menu = element('select', {id: 'revision', ariaLabel: 'Branch or tag'},
-    ...more.map(each => option(...each)), group('Branches', Object.keys(branches)), group('Tags', Object.keys(tags)));
-  const chosen = rev || branch || session.status.rev || '';
+    ...more.map(each => option(...each)), group('Branches', Object.keys(branches), branchRevision), group('Tags', Object.keys(tags), tagRevision));
+  const chosen = rev || branchRevision(branch) || session.status.rev || '';
   if (![...menu.options].some(each => each.value === chosen)) menu.prepend(option(chosen, short(chosen)));
   menu.value = chosen;
-  menu.onchange = () => { location.hash = link(view, path, {rev: menu.value === branch ? '' : menu.value}); };
+  menu.onchange = () => { location.hash = link(view, path, {rev: menu.value === branchRevision(branch) ? '' : menu.value}); };
   return menu;
 }
 

@@ -1,6 +1,6 @@
 // The history as a graph, and the list of branches and tags.
 
-import {address, anchor, ask, breadcrumbs, counted, empty, link, pager, revisionMenu, session, short, span, subject, title, when, withCode} from './common.js';
+import {address, anchor, ask, branchRevision, breadcrumbs, counted, empty, link, pager, revisionMenu, session, short, span, subject, tagRevision, title, when, withCode} from './common.js';
 import {element} from './form.js';
 
 const ALL_BRANCHES = '*', MAX_LANES = 10, ROW_HEIGHT = 54;
@@ -78,14 +78,14 @@ export async function branchesView() {
   const row = (name, rev, commit, ...notes) => element('li', {},
     element('div', {}, element('div', {className: 'line'}, anchor(name, link('history', '', {rev}), 'strong'), ...notes.filter(Boolean)),
       element('div', {className: 'soft line'}, span('', [subject(commit), commit.author, when(commit.time)].filter(Boolean).join(' · ')))),
-    span('actions', status.rev && commit.id !== status.rev ? anchor('Compare', link('compare', '', {base: status.branch || status.rev, rev}), 'button') : null,
+    span('actions', status.rev && commit.id !== status.rev ? anchor('Compare', link('compare', '', {base: branchRevision(status.branch) || status.rev, rev}), 'button') : null,
       anchor('Files', link('tree', '', {rev}), 'button')));
-  const branch = ({name, commit, private: isPrivate}) => row(name, name, commit,
+  const branch = ({name, commit, private: isPrivate}) => row(name, branchRevision(name), commit,
     name === status.branch && span('label branch', 'current'), isPrivate && span('label', 'private'),
-    commit.conflicts && anchor(counted(commit.conflicts, 'conflict'), link('conflicts', '', {rev: name}), 'label warn'));
-  // A branch wins over a tag of the same name, and a tag that was set twice names no commit.
+    commit.conflicts && anchor(counted(commit.conflicts, 'conflict'), link('conflicts', '', {rev: branchRevision(name)}), 'label warn'));
+  // A tag that was set twice names no commit.
   const tag = ({name, commit}, isTwice = status.tags[name]?.length > 1) =>
-    row(name, isTwice || Object.hasOwn(status.branches, name) ? commit.id : name, commit, isTwice && span('label warn', 'set on several replicas'));
+    row(name, isTwice ? commit.id : tagRevision(name), commit, isTwice && span('label warn', 'set on several replicas'));
   const list = (rows, none) => rows.length ? element('ul', {className: 'card rows'}, ...rows) : empty(none);
   return [title('Branches'), list(branches.map(branch), 'There are no branches yet.'),
     element('h2', {}, 'Tags'), list(tags.map(each => tag(each)), 'There are no tags.')];

@@ -1,7 +1,7 @@
 // The page around the views: the token, the list of files, and which view a URL shows.
 
 import {commitView, compareView} from './changes.js';
-import {$, address, anchor, ask, counted, fileLink, session, withCode} from './common.js';
+import {$, address, anchor, ask, branchRevision, counted, fileLink, session, withCode} from './common.js';
 import {conflictsView} from './conflicts.js';
 import {closeDocument, documentView, isEditing, useToken} from './editor.js';
 import {isText, treeView} from './files.js';
@@ -42,7 +42,7 @@ async function route() {
     if (!view) throw new Error('There is no such page.');
     reveal(decodeURIComponent(path ?? ''));
     if (!session.status.rev && ['tree', 'conflicts'].includes(name)) {   // the current branch is hidden, or has no commit
-      query.rev ||= Object.keys(session.status.branches)[0];
+      query.rev ||= branchRevision(Object.keys(session.status.branches)[0]);
       if (!query.rev) throw new Error('There are no commits yet.');
     }
     const parts = await view(decodeURIComponent(path ?? ''), query, isCurrent);
