@@ -1,5 +1,8 @@
 """Keep the oids of private content off the list of erasures, until a shared commit has them.
 
+A *stub* is what the store keeps of an erased or lost blob: its oid and length. The *list of
+erasures* is a shared branch that names the blobs for which a replica accepts a stub.
+
 Idea.        Everyone gets the list, and an oid is enough to guess a short secret. So `erase` lists
              only blobs whose oids a sync sends anyway. Any other stub is private. It is listed by
              the transaction that first shares a commit with it: a merge, an undo or a sync, say.
