@@ -9,6 +9,7 @@ TRANSLATIONS = {
     "an `HttpServer`": "`pyvcs serve --http`",
     "`blame_values({})`": "`pyvcs blame {} --pointer ''`",
     "`branches=[NAME]`": "`--branch NAME`",
+    "`commit('{}')`": "`pyvcs commit -m {}`",
     "`delete_branch('{}', force=True)`": "`pyvcs branch --delete --force {}`",
     "`delete_tag('{}', force=True)`": "`pyvcs tag --delete --force {}`",
     "`fixed_strings=True`": "-F",
