@@ -113,3 +113,30 @@ def test_a_stash_on_top_does_not_go_along(terminal: Terminal) -> None:
     terminal.write("file", "unfinished\n")
     terminal.run("stash")
     assert terminal.run("branch", "--share", "draft").err == ""
+
+
+def test_switch_moves_the_branch_that_a_full_name_means(terminal: Terminal) -> None:
+    terminal.run("switch", "-C", "refs/heads/draft", "main")
+    assert terminal.run("branch", "--show-current").out == "draft\n"
+    assert terminal.run("cat", "draft:file").out == "released\n"
+
+
+@pytest.mark.parametrize("command", ["diff", "log", "show"])
+def test_a_branch_hides_no_file(terminal: Terminal, command: str) -> None:
+    of_the_file = terminal.run(command, "file").out
+    terminal.run("branch", "file", "draft")
+    done = terminal.run(command, "file", check=False)
+    assert (done.code, done.out) == (4, "")
+    assert "`file --` for the revision, or `-- file` for the path" in done.err
+    assert terminal.run(command, "--", "file").out == of_the_file
+    assert "draft" in terminal.run(command, "file", "--").out
+
+
+@pytest.mark.parametrize("command", ["merge", "merge -m merged", "rebase"])
+def test_taking_in_a_branch_names_the_private_ones_below(terminal: Terminal, command: str) -> None:
+    terminal.run("switch", "-c", "fix", "draft")
+    terminal.commit("fix", {"fix": ""})
+    terminal.run("switch", "main")
+    said = terminal.run(*command.split(), "fix").err
+    assert "also shares 1 commit of the private branch draft" in said
+    assert said.count("also shares") == 1
