@@ -14,7 +14,8 @@ from pyvcs.objects.store.object_store import ObjectReader
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _WITHOUT_SEPARATORS = str.maketrans("+\r\n()", "     ")
 _LABEL = re.compile(
-    r"(?P<who>.*?)(?:, (?P<time>[0-9-]{10} [0-9:]{5}) UTC)? \((?P<commit>[0-9a-f]{12})\)"
+    r"(?P<who>.*?)(?:, (?P<time>[0-9-]{10} [0-9:]{5}) UTC)?"
+    r" \((?:(?P<commit>[0-9a-f]{12})|uncommitted in \w+)\)"
 )
 
 
@@ -64,7 +65,7 @@ def commit_prefixes(label: str) -> list[str]:
 
 
 def parse_label(label: str) -> list[Origin]:
-    """Return the origins that a label names. That of an uncommitted edit names none.
+    """Return the origins that a label names. That of an uncommitted edit names no commit.
 
     >>> parse_label("Ann on laptop, 2026-12-26 21:45 UTC (3b92f665435f)")
     [Origin(person='Ann', machine='laptop', time='2026-12-26 21:45', commit='3b92f665435f')]
@@ -74,7 +75,7 @@ def parse_label(label: str) -> list[Origin]:
         if match := _LABEL.fullmatch(part):
             who = match["who"]
             person, machine = who.rsplit(" on ", 1) if " on " in who else (who, "")
-            origins.append(Origin(person, machine, match["time"] or "", match["commit"]))
+            origins.append(Origin(person, machine, match["time"] or "", match["commit"] or ""))
     return origins
 
 
@@ -91,9 +92,14 @@ def _commit_label(objects: ObjectReader, oid: Oid) -> str:
     name = commit.author.name if commit.author else "a merge"
     if commit.machine and commit.author == commit.committer:  # or else it is the committer's
         name += f" on {commit.machine}"
+    return format_label(name, commit.authored.seconds, oid.short())
+
+
+def format_label(name: str, seconds: int, source: str) -> str:
+    """Return the label of a side that `name` wrote at a Unix time. `source` is usually a commit."""
     name = name.translate(_WITHOUT_SEPARATORS)
     try:  # unlike gmtime and strftime, this gives the same text on every system
-        time = _EPOCH + timedelta(seconds=commit.authored.seconds)
+        time = _EPOCH + timedelta(seconds=seconds)
     except OverflowError:
-        return f"{name} ({oid.short()})"
-    return f"{name}, {time.date()} {time.hour:02}:{time.minute:02} UTC ({oid.short()})"
+        return f"{name} ({source})"
+    return f"{name}, {time.date()} {time.hour:02}:{time.minute:02} UTC ({source})"

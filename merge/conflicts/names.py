@@ -23,6 +23,7 @@ _WITH_ID = re.compile(rb"(?s)(?P<name>.+)\.%s\.conflict" % _ID)
 _WITHOUT_ID = re.compile(rb"(?s)(?P<name>.+)\.conflict")
 _COPY = re.compile(rb"(?s)(?P<stem>.+) \(conflict %s\)%s" % (_ID, _SUFFIX))
 _ASIDE = re.compile(rb"(?s)(?P<stem>.*[^/]) \(aside %s\)%s" % (_ID, _SUFFIX))
+_MARKER = re.compile(rb"(?m)^[ \t]*[<|>]{7,} .*\[conflict %s\]" % _ID)
 
 
 class ConflictName(NamedTuple):
@@ -81,6 +82,11 @@ def moved_conflict_path(path: bytes, moves: Mapping[bytes, bytes]) -> bytes | No
     if name is None or name.subject not in moves:
         return None
     return name._replace(subject=moves[name.subject]).path
+
+
+def has_markers(content: bytes) -> bool:
+    """Return whether a content has markers that name a conflict. Others are ordinary text."""
+    return b"[conflict " in content and _MARKER.search(content) is not None
 
 
 def short_id(*parts: bytes) -> str:

@@ -2,53 +2,83 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Iterable, Iterator
+from contextlib import contextmanager, suppress
 
-from pyvcs.conflicts.answers import Answer, chosen_content
-from pyvcs.conflicts.open_conflicts import check_no_markers, has_markers
+from pyvcs.conflicts.answers import by_conflict_file, conflict_file_of
+from pyvcs.conflicts.open_conflicts import open_conflicts, still_has_markers
+from pyvcs.conflicts.our_side import our_sides
 from pyvcs.conflicts.planned_files import PlannedFiles
+from pyvcs.errors import MarkersTooLong, Refused
 from pyvcs.merge.conflicts.conflict import Conflict, Form
-from pyvcs.merge.conflicts.conflict_file import ConflictFile
-from pyvcs.merge.conflicts.take_sides import take_sides
-from pyvcs.merge.display.git_markers import GitMarkers
-from pyvcs.merge.text.conflict_markers import Labels, marker_length, read_blocks
+from pyvcs.merge.conflicts.names import has_markers
+from pyvcs.merge.display.editable_markers import with_markers, without_markers
+from pyvcs.replica import Replica
+from pyvcs.transaction import Transaction
+from pyvcs.worktree.marked_files import conflict_files_beside
+from pyvcs.worktree.path_text import in_quotes
 
 
-def with_markers(file: ConflictFile, content: bytes, ours: Mapping[Conflict, int | None]) -> bytes:
-    """Return a content with markers at places of one conflict file, given our side of each."""
-    first = next(iter(ours))
+def write_markers(replica: Replica, tx: Transaction, conflicts: Collection[Conflict]) -> None:
+    """Write markers into the files of some conflicts, as the last step of a person's command.
 
-    def chosen(take: Answer) -> dict[str, bytes]:
-        return {
-            conflict.place.id: chosen_content(conflict, take, index or 0) or b""
-            for conflict, index in ours.items()
-        }
-
-    answers = chosen("base"), chosen("ours"), chosen("theirs")
-    versions = [take_sides(file, first.path, content, answer) for answer in answers]
-    labels = [side.label for side in first.place.sides]
-    our_label = labels.pop(ours[first] or 0)
-    their_label = labels[0]
-    if None in versions:  # the file has changed there: compare it with the side that it never had
-        if file.form is Form.VALUES:
-            return content
-        hidden = {place.id: place.sides[1].content for place in file.places}
-        versions = [file.text_with(chosen("base")), content, file.text_with(hidden)]
-        our_label = "as it is now"
-        their_label = "the side that was not shown"
-    tag = f"[conflict {first.place.id}]"
-    texts = [version or b"" for version in versions]
-    tagged = Labels(f"before {tag}", f"ours: {our_label} {tag}", f"theirs: {their_label} {tag}")
-    return GitMarkers(tagged, "diff3", marker_length(texts)).around_lines(texts)
+    A file that has markers already stays as it is, since the person is working on it.
+    """
+    if not conflicts or not replica.has_worktree:
+        return
+    files = PlannedFiles(replica)
+    plan_markers(files, open_conflicts(replica, paths={conflict.path for conflict in conflicts}))
+    tx.commit(tx.refs, "write markers", replica.updater.plan_files(files.commit, files.changes))
 
 
-def remove_markers(files: PlannedFiles, path: bytes) -> None:
-    """Plan to keep the upper side of each block of markers. Raises Refused if any would stay."""
+def plan_markers(files: PlannedFiles, conflicts: Iterable[Conflict]) -> None:
+    """Plan markers for conflicts in lines and values, with our side on top."""
+    markable = [conflict for conflict in conflicts if conflict.form in (Form.LINES, Form.VALUES)]
+    ours_by_path: dict[bytes, dict[Conflict, int]] = {}
+    for conflict, index in zip(markable, our_sides(files.replica, markable), strict=True):
+        ours_by_path.setdefault(conflict.path, {})[conflict] = index or 0
+    for path, ours in ours_by_path.items():
+        content = files.read(path)
+        if content is None or has_markers(content):
+            continue
+        groups = by_conflict_file(files.replica, ours)
+        conflict_files = [conflict_file_of(files, group[0]) for group in groups]
+        upper = {conflict.place.id: index for conflict, index in ours.items()}
+        with suppress(MarkersTooLong):
+            marked = with_markers(path, content, conflict_files, upper)
+            if has_markers(marked):
+                files.write(path, marked)
+
+
+@contextmanager
+def markers_lifted(
+    files: PlannedFiles, conflicts: Collection[Conflict], *, edited: bool = False
+) -> Iterator[None]:
+    """Plan the files of some conflicts without their markers, so that the block can answer them.
+
+    Afterwards, the places that are still open get their markers back. Raises Refused if taking out
+    the markers would drop an edit, or if the conflicts are said to be `edited`, but have markers.
+    """
+    marked: list[Conflict] = []
+    for path in sorted({conflict.path for conflict in conflicts}):
+        marked += _remove_markers(files, path)
+    if edited and (unfinished := set(marked).intersection(conflicts)):
+        raise still_has_markers(min(conflict.path for conflict in unfinished))
+    yield
+    plan_markers(files, marked)
+
+
+def _remove_markers(files: PlannedFiles, path: bytes) -> list[Conflict]:
+    """Plan a file without its markers, and return the conflicts that had some."""
     content = files.read(path) or b""
-    if has_markers(content):
-        content = b"".join(
-            part if isinstance(part, bytes) else b"".join(part.sides[0].lines)
-            for part in read_blocks(content)
+    if not has_markers(content):
+        return []
+    unmarked = without_markers(path, content, conflict_files_beside(files.replica.worktree, path))
+    if unmarked is None:
+        raise Refused(
+            f"you have edited a conflict in {in_quotes(path)}, but it still has markers",
+            hint="finish that edit, remove its markers, and try again",
         )
-        check_no_markers(path, content)
-        files.write(path, content)
+    files.write(path, unmarked.content)
+    conflicts = open_conflicts(files.replica, paths=[path])
+    return [conflict for conflict in conflicts if conflict.place.id in unmarked.places]

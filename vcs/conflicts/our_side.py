@@ -6,12 +6,13 @@ from collections.abc import Collection, Sequence
 from contextlib import suppress
 from itertools import islice
 
+from pyvcs.conflicts.uncommitted_side import is_own_edit
 from pyvcs.errors import PyvcsError
 from pyvcs.merge.conflicts.conflict import Conflict, ConflictSide, Form
 from pyvcs.merge.conflicts.labels import commit_prefixes
 from pyvcs.merge.conflicts.names import parse_conflict_name, short_id
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.tree_files import commit_differences, file_at
+from pyvcs.objects.store.tree_files import commit_differences, content_at, file_at
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.replica import Replica
 
@@ -42,6 +43,9 @@ def _our_side(replica: Replica, conflict: Conflict, checked_out: Sequence[Oid]) 
     """Go back through the commits that were checked out, until one contains only one side."""
     if conflict.form is Form.COPY:
         return _our_version(replica, conflict, checked_out)
+    for index, side in enumerate(conflict.place.sides):
+        if is_own_edit(replica, side.label):
+            return index
     sides = [commits_of_side(replica, side) for side in conflict.place.sides]
     made_here = [
         index
@@ -61,9 +65,16 @@ def _our_side(replica: Replica, conflict: Conflict, checked_out: Sequence[Oid]) 
             for index, commits in enumerate(sides)
             if any(replica.history.is_ancestor(oid, head) for oid in commits)
         ]
-        if len(contained) == 1:
+        if len(contained) == 1 and not _has_conflict(replica, head, conflict):
             return contained[0]
     return made_here[0] if made_here else None
+
+
+def _has_conflict(replica: Replica, commit: Oid, conflict: Conflict) -> bool:
+    """Return whether a commit has a conflict already. After a rebase, it contains only one side."""
+    content = content_at(replica.store, replica.store.commit(commit).tree, conflict.file) or b""
+    prefixes = [prefix for side in conflict.place.sides for prefix in commit_prefixes(side.label)]
+    return all(prefix.encode() in content for prefix in prefixes)
 
 
 def _contains(replica: Replica, *, later: Sequence[Oid], earlier: Sequence[Oid]) -> bool:
@@ -84,6 +95,8 @@ def _our_version(replica: Replica, conflict: Conflict, checked_out: Sequence[Oid
         like_copy = [
             path for path, file in files.items() if file and short_id(file[1]) == conflict.place.id
         ]
+        if commit == checked_out[0]:  # the copy is not committed, so our edit is what is new
+            return _THE_FILE if like_copy else _THE_COPY
         if not any(map(parse_conflict_name, like_copy)):
             return _THE_COPY if like_copy else _THE_FILE
     return None

@@ -1,0 +1,76 @@
+"""Merge the uncommitted edits that are in the way of a checkout, as if they were committed.
+
+They get what a commit would get: valid files, and conflict files beside them. All stay uncommitted.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from pyvcs.merge.conflicts.names import subject_of
+from pyvcs.merge.tree.merge_trees import merge_trees
+from pyvcs.merge.tree.side import MAX_MERGE_BYTES, Side
+from pyvcs.merge.virtual_bases import side_of
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.draft import Draft
+from pyvcs.objects.store.placeholder import put_file
+from pyvcs.objects.store.tree_files import File, apply_changes, differences, file_at
+from pyvcs.objects.tree import Tree
+from pyvcs.refs.operation_log import FileChanges
+from pyvcs.worktree.changes import Change, changes
+from pyvcs.worktree.files import Worktree, is_below
+from pyvcs.worktree.marked_files import unmarked_content
+from pyvcs.worktree.stat_cache import StatCache
+
+
+def merge_conflicting_edits(
+    draft: Draft,
+    worktree: Worktree,
+    cache: StatCache,
+    to: Oid,
+    *,
+    paths: Collection[bytes],
+    label: str,
+) -> FileChanges | None:
+    """Merge the edits at some paths with the commit `to`. `label` names their side of a conflict.
+
+    Returns each file that is edited before or afterwards, with both versions. Returns None if a
+    file is too large, if a version was erased, or if a person is editing between markers.
+    """
+    on_disk: dict[bytes, File | None] = {}
+    edits: dict[bytes, File | None] = {}
+    for change in _related(changes(worktree, cache), paths):
+        if change.found is None:
+            on_disk[change.path] = edits[change.path] = None
+        elif change.found.stat.size <= MAX_MERGE_BYTES:
+            content = worktree.content(change.found)
+            unmarked = unmarked_content(worktree, change.path, content)
+            if unmarked is None:
+                return None
+            on_disk[change.path] = change.found.mode, put_file(draft, draft, content)
+            edits[change.path] = change.found.mode, put_file(draft, draft, unmarked)
+    base = side_of(draft, cache.commit) if cache.commit else Side(Tree(), "nothing")
+    our_tree = apply_changes(draft, draft, draft.put(base.tree), edits)
+    ours = Side(draft.tree(our_tree), label)
+    merged = merge_trees(draft, base=base, ours=ours, theirs=side_of(draft, to))
+    if draft.missed:
+        return None
+    for difference in differences(draft, draft.commit(to).tree, merged.tree):
+        on_disk.setdefault(difference.path, file_at(draft, our_tree, difference.path))
+    return {path: (file, file_at(draft, merged.tree, path)) for path, file in on_disk.items()}
+
+
+def _related(edits: list[Change], paths: Collection[bytes]) -> list[Change]:
+    """Return the edits at, above or below some paths, with those of their conflict files.
+
+    If one of them is a deletion, the file may have been renamed, so all new files count, too.
+    """
+    subjects = {subject_of(path) for path in paths}
+    near = set()
+    for edit in edits:
+        subject = subject_of(edit.path)
+        if any(is_below(subject, path) or is_below(path, subject) for path in subjects):
+            near.add(edit.path)
+    if any(edit.path in near and edit.found is None for edit in edits):
+        near.update(edit.path for edit in edits if edit.before is None)
+    return [edit for edit in edits if edit.path in near]
