@@ -1,13 +1,13 @@
 """Path history: find the commits that changed some files, and follow renames.
 
-Idea.        For each commit, keep the names that the files have there. If a parent has the same
-             files, continue only with this parent. Otherwise show the commit, and continue with all
-             parents. If a parent doesn't have a file, find out which file it was renamed from.
+Idea.        For each commit, keep the names that the files have there. Show the commit unless a
+             parent has the same files. Always continue with all parents, because a merge may show
+             only one of two changes. If a parent lacks a file, find out what it was renamed from.
              An automatic merge is also shown if its files are not what its parents merge to.
 Invariant.   All children of a commit are visited before it, so all names are known by then.
 Cost.        A search in each version of the folders above the files, and a comparison of two trees
              where a file was added. No commit is read.
-Source.      The default history simplification of git-log(1), and its `--follow`.
+Source.      The options `--full-history` and `--follow` of git-log(1).
 Not handled. Copies, and renamed folders.
 """
 
@@ -41,27 +41,30 @@ class PathHistory:
         self._paths = frozenset(paths)
         self._names: dict[Oid, frozenset[bytes]] = {}
 
-    def look(self, oid: Oid) -> tuple[bool, tuple[Oid, ...], frozenset[bytes]]:
-        """Return whether a commit changed the files, the parents to visit, and the files' names.
-
-        The names include those before and after the commit.
-        """
+    def look(self, oid: Oid) -> tuple[bool, frozenset[bytes]]:
+        """Return whether a commit changed the files, and their names before and after it."""
         names = self._names.pop(oid, self._paths)
-        tree, parents = self._graph.tree(oid), self._graph.parents(oid)
-        here = self._entries(tree, names)
-        same = [each for each in parents if self._entries(self._graph.tree(each), names) == here]
-        if same and (
-            len(same) == len(parents)
-            or self._entries(self._remerger.expected_tree(oid), names) == here
-        ):
-            self._add_names(same[0], names)
-            return False, (same[0],), names
-        before = frozenset[bytes]()
+        parents = self._graph.parents(oid)
+        here = self._entries(self._graph.tree(oid), names)
+        all_names = names
+        unchanged_parents = 0
         for parent in parents:
-            sources = frozenset(self._source(parent, oid, name, here[name]) for name in names)
+            if self._entries(self._graph.tree(parent), names) == here:
+                unchanged_parents += 1
+                sources = names
+            else:
+                sources = frozenset(self._source(parent, oid, name, here[name]) for name in names)
+                all_names |= sources
             self._add_names(parent, sources)
-            before |= sources
-        return bool(parents or any(here.values())), parents, names | before
+        if not parents:
+            is_changed = any(here.values())
+        elif unchanged_parents == 0:
+            is_changed = True
+        elif unchanged_parents == len(parents):
+            is_changed = False
+        else:
+            is_changed = self._entries(self._remerger.expected_tree(oid), names) != here
+        return is_changed, all_names
 
     def _entries(self, tree: Oid, names: Collection[bytes]) -> dict[bytes, TreeEntry | None]:
         return {name: self._entry_at(tree, name) for name in names}
@@ -81,8 +84,7 @@ def name_before(
 ) -> bytes | None:
     """Return the path in a parent of the file at `name` in a commit; None if it is new.
 
-    After a merge, the version of another parent may be more similar: the merged one may be full of
-    conflict markers.
+    After a merge, the version of another parent may be more similar than the merged one.
     """
     before, after = graph.tree(parent), graph.tree(commit)
     if entry_at(objects, before, name) is not None:

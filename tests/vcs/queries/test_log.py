@@ -6,10 +6,11 @@ import re
 from collections.abc import Iterable
 from pathlib import Path
 
+import pytest
 from graphs import histories, slow_ancestors
 from hypothesis import given, settings
 from hypothesis import strategies as st
-from people import Files, merged_branches
+from people import ADA, Files, merged_branches
 from twins import ADA, START, Twins, store_commit
 
 from pyvcs.history.path_history import name_before
@@ -136,7 +137,7 @@ def test_follows_a_file_through_renames(tmp_path: Path) -> None:
     assert names(twins, "tip", "new") == ["moved and edited"]
 
 
-def test_leaves_out_branches_that_changed_nothing_as_git_does(tmp_path: Path) -> None:
+def test_lists_the_changes_on_all_branches_like_the_full_history_of_git(tmp_path: Path) -> None:
     twins = Twins()
     twins.commit("base", [], {"f": b"1\n", "g": b"1\n"})
     twins.commit("left", ["base"], {"f": b"2\n", "g": b"1\n"})
@@ -148,8 +149,22 @@ def test_leaves_out_branches_that_changed_nothing_as_git_does(tmp_path: Path) ->
     twins.commit("tip", ["both"], {"f": b"4\n", "g": b"2\n", "d/h": b"2\n"})
     twins.finish(tmp_path / "git")
     for paths in (["f"], ["g"], ["d"], ["d/h"], ["f", "g"], ["nowhere"]):
-        told = twins.ask("log", "--format=%s", "tip", "--", *paths).splitlines()
-        assert names(twins, "tip", *paths) == told, paths
+        told = twins.ask("log", "--full-history", "--format=%s", "tip", "--", *paths).splitlines()
+        merges = twins.ask("log", "--merges", "--format=%s", "tip", "--", *paths).splitlines()
+        merges_without_a_change = {"merge", "both"} - set(merges)
+        expected = [name for name in told if name not in merges_without_a_change]
+        assert names(twins, "tip", *paths) == expected, paths
+
+
+@pytest.mark.parametrize("path", ["a.json", "a.txt"])
+@pytest.mark.parametrize("second", [b'"rejected"', b'"approved"', None])
+def test_both_of_two_concurrent_saves_are_listed(path: str, second: bytes | None) -> None:
+    repository = Repository.in_memory()
+    seen = repository.commit("create", changes={path: b'"open"'}, author=ADA)
+    repository.commit("first", changes={path: b'"approved"'}, onto=seen, author=ADA)
+    repository.commit("second", changes={path: second}, onto=seen, author=ADA)
+    subjects = [entry.commit.subject for entry in repository.log(path=path)]
+    assert sorted(subjects) == ["create", "first", "second"]
 
 
 def test_a_file_that_came_with_a_merged_branch_is_followed_there() -> None:
@@ -166,7 +181,7 @@ def test_a_renamed_file_is_followed_through_a_conflict(tmp_path: Path) -> None:
     ours: Files = {"pie": None, "tart": pie + "plums\n"}
     repository = merged_branches(tmp_path, {"pie": pie}, ours, {"pie": pie + "pears\n"})
     topic, tip = repository._replica.refs.tips["topic"], repository._replica.refs.tips["main"]
-    assert repository._replica.store.commit(tip).conflicts
+    assert repository.conflicts(tip)
     steps = walk(repository._replica, [tip], paths=[b"tart"])
     assert topic in [step.oid for step in steps if step.is_shown]
     assert dict(repository.blame("tart", tip))[b"pears\n"].commit == topic
@@ -199,7 +214,7 @@ def slow_log(repository: Repository, tip: Oid, path: bytes) -> list[Oid]:
         same = [p for p in parents if all(files[p].get(name) == here.get(name) for name in wanted)]
         if wanted and not same and (parents or any(name in here for name in wanted)):
             found.append(entry.oid)
-        for parent in same[:1] or parents:
+        for parent in parents:
             before = {
                 (name in here and name_before(store, graph, parent, entry.oid, name)) or name
                 for name in wanted
