@@ -1,4 +1,4 @@
-"""Encode named fields and a text: the common format of commits, tags and conflicts.
+"""Encode named fields and a text: the common format of commits and tags.
 
 Each field is `key SP value LF`. Line breaks in a value are written as `LF SP`. An empty line ends
 the fields, and the rest is the text, unchanged.

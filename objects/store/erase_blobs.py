@@ -101,7 +101,7 @@ def _chunks(store: ObjectStore, blobs: Iterable[Oid]) -> set[Oid]:
 
 
 def _files(store: ObjectStore) -> set[Oid]:
-    """Return all that trees and conflicts refer to. A chunk may be a small file, too."""
+    """Return all that trees and tags refer to. A chunk may be a small file, too."""
     found: set[Oid] = set()
     for pack in store.packs.values():
         for oid, place in pack.index.by_position():

@@ -14,6 +14,7 @@ from pyvcs.errors import InvalidObject
 from pyvcs.objects.clock import Clock, ReplicaId
 from pyvcs.objects.codec import (
     BlobHash,
+    LegacyConflict,
     Object,
     decode,
     decode_canonical,
@@ -24,7 +25,6 @@ from pyvcs.objects.codec import (
     split,
 )
 from pyvcs.objects.commit import MAX_ENGINE, Commit, Identity, Tag, Timestamp
-from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import Tree, TreeEntry
@@ -41,7 +41,7 @@ COMMIT = Commit(
     author=ADA,
     committer=ADA,
     replica=ReplicaId("0a" * 16),
-    conflicts=(ONE,),
+    legacy_conflicts=(ONE,),
     extra=(("encoding", b"latin-1"),),
     signature=b"signed\nby Ada",
 )
@@ -62,13 +62,7 @@ TAG = Tag(
     tagged=Timestamp(1_700_000_000, 60),
     message="First\n",
 )
-CONFLICT = Conflict(
-    kind="content",
-    path=b"a/b.json",
-    pointer="/x",
-    base=ConflictSide("base"),
-    sides=(ConflictSide("ours", Mode.FILE, ONE), ConflictSide("theirs", Mode.FILE, TWO)),
-)
+CONFLICT = LegacyConflict(b"kind value\npath a.json\n\n")
 TREE = Tree.of([TreeEntry(b"a", Mode.FILE, ONE), TreeEntry(b"b", Mode.TREE, TWO)])
 SAMPLES: list[Object] = [b"hello", TREE, COMMIT, MERGE, TAG, CONFLICT]
 
@@ -222,7 +216,6 @@ def test_a_header_has_one_spelling(canonical: bytes) -> None:
         (COMMIT, b"encoding latin-1", b"enc\x01ding latin-1"),
         (COMMIT, b"encoding latin-1", b"encoding"),
         (COMMIT, b"parent " + b"33" * 32, b"parent " + b"22" * 32),
-        (COMMIT, b"conflict " + b"11" * 32, b"\n".join([b"conflict " + b"11" * 32] * 2)),
         (MERGE, b"canonical 1", b"canonical 01"),
         (MERGE, b"canonical 1", b"canonical -1"),
         (MERGE, b"canonical 1", b"canonical 1000000000"),
@@ -238,19 +231,6 @@ def test_a_header_has_one_spelling(canonical: bytes) -> None:
         (TAG, b"tag v1", b"tag "),
         (TAG, b"tag v1", b"tag v1\n more"),
         (TAG, b"\n\nFirst", b"\nFirst"),
-        (CONFLICT, b"base - - base", b"base - -"),
-        (CONFLICT, b"base - - base", b"base -  base"),
-        (CONFLICT, b"base - - base", b"base f - base"),
-        (CONFLICT, b"base - - base", b"base q " + b"11" * 32 + b" base"),
-        (CONFLICT, b"side f " + b"11" * 32 + b" ours\n", b""),
-        (CONFLICT, b"path a/b.json", b"path ../b.json"),
-        (CONFLICT, b"path a/b.json", b"path /b.json"),
-        (CONFLICT, b"path a/b.json", b"path .pyvcs/refs"),
-        (CONFLICT, b"path a/b.json", b"path "),
-        (CONFLICT, b"pointer /x", b"pointer x"),
-        (CONFLICT, b"kind content", b"kind "),
-        (CONFLICT, b" theirs\n\n", b" theirs\nmore x\n\n"),
-        (CONFLICT, b" theirs\n\n", b" theirs\n\ntext"),
         (TREE, b"f a\0", b"g a\0"),
         (TREE, b"f a\0", b"f a/\0"),
         (TREE, b"f a\0", b"f \0"),
@@ -306,8 +286,6 @@ def test_a_text_that_is_no_utf_8_is_refused_when_the_value_is_made() -> None:
         replace(COMMIT, message="\ud800")
     with pytest.raises(InvalidObject):
         replace(TAG, name="\ud800")
-    with pytest.raises(InvalidObject):
-        ConflictSide("\ud800")
 
 
 @pytest.mark.parametrize("value", [ONE, "text", bytearray(b"x"), None])

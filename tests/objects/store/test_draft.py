@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 import pytest
 from hypothesis import given, settings
 from object_strategies import objects
@@ -14,7 +12,6 @@ from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.clock import Clock
 from pyvcs.objects.codec import Object, encode, oid_of, references
 from pyvcs.objects.commit import Commit, Identity, Tag, Timestamp
-from pyvcs.objects.conflict import Conflict, ConflictSide
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
@@ -27,7 +24,7 @@ TIME = Timestamp(1_700_000_000)
 BLOB, OTHER = oid_of(encode(b"hello")), oid_of(encode(b"other"))
 
 
-def commit_of(tree: Oid, *parents: Oid, conflicts: tuple[Oid, ...] = ()) -> Commit:
+def commit_of(tree: Oid, *parents: Oid) -> Commit:
     """A commit by Ada."""
     return Commit(
         tree=tree,
@@ -38,14 +35,7 @@ def commit_of(tree: Oid, *parents: Oid, conflicts: tuple[Oid, ...] = ()) -> Comm
         clock=Clock(1),
         author=ADA,
         committer=ADA,
-        conflicts=conflicts,
     )
-
-
-def conflict_of(ours: Oid, theirs: Oid) -> Conflict:
-    """A conflict between two files."""
-    sides = tuple(ConflictSide("side", Mode.FILE, oid) for oid in (ours, theirs))
-    return Conflict(kind="content", path=b"a", pointer=None, base=ConflictSide(""), sides=sides)
 
 
 def test_what_is_put_is_read_back_and_the_rest_comes_from_below() -> None:
@@ -55,15 +45,13 @@ def test_what_is_put_is_read_back_and_the_rest_comes_from_below() -> None:
     draft = Draft(store)
     blob, folder = draft.put(b"hello"), draft.put(tree)
     commit = draft.put(commit_of(folder))
-    conflict = draft.put(conflict_of(blob, below))
     assert blob == BLOB
     assert (draft.blob(blob), draft.blob(below)) == (b"hello", b"below")
     assert [draft.blob_up_to(oid, 5) for oid in (blob, below)] == [b"hello", b"below"]
     assert [draft.blob_up_to(oid, 4) for oid in (blob, below)] == [None, None]
     assert draft.tree(folder) == tree
     assert draft.commit(commit) == commit_of(folder)
-    assert draft.conflict(conflict) == conflict_of(blob, below)
-    assert all(draft.has(oid) for oid in (blob, folder, commit, conflict, below))
+    assert all(draft.has(oid) for oid in (blob, folder, commit, below))
     assert not store.has(blob)
 
 
@@ -79,7 +67,6 @@ def test_an_object_of_another_kind_is_named_so_here_and_below(value: Object) -> 
             bytes: draft.blob,
             Tree: draft.tree,
             Commit: draft.commit,
-            Conflict: draft.conflict,
         }
         for kind, ask in asked.items():
             if isinstance(value, kind):
@@ -92,7 +79,7 @@ def test_an_object_of_another_kind_is_named_so_here_and_below(value: Object) -> 
 def test_what_is_nowhere_is_missing() -> None:
     draft = Draft(ObjectStore(MemoryBackend()))
     assert not draft.has(BLOB)
-    for ask in (draft.blob, draft.tree, draft.commit, draft.conflict):
+    for ask in (draft.blob, draft.tree, draft.commit):
         with pytest.raises(ObjectMissing):
             ask(BLOB)
 
@@ -105,17 +92,14 @@ def test_only_what_a_commit_reaches_is_kept() -> None:
     tree = draft.put(
         Tree.of([TreeEntry(b"d", Mode.TREE, folder), TreeEntry(b"e", Mode.FILE, blob)])
     )
-    conflict = draft.put(conflict_of(blob, draft.put(b"theirs")))
     parent = draft.put(commit_of(folder))
-    commit = draft.put(commit_of(tree, parent, conflicts=(conflict,)))
+    commit = draft.put(commit_of(tree, parent))
     with StoreWriter(store) as writer:
         draft.keep(commit, writer)
         assert draft.commit(commit).tree == tree  # nothing is published yet
         draft.keep(commit, writer)
         writer.publish()
-    assert {oid for oid, _ in store.oids()} == {
-        *(blob, folder, tree, conflict, parent, commit, oid_of(encode(b"theirs")))
-    }
+    assert {oid for oid, _ in store.oids()} == {blob, folder, tree, parent, commit}
     assert not store.has(unwanted)
     assert draft.blob(unwanted)
 
@@ -135,9 +119,7 @@ def test_what_is_below_is_not_put_again() -> None:
 def test_references_name_all_that_an_object_needs() -> None:
     one, two, three = (Oid(bytes([n]) * 32) for n in range(3))
     tag = Tag(target=one, target_kind=Kind.TREE, name="t", tagger=ADA, tagged=TIME, message="")
-    conflict = replace(conflict_of(one, two), base=ConflictSide("", Mode.FILE, three))
     assert references(b"content") == []
     assert references(Tree.of([TreeEntry(b"a", Mode.FILE, one)])) == [one]
-    assert references(commit_of(one, two, conflicts=(three,))) == [one, two, three]
+    assert references(commit_of(one, two, three)) == [one, two, three]
     assert references(tag) == [one]
-    assert references(conflict) == [three, one, two]

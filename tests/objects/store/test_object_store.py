@@ -138,7 +138,6 @@ def test_an_object_of_another_kind_is_named_so(value: Object) -> None:
         Kind.TREE: store.tree,
         Kind.COMMIT: store.commit,
         Kind.TAG: store.tag,
-        Kind.CONFLICT: store.conflict,
     }
     for wanted, ask in asks.items():
         if wanted is kind_of(value):

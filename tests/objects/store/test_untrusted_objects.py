@@ -17,7 +17,7 @@ from pyvcs.objects.codec import links
 from pyvcs.objects.commit import Commit, CommitFacts, Identity, Timestamp
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.partial_decode import tree_and_conflicts, tree_entries
+from pyvcs.objects.partial_decode import tree_entries, tree_of
 from pyvcs.objects.store.untrusted_objects import decode_untrusted
 from pyvcs.objects.tree import Tree
 
@@ -58,7 +58,7 @@ def test_tells_of_every_object_what_decoding_tells(value: codec.Object) -> None:
         found = tree_entries(canonical)
         assert [(name, oid) for _, name, oid in found] == [(e[0], e[2]) for e in value]
     if isinstance(value, Commit):
-        assert tree_and_conflicts(canonical) == (value.tree, value.conflicts)
+        assert tree_of(canonical) == value.tree
 
 
 def plain() -> Commit:
@@ -109,7 +109,7 @@ def test_tells_of_every_commit_what_decoding_tells(commit: Commit) -> None:
 def test_commits_at_the_edges(commit: Commit) -> None:
     canonical = codec.encode(commit)
     check_same(Kind.COMMIT, canonical)
-    assert tree_and_conflicts(canonical)[0] == commit.tree
+    assert tree_of(canonical) == commit.tree
 
 
 @pytest.mark.parametrize(
@@ -139,7 +139,7 @@ def test_refuses_of_trees_what_decoding_refuses(entries: list[tuple[bytes, bytes
 
 def test_outlines_of_something_else_are_refused() -> None:
     with pytest.raises(InvalidObject):
-        tree_and_conflicts(b"blob 0\0")
+        tree_of(b"blob 0\0")
     with pytest.raises(InvalidObject):
         tree_entries(b"blob 0\0")
 

@@ -11,6 +11,7 @@ Result.      `to_ours` and `to_git`.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple
@@ -45,7 +46,8 @@ RAW, ENTRY, RAW_TREE = "git-commit", "git-entry", "git-tree"
 HEADER = b"pyvcs"
 """The header of a git commit that was exported from one of ours."""
 
-"""The header of a git commit that contains conflicts, and the objects that they need."""
+_LEGACY_HEADER = re.compile(rb"\npyvcs-objects .*(?:\n .*)*")
+"""The header in which pyvcs 0.2.0 exported its conflict objects. An import skips it."""
 
 
 class Change(NamedTuple):
@@ -216,6 +218,9 @@ def exported_commit(
     assert isinstance(value, Commit)
     if value.tree != tree.oid or value.parents != tuple(parents):
         return None
+    if value.legacy_conflicts:
+        headers, separator, message = raw.partition(b"\n\n")
+        raw = _LEGACY_HEADER.sub(b"", headers) + separator + message
     return value if to_git(value, git.tree, git.parents, merged) == raw else None
 
 
