@@ -10,7 +10,7 @@ import pytest
 from graphs import histories, slow_ancestors
 from hypothesis import given, settings
 from hypothesis import strategies as st
-from people import ADA, Files, merged_branches
+from people import Files, merged_branches
 from twins import ADA, START, Twins, store_commit
 
 from pyvcs.history.path_history import name_before

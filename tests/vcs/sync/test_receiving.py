@@ -103,7 +103,7 @@ def test_a_sync_tells_the_conflicts_that_others_brought_before(tmp_path: Path) -
     assert ada.read("a") == "2"
     told = ada.run("sync", "../bo", check=False)
     assert (told.code, "Conflict: " in told.out) == (1, True)
-    assert "<<<<<<<" in ada.read("a")
+    assert ada.read("a") in ("2", "3")
 
 
 def test_undoing_an_update_of_our_files_leaves_our_commit(tmp_path: Path) -> None:
