@@ -60,6 +60,9 @@ def test_edits_elsewhere_in_the_file_stay_edits_on_top_of_what_came(tmp_path: Pa
     ("edit", "theirs"),
     [
         ({"a": LINES.replace("one", "mine")}, {"a": LINES.replace("one", "theirs")}),
+        ({"a": LINES.replace("one", "uno")}, {"a": LINES.replace("one", "theirs")}),
+        ({"d.json": '{"v": 1}'}, {"d.json": '{"v": 2}'}),
+        ({"b": b"\0theirs"}, {"b": b"\0mine"}),
         ({"a": None}, {"a": LINES + "eight\n"}),
         ({"a": LINES + "eight\n"}, {"a": None}),
         ({"new": "mine\n"}, {"new": "theirs\n"}),
@@ -68,7 +71,7 @@ def test_edits_elsewhere_in_the_file_stay_edits_on_top_of_what_came(tmp_path: Pa
         ({"new": "a file"}, {"new/x": "x"}),
     ],
 )
-def test_an_edit_that_does_not_merge_keeps_everything_as_it_was(
+def test_an_edit_that_conflicts_gets_a_conflict_file(
     tmp_path: Path, edit: dict[str, str | bytes | None], theirs: dict[str, str | bytes | None]
 ) -> None:
     here, there = two(tmp_path, {"a": LINES, "b": b"\0", "other": LINES, "gone": "x"})
@@ -77,15 +80,45 @@ def test_an_edit_that_does_not_merge_keeps_everything_as_it_was(
     write(tmp_path / "here", {**edit, "other": LINES.replace("seven", "7")})
     standing = files_in(tmp_path / "here")
     report = here.sync(there)
-    assert not report.followed
-    assert len(report.following.in_the_way) == 1
-    assert here._replica.refs.position == before
-    assert files_in(tmp_path / "here") == standing
-    mine = commit(here, {}, "mine")
-    assert mine in here.heads()
-    assert here._replica.refs.position.commit == mine
-    here.merge()
-    assert here._replica.refs.position.commit == here.tip()
+    assert report.followed
+    assert len(report.conflicts) == 1
+    assert not here.conflicts()
+    here.undo()
+    assert (here._replica.refs.position, files_in(tmp_path / "here")) == (before, standing)
+    here.redo()
+    here.resolve_conflicts(".", take="ours")
+    files = files_in(tmp_path / "here")
+    assert [files.get(name) for name in edit] == [standing.get(name) for name in edit]
+    assert files["other"].decode() == LINES.replace("one", "1").replace("seven", "7")
+    assert not here.conflicts(commit(here, {}))
+
+
+def test_an_ignored_file_in_the_way_keeps_everything_as_it_was(tmp_path: Path) -> None:
+    here, there = two(tmp_path, {"a": "0\n"})
+    commit(there, {"a": "theirs\n", "local": "theirs\n"})
+    write(tmp_path / "here", {"a": "mine\n", ".pyvcsignore": "local\n", "local": "secret\n"})
+    files = files_in(tmp_path / "here")
+    assert here.sync(there).following.in_the_way == (b"local",)
+    assert files_in(tmp_path / "here") == files
+
+
+def test_an_edit_follows_a_rename(tmp_path: Path) -> None:
+    here, there = two(tmp_path, {"a": LINES})
+    commit(there, {"a": None, "b": LINES})
+    write(tmp_path / "here", {"a": LINES + "eight\n"})
+    here.sync(there)
+    assert files_in(tmp_path / "here") == {"b": f"{LINES}eight\n".encode()}
+
+
+@pytest.mark.parametrize("mine", ["alpha", "zulu"])
+@pytest.mark.parametrize("name", ["d.json", "d.txt"])
+def test_an_edit_in_conflict_outlasts_further_syncs(tmp_path: Path, name: str, mine: str) -> None:
+    here, there = two(tmp_path, {name: '{"v": "old"}\n'})
+    write(tmp_path / "here", {name: f'{{"v": "{mine}"}}\n'})
+    for theirs in ("middle", "more", "zzz", "most"):
+        commit(there, {name: f'{{"v": "{theirs}"}}\n'})
+        assert here.sync(there).followed
+        assert mine.encode() in b"".join(files_in(tmp_path / "here").values())
 
 
 def test_what_stood_in_a_merged_file_is_in_the_store(tmp_path: Path) -> None:
@@ -142,7 +175,7 @@ def test_the_terminal_says_what_happened_and_what_to_run(tmp_path: Path) -> None
     ada, bob = Terminal(tmp_path / "here"), Terminal(tmp_path / "there")
     bob.commit("loud", {"a": LINES.replace("one", "ONE")})
     ada.write("a", LINES.replace("one", "uno"))
-    stays = ada.run("sync", "../there", check=False)
+    stays = ada.run("sync", "../there", "--no-merge", check=False)
     assert stays.code == 1
     assert "because of edits in a; commit or move them, then `pyvcs merge`" in stays.err
     ada.write("a", LINES.replace("seven", "SEVEN"))
@@ -195,7 +228,7 @@ def test_nothing_that_was_not_committed_is_ever_lost(
     for name in edited - {path.decode() for path in report.following.carried}:
         assert after.get(name) == before.get(name)
     left = {change.path.decode() for change in here.status().changes}
-    assert left <= edited
+    assert left <= edited | {path.decode() for path in report.following.carried}
 
 
 def test_a_crash_while_edits_are_carried_can_be_gone_on_from(tmp_path: Path) -> None:
@@ -249,7 +282,7 @@ def test_a_file_that_is_ignored_elsewhere_stays_on_this_disk(tmp_path: Path) -> 
 
 @pytest.mark.parametrize("resolution", ["resolved\n", None])
 @pytest.mark.parametrize("command", ["merge later", "switch later", "cherry-pick later"])
-def test_a_moved_file_does_not_stay_behind_as_a_copy_with_markers(
+def test_a_moved_file_keeps_its_conflict(
     tmp_path: Path, command: str, resolution: str | None
 ) -> None:
     here = Terminal.init(tmp_path)
@@ -262,12 +295,17 @@ def test_a_moved_file_does_not_stay_behind_as_a_copy_with_markers(
     here.run("switch", "later")
     here.run("merge", "main", check=False)
     write(tmp_path, {"a": resolution})
+    here.run("resolve", "a")
     here.run("commit", "-m", "resolved")
     here.run("switch", "main")
     here.run("mv", "a", "b")
-    assert "would be overwritten: 'a'" in here.run(*command.split(), check=False).err
-    assert list(files_in(tmp_path)) == ["b"]
-    assert "contents: b" in here.run("conflicts").out
+    files = files_in(tmp_path)
+    here.run(*command.split(), check=False)
+    assert files_in(tmp_path) == files
+    assert [
+        conflict["path"]
+        for conflict in json.loads(here.run("conflicts", "--json", check=False).out)
+    ] == ["b"]
 
 
 def test_files_on_another_drive_than_the_repository_are_updated(tmp_path: Path) -> None:

@@ -113,9 +113,9 @@ def test_what_restore_and_resolve_wrote_over_comes_back(tmp_path: Path) -> None:
     assert files_in(tmp_path) == {"a": b"ours\n"}
     repository.undo()
     assert files_in(tmp_path) == marked
-    assert repository._replica.refs.position.resolved == ()
+    assert repository.open_conflicts()
     repository.redo()
-    assert len(repository._replica.refs.position.resolved) == 1
+    assert not repository.open_conflicts()
 
 
 def test_an_edit_in_the_way_is_never_lost(tmp_path: Path) -> None:

@@ -154,7 +154,7 @@ def test_refuses_names_that_git_refuses(name: str) -> None:
 @settings(max_examples=50)
 @given(worlds(), st.integers(0, 9))
 def test_refs_come_back_from_their_bytes(refs: list[Ref], number: int) -> None:
-    position = Position("main", OIDS[0], (OIDS[1],))
+    position = Position("main", OIDS[0])
     branches = {f"b{index}": ref for index, ref in enumerate(refs)}
     state = Refs(position, branches, {"t": refs[0]}, {"b0": OIDS[2]}, number, 100)
     assert decode_refs(encode_refs(state)) == state

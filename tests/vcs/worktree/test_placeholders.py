@@ -174,43 +174,41 @@ def test_a_conflict_whose_base_is_erased_can_be_resolved(terminal: Terminal, com
     terminal.run("switch", "main")
     terminal.run(*command.split(), check=False)
     [conflict] = opened(terminal).conflicts()
-    assert conflict.has_erased_side
+    assert conflict.kind == "copy"
     terminal.run("conflicts", "--json", check=False)
-    terminal.run("resolve", "--base", "conf.json")
-    assert terminal.read("conf.json") == PLACEHOLDER
-    terminal.run("undo")
     terminal.run("resolve", "--theirs", "conf.json")
     terminal.run("commit", "-m", "resolved")
-    assert opened(terminal).conflicts() == []
+    assert not opened(terminal).conflicts()
 
 
-def test_a_side_of_a_whole_file_answers_the_conflicts_of_an_erased_version(tmp_path: Path) -> None:
+def test_the_conflicts_of_an_erased_version_can_be_resolved(tmp_path: Path) -> None:
     made = Terminal.init(tmp_path / "bob")
     made.commit("base", {"a.json": '{"v": 0}'})
     for number, name in enumerate(("one", "two", "other"), 1):
         made.run("switch", "--create", name, "main")
         made.commit(name, {"a.json": f'{{"v": {number}}}'})
     made.run("switch", "one")
-    made.run("merge", "two", check=False)
+    opened(made).merge("two")
     made.commit("an edit beside the conflict", {"a.json": made.read("a.json")[:-1] + ', "k": 7}'})
     erased = made.read("a.json").encode()
     made.run("switch", "other")
     make_absent(opened(made), erased)
     made.run("merge", "one", check=False)
-    assert {each.kind for each in opened(made).conflicts()} == {"unmerged", "value"}
-    made.run("resolve", "--ours", "a.json")
+    assert {each.kind for each in opened(made).conflicts()} == {"copy", "value"}
+    made.run("resolve", "--ours", "a.json", check=False)  # neither side of the value is ours
+    made.run("resolve", "a.json")
     made.run("commit", "-m", "resolved")
-    assert (opened(made).conflicts(), made.read("a.json")) == ([], '{"v": 3}')
+    assert (opened(made).conflicts(), made.read("a.json")) == ((), '{"v": 3}')
 
 
 def test_a_side_is_not_taken_in_a_text_that_is_erased(terminal: Terminal) -> None:
     terminal.commit("here", {"notes": "here\n"})
     terminal.run("switch", "--create", "other", "main~1")
     terminal.commit("there", {"notes": "there\n"})
-    terminal.run("merge", "main", check=False)
-    marked = terminal.read("notes").encode()
+    opened(terminal).merge("main")
+    merged = terminal.read("notes").encode()
     terminal.run("switch", "main")
-    make_absent(opened(terminal), marked)
+    make_absent(opened(terminal), merged)
     terminal.run("switch", "other", check=False)
     assert "was erased" in terminal.run("resolve", "--ours", "notes", check=False).err
     assert len(opened(terminal).open_conflicts()) == 1

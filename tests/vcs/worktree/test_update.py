@@ -10,7 +10,7 @@ import pytest
 from git_histories import GitHistory
 from people import commit, files_in, new_repository, write
 
-from pyvcs.conflicts.open_conflict import open_conflicts
+from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.errors import ChangedWhileRead, PyvcsError, WouldOverwrite
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import File

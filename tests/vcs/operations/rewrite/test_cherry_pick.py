@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from people import commit, files_in, new_repository, write
 
-from pyvcs.conflicts.open_conflict import Answer
+from pyvcs.conflicts.answers import Answer
 from pyvcs.errors import NothingToCommit, Usage, WouldOverwrite
 from pyvcs.objects.commit import Identity, Timestamp
 from pyvcs.objects.oid import Oid
@@ -75,10 +75,10 @@ def test_a_conflict_is_recorded_and_resolved_later(repository: Repository, tmp_p
     commit(repository, {"a": LINES.replace("1", "uno")})
     picked = pick(repository, "topic~1")
     assert [conflict.path for conflict in picked.conflicts] == [b"a"]
-    assert b"uno\n" in files_in(tmp_path)["a"]
-    assert b"one\n" in files_in(tmp_path)["a"]
+    assert set(picked.conflicts[0].place.contents) == {b"uno\n", b"one\n"}
+    repository.resolve_conflicts("a")
     fixed = commit(repository, {"a": LINES.replace("1", "both")})
-    assert repository._replica.store.commit(fixed).conflicts == ()
+    assert not repository.conflicts(fixed)
 
 
 def test_a_merge_says_against_which_parent(repository: Repository, tmp_path: Path) -> None:
@@ -143,6 +143,7 @@ def test_a_conflict_ends_a_row_and_the_rest_is_left(repository: Repository, tmp_
     assert picking.made[0].conflicts
     assert picking.left == (sources[1],)
     assert "b" not in files_in(tmp_path)
+    repository.resolve_conflicts("a")
     commit(repository, {"a": LINES.replace("1", "both")})
     assert repository.cherry_pick(*picking.left).left == ()
     assert files_in(tmp_path) == {"a": LINES.replace("1", "both").encode(), "b": b"b\n"}

@@ -106,6 +106,7 @@ def test_the_answer_to_an_earlier_merge_still_counts(
 ) -> None:
     commit(repository, {"f": text(a="topic")}, "one")
     repository.merge("main", message=message)
+    repository.resolve_conflicts("f")
     commit(repository, {"f": text(a="both")}, "resolve")
     assert repository.rebase("main").conflicts == ()
     assert line(repository) == ["base", "main", "one", "resolve"]
@@ -163,10 +164,11 @@ def test_squash_resolves_a_conflict_of_a_rebase_where_it_began(repository: Repos
     commit(repository, {"f": text(a="topic")}, "one")
     commit(repository, {"f": text(a="topic", g="two")}, "two")
     first, _ = repository.rebase("main").made
+    repository.resolve_conflicts("f")
     commit(repository, {"f": text(a="both", g="two")}, "resolve")
     one, two = repository.squash(into=first.oid).made
     assert repository.read(one.oid, "f").decode() == text(a="both")
-    assert [repository.read_commit(each.oid).conflicts for each in (one, two)] == [(), ()]
+    assert [repository.conflicts(picked.oid) for picked in (one, two)] == [(), ()]
 
 
 def test_squash_keeps_the_files_even_if_it_conflicts(repository: Repository) -> None:

@@ -30,7 +30,7 @@ def test_every_kind_of_change_goes_and_comes_back(repository: Repository, tmp_pa
     assert (files_in(tmp_path), repository.stashes()) == (clean, [stash])
     with pytest.raises(NothingToCommit):
         repository.stash()
-    assert repository.pop_stash().commit is None
+    assert repository.pop_stash().conflicts == ()
     assert (files_in(tmp_path), repository.stashes(), repository.tip()) == (edited, [], tip)
     repository.undo()
     assert (files_in(tmp_path), repository.stashes()) == (clean, [stash])
@@ -50,13 +50,12 @@ def test_pop_merges_with_commits_and_edits(repository: Repository, tmp_path: Pat
     assert (tmp_path / "a").read_text() == "stashed\n2\n3\ncommitted\n5\n6\nedited\n"
 
 
-def test_a_conflict_is_committed(repository: Repository, tmp_path: Path) -> None:
+def test_a_conflict_commits_nothing(repository: Repository, tmp_path: Path) -> None:
     write(tmp_path, {"a": "stashed\n"})
     stash = repository.stash()
     before = commit(repository, {"a": "committed\n"})
-    made = repository.pop_stash().commit
-    assert made is not None
-    assert (repository.tip(), len(made.conflicts), repository.stashes()) == (made.oid, 1, [])
+    assert len(repository.pop_stash().conflicts) == 1
+    assert (repository.tip(), repository.stashes()) == (before, [])
     assert "stashed" in (tmp_path / "a").read_text()
     repository.undo()
     assert (repository.tip(), repository.stashes()) == (before, [stash])
@@ -72,7 +71,7 @@ def test_answers_and_open_conflicts_come_back_uncommitted(tmp_path: Path) -> Non
     head, files = repository.head(), files_in(tmp_path)
     repository.stash()
     assert len(repository.status().conflicts) == 2
-    assert repository.pop_stash().commit is None
+    assert repository.pop_stash().conflicts == ()
     assert (repository.head().commit, files_in(tmp_path)) == (head.commit, files)
     assert [each.path for each in repository.status().conflicts] == [b"b.json"]
 

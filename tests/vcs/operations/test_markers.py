@@ -1,0 +1,209 @@
+"""Markers in working files: a person's own command writes them, and no commit takes them."""
+
+from __future__ import annotations
+
+import json
+import re
+from pathlib import Path
+
+import pytest
+from people import commit, files_in, new_repository, write
+from terminal import Terminal
+
+from pyvcs import Answer, Repository
+from pyvcs.errors import Refused, WouldOverwrite
+from pyvcs.merge import ConflictText, parse_conflicts
+
+# A merge shows the greater side, so the other person's "middle" is shown in one of these two.
+either_side_shown = pytest.mark.parametrize("mine", ["alpha", "zulu"])
+
+
+def text(**lines: str) -> str:
+    """Return the lines a to k, with some of them replaced."""
+    return "".join(f"{lines.get(name, name)}\n" for name in "abcdefghijk")
+
+
+def diverged(folder: Path, name: str = "f", *, base: str, ours: str, theirs: str) -> Repository:
+    """Return a repository on main, where the branch topic has their version."""
+    repository = new_repository(folder)
+    commit(repository, {name: base.encode()})
+    repository.switch("topic", create=True)
+    commit(repository, {name: theirs.encode()})
+    repository.switch("main")
+    commit(repository, {name: ours.encode()})
+    return repository
+
+
+def with_two_blocks(folder: Path, mine: str) -> Repository:
+    repository = diverged(
+        folder, base=text(), ours=text(a=mine, k=mine), theirs=text(a="middle", k="more")
+    )
+    repository.merge("topic", markers=True)
+    return repository
+
+
+def blocks(file: Path) -> list[ConflictText]:
+    return [
+        piece for piece in parse_conflicts(file.read_bytes()) if isinstance(piece, ConflictText)
+    ]
+
+
+def edit(file: Path, pattern: str, new: str) -> None:
+    file.write_bytes(re.sub(pattern, new, file.read_text(), count=1).encode())
+
+
+@either_side_shown
+@pytest.mark.parametrize(
+    "command", ["merge topic", "rebase topic", "cherry-pick topic", "revert HEAD~1", "stash pop"]
+)
+def test_a_git_user_edits_resolves_and_commits(tmp_path: Path, command: str, mine: str) -> None:
+    repository = diverged(tmp_path, base="meal\n", ours="milk\n", theirs="middle\n")
+    write(tmp_path, {"f": f"{mine}\n"})
+    terminal = Terminal(tmp_path)
+    if command == "stash pop":
+        repository.stash()
+        repository.switch("topic")
+    else:
+        repository.commit("mine")
+    before = files_in(tmp_path)
+    assert terminal.run(*command.split(), check=False).code == 1
+    assert [block.ours for block in blocks(tmp_path / "f")] == [f"{mine}\n".encode()]
+    marked = files_in(tmp_path)
+    repository.undo()
+    assert files_in(tmp_path) == before
+    repository.redo()
+    assert files_in(tmp_path) == marked
+    for refused in ("commit -m done", "resolve f", "stash"):
+        assert "still has conflict markers" in terminal.run(*refused.split(), check=False).err
+    terminal.run("resolve", "f", "--ours")
+    assert files_in(tmp_path) == {"f": f"{mine}\n".encode()}
+    repository.undo()
+    terminal.write("f", "both\n")
+    terminal.run("resolve", "f")
+    assert repository.files(repository.commit("done")) == ["f"]
+
+
+@either_side_shown
+@pytest.mark.parametrize(
+    "layout", ["a\r\n{}\r\nz\r\n", "a\n{}", "a\r\n{}", "<<<<<<< x\n=======\n>>>>>>> y\n{}\n"]
+)
+def test_a_side_comes_back_byte_for_byte(tmp_path: Path, layout: str, mine: str) -> None:
+    sides: dict[Answer, str] = {"ours": layout.format(mine), "theirs": layout.format("middle")}
+    repository = diverged(
+        tmp_path, base=layout.format("old"), ours=sides["ours"], theirs=sides["theirs"]
+    )
+    repository.merge("topic", markers=True)
+    assert len(blocks(tmp_path / "f")) == 1
+    marked = files_in(tmp_path)["f"]
+    assert marked.count(b"\r\n") == (marked.count(b"\n") if "\r" in layout else 0)
+    for take, expected in sides.items():
+        repository.resolve_conflicts("f", take=take)
+        assert files_in(tmp_path) == {"f": expected.encode()}
+        repository.undo()
+
+
+@either_side_shown
+def test_one_block_is_edited_and_a_side_is_taken_in_the_other(tmp_path: Path, mine: str) -> None:
+    repository = with_two_blocks(tmp_path, mine)
+    edit(tmp_path / "f", r"(?s)<{7}.*?>{7}[^\n]*", "by hand")
+    repository.resolve_conflicts("f", take="theirs")
+    assert (tmp_path / "f").read_text() == text(a="by hand", k="more")
+
+
+@either_side_shown
+def test_an_edit_between_markers_is_not_dropped(tmp_path: Path, mine: str) -> None:
+    repository = with_two_blocks(tmp_path, mine)
+    edit(tmp_path / "f", min(mine, "middle") + "\n", "half a thought\n")
+    files = files_in(tmp_path)
+    with pytest.raises(Refused, match="you have edited a conflict"):
+        repository.resolve_conflicts("f", take="ours")
+    with pytest.raises(WouldOverwrite):
+        repository.switch("topic")
+    with pytest.raises(WouldOverwrite):
+        repository.undo()
+    assert files_in(tmp_path) == files
+
+
+@pytest.mark.parametrize("indent", [None, 2])
+def test_the_other_values_keep_their_markers(tmp_path: Path, indent: int | None) -> None:
+    base, ours, theirs = (
+        json.dumps(value, indent=indent) + "\n"
+        for value in (
+            {"a": 0, "b": 0, "c": 0, "d": 0},
+            {"a": 1, "b": 9, "d": 1},
+            {"a": 5, "b": 5, "c": 5},
+        )
+    )
+    repository = diverged(tmp_path, "d.json", base=base, ours=ours, theirs=theirs)
+    repository.merge("topic", markers=True)
+    answers: dict[str, Answer] = {"/a": "ours", "/b": "theirs", "/c": "theirs", "/d": "ours"}
+    for pointer, take in answers.items():
+        assert blocks(tmp_path / "d.json")
+        repository.resolve_conflicts("d.json", pointer=pointer, take=take)
+    assert json.loads((tmp_path / "d.json").read_text()) == {"a": 1, "b": 5, "c": 5, "d": 1}
+    assert not repository.open_conflicts()
+
+
+@either_side_shown
+@pytest.mark.parametrize("layout", ["{}\n", '{{"v": "{}"}}\n'])
+def test_markers_alone_do_not_stop_a_switch(tmp_path: Path, layout: str, mine: str) -> None:
+    base, ours, theirs = (layout.format(word) for word in ("old", mine, "middle"))
+    repository = diverged(tmp_path, "f.json", base=base, ours=ours, theirs=theirs)
+    repository.merge("topic", markers=True)
+    assert blocks(tmp_path / "f.json")
+    repository.switch("topic")
+    assert files_in(tmp_path) == {"f.json": theirs.encode()}
+
+
+@either_side_shown
+def test_a_sync_sends_no_markers_and_keeps_the_edits_beside_them(tmp_path: Path, mine: str) -> None:
+    here = with_two_blocks(tmp_path / "here", mine)
+    edit(tmp_path / "here/f", "\nf\n", "\nedited\n")
+    there = Repository.clone(str(tmp_path / "here"), str(tmp_path / "there"))
+    assert not blocks(tmp_path / "there/f")
+    write(tmp_path / "there", {"f": text(a="middle", k="more")})
+    there.resolve_conflicts("f")
+    commit(there, {})
+    assert here.sync(there).followed
+    assert files_in(tmp_path / "here") == {"f": text(a="middle", f="edited", k="more").encode()}
+
+
+def test_restore_opens_a_conflict_again_and_mv_takes_it_along(tmp_path: Path) -> None:
+    repository = with_two_blocks(tmp_path, "alpha")
+    repository.resolve_conflicts("f", take="ours")
+    repository.restore(["f"])
+    repository.mv(["f"], "g")
+    repository.resolve_conflicts("g", take="ours")
+    assert files_in(tmp_path) == {"g": text(a="alpha", k="alpha").encode()}
+
+
+def test_neither_an_edit_nor_rm_closes_a_conflict(tmp_path: Path) -> None:
+    repository = with_two_blocks(tmp_path, "alpha")
+    commit(repository, {"f": "rewritten\n"})
+    repository.rm(["f"])
+    assert len(repository.conflicts(repository.commit("gone"))) == 2
+
+
+@either_side_shown
+def test_the_hints_of_a_rebase_leave_no_conflict_in_any_commit(tmp_path: Path, mine: str) -> None:
+    def files(first: str, second: str) -> dict[str, str]:
+        document = json.dumps({"a": first, "k": second})
+        return {"f": text(a=first, k=second + "!"), "d.json": document, "other": second}
+
+    terminal = Terminal.init(tmp_path)
+    terminal.commit("base", files("old", "old"))
+    terminal.run("branch", "topic")
+    terminal.commit("main", files("middle", "middle"))
+    terminal.run("switch", "topic")
+    terminal.commit("one", files(mine, "old"))
+    terminal.commit("two", files(mine, mine))
+    said = terminal.run("rebase", "main", check=False).err
+    assert [block.ours.decode() for block in blocks(tmp_path / "f")] == [f"{mine}\n", f"{mine}!\n"]
+    write(tmp_path, {**files("both", "both")})
+    terminal.run("resolve", ".")
+    terminal.run("commit", "-m", "resolve")
+    [hint] = re.findall(r"`pyvcs (squash[^`]*)`", said)
+    terminal.run(*hint.split())
+    for expected in (files("both", "both"), files("both", "middle"), files("middle", "middle")):
+        assert {name: terminal.read(name) for name in files_in(tmp_path)} == expected
+        terminal.run("switch", "--detach", "HEAD~1")
