@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
@@ -79,12 +79,22 @@ def parse_label(label: str) -> list[Origin]:
     return origins
 
 
-def first_with_same(objects: ObjectReader, head: Oid, look: Callable[[Oid], object]) -> Oid:
-    """Go back from a commit while `look` finds the same in a parent, and return where that ends."""
-    wanted = look(head)
-    while same := [oid for oid in objects.commit(head).parents if look(oid) == wanted]:
-        head = same[0]
-    return head
+def first_with_same(
+    objects: ObjectReader, heads: Iterable[Oid], look: Callable[[Oid], object]
+) -> Oid:
+    """Return the latest commit that changed what `look` finds in one of some heads.
+
+    From each head, go back as long as `look` finds the same in a parent.
+    """
+    waiting = set(heads)
+    while True:
+        latest = max(waiting, key=lambda oid: (objects.commit(oid).clock, oid))
+        wanted = look(latest)
+        same = [oid for oid in objects.commit(latest).parents if look(oid) == wanted]
+        if not same:
+            return latest
+        waiting.remove(latest)
+        waiting.add(same[0])
 
 
 def _commit_label(objects: ObjectReader, oid: Oid) -> str:

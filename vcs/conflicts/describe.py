@@ -22,6 +22,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at, file_at
 from pyvcs.queries.revision import Revision, resolve_commit
 from pyvcs.replica import Replica
+from pyvcs.worktree.marked_files import unmarked_content
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,12 +76,13 @@ def describe_conflicts(
 
     def read(path: bytes) -> bytes | None:
         if in_worktree or commit is None:
-            return replica.worktree.read(path)
+            content = replica.worktree.read(path)
+            return content and unmarked_content(replica.worktree, path, content)
         return content_at(replica.store, replica.store.commit(commit).tree, path)
 
     @cache
-    def document_at(path: bytes) -> SideValue:
-        return document_value(path, read(path))
+    def document_at(path: bytes, file_format: str) -> SideValue:
+        return document_value(path, read(path), file_format)
 
     @cache
     def suggest_lines(path: bytes, conflict_path: bytes) -> Suggestion | None:
@@ -91,7 +93,7 @@ def describe_conflicts(
         document: SideValue = ABSENT
         suggestion = None
         if conflict.form is Form.VALUES:
-            document = document_at(conflict.path)
+            document = document_at(conflict.path, conflict.place.format)
             suggestion = value_suggestion(conflict, document)
         elif conflict.form is Form.LINES:
             suggestion = suggest_lines(conflict.path, conflict.file)
@@ -135,7 +137,7 @@ def _with_labels(replica: Replica, copy: Conflict, commit: Oid) -> Conflict:
         if blob is None:
             return ""
         writer = first_with_same(
-            store, commit, lambda oid: blob in (blob_at(oid, copy.path), blob_at(oid, copy.file))
+            store, [commit], lambda oid: blob in (blob_at(oid, copy.path), blob_at(oid, copy.file))
         )
         return "" if store.commit(writer).is_automatic else side_label(store, str(writer))
 

@@ -1,0 +1,138 @@
+"""Resolve conflicts with a merge tool. The repository is not locked while the tool runs."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from typing import TypeAlias
+
+from pyvcs.conflicts.answers import (
+    Answer,
+    by_conflict_file,
+    chosen_content,
+    close_places,
+    conflict_file_of,
+)
+from pyvcs.conflicts.local_markers import markers_lifted, plan_markers
+from pyvcs.conflicts.our_side import our_sides
+from pyvcs.conflicts.planned_files import PlannedFiles
+from pyvcs.conflicts.sentences import place_name
+from pyvcs.errors import Refused
+from pyvcs.merge.conflicts.conflict import Conflict, Form
+from pyvcs.merge.conflicts.names import has_markers
+from pyvcs.merge.conflicts.take_sides import take_sides
+from pyvcs.merge.conflicts.value_places import decode_value, document_value, encode_value
+from pyvcs.merge.json.address import locate
+from pyvcs.merge.result import ConflictKind
+from pyvcs.objects.arguments import FilePath
+from pyvcs.operations.resolve import Resolved, resolve, select_conflicts
+from pyvcs.refs.operation_log import logged_command
+from pyvcs.replica import Replica
+from pyvcs.worktree.path_text import in_quotes
+
+Tool: TypeAlias = Callable[[Conflict, Mapping[str, bytes]], bytes]
+
+_SIDES: dict[str, Answer] = {"BASE": "base", "OURS": "ours", "THEIRS": "theirs"}
+
+
+def resolve_with_tool(
+    replica: Replica,
+    *paths: FilePath,
+    tool: Tool,
+    pointer: str | None = None,
+    place_id: str | None = None,
+) -> Resolved:
+    r"""Resolve the conflicts at or below some paths with a merge tool.
+
+    `tool` gets a conflict, and the contents "BASE", "OURS", "THEIRS" and "MERGED": files, or in
+    a document the values as JSON text. It returns the resolved file or value. Raises NotFound if
+    there is no such conflict, and Refused if one is not about two contents, or if markers remain.
+
+    >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}\n'}, onto=first)
+    >>> _ = repository.merge()  # the price is 5 on one side, and 6 on the other
+    >>> _ = repository.resolve_with_tool("soup.json", tool=lambda _, sides: sides["BASE"])
+    >>> Path("soup.json").read_text()
+    '{"price": 4}\n'
+    """
+    conflicts = select_conflicts(replica, paths, pointer, place_id)
+    for conflict in conflicts:
+        if len(conflict.place.sides) > 2 or conflict.form in (Form.PATHS, Form.UNREADABLE):
+            raise Refused(
+                f"a merge tool takes two contents, so it can't resolve {place_name(conflict)}",
+                hint="take a side with `resolve_conflicts(take=N)`, or edit the file",
+            )
+    done: list[Conflict] = []
+    with replica.ref_store.one_command():
+        for group in by_conflict_file(replica, conflicts):
+            if group[0].form is Form.VALUES:
+                done += [conflict for conflict in group if _ask_value(replica, conflict, tool)]
+            elif _ask_file(replica, group, tool):
+                done += group
+    return Resolved(tuple(done), tuple(conflict for conflict in conflicts if conflict not in done))
+
+
+def _ask_value(replica: Replica, conflict: Conflict, tool: Tool) -> bool:
+    """Set a value to what the tool returns, and return whether that was possible."""
+    versions = _versions(replica, [conflict])
+    if versions is None:
+        return False
+    [ours] = our_sides(replica, [conflict])
+    values = {}
+    for name, take in _SIDES.items():
+        value = chosen_content(conflict, take, ours or 0)
+        if value or conflict.kind is ConflictKind.ORDER:  # add the later edits, or the whole list
+            document = document_value(conflict.path, versions[name], conflict.place.format)
+            value = encode_value(locate(document, decode_value(conflict.place.address)).value)
+        values[name] = value + b"\n" if value else b""
+    result = tool(conflict, values | {"MERGED": values["OURS"]})
+    return bool(resolve(replica, conflict.file, place_id=conflict.place.id, value=result).done)
+
+
+def _ask_file(replica: Replica, group: Sequence[Conflict], tool: Tool) -> bool:
+    """Replace a file with what the tool returns, and return whether that was possible."""
+    path = group[0].path
+    before = replica.worktree.read(path)
+    versions = _versions(replica, group)
+    if before is None or versions is None:
+        return False
+    result = tool(group[0], versions)
+    if has_markers(result):
+        raise Refused(
+            f"the merge tool left conflict markers, so {in_quotes(path)} is unchanged",
+            hint="save the result in MERGED, or use `resolve_conflicts(PATH, take='ours')`",
+        )
+    with replica.transaction("resolve") as tx:
+        files = PlannedFiles(replica)
+        if files.read(path) != before:
+            return False
+        with markers_lifted(files, group):
+            files.write(path, result)
+            close_places(files, group)
+        update = replica.updater.plan_files(files.commit, files.changes)
+        tx.commit(tx.refs, logged_command("resolve", [path]), update)
+    return True
+
+
+def _versions(replica: Replica, group: Sequence[Conflict]) -> dict[str, bytes] | None:
+    """Return the file with each side of some conflicts, or None if it has changed there."""
+    path = group[0].path
+    ours = dict(zip(group, our_sides(replica, group), strict=True))
+    files = PlannedFiles(replica)
+    with markers_lifted(files, group):
+        content = files.read(path) or b""
+    if group[0].form is Form.COPY:
+        sides = [content, files.read(group[0].file) or b""]
+        own = sides.pop(ours[group[0]] or 0)
+        return {"BASE": b"", "OURS": own, "THEIRS": sides[0], "MERGED": content}
+    files.write(path, content)
+    plan_markers(files, group)
+    versions = {"MERGED": files.read(path) or b""}
+    for name, take in _SIDES.items():
+        chosen = {
+            conflict.place.id: chosen_content(conflict, take, index or 0) or b""
+            for conflict, index in ours.items()
+        }
+        version = take_sides(conflict_file_of(files, group[0]), path, content, chosen)
+        if version is None and take != "base":
+            return None
+        versions[name] = version or b""
+    return versions
