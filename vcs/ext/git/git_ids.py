@@ -61,8 +61,11 @@ class GitIds:
         return self._new.get(oid) or next(saved, None)
 
     def add_exported(self, oid: Oid, sha: str) -> None:
-        """Note the hash of a commit that did not come from git. `find` sees it after `save`."""
-        if self.exported_as(oid) is None:
+        """Note the hash of a commit that did not come from git. `find` sees it after `save`.
+
+        It replaces an earlier hash: pyvcs 0.2.0 exported commits with conflicts differently.
+        """
+        if self.exported_as(oid) != sha:
             self._new[oid] = sha
 
     def save(self) -> None:
@@ -70,6 +73,12 @@ class GitIds:
         if self._new:
             pairs = [(bytes.fromhex(sha), oid) for oid, sha in self._new.items()]
             by_sha, by_oid = self._exported
+            outdated = {row for oid in self._new for row in by_oid.starting_with(oid.hex())}
+            if outdated:
+                by_oid = by_oid.without_rows(outdated)
+                by_sha = by_sha.without_rows(
+                    {row[OID_BYTES:] + row[:OID_BYTES] for row in outdated}
+                )
             by_sha = by_sha.with_rows(sha + oid for sha, oid in pairs)
             by_oid = by_oid.with_rows(oid + sha for sha, oid in pairs)
             overwrite(self._store.backend, NAMES_KEY, _with_checksum(by_sha.rows + by_oid.rows))
@@ -117,6 +126,11 @@ class _Table:
             parts += [self.rows[done:at], row]
             done = at
         return _Table(b"".join([*parts, self.rows[done:]]))
+
+    def without_rows(self, unwanted: set[bytes]) -> _Table:
+        """Return the table without some rows."""
+        rows = map(self._row, range(0, len(self.rows), _ROW_BYTES))
+        return _Table(b"".join(row for row in rows if row not in unwanted))
 
     def _find(self, key: bytes) -> int:
         """Return the offset of the first row that is not less than `key`."""
