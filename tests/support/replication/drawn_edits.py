@@ -24,7 +24,6 @@ SHARED_KEYS = 3
 
 _REPLACES = "replaces: "
 _TOKEN = re.compile(r"\br\d+x\d+\b")
-_MARKER = re.compile(r"^(<{7,}|\|{7,}|={7,}|>{7,})( .*)?$")
 
 
 def first_files() -> dict[str, bytes | None]:
@@ -46,7 +45,11 @@ def make_edit(repository: Repository, token: str, rng: random.Random) -> Oid:
     after, gone = change(before, token, sorted(disputed), rng)
     message = f"{token}\n\n{_REPLACES}{' '.join(sorted(gone))}\n"
     author = Identity(token.partition("x")[0], "x@example.org")
-    return repository.commit(message, changes={path: after.encode()}, onto=seen, author=author)
+    changes: dict[str, bytes | None] = {path: after.encode()}
+    for conflict in repository.conflicts(seen):
+        if conflict.path == path.encode():  # the edit keeps all sides, so it can close them
+            changes[conflict.file.decode()] = None
+    return repository.commit(message, changes=changes, onto=seen, author=author)
 
 
 def _edited_document(
@@ -55,7 +58,7 @@ def _edited_document(
     """The document with one key set, and the tokens that stood there. What was disputed is kept."""
     document = json.loads(before)
     gone: set[str] = set()
-    if disputed:  # a commit settles the conflicts of the file that it writes
+    if disputed:
         document["own"][f"settled by {token}"] = " ".join(disputed)
     if rng.random() < 0.5:
         key = f"shared{rng.randrange(SHARED_KEYS)}"
@@ -70,9 +73,8 @@ def _edited_text(
     before: str, token: str, disputed: list[str], rng: random.Random
 ) -> tuple[str, set[str]]:
     """The text with one line changed or added, and the tokens of the line that went."""
-    # Who settles a conflict keeps each line once: all of base, ours and theirs, again and again by
-    # many people at once, would be a text that doubles with every conflict.
-    lines = list(dict.fromkeys(x for x in before.splitlines() if not _MARKER.match(x)))
+    # Each line is kept once, or the text would double when many settle a conflict at once.
+    lines = list(dict.fromkeys(before.splitlines()))
     lines += [f"settled {each}" for each in disputed if each not in tokens_in(before)]
     at = rng.randrange(len(lines))
     gone: set[str] = set()
