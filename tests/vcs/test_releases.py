@@ -39,7 +39,6 @@ def assert_has_the_history(repository: Repository) -> None:
     assert json.loads(repository.read("main", "data.json")) == {"v": 3, "w": 5}
     assert len(repository.read("main", "big.txt")) == 793_000
     assert repository.read("v1", "long.txt").count(b"edit") == 6
-    assert [conflict.pointer for conflict in repository.conflicts("main")] == ["/v"]
 
 
 def test_this_release_is_recorded() -> None:
@@ -61,7 +60,7 @@ def test_a_repository_has_blocks_of_every_encoding(repository: Repository) -> No
 
 def test_work_goes_on_in_a_repository(repository: Repository, tmp_path: Path) -> None:
     repository.commit("resolved", changes={"data.json": b'{"v": 4}\n'}, author=ADA)
-    assert repository.conflicts("main") == []
+    assert not repository.conflicts("main")
     clone = Repository.clone(tmp_path / "copy", tmp_path / "clone")
     assert clone.tip() == repository.tip()
     assert clone.fsck().problems == ()
@@ -74,5 +73,6 @@ def test_a_storage_is_cloned(source: Path, tmp_path: Path, monkeypatch: pytest.M
         monkeypatch.setenv("PYVCS_KEY", key.read_text(encoding="ascii"))
     clone = Repository.clone(release / source.name, tmp_path / "clone", bare=True)
     assert_has_the_history(clone)
+    assert [conflict.pointer for conflict in clone.conflicts("main")] == ["/v"]
     with pytest.raises(ContentAbsent):
         clone.read("v1~6", ".env")
