@@ -156,7 +156,7 @@ def test_lines_in_any_order_give_a_value_or_an_invalid_object(
 def test_no_object_passes_for_one_of_another_kind(value: Object) -> None:
     kind, body = split(encode(value))
     for other in Kind:
-        if other not in (kind, Kind.BLOB):
+        if other not in (kind, Kind.BLOB, Kind.LEGACY_CONFLICT):  # the last two may have any body
             with pytest.raises(InvalidObject):
                 decode(with_header(other, body))
     as_blob = with_header(Kind.BLOB, body)

@@ -178,13 +178,13 @@ def test_a_file_that_came_with_a_merged_branch_is_followed_there() -> None:
 
 def test_a_renamed_file_is_followed_through_a_conflict(tmp_path: Path) -> None:
     pie = "flour\nbutter\nsugar\n"
-    ours: Files = {"pie": None, "tart": pie + "plums\n"}
-    repository = merged_branches(tmp_path, {"pie": pie}, ours, {"pie": pie + "pears\n"})
+    ours: Files = {"pie": None, "tart": pie + "pears\n"}
+    repository = merged_branches(tmp_path, {"pie": pie}, ours, {"pie": pie + "plums\n"})
     topic, tip = repository._replica.refs.tips["topic"], repository._replica.refs.tips["main"]
     assert repository.conflicts(tip)
     steps = walk(repository._replica, [tip], paths=[b"tart"])
     assert topic in [step.oid for step in steps if step.is_shown]
-    assert dict(repository.blame("tart", tip))[b"pears\n"].commit == topic
+    assert dict(repository.blame("tart", tip))[b"plums\n"].commit == topic
 
 
 PATHS = ("a", "d/a", "d/e/a", "d/f a")

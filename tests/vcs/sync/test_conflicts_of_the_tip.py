@@ -53,7 +53,7 @@ def test_commands_exit_with_1_until_the_conflict_is_closed(
     for command in ("sync", "sync", "conflicts"):
         result = host.run(command, "--json", check=False)
         assert result.code == 1, command
-        assert all(f'"{value}"' in result.out for value in ("milk", "tea", "soup"))
+        assert all(json.dumps(text) in result.out for text in ('"milk"', '"tea"', '"soup"'))
     close_conflicts(hub)
     assert host.run("sync").code == 0
     assert host.run("conflicts").code == 0

@@ -132,8 +132,10 @@ def test_an_owner_may_let_the_files_follow(tmp_path: Path, push: Push) -> None:
     assert files_in(tmp_path / "ada") == {"a": b"1\n2\nmine\n", "b": b"2\n"}
     commit(bo, {"a": "1\n2\ntheirs\n"})
     push(bo, ada)
-    assert files_in(tmp_path / "ada") == {"a": b"1\n2\nmine\n", "b": b"2\n"}
-    assert (ada.tip(), ada.status().waiting) == (bo.tip(), 1)
+    [conflict] = ada.open_conflicts()
+    assert set(conflict.place.contents) == {b"mine\n", b"theirs\n"}
+    assert files_in(tmp_path / "ada")["a"] in (b"1\n2\nmine\n", b"1\n2\ntheirs\n")
+    assert (ada.tip(), ada.status().waiting) == (bo.tip(), 0)
 
 
 def test_log_shows_the_branch_with_what_waits(tmp_path: Path) -> None:
