@@ -145,7 +145,7 @@ def test_the_other_values_keep_their_markers(tmp_path: Path, indent: int | None)
 
 
 @either_side_shown
-@pytest.mark.parametrize("layout", ["{}\n", '{{"v": "{}"}}\n'])
+@pytest.mark.parametrize("layout", ["{}\n", '{{"v": "{}"}}\n', '{{"v": "{}"}}'])
 def test_markers_alone_do_not_stop_a_switch(tmp_path: Path, layout: str, mine: str) -> None:
     base, ours, theirs = (layout.format(word) for word in ("old", mine, "middle"))
     repository = diverged(tmp_path, "f.json", base=base, ours=ours, theirs=theirs)

@@ -246,9 +246,9 @@ def test_a_conflict_stays_open_if_its_file_is_saved_while_it_is_resolved(
     repository.merge("other")
     repository._replica.progress = save_meanwhile
     with pytest.raises(ChangedWhileRead, match="'a'"):
-        resolve(repository._replica, b"a", take="theirs")
+        resolve(repository._replica, b"a", take="ours")
     assert (here / "a").read_text() == "saved meanwhile"
-    assert repository._replica.refs.position.resolved == ()
+    assert repository.open_conflicts()
 
 
 def test_a_folder_with_files_is_not_replaced(repository: Repository, tmp_path: Path) -> None:
