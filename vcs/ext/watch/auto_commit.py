@@ -8,9 +8,10 @@ import platform
 import shlex
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
-from typing import Protocol
+from typing import Protocol, TypeAlias
 
 from pyvcs.errors import IdentityUnknown, InvalidObject, NothingToCommit, PyvcsError, Refused
+from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.commit import Contents
 from pyvcs.repository import Repository
@@ -20,6 +21,9 @@ from pyvcs.worktree.unwanted_files import MANY_FILES, is_secret, new_files_by_fo
 
 MAX_NEW_BYTES = 100 * 1024 * 1024
 """A larger new file needs a person: it stays in every history, and may fill a stick."""
+
+_Group: TypeAlias = tuple[Change, ...]
+"""The changes of a file and of its conflict files. They are committed together, or not at all."""
 
 _log = logging.getLogger(__name__)
 
@@ -60,7 +64,7 @@ class AutoCommitter:
         self._with_hint = with_hint
         self._seen: list[Change] = []
         self._renamed: set[bytes] = set()
-        self._failed: dict[Change, str] = {}
+        self._failed: dict[_Group, str] = {}
         self._question = question
 
     def poll(self, repository: Repository) -> None:
@@ -82,13 +86,15 @@ class AutoCommitter:
         if changes != before:
             self._seen, self._renamed = changes, _renamed_paths(repository, changes)
         unmoved = [change for change in changes if change.path not in self._renamed]
-        self._check_deletions(repository, _deleted(unmoved))
+        vanished = {path for path in _deleted(unmoved) if not parse_conflict_name(path)}
+        self._check_deletions(repository, vanished)
         if status.branch is None:
             raise Refused("you are not on a branch", hint="`pyvcs switch BRANCH` goes back")
         added = [change for change in unmoved if change.before is None]
         doubts = dict(_doubts(added, is_first=status.commit is None))
         held = {path for paths in doubts.values() for path in paths}
-        settled = [change for change in _settled(changes, before) if change.path not in held]
+        ready = {change for change in _settled(changes, before) if change.path not in held}
+        settled = [group for group in _grouped(changes) if ready.issuperset(group)]
         self._commit_settled(repository, settled)
         skipped = [
             f"not committed: {path_text(path)} ({reason}); list it in .pyvcsignore to hide this"
@@ -109,11 +115,11 @@ class AutoCommitter:
                 " connect their drive, or run `pyvcs restore .`",
             )
 
-    def _commit_settled(self, repository: Repository, settled: list[Change]) -> None:
+    def _commit_settled(self, repository: Repository, settled: list[_Group]) -> None:
         """Commit new changes. Of those that failed, try one: if it works now, all get a new try."""
         current = set(settled)
-        self._failed = {change: why for change, why in self._failed.items() if change in current}
-        fresh = [change for change in settled if change not in self._failed]
+        self._failed = {group: why for group, why in self._failed.items() if group in current}
+        fresh = [group for group in settled if group not in self._failed]
         if oldest := next(iter(self._failed), None):
             del self._failed[oldest]
             self._commit_or_split(repository, [oldest])
@@ -122,19 +128,19 @@ class AutoCommitter:
         if fresh:
             self._commit_or_split(repository, fresh)
 
-    def _commit_or_split(self, repository: Repository, changes: list[Change]) -> None:
+    def _commit_or_split(self, repository: Repository, groups: list[_Group]) -> None:
         """Commit changes. If a file may be why this fails, find it by bisection."""
         try:
-            self._commit(repository, changes)
+            self._commit(repository, [change for group in groups for change in group])
         except IdentityUnknown:
             raise
         except (InvalidObject, Refused, OSError) as error:
-            if len(changes) == 1:
-                self._failed[changes[0]] = self._reason(error)
+            if len(groups) == 1:
+                self._failed[groups[0]] = self._reason(error)
                 return
-            middle = len(changes) // 2
-            self._commit_or_split(repository, changes[:middle])
-            self._commit_or_split(repository, changes[middle:])
+            middle = len(groups) // 2
+            self._commit_or_split(repository, groups[:middle])
+            self._commit_or_split(repository, groups[middle:])
 
     def _commit(self, repository: Repository, changes: list[Change]) -> None:
         paths, deleted = [change.path for change in changes], _deleted(changes)
@@ -150,7 +156,7 @@ class AutoCommitter:
         with suppress(NothingToCommit):  # someone else has just committed them
             oid = repository.commit(
                 message,
-                choose=choose,
+                choose=choose
             )
             _log.info(f"committed {oid.short()} {_message(changes)}")
             for warning in repository.check_rules():
@@ -165,8 +171,8 @@ class AutoCommitter:
 
     def _failure_lines(self) -> list[str]:
         by_reason: dict[str, list[bytes]] = {}
-        for change, reason in self._failed.items():
-            by_reason.setdefault(reason, []).append(change.path)
+        for group, reason in self._failed.items():
+            by_reason.setdefault(reason, []).extend(change.path for change in group)
         return sorted(
             f"not committed: {_listed(sorted(paths))}: {reason}"
             for reason, paths in by_reason.items()
@@ -179,6 +185,13 @@ class _Vanished(Refused):
 
 def _deleted(changes: Collection[Change]) -> set[bytes]:
     return {change.path for change in changes if change.found is None}
+
+
+def _grouped(changes: list[Change]) -> list[_Group]:
+    by_file: dict[bytes, list[Change]] = {}
+    for change in changes:
+        by_file.setdefault(subject_of(change.path), []).append(change)
+    return [tuple(group) for group in by_file.values()]
 
 
 def _settled(changes: list[Change], before: list[Change]) -> list[Change]:
@@ -224,7 +237,7 @@ def _message(changes: list[Change]) -> str:
     """Return the message of a commit. It names the machine, as one person may have several."""
     paths = [change.path for change in changes]
     verb = "Delete" if len(_deleted(changes)) == len(paths) else "Edit"
-    what = f"{verb} {_listed(paths, limit=3)}" if paths else "Resolve conflicts"
+    what = f"{verb} {_listed(paths, limit=3)}"
     return f"{what} on {platform.node().partition('.')[0] or 'this machine'}"
 
 

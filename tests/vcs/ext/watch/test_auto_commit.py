@@ -151,3 +151,35 @@ def test_nothing_is_committed_where_no_sync_would_send_it(watched: Watched) -> N
     watched.here.write("new.md", "")
     assert watched.poll() == "?? new.md\n"
     assert "not on a branch" in watched.committer.warnings[0]
+
+
+def conflict_in_a_note(watched: Watched) -> Path:
+    """Merge two edits of one note, and return its conflict file."""
+    here = watched.here
+    here.run("switch", "-c", "topic")
+    here.commit("theirs", {"notes/a.md": "theirs\n"})
+    here.run("switch", "main")
+    here.commit("ours", {"notes/a.md": "ours\n"})
+    here.type_line("pyvcs merge topic")
+    [conflict_file] = here.folder.glob("notes/*.conflict")
+    return conflict_file
+
+
+def test_a_conflict_stays_open_until_its_answer_has_settled(watched: Watched) -> None:
+    conflict_in_a_note(watched).unlink()
+    for text in ("our", "ours and theirs\n"):
+        watched.here.write("notes/a.md", text)
+        watched.poll(1)
+        assert ".conflict" in watched.here.run("diff").out
+    assert watched.poll(1) == ""
+
+
+def test_markers_hold_back_their_file_and_its_conflict_file(watched: Watched) -> None:
+    conflict_file = conflict_in_a_note(watched)
+    watched.here.run("resolve", "--edit", "notes/a.md")
+    conflict_file.unlink()
+    watched.here.write("new.md", "done\n")
+    assert "new.md" not in watched.poll(3)
+    assert "markers" in watched.committer.warnings[0]
+    assert "<<<" not in watched.here.run("cat", "main:notes/a.md").out
+    assert "theirs" in watched.here.run("cat", f"main:notes/{conflict_file.name}").out
