@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import logging
 import os
-import platform
 import shlex
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -15,6 +14,7 @@ from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.commit import Contents
 from pyvcs.repository import Repository
+from pyvcs.state.config import machine_name
 from pyvcs.worktree.changes import Change
 from pyvcs.worktree.path_text import path_text, some_of
 from pyvcs.worktree.unwanted_files import MANY_FILES, is_secret, new_files_by_folder
@@ -152,13 +152,11 @@ class AutoCommitter:
             chosen = [each for each in found if each.path in wanted]
             return {it.path: it.found for it in chosen if it.found or it.path in deleted}
 
-        message = self._hooks.before_commit([] if is_all else paths, _message(changes))
+        summary = _message(changes, machine_name(repository._replica.config))
+        message = self._hooks.before_commit([] if is_all else paths, summary)
         with suppress(NothingToCommit):  # someone else has just committed them
-            oid = repository.commit(
-                message,
-                choose=choose
-            )
-            _log.info(f"committed {oid.short()} {_message(changes)}")
+            oid = repository.commit(message, choose=choose)
+            _log.info(f"committed {oid.short()} {summary}")
             for warning in repository.check_rules():
                 _log.warning(warning)
             self._hooks.after_commit(oid)
@@ -233,12 +231,19 @@ def _doubt(path: bytes, why: str) -> str:
     return f"not committed: {path_text(path)} {why}; run `{command}`, or list it in .pyvcsignore"
 
 
-def _message(changes: list[Change]) -> str:
+def _message(changes: list[Change], machine: str) -> str:
     """Return the message of a commit. It names the machine, as one person may have several."""
-    paths = [change.path for change in changes]
-    verb = "Delete" if len(_deleted(changes)) == len(paths) else "Edit"
+    paths = sorted({subject_of(change.path) for change in changes})
+    deleted = _deleted(changes)
+    answered = {subject_of(path) for path in deleted if parse_conflict_name(path)}
+    if deleted.issuperset(paths):
+        verb = "Delete"
+    elif answered.issuperset(paths):
+        verb = "Resolve conflicts in"
+    else:
+        verb = "Edit"
     what = f"{verb} {_listed(paths, limit=3)}"
-    return f"{what} on {platform.node().partition('.')[0] or 'this machine'}"
+    return f"{what} on {machine}" if machine else what
 
 
 def _listed(paths: Sequence[bytes], limit: int = 5) -> str:

@@ -143,7 +143,7 @@ def test_a_resolution_that_changes_no_file_is_committed(watched: Watched) -> Non
     here.run("sync", "../there", check=False)
     here.run("resolve", "notes/a.md", "--theirs")
     watched.poll()
-    assert here.run("log", "--oneline", "-n", "1").out.count("Resolve conflicts on ") == 1
+    assert here.run("log", "--oneline", "-n", "1").out.count("Resolve conflicts in notes/a.md") == 1
 
 
 def test_nothing_is_committed_where_no_sync_would_send_it(watched: Watched) -> None:
