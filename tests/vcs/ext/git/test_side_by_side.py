@@ -190,21 +190,22 @@ def test_a_commit_of_git_on_top_of_a_conflict_leaves_it_open(tmp_path: Path) -> 
     git, person = side_by_side(tmp_path)
     git.commit({"a.txt": b"four\n"})
     person.run("git", "import", "../git")
-    assert "a.txt" in person.run("conflicts").out
+    assert "a.txt" in person.run("conflicts", check=False).out
     person.run("git", "export", "../git")
     elsewhere = git.commit({"other.txt": b"x\n"})
     at(tmp_path).run("git", "import", "git", "new")
     for folder in (person, at(tmp_path / "new")):
         folder.run("git", "import", "../git")
-        assert "a.txt" in folder.run("conflicts").out
+        assert "a.txt" in folder.run("conflicts", check=False).out
     person.run("git", "export", "../git")
     assert git.git("rev-parse", "main") == elsewhere
+    git.git("rm", "--quiet", "*.conflict")
     git.commit({"a.txt": b"settled\n"})
     person.run("git", "import", "../git")
-    assert person.run("conflicts").out == ""
+    assert person.run("conflicts", check=False).out == ""
 
 
-def test_a_commit_of_git_resolves_only_the_conflicts_that_it_edits(tmp_path: Path) -> None:
+def test_a_commit_of_git_resolves_only_the_conflicts_whose_files_it_deletes(tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "git")
     document = '{\n  "port": %d,\n  "host": "%s"\n}\n'
     git.commit({"a.json": (document % (80, "sea")).encode(), "a.txt": b"1\n2\n3\n"})
@@ -213,25 +214,30 @@ def test_a_commit_of_git_resolves_only_the_conflicts_that_it_edits(tmp_path: Pat
         here.run("switch", "--create", name, "main")
         here.commit(name, {"a.json": document % (port, "sea"), "a.txt": f"1\n{port}\n3\n"})
     here.run("merge", "one", check=False)
+    here.run("restore", ".")  # without the markers
     here.run("git", "export", "../git")
     git.git("switch", "--quiet", "two")
     git.commit({"a.json": (document % (82, "lake")).encode()}, "another value")
     (git.folder / "a.txt").write_text((git.folder / "a.txt").read_text() + "4\n")
     git.git("commit", "--quiet", "--all", "--message", "another line")
     git.git("mv", "a.json", "b.json")
+    git.git("mv", "a.json.conflict", "b.json.conflict")
     git.git("commit", "--quiet", "--message", "another name")
     here.run("git", "import", "../git")
-    shown = here.run("conflicts").out
-    assert "b.json at /port" in shown
+    shown = here.run("conflicts", check=False).out
+    assert "/port in b.json" in shown
     assert "81" in shown
-    assert "contents: a.txt" in shown
+    assert "lines in a.txt" in shown
     at(tmp_path).run("git", "import", "git", "elsewhere")
     there = at(tmp_path / "elsewhere")
     there.run("switch", "two")
-    assert there.run("conflicts").out.count("to do") == 2
+    assert there.run("conflicts", check=False).out.count("Two commits by") == 2
     git.commit({"b.json": (document % (83, "lake")).encode(), "a.txt": b"1\n83\n3\n"})
+    git.git("rm", "--quiet", "b.json.conflict")
+    git.git("commit", "--quiet", "--message", "83 is right")
     here.run("git", "import", "../git")
-    assert here.run("conflicts").out == ""
+    shown = here.run("conflicts", check=False).out
+    assert ("b.json" in shown, "a.txt" in shown) == (False, True)
 
 
 def test_a_merge_of_git_keeps_what_one_side_resolved(tmp_path: Path) -> None:
@@ -242,13 +248,14 @@ def test_a_merge_of_git_keeps_what_one_side_resolved(tmp_path: Path) -> None:
         here.run("switch", "--create", name, "main")
         here.commit(name, {"a.json": f'{{"port": {port}}}\n'})
     here.run("merge", "one", check=False)
+    here.run("restore", ".")  # without the markers
     here.run("git", "export", "../git")
     git.git("switch", "--quiet", "two")
     git.git("switch", "--quiet", "--create", "aside")
     git.commit({"other.txt": b"x\n"})
     here.run("git", "import", "../git")
     here.run("switch", "aside")
-    assert "a.json at /port" in here.run("conflicts").out
+    assert "/port in a.json" in here.run("conflicts", check=False).out
     here.run("switch", "two")
     git.git("switch", "--quiet", "two")
     here.run("resolve", "a.json", "--ours")
@@ -256,7 +263,7 @@ def test_a_merge_of_git_keeps_what_one_side_resolved(tmp_path: Path) -> None:
     here.run("git", "export", "../git")
     git.git("merge", "--quiet", "--message", "both", "aside")
     here.run("git", "import", "../git")
-    assert here.run("conflicts").out == ""
+    assert here.run("conflicts", check=False).out == ""
 
 
 def test_a_clone_of_what_was_exported_is_imported_as_it_is(tmp_path: Path) -> None:

@@ -31,7 +31,7 @@ CASES: dict[str, tuple[Entries, Entries, Entries, set[str]]] = {
         set(),
     ),
     "changed-by-both": ({"s": A}, {"s": B}, {"s": C}, {"contents s"}),
-    "renamed-by-both": ({"s": A}, {"n": A}, {"m": A}, {"rename/rename m"}),
+    "renamed-by-both": ({"s": A}, {"n": A}, {"m": A}, {"rename/rename n"}),
     "deleted-and-changed": ({"s": A}, {}, {"s": B}, {"modify/delete s"}),
     "added-by-both": ({"f": TEXT}, {"f": TEXT, "s": A}, {"f": TEXT, "s": B}, {"add/add s"}),
     "beside-a-file": ({"f": TEXT}, {"f": TEXT, "s": A}, {"f": TEXT, "s": "file\n"}, {"add/add s"}),
@@ -39,19 +39,19 @@ CASES: dict[str, tuple[Entries, Entries, Entries, set[str]]] = {
         {"f": TEXT},
         {"f": TEXT, "s": A},
         {"f": TEXT, "s/x": "file\n"},
-        {"file/directory s"},
+        {"file/directory s (aside d249faef55)"},
     ),
     "in-place-of-a-folder": (
         {"d/x": TEXT, "d/y": "y\n"},
         {"d": A},
         {"d/x": EDITED, "d/y": "y\n"},
-        {"file/directory d", "modify/delete d/x"},
+        {"file/directory d (aside d249faef55)", "modify/delete d/x"},
     ),
     "new-in-a-renamed-folder": (
         {"d/x": TEXT},
         {"e/x": TEXT},
         {"d/x": TEXT, "d/s": A},
-        {"location e/s"},
+        set(),
     ),
 }
 
@@ -91,7 +91,8 @@ def test_a_submodule_merges_as_in_git(name: str, tmp_path: Path) -> None:
 
     person = Terminal(git.folder)
     person.environ.update(ENVIRON)
-    assert person.type_line("git merge --no-edit topic").code == (1 if expected else 0)
+    command = "git -c merge.directoryRenames=true merge --no-edit topic"
+    assert person.type_line(command).code == (1 if expected else 0)
     if not expected:
         import_from_git(git.folder, tmp_path / "merged")
         merged_by_git = Repository.open(tmp_path / "merged").read_commit()

@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-import pytest
 from git_histories import GitHistory
 from people import ADA
 from replicas import assert_whole
@@ -13,7 +12,6 @@ from replicas import assert_whole
 from pyvcs.ext.git.export_refs import export_git
 from pyvcs.ext.git.import_refs import import_git
 from pyvcs.ext.git.run_git import GitRepository
-from pyvcs.objects.oid import Oid
 from pyvcs.repository import Repository
 
 Files = dict[str, bytes | None]
@@ -52,12 +50,6 @@ def exported(replica: Repository, folder: Path) -> GitRepository:
     return target
 
 
-def conflicts(replica: Repository) -> tuple[Oid, ...]:
-    tip = replica.tip()
-    assert tip is not None
-    return replica._replica.store.commit(tip).conflicts
-
-
 def in_conflict(folder: Path) -> tuple[Repository, Repository]:
     """Two replicas with the same commits, of which two conflict in every way."""
     ada, bob = new(folder / "ada"), new(folder / "bob")
@@ -66,7 +58,7 @@ def in_conflict(folder: Path) -> tuple[Repository, Repository]:
     ada.commit("ada", changes=ADAS, author=ADA)
     bob.commit("bob", changes=BOBS, author=ADA)
     ada.sync(bob)
-    assert len(conflicts(ada)) >= 5
+    assert len(ada.conflicts()) >= 5
     return ada, bob
 
 
@@ -76,7 +68,7 @@ def assert_same_elsewhere(replica: Repository, git: GitRepository, folder: Path)
     import_git(eve._replica, git)
     assert eve.tip() == replica.tip()
     assert set(eve.heads()) == set(replica.heads())
-    assert conflicts(eve) == conflicts(replica)
+    assert eve.conflicts() == replica.conflicts()
     report = eve.sync(replica)
     assert (report.pulled.commits, report.pushed.commits) == (0, 0)
     assert_whole([eve])
@@ -91,13 +83,11 @@ def test_a_canonical_merge_with_conflicts_of_all_kinds(tmp_path: Path) -> None:
     assert_same_elsewhere(ada, git, tmp_path)
 
 
-def test_commits_on_top_that_still_have_them_do_not_carry_them_again(tmp_path: Path) -> None:
+def test_git_gets_conflict_files_like_any_other(tmp_path: Path) -> None:
     ada, _ = in_conflict(tmp_path)
     ada.commit("on top", changes={"other": b"x\n"}, author=ADA)
     git = exported(ada, tmp_path / "ada.git")
-    tip, below = (git.run("cat-file", "commit", name) for name in ("main", "main^"))
-    assert b"pyvcs-objects" in below
-    assert b"pyvcs-objects" not in tip
+    assert git.run("show", "main:a.json.conflict") == ada.read("main", "a.json.conflict")
     eve = assert_same_elsewhere(ada, git, tmp_path)
     eve.commit("settled", changes={"f.txt": b"all\ntwo\n"}, author=ADA)
     export_git(eve._replica, git)
@@ -113,7 +103,6 @@ def test_every_replica_exports_the_same(tmp_path: Path) -> None:
 
 
 def test_three_sides_and_a_virtual_base(tmp_path: Path) -> None:
-    """What is in no tree of any commit travels too: folds on the way, and bases in conflict."""
     ada, bob = in_conflict(tmp_path)
     cid = new(tmp_path / "cid")
     cid.sync(bob)
@@ -137,30 +126,3 @@ def test_what_was_imported_from_git_and_conflicts_here(tmp_path: Path) -> None:
         each.commit("edit", changes=changes, author=ADA)
     ada.sync(bob)
     assert_same_elsewhere(ada, exported(ada, tmp_path / "ada.git"), tmp_path)
-
-
-@pytest.mark.parametrize(
-    "value",
-    [
-        b"!!!",
-        b"Y29uZmxpY3QgOTkA",  # says 99 bytes, has none
-        b"Y29uZmxpY3QgeAA=",  # says x bytes
-        b"YmxvYiAyAGhp",  # a blob, and not the conflict that is wanted
-        b"",
-    ],
-)
-def test_a_header_that_holds_something_else_is_not_believed(tmp_path: Path, value: bytes) -> None:
-    ada, _ = in_conflict(tmp_path)
-    git = exported(ada, tmp_path / "ada.git")
-    raw = git.run("cat-file", "commit", "main")
-    start = raw.index(b"pyvcs-objects ")
-    end = raw.index(b"\n\n", start)
-    forged = raw[:start] + (b"pyvcs-objects " + value if value else b"x y") + raw[end:]
-    sha = git.run("hash-object", "-t", "commit", "-w", "--stdin", stdin=forged).decode().strip()
-    git.set_refs({"refs/heads/main": sha})
-    eve = new(tmp_path / "eve")
-    import_git(eve._replica, git)
-    assert eve.tip() != ada.tip()
-    assert not conflicts(eve)
-    assert exported(eve, tmp_path / "again.git").refs("refs/heads") == git.refs("refs/heads")
-    assert_whole([eve])
