@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import dataclasses
 import gc
-import json
 import os
 import typing
 import weakref
@@ -20,7 +19,6 @@ import pyvcs
 import pyvcs.merge
 from pyvcs.errors import (
     NotARepository,
-    NotFound,
     NothingToCommit,
     PathUnknown,
     Refused,
@@ -113,7 +111,6 @@ MISSING: list[tuple[type[pyvcs.PyvcsError], Callable[[Repository], object]]] = [
     (PathUnknown, lambda r: r.commit("x", changes={"gone": None, "new": b""}, author=ADA)),
     (Refused, lambda r: r.commit("x", changes={"a": None, "new": b""}, author=ADA)),
     (Usage, lambda r: r.commit("x", changes={"c": b"1", Path("c"): b"2"}, author=ADA)),
-    (NotFound, lambda r: r.commit("x", changes={"c": b""}, resolved=["/typo"], author=ADA)),
     (NothingToCommit, lambda r: r.commit("x", paths=[])),
     (RevisionUnknown, lambda r: r.resolve("")),
     (NotARepository, lambda r: r.open("")),
@@ -161,7 +158,7 @@ def test_a_new_file_removes_no_other_unasked(path: str, other: str) -> None:
 
 def test_an_empty_repository_has_no_documents() -> None:
     empty = Repository.in_memory()
-    assert (empty.files(), empty.conflicts(), list(empty.log())) == ([], [], [])
+    assert (empty.files(), empty.conflicts(), list(empty.log())) == ([], (), [])
     with pytest.raises(RevisionUnknown, match="no commit yet"):
         empty.blame("a")
 
@@ -169,20 +166,19 @@ def test_an_empty_repository_has_no_documents() -> None:
 def test_conflicts_have_the_values_of_all_sides() -> None:
     repository = shop(b'{"x": 1}\n', b'{"x": 2}\n')
     repository.commit("late", changes={"a/b.json": b'{"x": 3}\n'}, onto="main~1", author=ADA)
-    repository.commit("remove", changes={"a/b.json": None, "t": b"1\n"}, onto="main", author=ADA)
-    assert repository.conflicts() == []
-    (conflict,) = repository.conflicts("main~1")
-    assert (conflict.path, conflict.pointer, conflict.base) == ("a/b.json", "/x", 1)
-    assert {conflict.ours, conflict.theirs} == {2, 3}
-    assert json.loads(json.dumps(dataclasses.asdict(conflict)))["kind"] == "value"
+    (conflict,) = repository.conflicts()
+    assert (conflict.path, conflict.pointer, conflict.place.base) == (b"a/b.json", "/x", b"1")
+    assert set(conflict.place.contents) == {b"2", b"3"}
+    repository.commit_answer(conflict, b"4", author=ADA)
+    assert (repository.read_value("main", "a/b.json"), repository.conflicts()) == ({"x": 4}, ())
+    assert repository.conflicts("main~1") == (conflict,)
 
 
 def test_a_side_that_removed_the_file_is_absent() -> None:
     repository = shop(b"1\n", b"2\n")
     repository.commit("remove", changes={"a/b.json": None}, onto="main~1", author=ADA)
     (conflict,) = repository.conflicts()
-    assert conflict.base == b"1\n"
-    assert {conflict.ours, conflict.theirs} == {b"2\n", pyvcs.merge.ABSENT}
+    assert conflict.place.contents == (b"a/b.json", b"")
 
 
 def test_a_closed_repository_says_so(tmp_path: Path) -> None:

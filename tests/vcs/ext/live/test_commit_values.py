@@ -91,10 +91,9 @@ def test_a_refused_conflict_changes_nothing_and_can_be_sent_as_json(repository: 
     with pytest.raises(WouldConflict, match=r"'a\.json' at /low") as refused:
         edit(repository, seen, {"low": 2}, on_conflict="raise")
     [conflict] = json.loads(json.dumps(as_json(refused.value.conflicts)))
-    assert (conflict["base"], [conflict[it] for it in ("ours", "theirs") if it in conflict]) == (
-        1,
-        [2],
-    )
+    assert conflict["pointer"] == "/low"
+    place = refused.value.conflicts[0].place
+    assert (place.base, place.contents) == (b"1", (b"2", b""))
     other = Repository.in_memory()
     assert (other.sync(repository).pulled.commits, other.tip()) == (2, tip)
 
@@ -143,3 +142,24 @@ def test_equal_edits_all_count_although_the_clock_stands(tmp_path: Path) -> None
             edit(other, seen, {"visits": 1}, branch="other")
         one.merge("other")
         assert one.read_value("main", "a.json") == {"visits": 6}
+
+
+def test_a_second_conflict_with_the_same_lines_is_new(repository: Repository) -> None:
+    def save(first: bytes, last: bytes, **options: Any) -> Oid:
+        text = first + b"\n1\n2\n3\n4\n5\n" + last + b"\n"
+        return repository.commit("save", changes={"t": text}, author=ADA, **options)
+
+    seen = save(b"a", b"b")
+    save(b"x", b"x", onto=seen)
+    later = save(b"y", b"b", onto=seen)
+    with pytest.raises(WouldConflict):
+        save(b"y", b"y", onto=later, on_conflict="raise")
+
+
+def test_an_old_conflict_refuses_no_rename_of_its_file(repository: Repository) -> None:
+    seen = repository.resolve("main")
+    for low in (2, 3):
+        edit(repository, seen, {"low": low})
+    renamed = {"a.json": None, "b.json": RANGE}
+    repository.commit("rename", changes=renamed, onto=seen, author=ADA, on_conflict="raise")
+    assert [conflict.path for conflict in repository.conflicts()] == [b"b.json"]
