@@ -11,12 +11,11 @@ from contextlib import contextmanager, suppress
 from threading import RLock, Timer
 from typing import TYPE_CHECKING, Any, Self, TypeAlias
 
-from pyvcs.errors import InvalidObject, NotFound, PathUnknown, Refused, Usage
+from pyvcs.errors import InvalidObject, PathUnknown, Refused, Usage
+from pyvcs.ext.live.document_conflicts import DocumentConflict, content_of_side, document_conflicts
 from pyvcs.ext.live.document_version import (
-    DocumentConflict,
     DocumentReader,
     DocumentVersion,
-    document_conflicts,
     put_value,
     read_version,
 )
@@ -24,13 +23,16 @@ from pyvcs.ext.live.edit_document import DocumentEdit, edit_document
 from pyvcs.ext.live.live_values import LiveDict, LiveList, plain
 from pyvcs.ext.live.new_document import create_if_missing
 from pyvcs.ext.live.value_history import ValueChange, value_history
+from pyvcs.merge.conflicts.conflict import Conflict, Form
 from pyvcs.merge.documents.json_file import with_plain_numbers
 from pyvcs.merge.json.json_diff import compare_json
 from pyvcs.merge.json.json_patch import Operation, patch_in_place
+from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.arguments import FilePath, check_type
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import display
+from pyvcs.operations.commit_answer import commit_answer, conflict_id, find_conflict
 from pyvcs.queries.revision import resolve_revision
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
@@ -214,7 +216,8 @@ class Document(_DictOrList):
     def subscribe(self, pointer: str = "") -> Callable[[Listener], Listener]:
         """Call the decorated function with the changes of others at or below a pointer.
 
-        It runs inside `poll`, and never for your own edits.
+        It runs inside `poll`, and never for your own edits. It also runs if `resolve` takes a side
+        of an order or of a conflict without a pointer, because that loads the tip.
 
         >>> soup = open_document(repository, "soup.json")
         >>> _ = soup.subscribe("/price")(lambda changes: print(len(changes)))
@@ -287,10 +290,13 @@ class Document(_DictOrList):
                 return ()
             changes = self._show(_read_tip(self._replica, refs, self._seen.path))
             self._branch = refs.position.branch
+        self._notify(changes)
+        return changes
+
+    def _notify(self, changes: Changes) -> None:
         for pointer, listener in tuple(self._listeners):
             if found := tuple(change for change in changes if _touches(change, pointer)):
                 listener(found)
-        return changes
 
     def _show(self, version: DocumentVersion) -> Changes:
         """Update the document to a version. Its dicts and lists stay the same objects."""
@@ -316,11 +322,12 @@ class Document(_DictOrList):
             self.flush()
             return document_conflicts(self._replica, self._seen)
 
-    def resolve(self, conflict: DocumentConflict, value: Any) -> None:
+    def resolve(self, conflict: DocumentConflict, value: Any = ...) -> None:
         """Resolve a conflict for everyone by setting the value, for example to `conflict.theirs`.
 
-        If that deletes the file, the next `poll` raises PathUnknown. If it renames the file, the
-        document follows. Raises NotFound if the conflict is no longer open.
+        Without a value, the document stays as it is. If the answer deletes the file, the next
+        `poll` raises PathUnknown. If it renames the file, the document follows. Raises NotFound if
+        the conflict is no longer open, and Usage if it has no pointer and the value is no side.
 
         >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}'}, onto=first)
         >>> soup = open_document(repository, "soup.json")
@@ -329,27 +336,35 @@ class Document(_DictOrList):
         (7, [])
         """
         with self._lock:
-            if conflict.is_about_file:
-                raise Usage(
-                    "this conflict is about the file", hint="use `Repository.resolve_conflicts`"
-                )
-            now = next((each for each in self.conflicts if each.id == conflict.id), None)
-            if now is None:
-                raise NotFound(
-                    f"the conflict at {conflict.pointer or 'the top'} is no longer open",
-                    hint="look at `conflicts` again",
-                )
-            edit = DocumentEdit(
-                self._seen,
-                self._branch,
-                [] if now.pointer is None else put_value(self._seen.value, now.pointer, value),
-                f"resolve {conflict.pointer or 'a conflict'}",
-                self._author,
-                resolved=[conflict.id],
-            )
-            made = edit_document(self._reader, edit)
-            with suppress(PathUnknown):
-                self._show(self._reader.read(made, self._seen.path))
+            stored = find_conflict(self._replica, self.flush(), conflict.id)
+            if value is ...:
+                self._resolve_by_edit(stored, [])
+                return
+            side = content_of_side(conflict, stored, value)
+            # The sides of an order are whole lists, which would undo later edits of the list.
+            if side is not None and (stored.pointer is None or stored.kind is ConflictKind.ORDER):
+                self._take(stored, side)
+            elif stored.pointer is not None:
+                self._resolve_by_edit(stored, put_value(self._seen.value, stored.pointer, value))
+            else:
+                raise Usage("this conflict has no pointer", hint="choose the value of one side")
+
+    def _resolve_by_edit(self, conflict: Conflict, operations: list[Operation]) -> None:
+        message = f"resolve {conflict.pointer or 'a conflict'}"
+        resolved = [conflict_id(conflict)]
+        edit = DocumentEdit(self._seen, self._branch, operations, message, self._author, resolved)
+        made = edit_document(self._reader, edit)
+        with suppress(PathUnknown):
+            self._show(self._reader.read(made, self._seen.path))
+
+    def _take(self, conflict: Conflict, side: bytes) -> None:
+        """Take a side on the tip. That may bring changes of others, so the listeners hear of it."""
+        made = commit_answer(
+            self._replica, conflict, side, branch=self._branch, author=self._author
+        )
+        is_moved = conflict.form is Form.PATHS and side not in (b"", conflict.place.shown)
+        with suppress(PathUnknown):
+            self._notify(self._show(self._reader.read(made, side if is_moved else conflict.path)))
 
     # -- history -------------------------------------------------------------------------------
 

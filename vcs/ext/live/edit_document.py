@@ -6,7 +6,8 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
 from pyvcs.errors import InvalidObject, NothingToCommit, NotJson, PatchError, PyvcsError
-from pyvcs.ext.live.document_version import DocumentReader, DocumentVersion, without_places
+from pyvcs.ext.live.document_conflicts import without_conflicts
+from pyvcs.ext.live.document_version import DocumentReader, DocumentVersion
 from pyvcs.merge.json.json_patch import Operation, Splice, patched
 from pyvcs.objects.commit import REQUEST, Identity
 from pyvcs.objects.oid import Oid
@@ -54,7 +55,7 @@ class DocumentEdit:
         content = None if after is None else after.content
         return NewEdit(
             self.message or f"edit {path.decode('utf-8', 'replace')}",
-            {path: content} | without_places(replica, self.seen, self.resolved),
+            {path: content} | without_conflicts(replica, self.seen, self.resolved),
             onto=self.seen.commit,
             author=self.author,
             extra=((REQUEST, self.request.encode()),) if self.request or not self.message else (),

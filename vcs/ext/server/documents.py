@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import TypeVar
 
-from pyvcs.conflicts.open_conflicts import conflicts
+from pyvcs.conflicts.open_conflicts import count_conflicts
 from pyvcs.errors import (
     Ambiguous,
     ContentAbsent,
@@ -23,11 +23,10 @@ from pyvcs.errors import (
     Refused,
     RevisionUnknown,
 )
+from pyvcs.ext.live.document_conflicts import DocumentConflict, document_conflicts
 from pyvcs.ext.live.document_version import (
-    DocumentConflict,
     DocumentReader,
     DocumentVersion,
-    document_conflicts,
 )
 from pyvcs.ext.live.splices import with_splices
 from pyvcs.ext.live.value_history import value_history
@@ -226,7 +225,7 @@ class Documents:
             "time": commit.committed.seconds,
             "message": commit.message,
             "kind": commit.origin,
-            "conflicts": len(conflicts(self.replica, oid)),
+            "conflicts": count_conflicts(self.replica, oid),
             "replica": "" if commit.replica is None else str(commit.replica),
             "branches": [name for name, tip in tips if tip == oid],
         }
@@ -247,6 +246,8 @@ def _conflict(conflict: DocumentConflict) -> Json:
     authors = {"ours_by": conflict.ours_by, "theirs_by": conflict.theirs_by}
     return {
         "id": conflict.id,
+        "message": conflict.message,
+        "numbers": list(conflict.numbers),
         "pointer": conflict.pointer,
         "kind": conflict.kind,
         "about_file": conflict.is_about_file,

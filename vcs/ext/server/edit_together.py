@@ -78,7 +78,7 @@ class EditRequest:
             [_operation(each) for each in operations],
             message=_string(request, "message"),
             author=documents.identity,
-            resolved=[str(pointer) for pointer in resolved],
+            resolved=[str(conflict_id) for conflict_id in resolved],
             request=self.hash,
             request_ms=_time_of(request, documents.replica, base),
         )

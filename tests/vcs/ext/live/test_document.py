@@ -338,9 +338,11 @@ def test_replicas_keep_in_step_and_offline_is_no_error(tmp_path: Path) -> None:
 def test_a_document_that_others_broke_keeps_my_edits(repository: Repository) -> None:
     board = open_board(repository)
     repository.commit("broken", changes={"board.json": b"{"}, author=BOB)
-    board["title"] = "Dock"
     with pytest.raises(InvalidObject, match="not a JSON object or list"):
         board.poll()
+    board["title"] = "Dock"
+    board.poll()  # the merge shows the valid side
+    assert len(board.conflicts) == 1
     assert board["title"] == "Dock"
     assert board.at(str(board.flush()))["title"] == "Dock"
 
@@ -399,13 +401,10 @@ def test_a_deletion_against_an_edit_is_settled_in_the_document(
     board = open_board(repository)
     board["price"] = 2  # an edit elsewhere settles nothing
     (conflict,) = board.conflicts
-    assert (conflict.kind, conflict.pointer) == ("modify/delete", "")
-    assert conflict.base["title"] == "Harbour"
-    sides = [conflict.ours, conflict.theirs]
-    deleted = sides.index(ABSENT)
-    assert sides[1 - deleted]["title"] == "Dock"
-    board.resolve(conflict, dict(board) if keeps else ABSENT)
-    assert repository.conflicts() == []
+    assert (conflict.kind, conflict.pointer) == ("modify/delete", None)
+    assert {conflict.ours, conflict.theirs} == {"board.json", ABSENT}
+    board.resolve(conflict, "board.json" if keeps else ABSENT)
+    assert repository.conflicts() == ()
     assert repository.files("main") == (["board.json"] if keeps else [])
     if not keeps:
         with pytest.raises(PathUnknown):
@@ -420,20 +419,45 @@ def test_a_document_that_both_renamed_follows_the_chosen_name() -> None:
     for name in ("pier.json", "quay.json"):
         changes = {"board.json": None, name: text}
         repository.commit(name, changes=changes, onto=seen, author=ADA)
-    document = open_document(repository, "pier.json", author=ADA)
+    document = open_document(repository, "quay.json", author=ADA)
     [conflict] = document.conflicts
     assert conflict.is_about_file
-    with pytest.raises(Usage, match="about the file"):
+    with pytest.raises(Usage, match="no pointer"):
         document.resolve(conflict, "new.json")
-    document.resolve(conflict, "quay.json")
-    assert (repository.files(), document.conflicts) == (["quay.json"], [])
+    document.resolve(conflict, "pier.json")
+    assert (repository.files(), document.conflicts) == (["pier.json"], [])
     assert dict(document) == board
     document["title"] = "Quay"
     document.flush()
-    assert json.loads(repository.read("main", "quay.json"))["title"] == "Quay"
+    assert json.loads(repository.read("main", "pier.json"))["title"] == "Quay"
 
 
 def test_an_author_of_the_wrong_type_is_named() -> None:
     author: Any = "Ada"
     with pytest.raises(TypeError, match="author"):
         open_document(Repository.in_memory(), "a.json", author=author)
+
+
+def test_an_answer_about_an_order_keeps_all_items(repository: Repository) -> None:
+    ada, bob = open_board(repository), open_board(repository, BOB)
+    ada["cards"].append({"id": 3})
+    bob["cards"].append({"id": 4})
+    ada.flush(), bob.poll()
+    [conflict] = bob.conflicts
+    bob["cards"].insert(0, {"id": 0})
+    bob.resolve(conflict, conflict.theirs)
+    assert bob["cards"] == [{"id": 0}, *conflict.theirs]
+    assert (len(bob["cards"]), bob.conflicts) == (5, [])
+
+
+def test_a_conflict_outlives_its_value_until_it_is_resolved(repository: Repository) -> None:
+    ada, bob = open_board(repository), open_board(repository, BOB)
+    ada["cards"][0]["text"], bob["cards"][0]["text"] = "row", "swim"
+    ada.flush(), bob.poll()
+    del bob["cards"][0]
+    [conflict] = bob.conflicts
+    assert (conflict.pointer, {conflict.ours, conflict.theirs}) == (None, {"row", "swim"})
+    with pytest.raises(Refused, match="has changed"):
+        bob.resolve(conflict, "row")
+    bob.resolve(conflict)
+    assert (bob["cards"], bob.conflicts) == ([{"id": 2, "text": "sail"}], [])

@@ -68,7 +68,7 @@ def repository() -> Repository:
 def test_both_add_a_card_and_nobody_is_asked(repository: Repository) -> None:
     sides = ({"todo": [TENT, {"id": name}], "done": []} for name in ("cake", "band"))
     assert merged(repository, *sides)["todo"] == [TENT, {"id": "band"}, {"id": "cake"}]
-    assert repository.conflicts() == []
+    assert repository.conflicts() == ()
 
 
 def test_a_moved_card_is_there_once_with_the_words_of_both(repository: Repository) -> None:
@@ -76,7 +76,7 @@ def test_a_moved_card_is_there_once_with_the_words_of_both(repository: Repositor
     edited = {"todo": [{**TENT, "title": "Rent the big tent", "status": "late"}], "done": []}
     card = {"id": "tent", "title": "Rent the big tent today", "status": "late"}
     assert merged(repository, moved, edited) == {"todo": [], "done": [card]}
-    assert repository.conflicts() == []
+    assert repository.conflicts() == ()
 
 
 @pytest.mark.parametrize("member", ["status", "title"])
@@ -115,7 +115,7 @@ def test_replicas_create_documents_at_the_same_time(rules: bytes | None) -> None
         create(replica, name)
     for replica in replicas:
         first.sync(replica)
-    assert (first.conflicts(), live_files(first)) == ([], names)
+    assert (first.conflicts(), live_files(first)) == ((), names)
     lines = first.read("main", RULES).splitlines(keepends=True)
     assert [line for line in (rules or b"").splitlines(keepends=True) if line not in lines] == []
 
@@ -128,7 +128,7 @@ def test_the_rules_apply_in_the_merge_that_joins_them(repository: Repository) ->
     repository.sync(replicas[1])
     sides = ({"todo": [TENT, {"id": name}], "done": []} for name in ("cake", "band"))
     assert len(merged(repository, *sides, path="b.json")["todo"]) == 3
-    assert repository.conflicts() == []
+    assert repository.conflicts() == ()
 
 
 def test_your_first_rules_merge_with_the_first_document() -> None:
@@ -137,7 +137,7 @@ def test_your_first_rules_merge_with_the_first_document() -> None:
     ours.commit("rules", changes={RULES: OWN_RULES}, author=ADA)
     create(theirs, "board.json")
     ours.sync(theirs)
-    assert (ours.conflicts(), live_files(ours)) == ([], ["board.json"])
+    assert (ours.conflicts(), live_files(ours)) == ((), ["board.json"])
     lines = ours.read("main", RULES).splitlines()
     assert [line for line in OWN_RULES.splitlines() if line not in lines] == []
 

@@ -142,7 +142,6 @@ NAMES: list[Files] = [{"a": b"x\n"}, {"a": None, "b": b"x\n"}, {"a": None, "c": 
         (one_file("t", b"a\n", None, b"b\n"), "Ada", {}),
         (one_file("t", b"a\n", None, b"b\n"), "Bob", {"t": b"b\n"}),
         (NAMES, "Bob", {"c": b"x\n"}),
-        ([{"a": b"x"}, {"f": b"file"}, {"f/g": b"below"}], "Ada", {"a": b"x", "f": b"file"}),
     ],
 )
 def test_one_answer_resolves_a_conflict(
@@ -151,13 +150,15 @@ def test_one_answer_resolves_a_conflict(
     repository = in_conflict(*versions)
     listed: Any = conflicts.conflicts(seen(repository), "", 0)
     [conflict] = json.loads(json.dumps(listed))["conflicts"]
-    take = next((side["take"] for side in conflict["sides"] if side.get("by") == choice), choice)
+    take = next(
+        (side["take"] for side in conflict["sides"] if side["by"].startswith(choice)), choice
+    )
     request = {"branch": "main", "conflict": conflict["id"], "take": take}
     with pytest.raises(Refused):
         conflicts.resolve(seen(repository, READ_ONLY), request)
     conflicts.resolve(seen(repository), request)
     assert {path: repository.read("main", path) for path in repository.files()} == expected
-    assert repository.conflicts() == []
+    assert repository.conflicts() == ()
     with pytest.raises(NotFound, match="no longer open"):
         conflicts.resolve(seen(repository), request)
 
@@ -166,11 +167,14 @@ def test_a_side_of_a_text_shows_its_lines_and_both_can_be_kept() -> None:
     repository = in_conflict(*LINES)
     listed: Any = conflicts.conflicts(seen(repository), "", 0)
     [conflict] = listed["conflicts"]
-    sides = {side.get("by"): side["lines"][1:] for side in conflict["sides"]}
-    assert (sides["Bob"], sides[None]) == ([" a", "+Bob", " c"], [" a", "+b", " c"])
+    sides = {side["by"][:3]: side["lines"][1:] for side in conflict["sides"]}
+    assert (sides["Bob"], conflict["base"]["lines"][1:]) == (
+        [" a", "+Bob", " c"],
+        [" a", "+b", " c"],
+    )
     request = {"branch": "main", "conflict": conflict["id"], "take": "both"}
     conflicts.resolve(seen(repository), request)
-    first, second = (side["by"] for side in conflict["sides"][:2])
+    first, second = sides
     assert repository.read("main", "t") == f"a\n{first}\n{second}\nc\n".encode()
 
 

@@ -183,7 +183,7 @@ def test_a_conflict_is_settled_for_all(ada: httpx.Client) -> None:
     assert {conflict["ours"], conflict["theirs"]} == {"Dock", "Pier"}
     assert conflict["ours_by"] == conflict["theirs_by"] == "ada"
     taken = replace("/title", "Pier")
-    assert edit(ada, "3", answer["rev"], taken, resolved=["/title"])["conflicts"] == []
+    assert edit(ada, "3", answer["rev"], taken, resolved=[conflict["id"]])["conflicts"] == []
     assert read(ada)["value"]["title"] == "Pier"
 
 
@@ -205,9 +205,9 @@ def test_a_page_settles_a_deletion_against_an_edit(
     edit(ada, "1", str(seen), replace("/title", "Dock"))
     found = read(ada)
     (conflict,) = found["conflicts"]
-    assert (conflict["kind"], conflict["pointer"]) == ("modify/delete", "")
+    assert (conflict["kind"], conflict["pointer"]) == ("modify/delete", None)
     removal = {"op": "remove", "path": ""}
-    answer = edit(ada, "2", found["rev"], removal, resolved=[""])
+    answer = edit(ada, "2", found["rev"], removal, resolved=[conflict["id"]])
     assert "board.json" in answer["error"]
     assert ada.get("documents/board.json").status_code == 404
 

@@ -135,12 +135,6 @@ def test_an_edit_has_the_time_of_its_request(repository: Repository, seen: str) 
     assert edit.clock > before.clock
 
 
-def test_operations_beside_a_take_are_refused_not_dropped(
-    repository: Repository, seen: str
-) -> None:
-    assert isinstance(visit(repository, seen, take={"conflict": "1", "side": "ours"}), Usage)
-
-
 def test_an_edit_sent_twice_at_once_has_one_effect(repository: Repository) -> None:
     one, again = send(repository, ("1", "/title", "Dock"), ("1", "/title", "Dock"))
     assert one == again

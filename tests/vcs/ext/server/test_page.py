@@ -134,7 +134,7 @@ def test_an_edit_made_offline_merges_and_a_conflict_is_settled_for_all(
         sync_api.expect(page.locator(".conflict")).to_have_count(0)
     ada.sees("/title", "Pier")
     assert board_of(repository)["title"] == "Pier"
-    assert repository._replica.store.commit(repository.resolve("main")).conflicts == ()
+    assert repository.conflicts() == ()
 
 
 def test_a_suggestion_waits_until_a_person_accepts_it(
@@ -154,7 +154,7 @@ def test_a_suggestion_waits_until_a_person_accepts_it(
     suggestion.get_by_text("Accept").click()
     sync_api.expect(ada.page.locator(".conflict")).to_have_count(0)
     ada.sees("/title", "New north Pier")
-    assert repository.conflicts() == []
+    assert repository.conflicts() == ()
 
 
 @pytest.mark.parametrize("leaves", [False, True])
@@ -300,7 +300,7 @@ def test_a_file_that_the_other_deleted_can_be_let_go(
     repository.commit("away", changes={"board.json": None}, onto=seen, author=ADA)
     ada.field("/title").fill("Pier")
     conflict = ada.page.locator(".conflict")
-    sync_api.expect(conflict).to_contain_text("the other deleted it")
+    sync_api.expect(conflict).to_contain_text("deleted")
     ada.page.click('.sides > div:has-text("(nothing)") button')
     sync_api.expect(conflict).to_have_count(0)
     ada.sees_state("has no file 'board.json'")
@@ -318,7 +318,7 @@ def test_a_file_that_both_renamed_gets_one_name_with_a_click(
     for person in people:
         person.go("#/file/quay.json")
         conflict = person.page.locator(".conflict")
-        sync_api.expect(conflict).to_contain_text("Both sides renamed this file")
+        sync_api.expect(conflict).to_contain_text("renamed")
     ada.page.click('.sides > div:has-text("pier.json") button')
     sync_api.expect(ada.page.locator("h1")).to_have_text("pier.json")
     ada.sees("/title", "Harbour")
@@ -375,6 +375,8 @@ def test_an_input_method_loses_no_edit_of_the_other(
         sync_api.expect(conflict).to_contain_text("Harbour港")
         sync_api.expect(conflict).to_contain_text("Pier")
     bob.sees("/cards/0/text", "scrape")
+    bob.page.get_by_role("button", name="as it is now").click()
+    sync_api.expect(ada.page.locator(".conflict")).to_have_count(0)
 
 
 def test_a_laptop_that_slept_for_an_hour_catches_up(
@@ -597,7 +599,7 @@ def test_two_people_type_into_one_paragraph(
     cut = "".join(field.evaluate("field => field.cut") for field in fields)
     assert cut
     assert sorted(text) == sorted(each for each in start + typed if each not in cut)
-    assert repository.conflicts() == []
+    assert repository.conflicts() == ()
 
 
 def test_a_page_that_includes_live_js_loads_less_than_8_kb() -> None:

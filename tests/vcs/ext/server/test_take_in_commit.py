@@ -1,18 +1,17 @@
-"""Conflicts about the path, mode or type of a file, resolved in a commit, as a page does it."""
+"""Resolve the conflicts of an open document with a commit on the tip, as a page does it."""
 
 from __future__ import annotations
 
 import json
-from pathlib import Path
 from typing import Any
 
 import pytest
-from people import ADA, commit, new_repository, write
+from people import ADA
 
-from pyvcs.errors import InvalidObject, NotFound, Usage
+from pyvcs.errors import NotFound, Refused, Usage
 from pyvcs.ext.live.document_version import DocumentReader
+from pyvcs.ext.server.browse.conflicts import resolve
 from pyvcs.ext.server.documents import Documents
-from pyvcs.ext.server.edit_together import EditRequest, edit_together
 from pyvcs.merge.json.value import Json
 from pyvcs.objects.commit import Identity
 from pyvcs.repository import Repository
@@ -40,18 +39,14 @@ def conflicts(repository: Repository, path: str) -> list[dict[str, Any]]:
     return found["conflicts"]  # type: ignore[return-value]
 
 
-def take(repository: Repository, path: str, conflict: Json, side: str) -> Any:
-    """Resolve a conflict as a page does, and return the response or the error."""
-    reader = DocumentReader(repository._replica)
-    body: Json = {
-        "id": "1",
-        "rev": str(repository.tip()),
-        "ops": [],
-        "take": {"conflict": conflict, "side": side},
-    }
-    documents = Documents(reader, ALL_RIGHTS, "ada")
-    [response] = edit_together(reader, [EditRequest(documents, path.encode(), body)])
-    return response
+def take(repository: Repository, conflict: dict[str, Any], answer: Json) -> None:
+    documents = Documents(DocumentReader(repository._replica), ALL_RIGHTS, "ada")
+    resolve(documents, {"branch": "main", "conflict": conflict["id"], "take": answer})
+
+
+def number_of(conflict: dict[str, Any], value: Json) -> Any:
+    """The answer that takes the side with a value. None is a side that deleted it."""
+    return conflict["numbers"][[conflict.get("ours"), conflict.get("theirs")].index(value)]
 
 
 def renamed_twice() -> Repository:
@@ -64,90 +59,64 @@ def renamed_twice() -> Repository:
     )
 
 
-@pytest.mark.parametrize("path", ["b.json", "c.json"])
+@pytest.mark.parametrize("path", ["a.json", "b.json", "c.json"])
 def test_a_file_that_both_renamed_keeps_one_name_and_its_other_conflicts(path: str) -> None:
     repository = renamed_twice()
-    assert repository.files() == ["b.json", "c.json"]
-    name, title = conflicts(repository, "b.json")
-    assert conflicts(repository, "c.json")[0] == name
+    name, title = conflicts(repository, "c.json")
     assert (name["kind"], name["base"]) == ("rename/rename", "a.json")
-    side = next(side for side in ("ours", "theirs") if name[side] == path)
-    take(repository, "b.json", name["id"], side)
-    assert repository.files() == [path]
+    take(repository, name, "base" if path == "a.json" else number_of(name, path))
+    assert repository.files() == [path, f"{path}.conflict"]
     [left] = conflicts(repository, path)
-    assert [left[each] for each in ("pointer", "ours")] == [
-        title[each] for each in ("pointer", "ours")
-    ]
-
-
-def test_a_file_that_moves_back_takes_its_conflicts_along() -> None:
-    """One renamed the folder, the other added a file to it."""
-    others = {f"old/{n}": b"%d" % n * 99 for n in range(4)}
-    moved = dict.fromkeys(others) | {
-        path.replace("old", "new"): content for path, content in others.items()
-    }
-    repository = merged(others, moved, {"old/board.json": BOARD})
-    [location] = conflicts(repository, "new/board.json")
-    assert location["kind"] == "location"
-    seen = repository.resolve("main")
-    for title in (b"Pier", b"Quay"):
-        text = BOARD.replace(b"Harbour", title)
-        repository.commit("edit", changes={"new/board.json": text}, onto=seen, author=ADA)
-    side = next(side for side in ("ours", "theirs") if location.get(side) == "old/board.json")
-    take(repository, "new/board.json", location["id"], side)
-    assert "old/board.json" in repository.files()
-    [left] = conflicts(repository, "old/board.json")
-    assert left["pointer"] == "/title"
-
-
-def test_the_base_brings_back_the_old_name_and_content() -> None:
-    repository = renamed_twice()
-    take(repository, "b.json", conflicts(repository, "b.json")[0]["id"], "base")
-    assert repository.files() == ["a.json"]
-    assert repository.read("main", "a.json") == BOARD
-    assert conflicts(repository, "a.json") == []
+    assert (left["pointer"], left["ours"]) == ("/title", title["ours"])
 
 
 def test_a_renamed_file_can_be_deleted_as_the_other_side_did() -> None:
     repository = merged({"a.json": BOARD}, {"a.json": None, "b.json": BOARD}, {"a.json": None})
     [conflict] = conflicts(repository, "b.json")
-    deleted = "theirs" if "ours" in conflict else "ours"
-    response = take(repository, "b.json", conflict["id"], deleted)
-    assert "has no file" in response["error"]
+    take(repository, conflict, number_of(conflict, None))
     assert repository.files() == []
 
 
-def test_a_folder_can_give_way_to_a_file() -> None:
+def test_a_folder_that_gives_way_to_a_file_is_kept() -> None:
     repository = merged({"x": b""}, {"a": b"a file"}, {"a/b.json": BOARD})
-    [conflict] = conflicts(repository, "a/b.json")
-    file = next(side for side in ("ours", "theirs") if conflict[side] == "file")
-    take(repository, "a/b.json", conflict["id"], file)
+    [conflict] = conflicts(repository, repository.conflicts()[0].path.decode())
+    take(repository, conflict, number_of(conflict, "a"))
     assert repository.read("main", "a") == b"a file"
-    assert repository.files() == ["a", "x"]
+    contents = {repository.read("main", path) for path in repository.files()}
+    assert contents == {b"", b"a file", BOARD}
 
 
-def test_a_mode_is_chosen_without_touching_the_content(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    commit(repository, {"x": "1"})
-    repository.switch("topic", create=True)
-    write(tmp_path, {"run.json": "[1]"})
-    (tmp_path / "run.json").chmod(0o755)
-    repository.commit("executable", author=ADA)
-    repository.switch("main")
-    commit(repository, {"run.json": "[1]"})
-    repository.merge("topic")
-    [conflict] = conflicts(repository, "run.json")
-    plain = next(side for side in ("ours", "theirs") if conflict[side] == "file")
-    take(repository, "run.json", conflict["id"], plain)
-    assert conflicts(repository, "run.json") == []
-    repository.merge()
-    assert (tmp_path / "run.json").stat().st_mode & 0o111 == 0
+def test_an_answer_never_decides_against_a_side_that_was_not_shown() -> None:
+    repository = merged({"a.json": {"n": 0}}, {"a.json": {"n": 1}}, {"a.json": {"n": 2}})
+    [shown] = conflicts(repository, "a.json")
+    repository.commit("third", changes={"a.json": {"n": 3}}, onto="main~2", author=BOB)
+    with pytest.raises(NotFound):
+        take(repository, shown, 1)
+    [conflict] = conflicts(repository, "a.json")
+    take(repository, conflict, conflict["numbers"][2])
+    assert repository.read_value("main", "a.json") == {"n": conflict["others"][0]["value"]}
 
 
-def test_what_can_not_be_taken_says_why() -> None:
+def test_a_side_never_overwrites_later_lines() -> None:
+    repository = merged({"t": b"old\n"}, {"t": b"pier\n"}, {"t": b"quay\n"})
+    [conflict] = conflicts(repository, "t")
+    tip = repository.commit("later", changes={"t": b"dock\n"}, author=ADA)
+    with pytest.raises(Refused, match="has changed"):
+        take(repository, conflict, 2)
+    assert repository.tip() == tip
+
+
+def test_a_damaged_conflict_file_can_be_closed() -> None:
+    repository = Repository.in_memory()
+    repository.commit("first", changes={"t": b"", "t.0123456789.conflict": b"?"}, author=ADA)
+    [conflict] = conflicts(repository, "t")
+    assert conflict["numbers"] == []
+    take(repository, conflict, "current")
+    assert repository.files() == ["t"]
+
+
+@pytest.mark.parametrize("answer", ["mine", 0, 3, True, None, [], "both", "suggestion"])
+def test_an_answer_that_a_conflict_lacks_is_refused(answer: Json) -> None:
     repository = renamed_twice()
-    [name, _] = conflicts(repository, "b.json")
-    assert isinstance(take(repository, "b.json", name["id"], "mine"), Usage)
-    assert isinstance(take(repository, "b.json", 7, "ours"), Usage)
-    assert isinstance(take(repository, "b.json", "0" * 64, "ours"), NotFound)
-    assert not isinstance(take(repository, "b.json", name["id"], "ours"), InvalidObject)
+    with pytest.raises(Usage):
+        take(repository, conflicts(repository, "c.json")[0], answer)

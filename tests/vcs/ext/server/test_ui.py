@@ -61,7 +61,9 @@ def test_files_follow_the_page_and_uncommitted_work_stays(tmp_path: Path) -> Non
         assert [each["uncommitted"] for each in found] == [False, True]
         answers = ({"branch": "main", "conflict": each["id"], "take": "base"} for each in found)
         assert [owner.post("conflicts", json=each).status_code for each in answers] == [200, 403]
-        assert files_in(tmp_path) == {**before, "a.json": b"[1]"}
+        resolved = {**before, "a.json": b"[1]"}
+        del resolved["a.json.conflict"]
+        assert files_in(tmp_path) == resolved
         assert repository.read_commit().author == repository._replica.identity()
         repository.undo()
         assert (files_in(tmp_path), len(repository.conflicts())) == (before, 2)
@@ -72,3 +74,20 @@ def test_files_follow_the_page_and_uncommitted_work_stays(tmp_path: Path) -> Non
         assert files_in(tmp_path) == before
         worktree = owner.get("status").json()["worktree"]
         assert worktree == {"changed": 2, "behind": True, "in_the_way": ["keep"]}
+
+
+def test_the_page_resolves_files_that_have_the_markers_of_a_merge(tmp_path: Path) -> None:
+    def files(number: int) -> dict[str, bytes]:
+        return {
+            "a.json": b'{"x": %d, "y": %d}\n' % (number, number),
+            "b.txt": b"%d\na\nb\nc\nd\ne\n%d\n" % (number, number),
+        }
+
+    repository = merged_branches(tmp_path, {**files(1)}, {**files(2)}, {**files(3)})
+    repository.edit_conflicts()
+    assert b"<<<<<<<" in files_in(tmp_path)["b.txt"]
+    with Ui(tmp_path, "--no-browser") as ui, client_of(ui) as owner:
+        for conflict in owner.get("conflicts").json()["conflicts"]:
+            answer = {"branch": "main", "conflict": conflict["id"], "take": "base"}
+            owner.post("conflicts", json=answer).raise_for_status()
+    assert files_in(tmp_path) == files(1)

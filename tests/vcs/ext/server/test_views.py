@@ -114,7 +114,7 @@ def test_look_around_by_keyboard_and_resolve_with_a_click(browser: Any, tmp_path
         page.go_back()
         expect(main.locator(".markdown em")).to_have_text("ports")
         page.get_by_role("link", name="Conflicts 1").click()
-        main.locator('.sides > div:has-text("82")').get_by_role("button").click()
+        main.locator('.sides > div:has(pre:text-is("82"))').get_by_role("button").click()
         expect(main).to_contain_text("There are no conflicts")
         assert files_in(tmp_path)["docs/c.yaml"] == b"port: 82\n"
 
@@ -153,4 +153,27 @@ def test_a_branch_and_a_tag_of_one_name_can_both_be_opened(browser: Any, tmp_pat
         menu.select_option("refs/tags/v1")
         expect(main).not_to_contain_text("later work")
         expect(main).to_contain_text("the release")
+        person.context.close()
+
+
+def test_each_place_of_a_text_is_resolved_while_you_type(browser: Any, tmp_path: Path) -> None:
+    def plan(word: str) -> dict[str, bytes]:
+        return {"plan.txt": f"{word}-first\n1\n2\n3\n4\n5\n6\n{word}-last\n".encode()}
+
+    repository = new_repository(tmp_path)
+    first = repository.commit("start", changes=plan("old"))
+    for word in ("pier", "quay"):
+        repository.commit(word, changes=plan(word), onto=first)
+    with serving(repository) as url:
+        person = Person(browser, url, new_token(repository))
+        person.go("#/file/plan.txt")
+        cards, field = person.page.locator(".conflict"), person.page.locator("main textarea")
+        expect(cards).to_have_count(2)
+        field.fill(field.input_value().replace("quay-last", "typed"))
+        cards.locator('.sides > div:has-text("pier-first") button').click()
+        expect(cards).to_have_count(1)
+        cards.get_by_role("button", name="as it is now").click()
+        expect(cards).to_have_count(0)
+        expect(field).to_have_value("pier-first\n1\n2\n3\n4\n5\n6\ntyped\n")
+        assert (person.errors, repository.files()) == ([], ["plan.txt"])
         person.context.close()

@@ -1,43 +1,163 @@
-"""All open conflicts of a branch, for the page."""
+"""All open conflicts of a branch, and how a page resolves one: with a commit on its tip."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from pyvcs.conflicts import open_conflicts
-from pyvcs.errors import Refused
+from pyvcs.conflicts.answers import chosen_content, conflict_file_of
+from pyvcs.conflicts.committed_files import CommittedFiles
+from pyvcs.conflicts.describe import ConflictDetails, describe_conflicts
+from pyvcs.errors import Refused, Usage
+from pyvcs.ext.live.document_conflicts import side_numbers
+from pyvcs.ext.live.text_excerpts import side_excerpt, suggestion_excerpt
+from pyvcs.ext.server.browse.files import hunks, preview
 from pyvcs.ext.server.documents import Documents, path_json
-from pyvcs.merge.conflicts.conflict import Conflict
-from pyvcs.merge.json.value import Json
+from pyvcs.merge.conflicts.conflict import Conflict, Form
+from pyvcs.merge.conflicts.value_places import decode_value
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
+from pyvcs.merge.result import ConflictKind, Suggestion
+from pyvcs.operations.commit_answer import commit_answer, conflict_id, find_conflict
+from pyvcs.queries.snapshot import WorktreeSnapshot
+from pyvcs.refs.names import HEADS
+from pyvcs.worktree.marked_files import unmarked_content
 
 PAGE_CONFLICTS = 20
 """The conflicts in one page."""
 
 
 def conflicts(documents: Documents, revision: str, skip: int) -> Json:
-    """Return a page of the conflicts in a revision."""
-    found = open_conflicts.conflicts(documents.replica, documents.commit(revision))
+    """Return a page of the conflicts in a revision, each with what its answers give.
+
+    Only those of a branch are `editable`.
+    """
+    replica = documents.replica
+    commit = documents.commit(revision)
+    branch = revision.removeprefix(HEADS) or documents.branch
+    found = open_conflicts.conflicts(replica, commit)
     end = skip + PAGE_CONFLICTS
+    files = CommittedFiles(replica, commit)
+    edited = _uncommitted_paths(documents, branch, found[skip:end])
     return {
-        "branch": revision or documents.branch,
-        "editable": False,
-        "conflicts": [_conflict(conflict) for conflict in found[skip:end]],
+        "branch": branch,
+        "editable": branch in documents.visible_refs().tips and documents.may_edit(branch),
+        "conflicts": [
+            {**_conflict(files, details), "uncommitted": bool(edited & details.conflict.paths)}
+            for details in describe_conflicts(replica, found[skip:end], commit)
+        ],
         "next": end if len(found) > end else None,
     }
 
 
-def _conflict(conflict: Conflict) -> Json:
-    return {
-        "id": conflict.place.id,
+def resolve(documents: Documents, request: Json) -> Json:
+    """Commit an answer to a conflict on the tip of its branch, and return the commit.
+
+    Raises Usage for an invalid request, Refused without the right or if the owner has edited the
+    file, and the errors of `commit_answer`.
+    """
+    match request:
+        case {"branch": str(branch), "conflict": str(wanted_id), "take": take}:
+            tip = documents.visible_refs().tips.get(branch)
+        case _:
+            raise Usage("an answer has a branch, the id of a conflict, and what to take")
+    if tip is None or not documents.may_edit(branch):
+        raise Refused("your token may not edit this branch")
+    replica = documents.replica
+    conflict = find_conflict(replica, tip, wanted_id)
+    if _uncommitted_paths(documents, branch, [conflict]):
+        raise Refused("you have uncommitted changes in this file", hint="commit them first")
+    [details] = describe_conflicts(replica, [conflict], tip)
+    answer = _answer(details, take)
+    made = commit_answer(replica, conflict, answer, branch=branch, author=documents.identity)
+    return {"rev": str(made)}
+
+
+def _answer(details: ConflictDetails, take: Json) -> bytes | Suggestion | None:
+    conflict = details.conflict
+    if type(take) is int and take in side_numbers(details):
+        return conflict.place.contents[take - 1]
+    if take == "current":
+        return None
+    if take == "base":
+        return chosen_content(conflict, "base", details.ours)
+    if take == "both" and conflict.form is Form.LINES:
+        return chosen_content(conflict, "both", details.ours)
+    if take == "suggestion" and details.suggestion:
+        return details.suggestion
+    raise Usage(f"this conflict has no answer {take!r}")
+
+
+def _uncommitted_paths(documents: Documents, branch: str, found: Sequence[Conflict]) -> set[bytes]:
+    """Return the paths of these conflicts that the owner has edited. Markers alone are no edit."""
+    replica = documents.replica
+    position = replica.refs.position
+    is_checked_out = replica.has_worktree and branch == position.branch
+    if position.commit is None or not (documents.rights.is_owner and is_checked_out):
+        return set()
+    committed = CommittedFiles(replica, position.commit)
+    paths = {path for conflict in found for path in conflict.paths}
+    edited = set()
+    for path in paths.intersection(WorktreeSnapshot(replica, position.commit).changes):
+        content = replica.worktree.read(path)
+        if content is None or unmarked_content(replica.worktree, path, content) != committed.read(
+            path
+        ):
+            edited.add(path)
+    return edited
+
+
+def _conflict(files: CommittedFiles, details: ConflictDetails) -> dict[str, Json]:
+    conflict = details.conflict
+    shape: dict[str, Json] = {
+        "id": conflict_id(conflict),
         "path": path_json(conflict.path),
         "pointer": conflict.pointer,
-        "kind": str(conflict.kind),
-        "sides": [
-            {"take": number, "by": side.label, "value": side.content.decode(errors="replace")}
-            for number, side in enumerate(conflict.place.sides, 1)
-        ],
-        "uncommitted": False,
+        "kind": conflict.kind.value,
+        "message": details.sentence,
+        "sides": [_side(files, details, number) for number in side_numbers(details)],
     }
+    is_renamed = conflict.kind in (ConflictKind.RENAME_RENAME, ConflictKind.RENAME_DELETE)
+    is_about_content = conflict.form in (Form.VALUES, Form.LINES, Form.FILES)
+    if is_renamed or (is_about_content and conflict.kind is not ConflictKind.ADD_ADD):
+        shape["base"] = _content(files, conflict, details.base)
+    if conflict.form is Form.LINES:
+        both = chosen_content(conflict, "both", details.ours)
+        shape["both"] = _content(files, conflict, both or b"")
+    if details.suggestion:
+        shape["suggestion"] = _suggestion(files, conflict, details.suggestion)
+    return shape
 
 
-def resolve(_documents: Documents, _request: Json) -> Json:
-    """Raise Refused, because the page only lists conflicts."""
-    raise Refused("the page can't resolve conflicts", hint="run `pyvcs resolve`")
+def _side(files: CommittedFiles, details: ConflictDetails, number: int) -> Json:
+    side = details.sides[number - 1]
+    shape = {"take": number, **_content(files, details.conflict, side.content)}
+    if side.label:
+        shape["by"] = side.label
+    return shape
+
+
+def _suggestion(files: CommittedFiles, conflict: Conflict, suggestion: Suggestion) -> Json:
+    if conflict.form is Form.LINES:
+        shown = hunks(suggestion_excerpt(conflict_file_of(files, conflict), suggestion))
+    else:
+        shown = _value(suggestion.value)
+    return {"name": suggestion.name, "why": suggestion.why, **shown}
+
+
+def _content(files: CommittedFiles, conflict: Conflict, content: bytes) -> dict[str, Json]:
+    """Return the `value`, `lines`, `file` or `path` of an answer; nothing if it removes."""
+    if conflict.form is Form.VALUES:
+        return _value(decode_value(content))
+    if conflict.form in (Form.LINES, Form.FILES):
+        return hunks(side_excerpt(conflict_file_of(files, conflict), conflict.place, content))
+    if not content:
+        return {}
+    shape: dict[str, Json] = {"path": path_json(content)}
+    is_version = conflict.kind in (ConflictKind.COPY, ConflictKind.MODIFY_DELETE)
+    if is_version and (file := files.file(content)):
+        shape["file"] = preview(files.replica.store, content, file)
+    return shape
+
+
+def _value(value: SideValue) -> dict[str, Json]:
+    return {} if value is ABSENT else {"value": value}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from itertools import islice
 
-from pyvcs.conflicts.open_conflicts import conflicts
+from pyvcs.conflicts.open_conflicts import count_conflicts
 from pyvcs.ext.server.documents import Documents, path_json
 from pyvcs.merge.json.value import Json
 from pyvcs.objects.commit import Commit
@@ -33,7 +33,7 @@ def status(documents: Documents) -> Json:
         "owner": is_owner,
         "branch": branch,
         "rev": None if tip is None else str(tip),
-        "conflicts": 0 if tip is None else len(conflicts(replica, tip)),
+        "conflicts": 0 if tip is None else count_conflicts(replica, tip),
         "branches": {name: str(oid) for name, oid in _branches(refs).items()},
         "tags": {name: [*map(str, oids)] for name, oids in _tags(replica, refs).items()},
         **({"worktree": _worktree(replica)} if is_owner and replica.has_worktree else {}),

@@ -6,25 +6,20 @@ import {content} from './files.js';
 import {element} from './form.js';
 
 const CONTEXT = 2;   // lines
-const QUESTIONS = {
-  contents: 'Two edits of the same lines', 'add/add': 'Both sides added this file', order: 'All items are kept. Which come first?',
-  'modify/delete': 'One side edited this file, the other deleted it',
-  'rename/rename': 'Both sides renamed this file', 'rename/delete': 'One side renamed this file, the other deleted it',
-  location: 'This file was added to a folder that the other side renamed', mode: 'Two modes for this file',
-  type: 'A file on one side, a link on the other', 'file/directory': 'A file on one side, a folder on the other',
-  name: 'Two names that some systems treat as equal',
-};
 
 // Return the card of a conflict. `sides`, `base`, `both` and `suggestion` each have a `body` to show, and `take`, if you may choose them.
-export function conflictCard({kind, pointer}, {sides, base, both, suggestion}, note) {
+// `keep` resolves it without a change, which is how an edit of your own becomes the answer.
+export function conflictCard({kind, message}, {sides, base, both, suggestion, keep}, note) {
   const isOrder = kind === 'order';
   const choice = (name, {body, take}, label = 'Keep this', className = '') =>
     element('div', {className}, span('soft', name), body, take ? button(label, take) : null);
-  const question = QUESTIONS[kind] ?? (pointer ? `${sides.length > 2 ? 'Several' : 'Two'} edits of ${pointer.slice(1)}` : 'Two versions of this file');
-  return element('section', {className: 'conflict', ariaLabel: 'Conflict'}, element('p', {}, question), element('div', {className: 'sides'},
+  const choices = element('div', {className: 'sides'},
     ...sides.map((side, n) => choice(side.by ?? ['One version', 'The other version'][n] ?? 'Another version', side, isOrder ? 'Keep this order' : undefined)),
-    isOrder ? null : choice('Before', base), both ? choice(sides.length > 2 ? 'All' : 'Both', both) : null,
-    suggestion ? choice(`Suggestion: ${suggestion.why}`, suggestion, 'Accept', 'suggestion') : null), note);
+    base && !isOrder ? choice('Before', base) : null,
+    both ? choice('Both', both) : null,
+    suggestion ? choice(`Suggestion: ${suggestion.why}`, suggestion, 'Accept', 'suggestion') : null);
+  return element('section', {className: 'conflict', ariaLabel: 'Conflict'},
+    element('p', {}, message), choices, keep ? button('Resolve as it is now', keep) : null, note);
 }
 
 // Show a value. Of a text, leave out the first and last lines that `all` versions share, but for a few.
@@ -69,10 +64,11 @@ export async function conflictsView(_, query) {
 function card(conflict, answer) {
   if (conflict.uncommitted) answer = undefined;
   const nothing = side => side.by && conflict.kind.endsWith('/delete') ? element('pre', {className: 'soft'}, '(deleted)') : valueBody();
-  const body = side => side.lines?.length ? diff(side) : side.file ? content(side.file, conflict.path) : 'value' in side ? valueBody(side.value) : nothing(side);
+  const preview = side => side.lines?.length ? diff(side) : side.file ? content(side.file, conflict.path) : 'value' in side ? valueBody(side.value) : nothing(side);
+  const body = side => side.path ? element('div', {}, element('b', {}, side.path), side.file ? preview(side) : null) : preview(side);
   const choice = (side, take = side.take) => ({...side, body: body(side), take: answer && (() => answer(take))});
-  const sides = conflict.sides.map(side => choice(side)), base = sides.pop();
-  const [both, suggestion] = ['both', 'suggestion'].map(name => conflict[name] && choice(conflict[name], name));
-  return conflictCard(conflict, {sides, base, both, suggestion},
+  const sides = conflict.sides.map(side => choice(side));
+  const [base, both, suggestion] = ['base', 'both', 'suggestion'].map(name => conflict[name] && choice(conflict[name], name));
+  return conflictCard(conflict, {sides, base, both, suggestion, keep: answer && (() => answer('current'))},
     conflict.uncommitted ? element('div', {className: 'note'}, ...withCode('You have uncommitted changes in this file. Run `pyvcs commit` first: it also records what you have resolved.')) : null);
 }

@@ -4,9 +4,9 @@ import {$, anchor, ask, breadcrumbs, button, empty, fileLink, link, session, sho
 import {conflictCard, valueBody} from './conflicts.js';
 import {fileTabs} from './files.js';
 import {Form, element, keepCaret, onTyping, setText} from './form.js';
-import {LiveDocument, newId, valueAt} from './live.js';
+import {LiveDocument, valueAt} from './live.js';
 
-const MAX_FIELDS = 5000, WHOLE_FILE = ['modify/delete', 'review', 'binary', 'unmerged'];
+const MAX_FIELDS = 5000;
 let open;
 const documents = new Map();   // the open one, and those that were left before their edits were saved
 
@@ -43,7 +43,6 @@ function leave(key) {
 export function documentView(path, asText) {
   const doc = openDocument(path, asText);
   const body = element('div'), top = element('div');
-  const hint = element('p', {className: 'soft'});
   const modes = tabs(asText ? 'Text' : 'Form', ['Form', fileLink(path)], ['Text', link('file', path, {text: 1})]);
   const head = title(breadcrumbs(path), Object.assign(modes, {hidden: true}), fileTabs('Edit', path, '', true));
   const refused = element('section', {hidden: true}, element('p', {role: 'alert'}), element('pre'));
@@ -63,11 +62,9 @@ export function documentView(path, asText) {
     }
     if (doc.value === undefined) { top.replaceChildren(); body.replaceChildren(doc.error && empty(doc.error)); return; }
     modes.hidden = doc.text && !asText;
-    const isInText = conflict => ['contents', 'add/add', ...WHOLE_FILE].includes(conflict.kind);
     const hasRow = ({pointer}) => pointer && body.querySelector(`.member[data-pointer="${CSS.escape(pointer)}"]`);
     if (doc.text) {
-      conflicts(top, doc, isInText);
-      hint.textContent = doc.conflicts.every(isInText) ? '' : 'Some values are in conflict: the form shows them.';
+      conflicts(top, doc, () => true);
       if (field?.parentNode !== body) field = textField(doc, body, () => isJson);
       if (!doc.held) { setText(field, doc.value); isJson = asText && parses(doc.value); }
       return;
@@ -88,7 +85,7 @@ export function documentView(path, asText) {
   doc.show = change => keepCaret(body, change, show);
   doc.show();
   const warning = session.status.worktree && element('p', {className: 'soft'}, `What you type is committed to ${session.status.branch}, and written to your files.`);
-  return [head, warning, refused, hint, top, body];
+  return [head, warning, refused, top, body];
 }
 
 const parses = text => { try { JSON.parse(text); return true; } catch { return false; } };
@@ -122,26 +119,36 @@ function conflicts(parent, doc, belongs) {
   if ((parent.conflicts ?? '[]') === key) return;
   parent.conflicts = key;
   old.forEach(each => each.remove());
-  for (const conflict of found) {
-    const {ours, theirs, others = [], base, suggestion} = conflict, all = [ours, theirs, base, suggestion?.value, ...others.map(side => side.value)];
-    const choice = (value, by, name) => ({by, body: valueBody(value, all), take: session.repository.editable
-      && (() => conflict.about_file ? take(doc, conflict, name) : doc.resolve(conflict.pointer, value))});
-    parent.append(conflictCard(conflict, {
-      sides: [choice(ours, conflict.ours_by, 'ours'), choice(theirs, conflict.theirs_by, 'theirs'), ...others.map(({value, by}) => choice(value, by))],
-      base: choice(base, undefined, 'base'), suggestion: suggestion && {...suggestion, ...choice(suggestion.value)},
-    }));
-  }
+  parent.append(...found.map(conflict => card(doc, conflict)));
 }
 
-// Keep the path, mode or type that a file has on one side, and open the file where it is then.
-async function take(doc, {id, about_file, ...sides}, side) {
-  await doc.save();
+function card(doc, conflict) {
+  const {pointer, ours, theirs, others = [], base, suggestion, numbers} = conflict;
+  const sides = [{value: ours, by: conflict.ours_by}, {value: theirs, by: conflict.theirs_by}, ...others];
+  const all = [base, suggestion?.value, ...sides.map(side => side.value)];
+  // Setting a value works offline. But an order is a whole list, which lacks what was typed since it arrived.
+  const isAlone = doc.conflicts.every(found => found === conflict || found.pointer !== pointer);
+  const canSet = () => pointer !== null && isAlone && !(conflict.kind === 'order' && doc.unsaved);
+  const resolve = (answer, value) => canSet() ? doc.resolve(pointer, value) : take(doc, conflict, answer, value);
+  const {editable} = session.repository;
+  const choice = (side, answer) => ({...side, body: valueBody(side.value, all), take: editable && (() => resolve(answer, side.value))});
+  const hasBase = conflict.about_file ? conflict.kind.startsWith('rename/') : conflict.kind !== 'add/add';
+  return conflictCard(conflict, {
+    sides: numbers.map((number, n) => choice(sides[n], number)),
+    base: hasBase && choice({value: base}, 'base'),
+    suggestion: suggestion && choice(suggestion, 'suggestion'),
+    keep: editable && (() => resolve('current', pointer === null ? undefined : valueAt(doc.value, pointer))),
+  });
+}
+
+// Let the server take an answer. If its value is a path, open the file there.
+async function take(doc, conflict, answer, value) {
   try {
-    await doc.ask('documents', '', {id: newId(), time: Date.now(), rev: doc.rev, branch: doc.branch, ops: [], take: {conflict: id, side}});
+    await doc.take(conflict, answer);
     session.repository = await ask('documents');
     session.dispatchEvent(new Event('moved'));
-  } catch (error) { $('state').textContent = error.message; return; }
-  if (session.repository.files.includes(sides[side])) location.hash = fileLink(sides[side]);
+  } catch (error) { $('state').textContent = `Not resolved: ${error.message}`; return; }
+  if (conflict.about_file && session.repository.files.includes(value)) location.hash = fileLink(value);
 }
 
 function showState(doc) {

@@ -9,9 +9,16 @@ export type Operation =
   | {op: 'move'; from: string; path: string}
   | {op: 'splice'; path: string; at: number; remove: number; value: string};
 
-/** `base`, `ours` and `theirs` are values for `resolve`. A side that removed the value is missing. */
+/**
+ * With a `pointer`, `base`, `ours` and `theirs` are values for `resolve`. A side that removed the value is missing.
+ * Without one, use `take`. The sides are then only to be shown: some lines of a text, or with `about_file`, paths.
+ */
 export interface Conflict {
-  id: string; pointer: string; kind: string; about_file: boolean;
+  id: string; pointer: string | null; kind: string; about_file: boolean;
+  /** What happened, as a sentence. */
+  message: string;
+  /** The answers that take `ours`, `theirs`, and each of the `others`. */
+  numbers: number[];
   base?: Json; ours?: Json; theirs?: Json; ours_by?: string; theirs_by?: string;
   others?: {by?: string; value?: Json}[];
   suggestion?: {name: string; why: string; value?: Json};
@@ -69,8 +76,10 @@ export class LiveDocument<Value = Json> extends EventTarget {
   edit(...ops: Operation[]): void;
   /** Add or replace a value. Of a string, only the changed part is sent. */
   set(pointer: string, value: Json): void;
-  /** Resolve a conflict for everyone. Without a value, remove what is there. */
+  /** Resolve the conflict at a pointer for everyone, also offline. Without a value, remove what is there. */
   resolve(pointer: string, value?: Json): Promise<void>;
+  /** Resolve any conflict on the server. 'current' keeps the file as it is now. Rejects offline, or if the answer no longer fits. */
+  take(conflict: Conflict, answer: number | 'base' | 'both' | 'suggestion' | 'current'): Promise<void>;
   /** Tell the others which value you are editing. */
   at(pointer: string | null): void;
   /** Keep the changes of others back, while a field can't show them: during an input method's composition, for example. */

@@ -69,10 +69,20 @@ export class LiveDocument extends EventTarget {
   set(pointer, value) { this.edit(setting(this.value, pointer, value)); }
 
   resolve(pointer, value) {
+    if (pointer === null) throw new Error('cannot resolve a conflict without a pointer: use `take`');
     const removal = valueAt(this.value, pointer) === undefined ? [] : [{op: 'remove', path: pointer}];
-    this.conflicts = this.conflicts.filter(conflict => conflict.pointer !== pointer);
-    this.#record(value === undefined ? removal : [setting(this.value, pointer, value)], [pointer]);
+    const ids = this.conflicts.filter(conflict => conflict.pointer === pointer).map(conflict => conflict.id);
+    this.conflicts = this.conflicts.filter(conflict => !ids.includes(conflict.id));
+    this.#record(value === undefined ? removal : [setting(this.value, pointer, value)], ids);
     return this.save();
+  }
+
+  async take(conflict, answer) {
+    await this.save();
+    if (this.#last) throw new Error(`cannot resolve ${this.path}: the server has not saved its edits yet`);
+    await request(this, 'conflicts', {branch: this.branch, conflict: conflict.id, take: answer});
+    this.conflicts = this.conflicts.filter(({id}) => id !== conflict.id);
+    this.#tell();
   }
 
   at(pointer) {
