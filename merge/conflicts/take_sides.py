@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from pyvcs.errors import NotJson
+from pyvcs.errors import CannotWrite, NotJson
 from pyvcs.merge.conflicts.conflict import Form, Place
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.value_places import decode_value
@@ -23,6 +23,7 @@ from pyvcs.merge.json.merge_json import merge_values
 from pyvcs.merge.json.value import ABSENT, SideValue
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.sequence.myers import common_prefix, common_suffix
+from pyvcs.merge.text.lines import LF, line_ending
 from pyvcs.merge.text.merge_text import merge_text
 
 
@@ -94,7 +95,12 @@ def _take_values(
         return None
     if identical_values(result, document.value):
         return document.content
-    return replace_value(document, result).content
+    try:
+        return replace_value(document, result).content
+    except CannotWrite:
+        # A block of YAML that becomes the last value needs the final newline that the file lacks.
+        newline = line_ending(document.content) or LF
+        return replace_value(document.read_like(document.content + newline), result).content
 
 
 def choice_at(
