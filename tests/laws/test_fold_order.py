@@ -12,10 +12,11 @@ from drawn_renames import CLASHING, NAMES, Author, Lines, texts
 from pasts import Past
 
 from pyvcs.conflicts.open_conflicts import conflicts_in_tree
+from pyvcs.merge.tree.directory_cache import base_name
 from pyvcs.merge.tree.merge_trees import MergedTree
 from pyvcs.merge.virtual_bases import merge_commits
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.tree_files import file_at
+from pyvcs.objects.store.tree_files import file_at, files_of
 
 Files = dict[str, str]
 
@@ -117,8 +118,11 @@ def test_heads_of_one_base_merge_to_the_same_files_or_conflict_in_every_order(
     assert clean > count // 10
 
 
-def test_heads_that_forked_at_different_commits_have_one_clean_result_at_most() -> None:
-    """Some orders may conflict: a head that undoes a change helps only if it comes first."""
+def test_heads_that_forked_at_different_commits_have_the_same_contents_if_clean() -> None:
+    """Some orders may conflict: a head that undoes a change helps only if it comes first.
+
+    Whether a new file follows a renamed folder can depend on the order, so folders don't count.
+    """
     clean = 0
     for seed in range(150):
         past, rng = Past(), random.Random(seed)
@@ -131,7 +135,11 @@ def test_heads_that_forked_at_different_commits_have_one_clean_result_at_most() 
             past.commit(texts(Author(rng, f"h{n}").edited(files, 2)), parent)
             for n, (files, parent) in enumerate(forks)
         ]
-        found = outcomes(past, heads) - {None}
+        found = {
+            frozenset((base_name(path), file) for path, file in files_of(past.objects, tree))
+            for tree in outcomes(past, heads)
+            if tree is not None
+        }
         assert len(found) <= 1, seed
         clean += len(found)
     assert clean > 15

@@ -122,7 +122,7 @@ def test_a_conflict_in_a_repository_is_resolved_at_its_place(tmp_path: Path) -> 
     resolve(repository._replica, b"log.jsonl", pointer="/1/v", value=b"5")
     assert files_in(tmp_path)["log.jsonl"] == b'{"id": 1}\n{"id": 2,  "v": 5}\n'
     repository.commit("settled")
-    assert repository._replica.store.commit(repository.resolve()).conflicts == ()
+    assert not repository.conflicts()
 
 
 def test_rules_say_afterwards_what_they_said_before() -> None:

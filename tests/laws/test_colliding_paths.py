@@ -1,0 +1,97 @@
+"""Every file of a merge has a path of its own, and no answer deletes a file that nobody deleted."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+from typing import Literal
+
+import pytest
+from drawn_trees import Drawing
+from numbered_files import HOSTILE_NAMES, NAMES, NumberedTree, RandomTrees, tags_in, words_in
+from people import commit, files_in, new_repository, root_of
+
+from pyvcs.merge.tree.merge_trees import merge_trees
+from pyvcs.merge.tree.side import Side
+from pyvcs.objects.oid import Oid
+from pyvcs.repository import Repository
+
+
+def missing(wanted: Iterable[str], text: str) -> set[str]:
+    return {word for word in wanted if word not in text}
+
+
+def merge_both_ways(drawing: Drawing, *trees: Oid) -> Oid:
+    """Merge base, ours and theirs; check that the sides can swap, and all conflicts are listed."""
+    base, ours, theirs = (Side(drawing.objects.tree(tree), tree.short()) for tree in trees)
+    merged = merge_trees(drawing.objects, base=base, ours=ours, theirs=theirs)
+    assert merged == merge_trees(drawing.objects, base=base, ours=theirs, theirs=ours)
+    assert set(merged.new_conflict_files) <= {
+        conflict.file for conflict in drawing.conflicts(merged)
+    }
+    return merged.tree
+
+
+@pytest.mark.parametrize("names", [NAMES, HOSTILE_NAMES], ids=["plain", "hostile"])
+@pytest.mark.parametrize("seed", range(30))
+def test_merges_of_merges_keep_every_edit(seed: int, names: Sequence[str]) -> None:
+    drawing = Drawing()
+    trees = RandomTrees(seed, names)
+    heads = [trees.head() for _ in range(4)]
+    base, first, second, *late = (
+        drawing.tree({path: (file.mode, file.content) for path, file in tree.items()})
+        for tree in (trees.base, *heads)
+    )
+    early = merge_both_ways(drawing, base, first, second)
+    in_pairs = merge_both_ways(drawing, base, early, merge_both_ways(drawing, base, *late))
+    continued = [merge_both_ways(drawing, base, early, head) for head in late]
+    for result in (in_pairs, merge_both_ways(drawing, early, *continued)):
+        text = "".join(drawing.all_files(result).values())
+        for head in heads:
+            assert not missing(words_in(head) - words_in(trees.base), text)
+
+
+def commit_tree(repository: Repository, tree: NumberedTree, name: str) -> None:
+    """Commit a tree as the folder `work`, and a file `name`, so that the commit is never empty."""
+    folder = root_of(repository) / "work"
+    shutil.rmtree(folder, ignore_errors=True)
+    for path, file in tree.items():
+        target = folder / path
+        target.parent.mkdir(parents=True, exist_ok=True)
+        if file.kind == "symlink":
+            target.symlink_to(file.content)
+        else:
+            target.write_bytes(file.content.encode())
+    commit(repository, {name: name})
+
+
+@pytest.mark.parametrize("take", ["ours", "theirs"])
+@pytest.mark.parametrize("seed", range(15))
+def test_taking_a_side_keeps_its_work_and_every_file_that_nobody_deleted(
+    tmp_path: Path, seed: int, take: Literal["ours", "theirs"]
+) -> None:
+    trees = RandomTrees(seed)
+    base = trees.base
+    ours = trees.head()
+    theirs = trees.head()
+    with new_repository(tmp_path) as repository:
+        commit_tree(repository, base, "base")
+        repository.switch("topic", create=True)
+        commit_tree(repository, theirs, "theirs")
+        repository.switch("main")
+        commit_tree(repository, ours, "ours")
+        if repository.merge("topic").conflicts:
+            repository.resolve_conflicts(".", take=take)
+        commit(repository, {"answer": take})
+        assert not repository.conflicts()
+
+    text = b"".join(files_in(tmp_path).values()).decode()
+    taken, rejected = (ours, theirs) if take == "ours" else (theirs, ours)
+    assert "<<<<<<<" not in text
+    assert not missing(words_in(taken) - words_in(base), text)
+    assert not missing(tags_in(ours) & tags_in(theirs), text)
+    # Two new files at one path are two versions of one file, so an answer may drop one of them.
+    added = {path for path, file in taken.items() if file.tag not in tags_in(base)}
+    unrivalled = {file.tag for path, file in rejected.items() if path not in added}
+    assert not missing(unrivalled - tags_in(base), text)

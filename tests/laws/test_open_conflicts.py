@@ -1,0 +1,171 @@
+"""While a conflict is open and work goes on, it neither piles up, nor loses a side or its place."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from pathlib import Path
+from random import Random
+from typing import Any
+
+import pytest
+from drawn_trees import Drawing
+from pasts import Past
+from people import commit, files_in, merged_branches
+from replicas import Team, settle
+
+from pyvcs.merge.conflicts.conflict_file import ConflictFile
+from pyvcs.merge.conflicts.take_sides import take_sides
+
+HOSTS = 3
+ROUNDS = 4
+
+TEMPLATES = {"d.json": '{"v": "%s"}\n', "t.txt": "top\n%s\nend\n", "b.bin": "\0%s"}
+
+WRITES: dict[str, Callable[[Any, int], Any]] = {
+    "a value": lambda _, number: {"last": number},
+    "a log": lambda before, number: [*before, {"id": number}],
+    "a vector": lambda _, number: {"at": [number, -1]},
+    "a record without an id": lambda _, number: [{"n": "x", "a": number, "b": -number}, {"n": "y"}],
+}
+"""What a host makes of a document, with a number that nobody else writes."""
+
+
+def team_with(size: int, document: Any) -> Team:
+    team = Team(size)
+    team.commit(0, {"d.json": json.dumps(document).encode()})
+    settle(team.replicas)
+    return team
+
+
+@pytest.mark.parametrize("at_once", [False, True], ids=["in turn", "at once"])
+@pytest.mark.parametrize("what", WRITES)
+def test_hosts_that_keep_writing_leave_one_place(what: str, at_once: bool) -> None:
+    team = team_with(HOSTS + 1, WRITES[what]([], 0))
+    *hosts, hub = team.replicas
+    numbers = Random(0).sample(range(1, 1000), HOSTS * ROUNDS)
+    for _ in range(ROUNDS):
+        for index, host in enumerate(hosts):
+            document = WRITES[what](json.loads(host.read("main", "d.json")), numbers.pop())
+            team.commit(index, {"d.json": json.dumps(document).encode()})
+            if not at_once:
+                host.sync(hub)
+        if at_once:
+            settle(team.replicas)
+    [conflict] = hub.conflicts("main")
+    if conflict.kind != "order":  # an order has no single writer, so older ones can stay
+        assert len(conflict.place.sides) <= HOSTS
+
+
+def test_whoever_only_passes_a_value_on_does_not_replace_their_own_side() -> None:
+    team = team_with(3, {"v": "old"})
+    ann, bob, cid = team.replicas
+    for index, value in enumerate([b"ann", b"bob", b"cid"]):
+        team.commit(index, {"d.json": b'{"v": "%s"}' % value})
+    ann.sync(bob)
+    team.commit(1, {"d.json": b'{"v": "bob again"}'})
+    ann.sync(bob)
+    team.commit(0, {"unrelated": b"work"})
+    ann.sync(cid)
+    [conflict] = ann.conflicts("main")
+    assert sorted(conflict.place.contents) == [b'"ann"', b'"bob again"', b'"cid"']
+
+
+@pytest.mark.parametrize("path", TEMPLATES)
+def test_no_side_is_lost_if_two_merges_hide_the_same_one(path: str) -> None:
+    past = Past()
+    root = past.commit({path: TEMPLATES[path] % "old"})
+    words = ["alpha", "bravo", "zulu"]
+    heads = {past.commit({path: TEMPLATES[path] % word}, root) for word in words}
+    for common in heads:
+        tip = past.merge(*(past.go_on(past.merge(common, head)) for head in heads - {common}))
+        kept = past.files(tip)[path]
+        for conflict in past.conflicts(tip):
+            is_copy = conflict.kind == "copy"
+            kept += (
+                past.files(tip)[conflict.file.decode()] if is_copy else str(conflict.place.contents)
+            )
+        assert all(word in kept for word in words)
+
+
+@pytest.mark.parametrize("path", TEMPLATES)
+def test_an_author_who_goes_on_replaces_their_side(path: str) -> None:
+    past = Past()
+    author = past.commit({path: TEMPLATES[path] % "old"})
+    reader = past.go_on(author, {path: TEMPLATES[path] % "zulu"})
+    for number in range(5):
+        author = past.go_on(author, {path: TEMPLATES[path] % f"alpha {number}"})
+        reader = past.go_on(past.merge(reader, author))
+    [conflict] = past.conflicts(reader)
+    assert len(conflict.place.sides) == 2
+    everything = "".join(past.files(reader).values())
+    assert "zulu" in everything
+    assert "alpha 4" in everything
+
+
+@pytest.mark.parametrize("path", TEMPLATES)
+def test_a_new_conflict_follows_a_rename_on_another_head(path: str) -> None:
+    past = Past()
+    old, tea, soup = (TEMPLATES[path] % word for word in ("old", "tea", "soup"))
+    root = past.commit({path: old})
+    ann, bob = (past.commit({path: text}, root) for text in (tea, soup))
+    tip = past.merge(past.go_on(past.merge(ann, bob)), past.commit({f"new/{path}": soup}, bob))
+    assert [conflict.path.decode() for conflict in past.conflicts(tip)] == [f"new/{path}"]
+
+
+@pytest.mark.parametrize("path", TEMPLATES)
+def test_an_answer_counts_although_another_head_renamed_the_file(tmp_path: Path, path: str) -> None:
+    old, tea, soup = (TEMPLATES[path] % word for word in ("old", "tea", "soup"))
+    with merged_branches(tmp_path, {path: old}, {path: tea}, {path: soup}) as repository:
+        repository.switch("answer", create=True)
+        repository.resolve_conflicts(path, take="theirs")
+        commit(repository, {})
+        repository.switch("main")
+        commit(repository, {path: None, f"new/{path}": (tmp_path / path).read_bytes()})
+        repository.merge("answer")
+    assert files_in(tmp_path) == {"keep": b"x\n", f"new/{path}": soup.encode()}
+
+
+def rearrange(rng: Random, records: list[dict[str, Any]], field: str) -> None:
+    """Copy, move, delete and edit some records in place. A copy gets another value in `field`."""
+    for number in range(100, 105):
+        index = rng.randrange(len(records))
+        target = rng.randrange(len(records))
+        match rng.choice(["copy", "move", "delete", "edit"]):
+            case "copy":
+                records.insert(target, {**records[index], field: number})
+            case "move":
+                records.insert(target, records.pop(index))
+            case "delete":
+                del records[index]
+            case "edit":
+                records[index]["who"] = "Bob"
+
+
+@pytest.mark.parametrize("field", ["id", "title"])
+def test_an_answer_changes_its_own_record_or_stops(field: str) -> None:
+    """With ids, it only stops if the record is gone."""
+    for seed in range(60):
+        rng = Random(seed)
+        records = [{field: number, "who": "Ann", "v": "old"} for number in range(6)]
+        disputed = rng.choice(records)
+        versions = []
+        for value in ("old", "alpha", "zulu"):
+            disputed["v"] = value
+            versions.append({"d.json": json.dumps(records)})
+        drawing = Drawing()
+        [conflict] = drawing.conflicts(drawing.merge(*versions))
+        place = conflict.place
+        rearrange(rng, records, field)
+
+        file = ConflictFile(conflict.form, (place,))
+        answered = take_sides(
+            file, b"d.json", json.dumps(records).encode(), {place.id: place.contents[1]}
+        )
+
+        if answered is None:
+            is_unrecognizable = field != "id" and disputed["who"] != "Ann"
+            assert disputed not in records or is_unrecognizable, seed
+        else:
+            disputed["v"] = "alpha"
+            assert json.loads(answered) == records, seed
