@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
@@ -13,6 +13,7 @@ from pyvcs.objects.store.object_store import ObjectReader
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _WITHOUT_SEPARATORS = str.maketrans("+\r\n()", "     ")
+_VIA = re.compile(r" via(?P<heads>(?: [0-9a-f]{12})+)$")
 _LABEL = re.compile(
     r"(?P<who>.*?)(?:, (?P<time>[0-9-]{10} [0-9:]{5}) UTC)?"
     r" \((?:(?P<commit>[0-9a-f]{12})|uncommitted in \w+)\)"
@@ -59,8 +60,35 @@ def side_label(objects: ObjectReader, heads: str) -> str:
     return " + ".join(labels) or heads
 
 
+def writer_label(
+    objects: ObjectReader, heads: str, holders: Collection[Oid], look: Callable[[Oid], object]
+) -> str:
+    """Return the label of the commit that wrote a side, which `look` finds in the `holders`.
+
+    If that is not the only head, ` via ` and the abbreviated ids of the `heads` follow, because
+    they tell whose side it is. Without holders, return the label of the heads.
+    """
+    if not holders:
+        return side_label(objects, heads)
+    writer = first_with_same(objects, holders, look)
+    if not objects.commit(writer).parents and not look(writer):  # it has never been found
+        return side_label(objects, heads)
+    label = _commit_label(objects, writer)
+    commits = commits_named(objects, heads)
+    if commits == [writer]:
+        return label
+    return f"{label} via {' '.join(oid.short() for oid in commits)}"
+
+
+def without_heads(label: str) -> str:
+    """Return the part of a label that names the writer."""
+    return _VIA.sub("", label)
+
+
 def commit_prefixes(label: str) -> list[str]:
-    """Return the abbreviated ids of the commits in a label."""
+    """Return the abbreviated ids of the commits with which a side came into its merge."""
+    if via := _VIA.search(label):
+        return via["heads"].split()
     return re.findall(r"\(([0-9a-f]{12})\)", label)
 
 
@@ -71,7 +99,7 @@ def parse_label(label: str) -> list[Origin]:
     [Origin(person='Ann', machine='laptop', time='2026-12-26 21:45', commit='3b92f665435f')]
     """
     origins = []
-    for part in label.split(" + "):
+    for part in without_heads(label).split(" + "):
         if match := _LABEL.fullmatch(part):
             who = match["who"]
             person, machine = who.rsplit(" on ", 1) if " on " in who else (who, "")

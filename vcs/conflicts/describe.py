@@ -12,7 +12,7 @@ from pyvcs.conflicts.sentences import conflict_sentence
 from pyvcs.conflicts.suggested import text_suggestion, value_suggestion
 from pyvcs.merge.conflicts.conflict import Conflict, Form
 from pyvcs.merge.conflicts.conflict_file import parse_conflict_file
-from pyvcs.merge.conflicts.labels import first_with_same, side_label
+from pyvcs.merge.conflicts.labels import first_with_same, side_label, without_heads
 from pyvcs.merge.conflicts.take_sides import order_in
 from pyvcs.merge.conflicts.value_places import document_value, encode_value
 from pyvcs.merge.json.pointer import resolve_pointer
@@ -99,13 +99,14 @@ def describe_conflicts(
             suggestion = suggest_lines(conflict.path, conflict.file)
         elif conflict.form is Form.COPY and commit is not None:
             conflict = _with_labels(replica, conflict, commit)
+        writers = [replace(side, label=without_heads(side.label)) for side in conflict.place.sides]
         sides = tuple(
             SideDetails(
                 content=_readable(conflict, document, side.content),
                 label=side.label,
                 commit=next(iter(commits_of_side(replica, side)), None),
             )
-            for side in conflict.place.sides
+            for side in writers
         )
         base = _readable(conflict, document, conflict.place.base)
         return ConflictDetails(conflict, base, sides, ours, suggestion)

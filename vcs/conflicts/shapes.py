@@ -6,7 +6,7 @@ from typing import Any
 
 from pyvcs.conflicts.sentences import conflict_sentence
 from pyvcs.merge.conflicts.conflict import Conflict, ConflictSide, Form
-from pyvcs.merge.conflicts.labels import parse_label
+from pyvcs.merge.conflicts.labels import parse_label, without_heads
 
 
 def conflict_json(conflict: Conflict) -> dict[str, Any]:
@@ -29,7 +29,7 @@ def conflict_json(conflict: Conflict) -> dict[str, Any]:
 
 
 def _side_json(form: Form, side: ConflictSide) -> dict[str, Any]:
-    shape = {"text": _content(form, side.content), "label": side.label}
+    shape = {"text": _content(form, side.content), "label": without_heads(side.label)}
     origins = parse_label(side.label)
     if not origins:
         return shape | dict.fromkeys(("person", "machine", "time", "commit"))
