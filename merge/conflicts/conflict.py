@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import StrEnum
 
+from pyvcs.merge.conflicts.names import path_before_aside
 from pyvcs.merge.result import ConflictKind
 
 
@@ -81,4 +82,5 @@ class Conflict:
     def paths(self) -> set[bytes]:
         """All paths that a person may know it by: also those that the sides gave the file."""
         wanted = self.place.contents if self.form is Form.PATHS else ()
-        return {self.path, self.file, *filter(None, wanted)}
+        former = path_before_aside(self.path) or self.path
+        return {self.path, self.file, former, *filter(None, wanted)}

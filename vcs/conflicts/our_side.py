@@ -57,7 +57,7 @@ def _our_side(replica: Replica, conflict: Conflict, checked_out: Sequence[Oid]) 
             return 0
         if _contains(replica, later=sides[1], earlier=sides[0]):
             return 1
-    elif made_here:
+    elif len(made_here) == 1:
         return made_here[0]
     for head in checked_out:
         contained = [

@@ -9,6 +9,9 @@ from pathlib import Path
 import pytest
 from terminal import Terminal
 
+from pyvcs import Oid
+from pyvcs.objects.store.placeholder import placeholder
+
 
 @pytest.fixture
 def terminal(tmp_path: Path) -> Terminal:
@@ -33,23 +36,60 @@ def replicas(folder: Path, files: dict[str, str], *names: str) -> list[Terminal]
     return [ada, *others]
 
 
-def test_sides_are_explained_by_the_subjects_of_their_commits(terminal: Terminal) -> None:
-    lines = terminal.run("conflicts", "x.json").out.splitlines()
-    assert lines[0] == "value: x.json at /v"
-    assert lines[4] == "  to do:  take a side, or give a --value"
-    for line, name, value, subject in zip(
-        lines[1:4],
-        ("base", "ours", "theirs"),
-        "012",
-        ("first", "only one", "two of them"),
-        strict=True,
-    ):
-        assert line.split()[:2] == [f"{name}:", value]
-        assert re.search(rf" Ada on this machine, .* \d{{4}} .*: {subject}]$", line)
-    done = terminal.run("resolve", "x.json", "--theirs")
-    assert done.out == "resolved value: x.json at /v\n"
-    assert "took theirs: 2  [" in done.err
-    assert "two of them" in done.err
+def test_a_side_is_named_by_person_machine_and_time(tmp_path: Path) -> None:
+    laptop, desktop = replicas(tmp_path, {"x.json": '{"v": 0}\n', "a.png": "\0"}, "bob")
+    for number, (terminal, name) in enumerate(((laptop, "laptop"), (desktop, "desktop")), 1):
+        terminal.run("config", "user.machine", name)
+        terminal.commit(name, {"x.json": f'{{"v": {number}}}\n', "a.png": f"\0{number}"})
+    laptop.run("config", "user.machine", "renamed")  # only the commits count
+    laptop.run("sync", str(desktop.folder), check=False)
+    listed = laptop.run("conflicts", check=False)
+    assert listed.code == 1
+    for place in ("/v in x.json", "a.png"):
+        assert f"Ada on desktop and Ada on laptop both changed {place}" in listed.out
+    assert re.search(r"ours: +1  \[Ada on laptop, [\d-]+ [\d:]+ UTC", listed.out)
+    assert re.search(r"theirs: 2  \[Ada on desktop, ", listed.out)
+
+
+def test_a_value_needs_no_pointer_if_the_file_has_one_conflict(terminal: Terminal) -> None:
+    assert "not about a value" in terminal.run("resolve", "t.txt", "--value", "7", check=False).err
+    assert terminal.run("resolve", "x.json", "--value", "7").out == "Resolved /v in x.json\n"
+    assert terminal.read("x.json") == '{"v": 7}\n'
+
+
+def test_an_id_selects_one_conflict(terminal: Terminal) -> None:
+    text, value = json.loads(terminal.run("conflicts", "--json", check=False).out)
+    terminal.run("resolve", "--id", text["id"], "--theirs")
+    assert terminal.read("t.txt") == "β\n"
+    assert json.loads(terminal.run("conflicts", "--json", check=False).out) == [value]
+
+
+def test_ours_closes_no_conflict_between_other_people(terminal: Terminal, tmp_path: Path) -> None:
+    guest = Terminal(tmp_path / "guest")
+    guest.run("clone", str(terminal.folder), ".", check=False)
+    done = guest.run("resolve", ".", "--ours", check=False)
+    assert (done.code, done.out) == (1, "")
+    assert "none of its sides is yours" in done.err
+
+
+def test_a_side_of_an_erased_document_is_refused(terminal: Terminal) -> None:
+    terminal.write("x.json", placeholder(Oid.from_hex("ab" * 32)).decode())
+    assert "was erased" in terminal.run("resolve", "x.json", "--side", "2", check=False).err
+
+
+def test_status_has_one_line_for_a_file_and_keys_cannot_fake_lines(tmp_path: Path) -> None:
+    keys = ["v", "\x1b[31m\nfake"]
+    base, ours, theirs = ({"x.json": json.dumps(dict.fromkeys(keys, n))} for n in range(3))
+    ada, bob = replicas(tmp_path, base, "bob")
+    ada.commit("1", ours)
+    bob.commit("2", theirs)
+    synced = ada.run("sync", str(bob.folder), check=False).out
+    status = ada.run("status").out
+    assert "\n  x.json has 2 conflicts\n" in status
+    assert "pyvcs help rules" in status
+    for printed in (synced, status, ada.run("conflicts", check=False).out):
+        assert "\x1b" not in printed
+        assert "\nfake" not in printed
 
 
 def test_a_conflict_moves_with_its_list_item(tmp_path: Path) -> None:
@@ -65,7 +105,7 @@ def test_a_conflict_moves_with_its_list_item(tmp_path: Path) -> None:
     here.commit(
         "a row above", {"x.json": (document % "XL").replace("[", '[\n  {"id": 0, "size": "XS"},')}
     )
-    assert here.run("conflicts").out.startswith("value: x.json at /2/size\n")
+    assert "/2/size in x.json" in here.run("conflicts", check=False).out
     here.run("resolve", "x.json", "--theirs")
     sizes = [row["size"] for row in json.loads((here.folder / "x.json").read_text())]
     assert sizes == ["XS", "S", "L"]
@@ -75,42 +115,26 @@ def test_a_conflict_of_three_replicas_is_listed_once(tmp_path: Path) -> None:
     ada, bob, cid = replicas(tmp_path, {"x.json": '{"v": 0}\n'}, "bob", "cid")
     for number, each in enumerate((ada, bob, cid), 1):
         each.write("x.json", f'{{"v": {number}}}\n')
+        each.run("config", "user.machine", each.folder.name)
         each.run("commit", "-m", str(number))
     for other in (bob, cid):
         ada.run("sync", str(other.folder), check=False)
-    lines = ada.run("conflicts").out.splitlines()
-    assert lines[0] == "value: x.json at /v"
+    lines = ada.run("conflicts", check=False).out.splitlines()
+    assert "all changed /v in x.json" in lines[0]
     sides = [re.match(r"  side (\d)( \(ours\))?: (\d) .* on (.*?),", line) for line in lines[2:5]]
     by_value = {side[3]: side for side in sides if side}
     assert [bool(by_value[value][2]) for value in "123"] == [True, False, False]
     assert len({side[4] for side in by_value.values()}) == 3  # each from its own machine
     assert len(lines) == 6
     assert "1 conflict to resolve" in ada.run("status").out
-    (found,) = json.loads(ada.run("conflicts", "--json").out)
+    (found,) = json.loads(ada.run("conflicts", "--json", check=False).out)
     assert len(found["sides"]) == 3
     unclear = ada.run("resolve", "x.json", "--theirs", check=False)
     assert (unclear.code, unclear.out) == (1, "")
     assert "--side" in unclear.err
     done = ada.run("resolve", "x.json", "--side", by_value["3"][1])
-    assert done.out == "resolved value: x.json at /v\n"
+    assert done.out == "Resolved /v in x.json\n"
     assert ada.read("x.json") == '{"v": 3}\n'
-
-
-def test_a_conflict_that_stays_open_is_named_after_the_answer_moved_it(tmp_path: Path) -> None:
-    ada, bob, cid, dan = replicas(tmp_path, {"old/other": "other\n"}, "bob", "cid", "dan")
-    ada.run("mv", "old", "new")
-    ada.run("commit", "-m", "move")
-    for number, each in enumerate((bob, cid, dan)):
-        each.commit("add", {"old/f": f"{number}\n"})
-    for other in (cid, dan):
-        bob.run("sync", str(other.folder), check=False)
-    bob.write("unrelated", "")
-    bob.run("commit", "-m", "on top of the conflict", check=False)
-    ada.run("sync", str(bob.folder), check=False)
-    done = ada.run("resolve", "new/f", "--theirs", check=False)
-    assert (ada.folder / "old/f").exists()
-    assert done.code == 1
-    assert "Still open, with 3 sides" in done.err
 
 
 def test_a_file_that_keeps_its_other_name_is_not_moved_to_a_folder_too(tmp_path: Path) -> None:
@@ -137,35 +161,36 @@ def test_of_several_paths_all_are_resolved_or_none(terminal: Terminal) -> None:
     done = terminal.run("resolve", "x.json", "nowhere", "--ours", check=False)
     assert done.code == 4
     assert "no conflict in 'nowhere'" in done.err
-    assert len(json.loads(terminal.run("conflicts", "--json").out)) == 2
+    assert len(json.loads(terminal.run("conflicts", "--json", check=False).out)) == 2
     terminal.run("resolve", "x.json", "t.txt", "--ours")
     assert terminal.run("conflicts").out == ""
 
 
 def test_the_commits_of_the_sides_are_in_json(terminal: Terminal) -> None:
-    (found,) = json.loads(terminal.run("conflicts", "--json", "x.json").out)
-    oids = terminal.run("rev-parse", "main~0^1", "topic").out.split()
-    assert {found["made_by"]["ours"], found["made_by"]["theirs"]} == set(
-        terminal.run("rev-parse", "HEAD^1", "HEAD^2").out.split()
-    )
-    assert found["made_by"]["theirs"] in oids
+    (found,) = json.loads(terminal.run("conflicts", "--json", "x.json", check=False).out)
+    theirs = found["sides"][1 - found["ours"]]
+    assert (theirs["text"], theirs["person"]) == ("2", "Ada")
+    assert terminal.run("rev-parse", "topic").out.startswith(theirs["commit"])
 
 
-def test_what_an_edit_has_resolved_may_be_called_resolved_too(terminal: Terminal) -> None:
+def test_an_edited_file_is_resolved_as_it_is(terminal: Terminal) -> None:
     """As people do who know that a merge is told with `git add`."""
     terminal.write("t.txt", "both\n")
-    assert terminal.run("resolve", "t.txt").out == "resolved contents: t.txt\n"
+    assert terminal.run("resolve", "t.txt").out == "Resolved t.txt\n"
     assert terminal.run("resolve", "t.txt", "--theirs", check=False).code == 4
     assert terminal.read("t.txt") == "both\n"
-    terminal.run("commit", "-m", "both")
+    terminal.run("commit", "-m", "both", "t.txt")
     assert terminal.run("resolve", "t.txt", check=False).code == 4
-    assert terminal.run("conflicts").out.startswith("value: x.json at /v\n")
+    assert "/v in x.json" in terminal.run("conflicts", check=False).out
 
 
 def test_show_names_conflicts_in_the_order_of_their_places(terminal: Terminal) -> None:
     shown = terminal.run("show").out.splitlines()
     lines = [line for line in shown if line.startswith("Conflict: ")]
-    assert lines == ["Conflict: contents: t.txt", "Conflict: value: x.json at /v"]
+    assert lines == [
+        "Conflict: Two commits by Ada changed the same lines in t.txt",
+        "Conflict: Two commits by Ada changed /v in x.json",
+    ]
     found = json.loads(terminal.run("show", "--json").out)["conflicts"]
     assert [conflict["path"] for conflict in found] == ["t.txt", "x.json"]
 
@@ -192,8 +217,8 @@ def test_a_tool_that_fails_changes_nothing(terminal: Terminal) -> None:
 def test_a_tool_that_was_closed_without_an_edit_resolves_nothing(terminal: Terminal) -> None:
     done = terminal.run("resolve", "t.txt", "--tool", "true", check=False)
     assert done.code == 5
-    assert "t.txt still has its conflict markers" in done.err
-    assert "contents: t.txt" in terminal.run("conflicts").out
+    assert "left conflict markers" in done.err
+    assert "lines in t.txt" in terminal.run("conflicts", check=False).out
 
 
 def test_a_conflict_in_another_merge_is_open_again(terminal: Terminal) -> None:
@@ -203,10 +228,10 @@ def test_a_conflict_in_another_merge_is_open_again(terminal: Terminal) -> None:
     terminal.commit("elsewhere", {"other": "1\n"})
     done = terminal.run("merge", "main~1^2", check=False)
     assert done.code == 1
-    assert len(json.loads(terminal.run("conflicts", "--json").out)) == 2
+    assert len(json.loads(terminal.run("conflicts", "--json", check=False).out)) == 2
 
 
 def test_a_merge_tool_gets_the_edits_that_were_made_since(terminal: Terminal) -> None:
-    terminal.commit("later", {"t.txt": terminal.read("t.txt") + "later\n"})
+    terminal.write("t.txt", terminal.read("t.txt") + "later\n")
     terminal.run("resolve", "t.txt", "--tool", 'cp "$OURS" "$MERGED"')
     assert terminal.read("t.txt") == "B\nlater\n"

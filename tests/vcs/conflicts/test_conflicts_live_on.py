@@ -11,10 +11,9 @@ from typing import Any, NoReturn
 import pytest
 from people import ADA, commit, files_in, merged_branches, new_repository, root_of, write
 
-from pyvcs.conflicts.open_conflict import open_conflicts
-from pyvcs.conflicts.origins import origin
-from pyvcs.errors import MergeFailed, NotFound, Refused
-from pyvcs.merge.tree import merge_contents
+from pyvcs.conflicts.open_conflicts import open_conflicts
+from pyvcs.errors import MergeFailed
+from pyvcs.merge.tree import merge_entries
 from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.resolve import resolve
 from pyvcs.repository import Repository
@@ -29,7 +28,7 @@ def roles_in(repository: Repository) -> dict[str, str]:
 
 
 def pointers(repository: Repository) -> list[str | None]:
-    return [item.conflict.pointer for item in open_conflicts(repository._replica)]
+    return [item.pointer for item in open_conflicts(repository._replica)]
 
 
 def in_conflict(folder: Path, path: str, versions: Iterable[str]) -> Repository:
@@ -63,7 +62,7 @@ def test_a_conflict_follows_its_item_through_a_sync(
 def test_a_conflict_follows_its_item_in_the_working_tree(bob_in_conflict: Repository) -> None:
     shown = roles_in(bob_in_conflict)["bob"]
     write(root_of(bob_in_conflict), {"u.json": users(dan="x", cyd="x", ada="x", bob=shown)})
-    assert pointers(bob_in_conflict) == ["/1/role"]  # a conflict keeps its name until a commit
+    assert pointers(bob_in_conflict) == ["/3/role"]
     resolve(bob_in_conflict._replica, b"u.json", take="theirs")
     assert roles_in(bob_in_conflict) == {"dan": "x", "cyd": "x", "ada": "x", "bob": "admin"}
 
@@ -72,8 +71,7 @@ def test_a_side_never_replaces_a_value_that_is_none_of_the_sides(
     bob_in_conflict: Repository,
 ) -> None:
     write(root_of(bob_in_conflict), {"u.json": users(ada="x", bob="owner", cyd="x")})
-    with pytest.raises(NotFound):
-        resolve(bob_in_conflict._replica, b"u.json", take="theirs")
+    assert resolve(bob_in_conflict._replica, b"u.json", take="theirs").left
     assert roles_in(bob_in_conflict)["bob"] == "owner"
 
 
@@ -110,13 +108,13 @@ def test_a_merge_that_fails_is_a_conflict_and_all_else_syncs(
     other = clone_of(first, tmp_path / "b")
     commit(first, {"f.txt": "one\n2\n3\n"})
     commit(other, {"f.txt": "1\n2\nthree\n", "g": "new\n"})
-    monkeypatch.setattr(merge_contents, "merge_versions", fail)
+    monkeypatch.setattr(merge_entries, "merge_versions", fail)
     with pytest.warns(MergeFailed, match="f.txt"):
         first.sync(other)
     other.sync(first)
     assert first.resolve("main") == other.resolve("main")
     assert files_in(tmp_path / "a")["g"] == b"new\n"
-    assert [item.conflict.kind for item in open_conflicts(first._replica)] == ["unmerged"]
+    assert [item.kind for item in open_conflicts(first._replica)] == ["copy"]
     resolve(first._replica, b"f.txt", take="theirs")
     assert files_in(tmp_path / "a")["f.txt"] == b"1\n2\nthree\n"
 
@@ -148,8 +146,9 @@ def test_a_side_is_named_after_the_commit_that_wrote_it_and_not_a_later_one(
     commit(first, {path: edited_elsewhere})
     commit(other, {path: theirs})
     first.sync(other)
-    [item] = open_conflicts(first._replica)
-    assert origin(first._replica, item, item.ours) == wrote
+    [details] = first.describe_conflicts(first.open_conflicts())
+    assert details.ours is not None
+    assert details.sides[details.ours].commit == wrote
 
 
 def test_keeping_a_deleted_file_keeps_its_later_edits(tmp_path: Path) -> None:
@@ -162,30 +161,31 @@ def test_keeping_a_deleted_file_keeps_its_later_edits(tmp_path: Path) -> None:
 def test_an_edit_of_a_binary_in_conflict_belongs_to_the_side_that_is_shown(tmp_path: Path) -> None:
     repository = in_conflict(tmp_path, "a.png", (f"\0{n}" for n in (1, 2, 3)))
     commit(repository, {"a.png": "\x003, edited"})
+    assert resolve(repository._replica, b"a.png", take="ours").left
     resolve(repository._replica, b"a.png", take="theirs")
     assert files_in(tmp_path)["a.png"] == b"\x003, edited"
 
 
 @pytest.mark.parametrize("path", ["u.json", "v.json"])
-def test_half_of_a_rename_is_not_committed_while_the_file_is_in_conflict(
+def test_committing_half_of_a_rename_closes_no_conflict(
     bob_in_conflict: Repository, path: str
 ) -> None:
     root = root_of(bob_in_conflict)
     (root / "u.json").rename(root / "v.json")
-    with pytest.raises(Refused, match="was renamed to"):
-        commit_worktree(bob_in_conflict._replica, "half", [path.encode()], author=ADA)
+    commit_worktree(bob_in_conflict._replica, "half", [path.encode()], author=ADA)
+    assert len(bob_in_conflict.conflicts()) == 1
 
 
 @pytest.mark.parametrize(
-    ("path", "edit", "pointer"),
-    [("a.yaml", "%s---\nname: c\n", "/0/v"), ("a.json", '{"all": %s}', "/all/v")],
+    ("path", "edit"),
+    [("a.yaml", "%s---\nname: c\n"), ("a.json", '{"all": %s}')],
 )
 def test_a_conflict_stays_when_its_document_becomes_a_part_of_another(
-    tmp_path: Path, path: str, edit: str, pointer: str
+    tmp_path: Path, path: str, edit: str
 ) -> None:
     repository = in_conflict(tmp_path, path, (f'{{"v": {n}}}\n' for n in (1, 2, 3)))
     commit(repository, {path: edit % files_in(tmp_path)[path].decode()})
-    assert pointers(repository) == [pointer]
+    assert pointers(repository) == [None]
 
 
 def test_a_side_can_be_taken_under_a_name_that_tells_no_format(tmp_path: Path) -> None:

@@ -7,8 +7,8 @@ from pathlib import Path
 
 from people import ADA, commit, new_repository
 
-from pyvcs.conflicts.open_conflict import SideName, open_conflicts
-from pyvcs.conflicts.origins import origin
+from pyvcs.conflicts.answers import Answer
+from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.operations.resolve import resolve
 from pyvcs.repository import Repository
 
@@ -30,20 +30,20 @@ def two_replicas_in_conflict(folder: Path) -> tuple[Repository, Repository]:
 
 def test_both_settle_the_same_conflict_alike_and_agree(tmp_path: Path) -> None:
     ada, bob = two_replicas_in_conflict(tmp_path)
-    sides: list[tuple[Repository, SideName]] = [(ada, "ours"), (bob, "theirs")]
+    sides: list[tuple[Repository, Answer]] = [(ada, "ours"), (bob, "theirs")]
     for replica, side in sides:
         for item in open_conflicts(replica._replica):
-            resolve(replica._replica, item.conflict.path, take=side)
+            resolve(replica._replica, item.path, take=side)
         replica.commit("settle", author=ADA)
     ada.sync(bob)
     bob.merge()
     assert ada.tip() == bob.tip()
-    assert open_conflicts(ada._replica) == open_conflicts(bob._replica) == []
+    assert open_conflicts(ada._replica) == open_conflicts(bob._replica) == ()
 
 
 def test_a_side_is_explained_by_the_commit_that_made_it_so(tmp_path: Path) -> None:
     repository = new_repository(tmp_path)
-    base = commit(repository, {"x.json": JSON[0], "f": TEXT[0]}, "base")
+    commit(repository, {"x.json": JSON[0], "f": TEXT[0]}, "base")
     repository.switch("topic", create=True)
     theirs = commit(repository, {"x.json": JSON[2]}, "v is 2")
     commit(repository, {"x.json": JSON[2].replace("same", "equal"), "g": "1"}, "another place")
@@ -53,7 +53,6 @@ def test_a_side_is_explained_by_the_commit_that_made_it_so(tmp_path: Path) -> No
     ours = commit(repository, {"x.json": JSON[1], "f": TEXT[1]}, "v is 1")
     commit(repository, {"h": "1"}, "later")
     repository.merge("topic")
-    text, value = open_conflicts(repository._replica)
-    for item, expected in ((text, theirs_text), (value, theirs)):
-        sides = (item.conflict.base, item.ours, item.theirs)
-        assert [origin(repository._replica, item, side) for side in sides] == [base, ours, expected]
+    text, value = repository.describe_conflicts(repository.open_conflicts())
+    assert {side.commit for side in text.sides} == {ours, theirs_text}
+    assert {side.commit for side in value.sides} == {ours, theirs}

@@ -8,18 +8,19 @@ from pathlib import Path
 import pytest
 from people import Files, files_in, merged_branches
 
-from pyvcs.conflicts.open_conflict import Answer, SideName, open_conflicts
+from pyvcs.conflicts.answers import Answer
+from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.operations.resolve import resolve
 
 
 @pytest.mark.parametrize(("take", "run"), [("ours", [7, 8]), ("theirs", [8, 7]), ("base", [7, 8])])
 def test_the_side_that_is_taken_of_two_insertions_comes_first(
-    tmp_path: Path, take: SideName, run: list[int]
+    tmp_path: Path, take: Answer, run: list[int]
 ) -> None:
     base, ours, theirs = (json.dumps({"l": [1, 2, *new, 3, 4]}, indent=1) for new in ([], [7], [8]))
     repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
     [item] = open_conflicts(repository._replica)
-    assert (item.conflict.kind, item.conflict.pointer) == ("order", "/l")
+    assert (item.kind, item.pointer) == ("order", "/l")
     resolve(repository._replica, b"l.json", take=take)
     assert json.loads(files_in(tmp_path)["l.json"]) == {"l": [1, 2, *run, 3, 4]}
 
@@ -33,14 +34,14 @@ def test_the_side_that_is_taken_of_two_insertions_comes_first(
     ],
 )
 def test_a_side_can_be_taken_of_a_list_and_of_items_in_it(
-    tmp_path: Path, take: SideName, expected: list[object]
+    tmp_path: Path, take: Answer, expected: list[object]
 ) -> None:
     base, ours, theirs = (
         json.dumps([{"id": 1}, *new, {"id": 2}])
         for new in ([], [{"id": 7, "b": "x"}, {"id": 8}], [{"id": 7, "b": "y"}, {"id": 9}])
     )
     repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
-    kinds = [str(item.conflict.kind) for item in open_conflicts(repository._replica)]
+    kinds = [str(item.kind) for item in open_conflicts(repository._replica)]
     assert sorted(kinds) == ["order", "value"]
     resolve(repository._replica, b"l.json", take=take)
     assert json.loads(files_in(tmp_path)["l.json"]) == expected
@@ -59,7 +60,7 @@ def test_a_side_is_taken_at_every_place_of_a_list(
 ) -> None:
     base, ours, theirs = (json.dumps(each) for each in ([1, 2], [7, 1, 2, 9], [8, 1, 2, 6]))
     repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
-    assert [len(item.conflict.sides) for item in open_conflicts(repository._replica)] == [2, 2]
+    assert [len(item.place.sides) for item in open_conflicts(repository._replica)] == [2]
     resolve(repository._replica, b"l.json", take=take)
     assert json.loads(files_in(tmp_path)["l.json"]) == expected
 
@@ -87,7 +88,7 @@ _YAML = "# pier {0}\n- id: {0}\n  berths:\n    - '{0}{0}'  # in {0}\n"
 @pytest.mark.parametrize(("name", "record"), [("l.toml", _TOML), ("l.yaml", _YAML)])
 @pytest.mark.parametrize(("take", "ids"), [("ours", [1, 7, 8]), ("theirs", [1, 8, 7])])
 def test_records_are_reordered_as_they_were_written(
-    tmp_path: Path, name: str, record: str, take: SideName, ids: list[int]
+    tmp_path: Path, name: str, record: str, take: Answer, ids: list[int]
 ) -> None:
     base, ours, theirs, expected = (
         "\n".join(map(record.format, each)) for each in ([1, 2, 3, 5], [1, 2, 3, 7], [1, 5, 8], ids)
@@ -98,7 +99,7 @@ def test_records_are_reordered_as_they_were_written(
 
 
 @pytest.mark.parametrize("take", ["ours", "theirs", "base"])
-def test_a_list_and_a_word_take_turns_in_yaml(tmp_path: Path, take: SideName) -> None:
+def test_a_list_and_a_word_take_turns_in_yaml(tmp_path: Path, take: Answer) -> None:
     versions = {"base": "a: {n: 1}\n", "ours": "a:\n  - n: 1\n  - 2\n", "theirs": "a: word\n"}
     files: list[Files] = [{"l.yaml": each} for each in versions.values()]
     repository = merged_branches(tmp_path, *files)
@@ -122,22 +123,22 @@ def cards(*names: str) -> str:
 
 @pytest.mark.parametrize(("take", "names"), [("ours", "axb"), ("theirs", "bax")])
 def test_an_insertion_between_two_cards_that_the_other_side_swapped_is_about_order(
-    tmp_path: Path, take: SideName, names: str
+    tmp_path: Path, take: Answer, names: str
 ) -> None:
     base, ours, theirs = cards(*"ab"), cards(*"axb"), cards(*"ba")
     repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
-    assert [item.conflict.kind for item in open_conflicts(repository._replica)] == ["order"]
+    assert [item.kind for item in open_conflicts(repository._replica)] == ["order"]
     resolve(repository._replica, b"l.json", take=take)
     assert files_in(tmp_path)["l.json"].decode() == cards(*names)
 
 
 @pytest.mark.parametrize(("take", "new"), [("ours", ["x"]), ("theirs", [])])
 def test_an_answer_to_a_review_keeps_the_changes_that_are_not_in_doubt(
-    tmp_path: Path, take: SideName, new: list[str]
+    tmp_path: Path, take: Answer, new: list[str]
 ) -> None:
     base, ours, theirs = cards(*"abcd"), cards("a1", *"xcd"), cards(*"ac", "d2")
     repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
-    assert [item.conflict.kind for item in open_conflicts(repository._replica)] == ["review"]
+    assert [item.kind for item in open_conflicts(repository._replica)] == ["review"]
     resolve(repository._replica, b"l.json", take=take)
     assert files_in(tmp_path)["l.json"].decode() == cards("a1", *new, "c", "d2")
 
@@ -147,7 +148,7 @@ def test_an_array_of_tables_goes_with_its_last_table(tmp_path: Path) -> None:
         "n = 1\n" + "".join(f"\n[[pier]]\nid = {n}\n" for n in ids) for ids in ([1, 2], [1], [2])
     )
     repository = merged_branches(tmp_path, {"l.toml": base}, {"l.toml": ours}, {"l.toml": theirs})
-    assert (open_conflicts(repository._replica), files_in(tmp_path)["l.toml"]) == ([], b"n = 1\n")
+    assert (open_conflicts(repository._replica), files_in(tmp_path)["l.toml"]) == ((), b"n = 1\n")
 
 
 def test_a_table_stays_without_its_last_key(tmp_path: Path) -> None:

@@ -21,11 +21,11 @@ def test_a_conflict_stays_resolved_when_another_person_moves_its_item() -> None:
     bo.sync(ada)
     shown = json.loads(bo.read("main", "boats.json"))[1]["berth"]
     assert [conflict.pointer for conflict in bo.conflicts()] == ["/1/berth"]
-    ada.commit("settled", changes=berths(4))
+    ada.commit("settled", changes={**berths(4), "boats.json.conflict": None})
     bo.commit("a new boat", changes=berths(shown, "Skua"))
     assert [conflict.pointer for conflict in bo.conflicts()] == ["/2/berth"]
     bo.sync(ada)
-    assert bo.conflicts() == []
+    assert bo.conflicts() == ()
     assert bo.read("main", "boats.json") == berths(4, "Skua")["boats.json"]
 
 
@@ -41,9 +41,9 @@ def test_a_conflict_stays_resolved_when_another_person_has_a_merge_with_more_hea
         cy.commit("a new boat", changes=berths(1, f"Skua {number}"))
         ada.sync(bo)
         bo.sync(cy)
-        ada.commit("settled", changes=berths(4))
+        ada.commit("settled", changes={**berths(4), "boats.json.conflict": None})
         bo.commit("elsewhere", changes={"notes.txt": b"moored"})
         assert len(bo.conflicts()) == 1
         bo.sync(ada)
-        assert bo.conflicts() == []
+        assert bo.conflicts() == ()
         assert bo.read("main", "boats.json") == berths(4, f"Skua {number}")["boats.json"]
