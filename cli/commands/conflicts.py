@@ -14,6 +14,7 @@ from pyvcs import Answer, Conflict
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.conflict import detail_lines, details_shape
 from pyvcs.cli.format.json import conflict_shape
+from pyvcs.cli.format.status import has_legacy_tip
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import number
 from pyvcs.cli.session import Session
@@ -49,7 +50,7 @@ def conflicts(session: Session, paths: tuple[str, ...], as_json: bool) -> int:
     else:
         for details in found:
             write("\n".join(detail_lines(details)))
-    return CONFLICTS if found else DONE
+    return CONFLICTS if found or has_legacy_tip(repository) else DONE
 
 
 @click.command("resolve")

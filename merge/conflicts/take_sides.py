@@ -53,13 +53,22 @@ def take_sides(
         for place in places
         if file.form is Form.LINES and chosen[place.id] == place.shown
     }
+    keeps_both = all(chosen[place.id] not in (place.base, *place.contents) for place in places)
     merged = merge_text(
         base=file.text_with(rejected),
         ours=content,
         theirs=file.text_with(chosen),
-        resolve=_change_beside_an_edit,
+        resolve=_add_beside_an_edit if keeps_both else _change_beside_an_edit,
     )
     return merged.content if merged.is_clean else None
+
+
+def _add_beside_an_edit(
+    before: list[bytes], now: list[bytes], after: list[bytes]
+) -> list[bytes] | None:
+    """Add the second side, also where the answer to another conflict has added a third one."""
+    changed = _change_beside_an_edit(before, now, after)
+    return now + after if changed is None and not before else changed
 
 
 def _change_beside_an_edit(

@@ -11,6 +11,7 @@ from pyvcs.errors import PyvcsError
 from pyvcs.merge.conflicts.conflict import Conflict, ConflictSide, Form
 from pyvcs.merge.conflicts.labels import commit_prefixes
 from pyvcs.merge.conflicts.names import parse_conflict_name, short_id
+from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences, content_at, file_at
 from pyvcs.queries.revision import resolve_commit
@@ -22,12 +23,20 @@ MAX_OPERATIONS = 1_000
 MAX_CHECKED_OUT = 64
 
 _THE_FILE, _THE_COPY = range(2)
+_WANTS_THE_NAME = 1
 
 
 def our_sides(replica: Replica, conflicts: Collection[Conflict]) -> list[int | None]:
     """Return for each conflict the index of our side in `place.sides`, or None if none is ours."""
     checked_out = _checked_out(replica) if conflicts else []
-    return [_our_side(replica, conflict, checked_out) for conflict in conflicts]
+    ours = {conflict: _our_side(replica, conflict, checked_out) for conflict in conflicts}
+    our_files = {conflict.path for conflict, index in ours.items() if index is not None}
+    for conflict, index in ours.items():
+        # Our version may have joined a file after that had stepped aside for a folder.
+        stepped_aside = conflict.kind is ConflictKind.FILE_DIRECTORY
+        if index is None and stepped_aside and conflict.path in our_files:
+            ours[conflict] = _WANTS_THE_NAME
+    return [ours[conflict] for conflict in conflicts]
 
 
 def commits_of_side(replica: Replica, side: ConflictSide) -> list[Oid]:

@@ -110,7 +110,7 @@ def _names(sides: Iterable[ConflictSide]) -> dict[ConflictSide, str]:
             machines.setdefault(origin.person, set()).add(origin.machine)
 
     def name(origin: Origin) -> str:
-        return origin.who if len(machines[origin.person]) > 1 else origin.person
+        return origin.who if len(machines[origin.person] - {""}) > 1 else origin.person
 
     return {
         side: " with ".join(sorted({name(origin) for origin in of_side}))

@@ -188,11 +188,11 @@ def test_a_conflict_stays_when_its_document_becomes_a_part_of_another(
     assert pointers(repository) == [None]
 
 
-def test_a_side_can_be_taken_under_a_name_that_tells_no_format(tmp_path: Path) -> None:
+def test_a_conflict_stays_open_under_a_name_that_tells_no_format(tmp_path: Path) -> None:
     repository = in_conflict(tmp_path, "a.yaml", (f"v: {n}\n" for n in (1, 2, 3)))
     commit(repository, {"a.yaml": None, "a.yaml.old": files_in(tmp_path)["a.yaml"]})
-    resolve(repository._replica, b"a.yaml.old", take="ours")
-    assert files_in(tmp_path)["a.yaml.old"] == b"v: 2\n"
+    [left] = resolve(repository._replica, b"a.yaml.old", take="ours").left
+    assert left.place.contents == (b"3", b"2")
 
 
 @pytest.mark.parametrize("ending", ["\n", "\r\n"])
