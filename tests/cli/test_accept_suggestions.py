@@ -45,7 +45,7 @@ def diverged(folder: Path, files: Mapping[str, tuple[str, ...]]) -> Terminal:
 
 
 def suggestions(terminal: Terminal) -> dict[str, str | None]:
-    found = json.loads(terminal.run("conflicts", "--json").out)
+    found = json.loads(terminal.run("conflicts", "--json", check=False).out)
     return {
         each["path"] + (each["pointer"] or ""): each["suggestion"] and each["suggestion"]["name"]
         for each in found
@@ -79,7 +79,7 @@ def test_edits_since_the_merge_are_kept(tmp_path: Path) -> None:
     terminal.run("merge", "topic", check=False)
     marked = terminal.read("notes.txt")
     terminal.write("notes.txt", marked.replace("ten", "nine"))
-    assert terminal.run("resolve", "--suggested", "notes.txt", check=False).code == 1
+    assert terminal.run("resolve", "--suggested", "notes.txt", check=False).code == 5
     assert "nine" in terminal.read("notes.txt")
     terminal.write("notes.txt", marked.replace("title", "Tides"))
     terminal.run("resolve", "--suggested", "notes.txt")
@@ -93,7 +93,8 @@ def test_programs_get_the_suggestions(tmp_path: Path) -> None:
 
     repository = Repository.open(diverged(tmp_path, FILES).folder)
     repository.merge("topic")
-    values = [each.suggestion and each.suggestion.value for each in repository.conflicts()]
+    found = repository.describe_conflicts(repository.conflicts())
+    values = [details.suggestion and details.suggestion.value for details in found]
     assert values == [["a", "b", "c"], b"title\n\nat ten on Monday\n", ABSENT, "^2.0", None]
     live = open_document(repository, "package.json").conflicts
     assert [each.suggestion and each.suggestion.value for each in live] == values[2:]
@@ -126,7 +127,7 @@ def test_merge_accepts_what_the_setting_names_in_a_commit_of_its_own(tmp_path: P
     assert terminal.read("package.json") == manifest(tide="^2.0")
     assert repository.files() == ["package.json"]
     tip = repository._replica.store.commit(repository.resolve("main"))
-    assert (tip.is_automatic, tip.conflicts) == (False, ())
+    assert (tip.is_automatic, repository.conflicts()) == (False, ())
     assert repository._replica.store.commit(*tip.parents).is_canonical
     terminal.run("fsck")
     terminal.run("undo")
@@ -165,8 +166,9 @@ def test_a_sync_accepts_nothing(tmp_path: Path) -> None:
     there.commit("theirs", {"package.json": theirs})
     assert there.run("sync", check=False).code == 1
     for terminal in (here, there):
-        [conflict] = Repository.open(terminal.folder).conflicts()
-        assert conflict.suggestion is not None
+        repository = Repository.open(terminal.folder)
+        [details] = repository.describe_conflicts(repository.conflicts(), "main")
+        assert details.suggestion is not None
 
 
 def test_the_page_runs_as_it_is_shown(tmp_path: Path) -> None:

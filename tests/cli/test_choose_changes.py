@@ -106,12 +106,11 @@ def test_one_answer_can_decide_about_all_that_follow(person: Terminal) -> None:
     assert person.run("log", "--format", "%s").out == "some\nfirst\n"
 
 
-def test_a_file_in_conflict_is_recorded_whole(person: Terminal) -> None:
+def test_recording_a_change_leaves_the_conflict_of_its_file_open(person: Terminal) -> None:
     person.run("switch", "-c", "topic")
     person.commit("theirs", {"text": "theirs\n"})
     person.run("switch", "main")
     person.commit("ours", {"text": "ours\n"})
     person.run("merge", "topic", check=False)
     person.write("text", "one\ntwo\n")
-    assert "modified: text" in commit(person, "y").err
-    assert person.run("conflicts").out == ""
+    assert "1 conflict still to resolve" in commit(person, "y").err

@@ -74,7 +74,7 @@ def test_a_conflict_inside_a_range_says_how_to_go_on(terminal: Terminal) -> None
     assert subjects(terminal)[:3] == ["edit 9", "edit 3", "mine"]
     go_on = re.findall(r"then continue with `pyvcs (.*)`", done.err)[0].split()
     assert go_on[0] == "cherry-pick"
-    assert terminal.run("conflicts").out.startswith("add/add: b9")
+    assert "added b9" in terminal.run("conflicts", check=False).out
     terminal.run("resolve", "b9", "--ours")
     terminal.run("commit", "-m", "both")
     terminal.run(*go_on)

@@ -55,9 +55,8 @@ def test_conflicts_of_several_are_recorded(terminal: Terminal) -> None:
     terminal.run("switch", "main")
     done = terminal.run("merge", "one", "two", "three", check=False)
     assert done.code == 1
-    assert "base" in terminal.run("conflicts").out
-    shown = terminal.read("base")
-    assert all(name in shown for name in ("one", "two", "three"))
+    shown = terminal.run("conflicts", "base", check=False).out
+    assert all(f"| {name}" in shown for name in ("one", "two", "three"))
 
 
 def test_one_that_is_unknown_stops_all(terminal: Terminal) -> None:
@@ -89,4 +88,4 @@ def test_a_quiet_merge_still_names_conflicts(tmp_path: Path) -> None:
     terminal.commit("third", {"tide": "neap\n"})
     merged = terminal.run("merge", "--quiet", "moon", check=False)
     assert (merged.code, merged.out) == (1, "")
-    assert "Conflict: contents: tide\n" in merged.err
+    assert "Conflict: Two commits by Ada changed the same lines in tide\n" in merged.err

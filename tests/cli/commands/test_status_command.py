@@ -159,7 +159,7 @@ def test_a_bisection_is_mentioned_and_so_is_a_conflict(terminal: Terminal) -> No
     out = terminal.run("status").out
     assert "bisection" not in out
     assert "1 conflict to resolve" in out
-    assert "  value: soup.json at /salt\n" in out
+    assert "  Two commits by Ada changed /salt in soup.json\n" in out
 
 
 def test_a_sync_with_the_path_of_a_remote_counts_as_one_with_the_remote(terminal: Terminal) -> None:

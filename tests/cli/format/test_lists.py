@@ -52,8 +52,8 @@ def test_a_sync_says_on_which_other_branch_a_conflict_is(terminal: Terminal) -> 
         terminal.run("merge", f"{branch}-too", check=False)
     lines = other.run("sync", check=False).out.splitlines()
     assert sorted(line for line in lines if line.startswith("Conflict")) == [
-        "Conflict: contents: a",
-        "Conflict: contents: a (on aside)",
+        "Conflict: Two commits by Ada changed the same lines in a",
+        "Conflict: Two commits by Ada changed the same lines in a (on aside)",
     ]
 
 
