@@ -27,8 +27,22 @@ def write_markers(replica: Replica, tx: Transaction, conflicts: Collection[Confl
     if not conflicts or not replica.has_worktree:
         return
     files = PlannedFiles(replica)
-    plan_markers(files, open_conflicts(replica, paths={conflict.path for conflict in conflicts}))
+    in_these_files = open_conflicts(replica, paths={conflict.path for conflict in conflicts})
+    plan_markers(files, in_these_files)
     tx.commit(tx.refs, "write markers", replica.updater.plan_files(files.commit, files.changes))
+    for path in files.changes:
+        _warn_of_unmarked(files, path, in_these_files)
+
+
+def _warn_of_unmarked(files: PlannedFiles, path: bytes, conflicts: Iterable[Conflict]) -> None:
+    """Warn if the markers of a file leave out a conflict, since `resolve FILE` closes all."""
+    conflict_files = conflict_files_beside(files.replica.worktree, path)
+    unmarked = without_markers(path, files.read(path) or b"", conflict_files)
+    places = {conflict.place.id for conflict in conflicts if conflict.path == path}
+    if unmarked is not None and places - unmarked.places:
+        files.replica.notes.append(
+            f"the markers in {in_quotes(path)} don't show all its conflicts; `pyvcs conflicts` does"
+        )
 
 
 def plan_markers(files: PlannedFiles, conflicts: Iterable[Conflict]) -> None:

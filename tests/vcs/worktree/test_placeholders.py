@@ -193,7 +193,7 @@ def test_the_conflicts_of_an_erased_version_can_be_resolved(tmp_path: Path) -> N
     erased = made.read("a.json").encode()
     made.run("switch", "other")
     make_absent(opened(made), erased)
-    made.run("merge", "one", check=False)
+    opened(made).merge("one")
     assert {each.kind for each in opened(made).conflicts()} == {"copy", "value"}
     made.run("resolve", "--ours", "a.json", check=False)  # neither side of the value is ours
     made.run("resolve", "a.json")
