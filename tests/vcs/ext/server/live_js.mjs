@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import {once} from 'node:events';
 import {afterEach, test} from 'node:test';
-import {LiveDocument, answerWith} from '../../../vcs/ext/server/page/live.js';
+import {LiveDocument, answerWith} from '../../../../vcs/ext/server/page/live.js';
 
 const options = {server: process.env.SERVER, token: process.env.TOKEN};
 const opened = [];

@@ -71,9 +71,11 @@ def test_files_follow_the_page_and_uncommitted_work_stays(tmp_path: Path) -> Non
         typed = {"op": "replace", "path": "", "value": "typed\n"}
         edit = {"id": "1", "rev": str(repository.tip()), "ops": [typed]}
         owner.post("documents/keep", json=edit).raise_for_status()
-        assert files_in(tmp_path) == before
+        [conflict] = repository.open_conflicts(paths=["keep"])
+        assert set(conflict.place.contents) == {b"mine\n", b"typed\n"}
+        assert files_in(tmp_path)["b.txt"] == b"by hand\n"
         worktree = owner.get("status").json()["worktree"]
-        assert worktree == {"changed": 2, "behind": True, "in_the_way": ["keep"]}
+        assert (worktree["behind"], worktree["in_conflict"]) == (False, ["keep"])
 
 
 def test_the_page_resolves_files_that_have_the_markers_of_a_merge(tmp_path: Path) -> None:
@@ -90,4 +92,4 @@ def test_the_page_resolves_files_that_have_the_markers_of_a_merge(tmp_path: Path
         for conflict in owner.get("conflicts").json()["conflicts"]:
             answer = {"branch": "main", "conflict": conflict["id"], "take": "base"}
             owner.post("conflicts", json=answer).raise_for_status()
-    assert files_in(tmp_path) == files(1)
+    assert files_in(tmp_path) == {**files(1), "keep": b"x\n"}

@@ -114,21 +114,18 @@ def test_hooks_run_around_each_sync(here: Terminal) -> None:
     assert set((above / "post-sync").read_text().splitlines()) == {f"{there} {there}"}
 
 
-def test_conflicts_and_files_left_behind_are_logged_and_listed_with_the_peers(
+def test_conflicts_with_uncommitted_edits_are_logged_and_listed_with_the_peers(
     here: Terminal,
 ) -> None:
     there = here.at(here.folder.parent / "there")
     there.commit("deeper", {"depth.txt": "4 m\n"})
     here.write("depth.txt", "3 ft\n")
     here.run("config", "merge.accept", "words")  # which the watcher ignores
-    behind, conflict = "Edits in depth.txt are in the way", "conflict on main: contents: depth.txt"
+    conflict = "conflict on main: "
     with watching(here) as log:
-        wait_until(lambda: behind in log.read_text(), "files that stay behind")
-        assert behind in here.run("peers").out
-        here.run("commit", "-m", "flatter")
         wait_until(lambda: f"WARNING {conflict}" in log.read_text(), "a conflict")
         assert conflict in here.run("peers").out
-        assert "suggested: words" in here.run("conflicts").out
+        assert "suggested: words" in here.run("conflicts", check=False).out
         here.run("resolve", "depth.txt", "--ours")
         here.run("commit", "-m", "settled")
         wait_until(lambda: f"INFO settled: {conflict}" in log.read_text(), "no conflict")

@@ -62,9 +62,9 @@ def test_a_second_machine_with_files_loses_none_and_adds_no_rules() -> None:
     first.commit("before it was watched", author=Identity("Ada", "ada@example.org"))
     machine("a", {"same": "1\n", "other": "laptop\n"})
     second = machine("b", {"same": "1\n", "other": "desktop\n", "b": ""})
-    assert second.files("trunk") == ["a", "b", "other", "same"]
+    assert second.files("trunk") == ["a", "b", "other", "other.b14d3efa27.conflict", "same"]
     assert [conflict.path for conflict in second.status().conflicts] == [b"other"]
-    assert {"laptop", "desktop"} < set(Path("b/other").read_text().split())
+    assert set(second.conflicts()[0].place.contents) == {b"laptop\n", b"desktop\n"}
 
 
 def test_the_mount_point_of_a_known_stick_stays_empty() -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from itertools import islice
 
-from pyvcs.conflicts.open_conflicts import count_conflicts
+from pyvcs.conflicts.open_conflicts import conflicts_in_worktree, count_conflicts
 from pyvcs.ext.server.documents import Documents, path_json
 from pyvcs.merge.json.value import Json
 from pyvcs.objects.commit import Commit
@@ -52,8 +52,12 @@ def _tags(replica: Replica, refs: Refs) -> dict[str, list[Oid]]:
 
 def _worktree(replica: Replica) -> Json:
     refs = replica.refs
+    snapshot = WorktreeSnapshot(replica, refs.position.commit)
+    conflicts = conflicts_in_worktree(snapshot)
+    uncommitted = {conflict.path for conflict in conflicts if conflict.file in snapshot.changes}
     return {
-        "changed": len(WorktreeSnapshot(replica, refs.position.commit).changes),
+        "changed": len(snapshot.changes),
+        "in_conflict": [*map(path_json, sorted(uncommitted))],
         "behind": refs.is_behind,
         "in_the_way": [*map(path_json, edits_in_the_way(replica) if refs.is_behind else ())],
     }

@@ -109,11 +109,12 @@ function markFile() {
 }
 
 // The page shows and makes commits. Say where the files on the owner's disk differ from them.
-function showWorktree({branch, worktree: {changed, behind, in_the_way: inTheWay} = {}}) {
+function showWorktree({branch, worktree: {changed, behind, in_the_way: inTheWay, in_conflict: inConflict = []} = {}}) {
   $('uncommitted').textContent = changed ? `${counted(changed, 'file')} with uncommitted changes. This page shows what is committed.` : '';
   $('notice').replaceChildren(...!behind ? [] : !inTheWay.length ? [`Your files are behind ${branch}. `, ...withCode('`pyvcs merge` updates them.')]
     : [`Your files are behind ${branch}, because your uncommitted edits of ${inTheWay.join(', ')} conflict with it. They are untouched. `,
       ...withCode('Run `pyvcs commit`, then `pyvcs merge`.')]);
+  if (inConflict.length) $('notice').append(` Your uncommitted edits of ${inConflict.join(', ')} have conflicts. `, ...withCode('`pyvcs conflicts` shows them.'));
 }
 
 // Load what the menu shows, and return whether a branch or tag has moved.
