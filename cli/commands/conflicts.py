@@ -20,7 +20,6 @@ from pyvcs.cli.parser.parameters import number
 from pyvcs.cli.session import Session
 from pyvcs.cli.suggestions import accept_suggested
 from pyvcs.cli.terminal.output import info, write, write_json
-from pyvcs.conflicts.answers import missing_sides
 from pyvcs.conflicts.sentences import place_name
 from pyvcs.errors import Refused, Usage
 from pyvcs.state.programs import shell_command
@@ -133,7 +132,7 @@ def resolve(
             *asked, pointer=pointer, place_id=place_id, tool=partial(_run_tool, tool)
         )
     _tell_done(resolved.done, as_json=as_json)
-    _tell_left(session, resolved.left, take)
+    _tell_left(resolved.left, resolved.missing_sides)
     return CONFLICTS if resolved.left else DONE
 
 
@@ -154,10 +153,8 @@ def _tell_done(done: Sequence[Conflict], *, as_json: bool) -> None:
         info("hint: `pyvcs commit` records it")
 
 
-def _tell_left(session: Session, left: Sequence[Conflict], take: Answer | None) -> None:
+def _tell_left(left: Sequence[Conflict], reasons: Mapping[Conflict, str]) -> None:
     """Say why some conflicts are still open, and what to do about them."""
-    ours = [details.ours for details in session.repository.describe_conflicts(left)]
-    reasons = missing_sides(dict(zip(left, ours, strict=True)), take)
     for conflict in left:
         reason = reasons.get(conflict, "the answer doesn't fit the file as it is now")
         info(f"Still open: {place_name(conflict)} (id {conflict.place.id}), because {reason}")

@@ -8,7 +8,7 @@ Invariant.   An answer changes only its place, or it stops. An answer about an o
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 
 from pyvcs.errors import CannotWrite, NotJson
 from pyvcs.merge.conflicts.conflict import Form, Place
@@ -34,18 +34,20 @@ def take_sides(
     chosen: Mapping[str, bytes],
     *,
     overwrite: bool = False,
+    like: Iterable[bytes] = (),
 ) -> bytes | None:
     """Return the `content` of the file at `path`, with what was `chosen` for some places, by id.
 
     `file` is its conflict file, of values, lines or files. Returns None if the content has changed
     at one of these places. With `overwrite`, a value of a document is set without a merge.
+    `like` are other versions of the document, which show how a value was written.
     """
     places = [place for place in file.places if place.id in chosen]
     if file.form is Form.VALUES:
         answers = {place: chosen[place.id] for place in places}
         try:
             document = parse_document(path, content, file.format)
-            return _take_values(document, answers, overwrite=overwrite)
+            return _take_values(document, answers, like, overwrite=overwrite)
         except (NotJson, ValueError):  # it is invalid, or its format can't hold this value
             return None
     rejected = {
@@ -90,7 +92,7 @@ def _change_beside_an_edit(
 
 
 def _take_values(
-    document: Document, answers: Mapping[Place, bytes], *, overwrite: bool
+    document: Document, answers: Mapping[Place, bytes], like: Iterable[bytes], *, overwrite: bool
 ) -> bytes | None:
     addresses = Addresses(document.value)
     choices = []
@@ -105,7 +107,7 @@ def _take_values(
     if identical_values(result, document.value):
         return document.content
     try:
-        return replace_value(document, result).content
+        return replace_value(document, result, like).content
     except CannotWrite:
         # A block of YAML that becomes the last value needs the final newline that the file lacks.
         newline = line_ending(document.content) or LF

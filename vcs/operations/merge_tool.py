@@ -67,7 +67,8 @@ def resolve_with_tool(
                 done += [conflict for conflict in group if _ask_value(replica, conflict, tool)]
             elif _ask_file(replica, group, tool):
                 done += group
-    return Resolved(tuple(done), tuple(conflict for conflict in conflicts if conflict not in done))
+    left = tuple(conflict for conflict in conflicts if conflict not in done)
+    return Resolved(tuple(done), left, missing_sides={})
 
 
 def _ask_value(replica: Replica, conflict: Conflict, tool: Tool) -> bool:

@@ -104,7 +104,7 @@ def test_a_list_and_a_word_take_turns_in_yaml(tmp_path: Path, take: Answer) -> N
     files: list[Files] = [{"l.yaml": each} for each in versions.values()]
     repository = merged_branches(tmp_path, *files)
     resolve(repository._replica, b"l.yaml", take=take)
-    assert files_in(tmp_path)["l.yaml"].decode() == versions[take]
+    assert files_in(tmp_path)["l.yaml"].decode() == versions[str(take)]
     repository.undo()
     resolve(repository._replica, b"l.yaml", pointer="/a", value=b"5")
     assert files_in(tmp_path)["l.yaml"] == b"a: 5\n"
