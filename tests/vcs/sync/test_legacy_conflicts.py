@@ -44,7 +44,7 @@ def test_the_hint_turns_the_conflicts_of_a_sync_into_files(tmp_path: Path) -> No
 
 def test_the_hints_show_and_close_committed_conflicts(tmp_path: Path) -> None:
     terminal = checked_out("committed", tmp_path)
-    for command in (("clone", ".", "../clone"), ("sync", "../clone")):
+    for command in (("clone", ".", "../clone"), ("sync", "../clone"), ("conflicts",)):
         result = terminal.run(*command, check=False)
         assert result.code == 1
         assert "main has open conflicts from pyvcs 0.2.0" in result.err
