@@ -30,7 +30,7 @@ def identity(monkeypatch: pytest.MonkeyPatch) -> None:
 def add_heads(repository: Repository, count: int) -> list[Oid]:
     """Commit many files at the same time, each alone on top of the current tip."""
     refs, tip = repository._replica.refs, repository.resolve()
-    info = CommitInfo((tip,), (), "edit", repository._replica.identity())
+    info = CommitInfo((tip,), "edit", repository._replica.identity())
     heads: list[Oid] = []
     with StoreWriter(repository._replica.store) as writer:
         file = writer.put(b"1")
