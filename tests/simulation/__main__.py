@@ -71,6 +71,12 @@ def _print_summary(runs: Sequence[Run]) -> None:
     print(f"# runs: {len(runs):,}, steps: {steps:,}, faults: {faults.total():,}")
     for kind, count in faults.most_common():
         print(f"# {count:4}  {kind}: {KINDS[kind]}")
+    answered = sum(run.answered.total for run in runs)
+    came_back = [run.answered.came_back for run in runs if run.answered.came_back]
+    print(
+        f"# answered conflicts: {answered:,}, came back: {sum(came_back):,},"
+        f" runs in which one came back: {len(came_back):,}"
+    )
 
 
 if __name__ == "__main__":

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 import tomllib
+from collections import Counter
 from collections.abc import Iterator
 from functools import lru_cache
 from typing import Any, NamedTuple
@@ -15,10 +16,14 @@ from pyvcs.objects.kind import Mode
 
 TOKEN = re.compile(r"t\d+q")
 MARKER = re.compile(r"^(<{7,}|>{7,}|\|{7,}|={7,})( |$)", re.MULTILINE)
-BLOCK = re.compile(r"^<{7,}.*?^>{7,}", re.MULTILINE | re.DOTALL)
+BLOCK = re.compile(
+    r"^<{7,}.*\n(?P<upper>(?s:.*?))"
+    r"(?:^\|{7,}(?P<base_label>.*)\n(?P<base>(?s:.*?)))?"
+    r"^={7,}\n(?P<lower>(?s:.*?))"
+    r"^>{7,}.*\n",
+    re.MULTILINE,
+)
 _BASE_LINES = re.compile(r"^\|{7,}.*?^(?=={7,})", re.MULTILINE | re.DOTALL)
-NOTE = re.compile(r"^note .*\n", re.MULTILINE)
-"""A line that somebody wrote between conflict markers. It is content, even in the base."""
 
 RULES, COUNTER = ".pyvcs.toml", "counter.json"
 """The files of the merge rules and of a counter. No step moves or removes them."""
@@ -42,9 +47,15 @@ def tokens(*values: object) -> Tokens:
     return frozenset(token for text in texts for token in TOKEN.findall(text))
 
 
+def token_counts(text: str) -> Counter[str]:
+    """Return how often a text has each token. Between markers, it counts at most once."""
+    between_markers = tokens(*(block["upper"] + block["lower"] for block in BLOCK.finditer(text)))
+    return Counter(TOKEN.findall(BLOCK.sub("", text))) | Counter(between_markers)
+
+
 def without_base(text: str) -> str:
-    """Return a text without the lines of the base between its markers, except for notes."""
-    return _BASE_LINES.sub(lambda x: "".join(NOTE.findall(x[0])), text) if "|" in text else text
+    """Return a text without the lines of the base between its markers."""
+    return _BASE_LINES.sub("", text) if "|" in text else text
 
 
 def is_document(path: str) -> bool:
@@ -90,6 +101,12 @@ def all_values(value: Any) -> Iterator[Any]:
     if isinstance(value, dict | list):
         for inner in value.values() if isinstance(value, dict) else value:
             yield from all_values(inner)
+
+
+def records_in(document: Any) -> dict[str, Any]:
+    """Return the objects with an id at any depth of a document, by their id."""
+    objects = (value for value in all_values(document) if isinstance(value, dict))
+    return {record["id"]: record for record in objects if "id" in record}
 
 
 def _members(table: dict[str, str]) -> list[str]:

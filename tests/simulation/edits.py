@@ -36,13 +36,14 @@ class Editor:
         return File(start + "".join(self.line() for _ in range(8)))
 
     def edited(self, path: str, file: File) -> File:
-        """Return a file after one edit. A document that doesn't parse stays as it is."""
+        """Return a file after one edit."""
         if file.mode is Mode.SYMLINK:
             return File(self.token(), Mode.SYMLINK)
+        if MARKER.search(file.text):
+            return File(self._edited_markers(path, file.text), file.mode)
         if not is_document(path):
             return File(self._edited_text(file.text), file.mode)
-        if (value := deepcopy(parse(path, file.text))) is None:
-            return file
+        value = deepcopy(parse(path, file.text))
         self.edit_value(value)
         return File(dump(path, value), file.mode)
 
@@ -58,23 +59,23 @@ class Editor:
 
     def _edited_text(self, text: str) -> str:
         how = self._random.random()
-        if MARKER.search(text):
-            return self._edited_conflict(text, how)
         lines = text.splitlines(keepends=True)
         at = self._random.randint(text.startswith("\0"), len(lines))
         lines[at : at + (how > 0.65)] = [self.line()] * (how < 0.9)
         return "".join(lines)
 
-    def _edited_conflict(self, text: str, how: float) -> str:
-        """Write below the markers or between them, or keep both sides and delete the markers."""
-        if how < 0.2:
-            return text + self.line()
+    def _edited_markers(self, path: str, text: str) -> str:
+        """Keep one side or both and delete the markers, or write below them or between them."""
+        how = self._random.random()
+        if how < 0.4 or is_document(path):
+            side = self._random.choice(["upper", "lower"])
+            return BLOCK.sub(lambda block: block[side], text)
         if how < 0.5:
-            ends = [
-                at + 1 for x in BLOCK.finditer(text) for at in range(*x.span()) if text[at] == "\n"
-            ]
-            at = self._random.choice(ends or [len(text)])
-            return f"{text[:at]}note {self.token()}\n{text[at:]}"
+            return text + self.line()
+        if how < 0.7:
+            block = self._random.choice(list(BLOCK.finditer(text)))
+            at = block.end(self._random.choice(["upper", "lower"]))
+            return text[:at] + self.line() + text[at:]
         lines = without_base(text).splitlines(keepends=True)
         return "".join(dict.fromkeys(line for line in lines if not MARKER.match(line)))
 

@@ -5,21 +5,17 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any
 
-from pyvcs.objects.conflict import Conflict
 from pyvcs.objects.oid import Oid
 from simulation.contents import (
     BLOCK,
     MARKER,
     TOKEN,
-    Files,
-    all_values,
     is_document,
     parse,
+    token_counts,
     tokens,
-    value_at,
     without_base,
 )
-from simulation.versions import Version
 
 
 @dataclass
@@ -27,7 +23,11 @@ class Model:
     """All that the checks know about the steps so far."""
 
     removed: set[str] = field(default_factory=set)
-    """Tokens that somebody asked to remove. No other token may disappear."""
+    """Tokens that somebody deleted, replaced as their writer, or answered against."""
+    removed_by: dict[Oid, set[str]] = field(default_factory=dict)
+    """For each commit of a person: the tokens that it removes in one of these ways."""
+    written: dict[str, set[str]] = field(default_factory=dict)
+    """For the id of each replica: the tokens that its commits have put into ordinary files."""
     copied: set[str] = field(default_factory=set)
     """Tokens that somebody asked to have again. No other token may be twice in a file."""
     moved: set[str] = field(default_factory=set)
@@ -53,20 +53,12 @@ class Model:
 
     def note_edit(self, path: str, old: str, new: str) -> None:
         """Note that somebody changed the text of a file."""
-        self.removed |= tokens(old) - tokens(new)
+        self.removed.update(token_counts(old) - token_counts(new))
         self.moved |= _moved(old, new)
         if not MARKER.search(new):  # two people may keep a line of a conflict at two places
-            self.copied |= tokens(*BLOCK.findall(without_base(old)))
+            self.copied |= tokens(*(block[0] for block in BLOCK.finditer(old)))
         for token, home in homes_in(parse(path, new) if is_document(path) else None).items():
             self.homes.setdefault(token, home)
-
-    def note_decisions(self, version: Version, files: Files) -> None:
-        """Note that edited files may decide conflicts of a version, and drop their other sides."""
-        decided = [each for each in version.conflicts if _is_decided(each, version, files)]
-        for conflict in decided:
-            path = conflict.path.decode()  # a copy in another file doesn't keep a side
-            there = {path: files[path]} if conflict.pointer and path in files else files
-            self.removed |= version.in_sides([conflict]) - Version(there, {}).shown
 
     def note_going_back(self, name: str) -> None:
         """Note that a replica may no longer have what it has synced."""
@@ -88,18 +80,3 @@ def homes_in(document: Any) -> dict[str, tuple[str, str]]:
     """Return the id of the record and the key for each value in the records of a document."""
     items = document.get("items", []) if isinstance(document, dict) else []
     return {value: (item.get("id"), key) for item in items for key, value in item.items()}
-
-
-def _is_decided(conflict: Conflict, version: Version, files: Files) -> bool:
-    """Return whether somebody changed the value in conflict, or the file of any other conflict."""
-    for path in map(bytes.decode, conflict.paths):
-        old, new = version.files.get(path), files.get(path)
-        if old == new:
-            continue
-        if old is None or new is None or conflict.kind == "order":
-            return True
-        if conflict.pointer is None:
-            return not (conflict.kind == "contents" and MARKER.search(new.text))
-        shown = value_at(parse(path, old.text), conflict.pointer)
-        return not tokens(shown) or shown not in all_values(parse(path, new.text))
-    return False

@@ -7,6 +7,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from random import Random
 
+from simulation.checks.answered import Answered, count_answered
 from simulation.checks.end import check_end
 from simulation.checks.sharing import on_shared_branches
 from simulation.faults import Fault
@@ -41,6 +42,7 @@ class Run:
     fault: str
     script: tuple[str, ...]
     """The commands, for bash. A comment at the end names the last commit."""
+    answered: Answered
 
 
 def profile_of(seed: int) -> Profile:
@@ -95,7 +97,8 @@ def play(
     last = f"# the last commit was {next(reversed(world.versions.commits), None)}"
     gc.collect()  # closes the files of the replicas
     script = (*world.shell.script, last)
-    return Run(seed, taken, None if fault is None else fault.kind, str(fault or ""), script)
+    kind = None if fault is None else fault.kind
+    return Run(seed, taken, kind, str(fault or ""), script, count_answered(world.versions))
 
 
 def _names(seed: int) -> tuple[str, ...]:
@@ -106,6 +109,7 @@ def _set_up(world: World, seed: int) -> None:
     world.begin_step(0, seed)
     profile, (first, *others) = world.profile, world.names
     count = min(world.random.choice([1, 2, 2, 3, 5]), profile.max_files, len(profile.files))
+    world.shell.look(".", "config", "--global", "user.machine", "laptop")  # not the real host
     world.shell.pyvcs(".", "init", first)
     for path in world.random.sample(profile.files, count):
         world.write(first, path, world.editor.new_file(path))

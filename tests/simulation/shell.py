@@ -105,6 +105,11 @@ class Shell:
             self.script.append(shlex.join(["mv", f"{folder}/{old}", f"{folder}/{new}"]))
             Path(folder, old).rename(Path(folder, new))
 
+    def delete(self, folder: str, path: str) -> None:
+        """Delete a file."""
+        self.script.append(shlex.join(["rm", f"{folder}/{path}"]))
+        Path(folder, path).unlink()
+
     def remove(self, folder: str) -> None:
         """Remove a folder, if it exists."""
         self.script.append(f"rm -rf {folder}")

@@ -11,9 +11,12 @@ import pytest
 
 pytestmark = pytest.mark.skipif(not hasattr(os, "fork"), reason="the simulation needs os.fork")
 
-PROFILES = 15
+TESTS = Path(__file__).parents[1]
+
+PROFILES = 16
 """Seeds that differ by this number have the same profile, see `profiles.py`."""
 
+HOT = 1
 SERVER = 6
 WITH_EXTENSIONS = (4, 5, SERVER, 12, 14)
 """The profiles with live documents or a server."""
@@ -28,7 +31,7 @@ def simulate(*words: str, hash_seed: str = "random") -> str:
     """Run the simulation in a process of its own, because it replaces the clock."""
     done = subprocess.run(
         [sys.executable, "-m", "simulation", "--jobs", "1", *words],
-        cwd=Path(__file__).parents[1],
+        cwd=TESTS,
         env={**os.environ, "PYTHONHASHSEED": hash_seed},
         capture_output=True,
         text=True,
@@ -41,6 +44,17 @@ def simulate(*words: str, hash_seed: str = "random") -> str:
 @pytest.mark.parametrize("seed", SEEDS)
 def test_nothing_goes_wrong(seed: int) -> None:
     assert "faults: 0" in simulate(str(seed))
+
+
+@pytest.mark.parametrize(
+    ("planted", "found"),
+    [("merge_forgets_a_side", "lost-"), ("edit_closes_a_conflict", "lost-in-commit")],
+)
+def test_a_planted_loss_is_found(planted: str, found: str) -> None:
+    command = [sys.executable, "-m", "simulation.planted", planted, str(HOT)]
+    done = subprocess.run(command, cwd=TESTS, capture_output=True, text=True, check=False)
+    assert done.returncode == 1
+    assert f": {found}" in done.stdout, done.stderr
 
 
 @pytest.mark.extension

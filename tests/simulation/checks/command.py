@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 
 from pyvcs.cli.exit_codes import CONFLICTS
 from simulation.checks.erased import check_erased
-from simulation.checks.files import check_worktree
+from simulation.checks.files import check_files, check_new_markers
 from simulation.checks.history import check_new_commits, check_nothing_made_up
 from simulation.checks.sharing import check_removals, on_shared_branches
 from simulation.shell import KILLED, Done
@@ -37,29 +37,33 @@ class Outcome:
         return self.after.refs.operation != self.before.refs.operation
 
 
-def checked(
-    world: World, name: str, *words: str, removes: bool = False, leaves: bool = False
-) -> Outcome:
+def checked(world: World, name: str, *words: str, leaves: bool = False) -> Outcome:
     """Run a command that `undo` can undo, and check the result.
 
-    With `removes`, the person asks to remove whatever disappears from the files. With `leaves`,
-    the command goes to another line of work, so only uncommitted tokens must stay.
+    With `leaves`, the command goes to another line of work, so only uncommitted tokens must stay.
     """
     outcome = run(world, name, *words)
-    before, after = outcome.before, outcome.after
-    if removes:
-        world.model.removed |= (before.held - after.held) | (before.shown - after.shown)
-        world.model.removed.update(before.holders - after.holders)  # from one copy of a file
-        world.model.copied |= after.shown - before.shown
-    check_survivors(world, words[0], before, after, leaves=leaves)
+    check_outcome(world, name, outcome, leaves=leaves)
+    return outcome
+
+
+def check_outcome(world: World, name: str, outcome: Outcome, *, leaves: bool = False) -> None:
+    """Check the result of `run`, once the model knows what the person asked to remove."""
+    before = outcome.before
+    after = outcome.after
+    command = outcome.words[0]
     check_new_commits(world)
-    check_worktree(world, name, after)
-    edits = words[0] in ("mv", "rm", "resolve") or words[:2] == ("stash", "pop")
-    if before.is_clean and not after.is_clean and not edits:
-        world.fault("dirty", f"after {words[0]}")
+    check_survivors(world, command, before, after, leaves=leaves)
+    check_files(world, after)
+    check_new_markers(world, command, before, after)
+    only_edits = command in ("mv", "rm", "commit") and not before.refs.is_behind
+    if only_edits and len(after.questions) < len(before.questions):
+        world.fault("closed-by-edit", " ".join(outcome.words))
+    edits = command in ("mv", "rm", "resolve") or outcome.words[:2] == ("stash", "pop")
+    if before.is_clean and not edits and after.edited_paths - after.with_markers:
+        world.fault("dirty", f"after {command}")
     if outcome.is_logged and world.chance(_UNDONE):
         _check_undo(world, name, outcome)
-    return outcome
 
 
 def run(world: World, name: str, *words: str) -> Outcome:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from pyvcs.refs.ref import ERASED_BRANCH
 from simulation.checks.erased import check_erased
-from simulation.checks.history import ancestors, check_new_commits, check_nothing_made_up
+from simulation.checks.history import check_new_commits, check_nothing_made_up
 from simulation.server import HUB
-from simulation.versions import State
+from simulation.versions import State, ancestors
 from simulation.world import World
 
 

@@ -2,40 +2,30 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Collection
-
-from simulation.contents import MARKER, TOKEN, is_document, parse, tokens, value_at
+from simulation.contents import BLOCK, is_document, parse, token_counts, tokens
 from simulation.model import homes_in
 from simulation.versions import State, Version
 from simulation.world import World
 
-
-def check_worktree(world: World, name: str, state: State) -> None:
-    """Check the files of a working tree."""
-    in_conflict = paths_in_conflict(state)
-    if in_conflict - state.files.keys():  # a file may have moved, with its conflicts
-        for conflict in world.shell.json(name, "conflicts"):
-            in_conflict |= {conflict["path"], *(side["path"] for side in conflict["sides"])}
-    check_files(world, state, in_conflict)
+_OWN_MERGES = ("merge", "rebase", "cherry-pick", "revert", "stash", "switch", "resolve")
+"""The commands that may write markers into the working tree."""
 
 
-def paths_in_conflict(version: Version) -> set[str]:
-    return {path.decode() for conflict in version.conflicts for path in conflict.paths}
-
-
-def check_files(world: World, version: Version, in_conflict: Collection[str]) -> None:
-    """Check that documents are valid, and that only conflicts leave markers or copies."""
-    for path, (text, _) in version.files.items():
+def check_files(world: World, version: Version) -> None:
+    """Check that documents are valid, and that only a conflict leaves a token twice in a file."""
+    for question in version.questions:
+        if question.kind != "order":
+            world.model.copied |= question.in_sides & world.model.moved
+    for path in sorted(version.ordinary.keys() - version.with_markers):
+        text = version.text(path)
         if is_document(path):
             _check_document(world, path, text)
-        if path in in_conflict:
-            continue
-        if MARKER.search(text):
-            world.fault("stray-markers", path)
-        twice = {token for token, times in Counter(TOKEN.findall(text)).items() if times > 1}
-        if twice := twice - world.model.copied:
-            world.fault("doubled", f"{path} {sorted(twice)}")
+        twice = {token for token, times in token_counts(text).items() if times > 1}
+        if path in version.paths_in_conflict:
+            world.model.copied |= twice  # an answer may keep the file as it is
+        elif unasked := twice - world.model.copied:
+            world.fault("doubled", f"{path} {sorted(unasked)}")
+    _check_addresses(world, version)
 
 
 def _check_document(world: World, path: str, text: str) -> None:
@@ -46,28 +36,27 @@ def _check_document(world: World, path: str, text: str) -> None:
             world.fault("misplaced", f"{path}: {token} of {world.model.homes[token]} is at {home}")
 
 
-def check_conflicts(world: World, version: Version) -> None:
-    """Check that each conflict of a commit points at the value that it is about."""
-    for conflict in version.conflicts:
-        path, pointer, sides = (
-            conflict.path.decode(),
-            conflict.pointer,
-            version.in_sides([conflict]),
-        )
-        if conflict.kind != "order":
-            world.model.copied |= sides & world.model.moved
-        if conflict.kind == "unmerged" and not world.has_weak_merges:
-            world.fault("crash", f"the merge of {path} failed")
-        if path not in version.files:  # another conflict hides the file
+def _check_addresses(world: World, version: Version) -> None:
+    """Check that a conflict in a record names the record in which its values were written."""
+    homes = world.model.homes
+    for question in version.questions:
+        owners = {homes[token][0] for token in question.in_sides if token in homes}
+        if question.record_ids and not owners.issubset(question.record_ids):
+            place = f"{question.path} at {question.address}"
+            world.fault("misplaced", f"{place}: its sides belong to {sorted(owners)}")
+
+
+def check_new_markers(world: World, command: str, before: State, after: State) -> None:
+    """Check that markers only come from a person's own merge, with that person's side on top."""
+    if before.with_markers:
+        return  # they may have moved to another path
+    for path in sorted(after.with_markers):
+        if command not in _OWN_MERGES or path not in after.paths_in_conflict:
+            world.fault("stray-markers", f"{path} after {command}")
+        if command not in ("merge", "cherry-pick", "revert") or before.questions:
             continue
-        if any(side.oid in world.model.listed for side in (conflict.base, *conflict.sides)):
-            continue  # a replica that can't read the sides can't follow their place
-        if not pointer or (document := parse(path, version.text(path))) is None:
-            continue
-        is_elsewhere = sides & tokens(document) and not sides & tokens(value_at(document, pointer))
-        if conflict.kind == "value" and is_elsewhere:
-            world.fault("misplaced", f"{path} at {pointer}: its side is elsewhere")
-        _, top, *steps = pointer.split("/")
-        ids = {world.model.homes[token][0] for token in sides if token in world.model.homes}
-        if top == "items" and steps and ids - {value_at(document, f"/items/{steps[0]}/id")}:
-            world.fault("misplaced", f"{path} at {pointer}: its sides belong to {sorted(ids)}")
+        for block in BLOCK.finditer(after.text(path)):
+            upper, base, lower = (tokens(block[part]) for part in ("upper", "base", "lower"))
+            ours = before.shown - base
+            if ours & (lower - upper) and not ours & upper and upper - lower - base:
+                world.fault("wrong-side", f"{command} put our side of {path} below theirs")

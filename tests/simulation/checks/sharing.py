@@ -11,9 +11,8 @@ from contextlib import contextmanager
 from pyvcs.objects.oid import Oid
 from pyvcs.repository import Repository
 from simulation.checks.erased import check_erased
-from simulation.checks.history import ancestors
 from simulation.shell import KILLED, Done
-from simulation.versions import State
+from simulation.versions import State, ancestors
 from simulation.world import World
 
 _MAX_NAMED = 20

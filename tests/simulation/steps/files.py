@@ -5,12 +5,14 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Iterable
-from pathlib import PurePath
+from pathlib import Path, PurePath
 
 from pyvcs.objects.kind import Mode
-from simulation.checks.command import checked
-from simulation.contents import COUNTER, MARKER, RULES, File, is_document, parse
+from simulation.checks.command import check_outcome, checked, run
+from simulation.conflict_files import subject_of
+from simulation.contents import COUNTER, RULES, File, is_document, parse, records_in, tokens
 from simulation.shell import KILLED
+from simulation.versions import State
 from simulation.world import World
 
 _FOLDERS = ("", "d/", "e/")
@@ -44,13 +46,84 @@ def edit(world: World, name: str) -> None:
     if path is None or world.chance(0.06):
         suffix = PurePath(world.random.choice(world.profile.files)).suffix
         path = _as_spelled(f"{world.random.choice(_FOLDERS)}x{suffix}", state.files)
-    if (old := state.files.get(path)) is None:
+    if path in state.files:
+        edit_file(world, name, path)
+    elif _is_free(name, path):
         world.write(name, path, world.editor.new_file(path))
-        return
-    new = world.editor.edited(path, old)
-    world.write(name, path, new, old.text)
-    if MARKER.search(old.text):
-        world.model.note_decisions(state, {**state.files, path: new})
+
+
+def edit_file(world: World, name: str, path: str) -> None:
+    old = world.state(name).files[path]
+    world.write(name, path, world.editor.edited(path, old), old.text)
+
+
+def _is_free(name: str, path: str) -> bool:
+    """Return whether nothing is at a path, and no file has the name of one of its folders."""
+    target = Path(name, path)
+    is_blocked = any(folder.is_symlink() or folder.is_file() for folder in target.parents)
+    return not is_blocked and not os.path.lexists(target)
+
+
+def edit_in_conflict(world: World, name: str) -> None:
+    """Change a line or a value that is in conflict, as if to fix a typo. That is no answer."""
+    state = world.state(name)
+    in_conflict = {token for question in state.questions for token in question.held}
+    if choices := sorted(in_conflict & editable_tokens(state)):
+        replace_token(world, name, world.random.choice(choices))
+        if world.chance(0.8):
+            commit(world, name)
+
+
+def editable_tokens(state: State) -> set[str]:
+    """Return the lines and values in the files that have no markers, except the ids of records."""
+    editable: set[str] = set()
+    for path in state.ordinary.keys() - state.with_markers:
+        editable |= tokens(state.text(path)).difference(records_in(state.document(path)))
+    return editable
+
+
+def replace_token(world: World, name: str, token: str) -> None:
+    """Write a new token in place of an old one, if a file has that."""
+    files = world.state(name).files
+    if path := world.choose_path(path for path, file in files.items() if token in file.text):
+        old = files[path]
+        text = old.text.replace(token, world.editor.token(), 1)
+        world.write(name, path, File(text, old.mode), old.text)
+
+
+def save_old_buffer(world: World, name: str) -> None:
+    """Save from an editor that has not reloaded its file. That deletes what has arrived in it."""
+    files = world.state(name).files
+    buffers = world.buffers.get(name, {})
+    outdated = (path for path in buffers.keys() & files.keys() if buffers[path] != files[path])
+    if path := world.choose_path(outdated):
+        world.model.copied |= tokens(buffers[path]) - tokens(files[path])
+        world.write(name, path, world.editor.edited(path, buffers[path]), files[path].text)
+        if world.chance(0.8):
+            commit(world, name)
+
+
+def file_against_folder(world: World, name: str) -> None:
+    """Add a file with a name that others give to a folder, or replace a file by a folder."""
+    files = world.state(name).files
+    path = world.random.choice("def")
+    if world.chance(0.4) and (replaced := world.choose_path(files)):
+        world.model.removed |= tokens(files[replaced])
+        world.shell.delete(name, replaced)
+        path = f"{replaced}/x.txt"
+    if _is_free(name, path):
+        world.write(name, path, world.editor.new_file(path))
+    if world.chance(0.8):
+        commit(world, name)
+
+
+def rename_by_hand(world: World, name: str) -> None:
+    """Rename a file without pyvcs, and leave its conflict files where they are."""
+    if source := world.choose_path(world.state(name).files):
+        target = str(PurePath(source).with_stem(world.random.choice("uw")))
+        if _is_free(name, target):
+            world.shell.move(name, source, target)
+            commit(world, name)
 
 
 def _as_spelled(path: str, existing: Iterable[str]) -> str:
@@ -105,21 +178,18 @@ def count(world: World, name: str) -> None:
 
 
 def commit(world: World, name: str) -> None:
-    note_decisions(world, name)
+    """Commit all files. If markers stop that, mostly edit them and try again."""
     outcome = checked(world, name, "commit", "-m", "work")
+    if outcome.after.with_markers and world.chance(0.7):
+        for path in sorted(outcome.after.with_markers):
+            edit_file(world, name, path)
+        outcome = checked(world, name, "commit", "-m", "work")
     if outcome.has_run and not outcome.after.is_clean:
         world.fault("dirty", "after commit")
 
 
 def commit_path(world: World, name: str) -> None:
-    note_decisions(world, name)
     checked(world, name, "commit", "-m", "part", world.choose_path(world.state(name).files) or ".")
-
-
-def note_decisions(world: World, name: str) -> None:
-    """Tell the model which conflicts the uncommitted edits may decide."""
-    state = world.state(name)
-    world.model.note_decisions(state.committed, state.files)
 
 
 def mv(world: World, name: str) -> None:
@@ -156,13 +226,23 @@ def change_case(world: World, name: str) -> None:
 
 
 def rm(world: World, name: str) -> None:
+    """Delete a file. That deletes what it shows, but not the other sides of its conflicts."""
     if path := world.choose_path(world.state(name).files):
-        checked(world, name, "rm", *["-f"] * world.chance(0.5), path, removes=True)
+        options = ["-f"] if world.chance(0.5) else []
+        outcome = run(world, name, "rm", *options, path)
+        world.model.note_edit(path, outcome.before.text(path), outcome.after.text(path))
+        check_outcome(world, name, outcome)
 
 
 def restore(world: World, name: str) -> None:
+    """Discard the uncommitted changes of a file, and of its conflicts."""
     if path := world.choose_path(world.state(name).files):
-        checked(world, name, "restore", path, removes=True)
+        outcome = run(world, name, "restore", path)
+        before = outcome.before
+        changed = [before.text(file) for file in before.edited_paths if subject_of(file) == path]
+        world.model.removed |= tokens(*changed) & outcome.after.removed_since(before)
+        world.model.copied |= outcome.after.shown - before.shown
+        check_outcome(world, name, outcome)
 
 
 def look(world: World, name: str) -> None:

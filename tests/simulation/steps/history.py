@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from simulation.checks.command import checked, run
-from simulation.checks.history import ancestors
 from simulation.contents import COUNTER
-from simulation.versions import State
+from simulation.versions import State, ancestors
 from simulation.world import World
 
 TOPICS = ("b1", "b2")
@@ -68,7 +67,7 @@ def _pick(world: World, name: str, command: str, start: str, back: int) -> None:
         return
     if command == "revert":
         old, new = new, old
-    world.model.removed |= old.held - new.held
+    world.model.removed |= new.removed_since(old)
     world.model.copied |= new.held
     checked(world, name, command, f"{start}~{back}")
 
@@ -84,7 +83,7 @@ def undo(world: World, name: str) -> None:
 
 def _note_undone(world: World, name: str, before: State, after: State) -> None:
     model = world.model
-    model.removed |= before.shown - after.shown
+    model.removed |= after.removed_since(before)
     model.copied |= after.shown
     model.rewound |= before.refs.tips.keys() ^ after.refs.tips.keys()
     model.note_going_back(name)

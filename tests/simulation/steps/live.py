@@ -13,10 +13,12 @@ from pyvcs.errors import PathUnknown
 from pyvcs.merge.json.json_diff import compare_json
 from pyvcs.objects.oid import Oid
 from pyvcs.repository import Repository
-from simulation.checks.history import ancestors, check_new_commits
-from simulation.contents import COUNTER, File, Tokens, parse, tokens
+from simulation.checks.answers import check_answer
+from simulation.checks.history import check_new_commits
+from simulation.contents import COUNTER, Tokens, parse, tokens
 from simulation.server import HUB
 from simulation.shell import crash_is_fault
+from simulation.versions import ancestors
 from simulation.world import World
 
 if TYPE_CHECKING:  # most profiles run without the extensions
@@ -48,20 +50,19 @@ def live_resolve(world: World, name: str) -> None:
         if not (conflicts := [each for each in document.conflicts if each.pointer]):
             return
         conflict, side = world.random.choice(conflicts), world.random.choice(["ours", "theirs"])
-        seen, before = document.flush(), tokens(json.dumps(document))
+        seen = document.flush()
         world.shell.script.append(f"# a program in {name} takes {side}: {path} {conflict.pointer}")
         document.resolve(conflict, getattr(conflict, side))
-        after, version = tokens(json.dumps(document)), world.versions[seen]
-        if conflict.kind == "order" and before != after:
-            world.fault("order-answer", f"{path} at {conflict.pointer}: {sorted(before ^ after)}")
-        inside = [
-            each
-            for each in version.conflicts
-            if each.path.decode() == path and f"{each.pointer}/".startswith(f"{conflict.pointer}/")
+        made = document.flush()
+        world.state(name)  # reads the new commit
+        before = world.versions[seen]
+        asked = [
+            question
+            for question in before.questions
+            if question.path == path and before.pointer_of(question) == conflict.pointer
         ]
-        world.model.removed |= version.in_sides(inside) - after
-        world.model.copied |= after - before
-        _check_commit(world, name, seen, document.flush(), after)
+        check_answer(world, "a live answer", asked, before, world.versions[made])
+        _check_commit(world, name, seen, made, tokens(json.dumps(document)))
 
 
 def _document(world: World, name: str) -> tuple[str, Document] | None:
@@ -121,23 +122,21 @@ def page_edit(world: World, name: str) -> None:
         if status != 200:
             world.fault("bad-exit", f"the server says {status}: {response}")
     after = world.versions[world.state(HUB).refs.tips["main"]]
+    check_new_commits(world)
     due = world.versions[before].held | (tokens(new) - tokens(old))
     if lost := due - after.held - world.model.removed:
         world.fault("lost-edit", f"a page: {sorted(lost)}")
-    check_new_commits(world)
 
 
 def _note_edit(world: World, path: str, seen: Oid, value: Any) -> None:
-    version, text = world.versions[seen], json.dumps(value)
-    world.model.note_edit(path, version.text(path), text)
-    world.model.note_decisions(version, {**version.files, path: File(text)})
+    world.model.note_edit(path, world.versions[seen].text(path), json.dumps(value))
 
 
 def _check_commit(world: World, name: str, seen: Oid, made: Oid, shown: Tokens) -> None:
     """The commit of a program is on a branch, has its edit, and drops nothing else."""
     versions, tips = world.versions, world.state(name).refs.tips.values()
+    check_new_commits(world)
     if made != seen and made not in ancestors(versions, tips):
         world.fault("lost-commit", f"the live edit {made.short()} is on no branch")
     if lost := (versions[seen].held | shown) - versions[made].held - world.model.removed:
         world.fault("lost-edit", f"a live edit: {sorted(lost)}")
-    check_new_commits(world)

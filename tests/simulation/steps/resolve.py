@@ -1,174 +1,132 @@
-"""Answer conflicts with `pyvcs resolve`, and check the answer."""
+"""Answer conflicts: with `pyvcs resolve`, by editing markers, or by deleting a conflict file."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-from typing import Any
+from collections.abc import Sequence
+from pathlib import PurePosixPath
 
-from pyvcs.cli.exit_codes import CONFLICTS, DONE
-from pyvcs.objects.oid import Oid
-from pyvcs.repository import Repository
-from simulation.checks.command import Outcome, checked
-from simulation.checks.history import ancestors
-from simulation.contents import BLOCK, MARKER, NOTE, Tokens, tokens
+from pyvcs.cli.exit_codes import DONE
+from simulation.checks.answers import check_answer
+from simulation.checks.command import Outcome, check_outcome, checked, run
+from simulation.conflict_files import Question
+from simulation.contents import Tokens, tokens
 from simulation.shell import KILLED
-from simulation.steps.files import commit
+from simulation.steps.files import commit, edit_file
 from simulation.versions import State
 from simulation.world import World
 
-
-@dataclass(frozen=True)
-class Listed:
-    """A conflict of `pyvcs conflicts --json`, with the tokens of each side."""
-
-    oid: str
-    path: str
-    pointer: str | None
-    kind: str
-    sides: tuple[Tokens, ...]
-    ours: int | None
-    theirs: int | None
-    other_paths: tuple[str, ...]
-    """The paths of the sides that have the file elsewhere."""
-    has_erased_side: bool
+_SIDES = ("--ours", "--ours", "--theirs", "--theirs", "--both", "--base")
 
 
 def resolve(world: World, name: str) -> None:
-    """Take a side for a file or for one value in it, and mostly commit."""
-    if not world.state(name).conflicts or not (listed := _listed(world, name)):
+    """Answer a conflict in one of all possible ways, and mostly commit."""
+    state = world.state(name)
+    if not state.questions:
         return
-    chosen = world.random.choice(listed)
-    asked = [each for each in listed if f"{each.path}/".startswith(f"{chosen.path}/")]
-    place = [chosen.path]
-    if chosen.pointer is not None and world.chance(0.5):
-        asked = [each for each in asked if each.pointer == chosen.pointer]
-        place += ["--pointer", chosen.pointer]
-    answer, side = _choose_answer(world, asked)
-    if answer == ["--both"]:
-        world.model.copied |= _in_sides(asked)
-    removed = Tokens(world.model.removed)
-    outcome = checked(world, name, "resolve", *place, *answer, removes=True)
-    what = " ".join([*place, *answer])
-    before = outcome.before
-    may_refuse = answer == ["--both"] or not before.is_clean
-    if outcome.has_run:
-        _check_tokens(world, what, asked, outcome, removed)
-        _check_exit_code(world, name, what, asked, listed, outcome.done.code)
-        if side is not None and asked[0].pointer is not None and asked[0].kind != "order":
-            _check_side(world, what, asked[0].sides[side], outcome)
-    elif not may_refuse and outcome.done.code != KILLED:
-        # The hint says to keep the current path, or to rename what is there.
-        is_hidden = (
-            any(x.kind == "name" for x in listed) and "not in the working" in outcome.done.err
-        )
-        is_alias = "the same name on this disk" in outcome.done.err
-        is_erased = "erased" in outcome.done.err and (
-            any(x.has_erased_side for x in asked)  # or the answer restores an old version:
-            or any(blob.short() in outcome.done.err for blob in world.model.listed)
-        )
-        is_unplaced = "not one of the sides" in outcome.done.err and _has_weak_merge(world, before)
-        if _is_path_taken(asked, before) or is_hidden or is_alias or is_erased or is_unplaced:
-            if MARKER.search(before.text(chosen.path)):
-                return  # nobody keeps the file as it is
-            outcome = checked(world, name, "resolve", *place, removes=True)
-        if not outcome.has_run:
-            world.fault("unresolvable", f"{what}: {outcome.done.err}")
+    question = world.random.choice(state.questions)
+    ways = {_take_side: 7, _keep_file: 1, _edit_markers: 2, _delete_conflict_file: 1}
+    [way] = world.random.choices(list(ways), list(ways.values()))
+    way(world, name, question)
     if world.chance(0.7):
         commit(world, name)
 
 
-def _has_weak_merge(world: World, state: State) -> bool:
-    """Return whether a merge could not read a blob. It keeps conflicts that it can't place."""
-    history = ancestors(world.versions, filter(None, [state.refs.position.commit]))
-    return any(world.versions.commits[oid].missed for oid in history)
+def _take_side(world: World, name: str, question: Question) -> None:
+    """Take a side for a whole file, or for one value in it."""
+    state = world.state(name)
+    pointer = state.pointer_of(question) if world.chance(0.5) else None
+    option = world.random.choice(_SIDES)
+    asked = _selected(state, question.path, pointer)
+    if option in ("--both", "--base"):
+        for selected in asked:
+            world.model.copied |= selected.in_sides | selected.base
+    wanted = None
+    if len(asked) == 1 and question.held:
+        wanted = _side_named(world, name, question, option)
+    removed = Tokens(world.model.removed)  # an edit since the merge may stay
+    outcome = _answer(world, name, question.path, pointer, [option])
+    if wanted is not None and outcome.done.code != KILLED:
+        _check_side(world, question, wanted - removed, outcome)
 
 
-def _listed(world: World, name: str) -> list[Listed]:
-    def in_side(side: Any) -> Tokens:
-        is_blob = side["mode"] not in (None, "tree")
-        store = repository._replica.store
-        return tokens(world.versions.text(store, Oid.from_hex(side["oid"])) if is_blob else "")
-
-    def is_erased(side: Any) -> bool:
-        return bool(side["oid"]) and repository._replica.store.is_stub(Oid.from_hex(side["oid"]))
-
-    with Repository.open(name) as repository:
-        return [
-            Listed(
-                *(each["oid"], each["path"], each["pointer"], each["kind"]),
-                *(tuple(map(in_side, each["sides"])), each["ours"], each["theirs"]),
-                tuple({side["path"] for side in each["sides"]} - {None, each["path"]}),
-                any(map(is_erased, [each["base"], *each["sides"]])),
-            )
-            for each in world.shell.json(name, "conflicts")
-        ]
+def _side_named(world: World, name: str, question: Question, option: str) -> Tokens | None:
+    """Return the side that `pyvcs conflicts` shows as ours or theirs, or None if there is none."""
+    pointer = world.state(name).pointer_of(question)
+    listed = [
+        conflict
+        for conflict in world.shell.json(name, "conflicts")
+        if conflict["file"] == question.file and conflict["pointer"] == pointer
+    ]
+    if len(listed) != 1 or (ours := listed[0]["ours"]) is None:
+        return None
+    if option == "--ours":
+        return question.sides[int(ours)]
+    if option == "--theirs" and len(question.sides) == 2:
+        return question.sides[1 - int(ours)]
+    return None
 
 
-def _in_sides(conflicts: list[Listed]) -> Tokens:
-    return Tokens().union(*(side for each in conflicts for side in each.sides))
+def _check_side(world: World, question: Question, wanted: Tokens, outcome: Outcome) -> None:
+    """Check that a side is in the file now. An answer may only stop if its place has changed."""
+    what = " ".join(outcome.words)
+    if outcome.done.code == DONE:
+        if missing := wanted - outcome.after.shown:
+            world.fault("wrong-side", f"{what}: {sorted(missing)} is missing")
+        return
+    value = outcome.before.value_in(question)
+    is_intact = isinstance(value, str) and tokens(value) in question.sides
+    if is_intact and "erased" not in outcome.done.err:
+        world.fault("unresolvable", f"{what}: {outcome.done.err}")
 
 
-def _choose_answer(world: World, asked: list[Listed]) -> tuple[list[str], int | None]:
-    """Return the options of an answer. For a single conflict, also the index of that side."""
-    first, is_single = asked[0], len(asked) == 1
-    if is_single and len(first.sides) > 2 and world.chance(0.6):
-        side = world.random.randrange(len(first.sides))
-        return ["--side", str(side + 1)], side
-    option = world.random.choice(["--ours", "--theirs", "--both"])
-    sides = {"--ours": first.ours, "--theirs": first.theirs if len(first.sides) == 2 else None}
-    return [option], sides.get(option) if is_single else None
+def _keep_file(world: World, name: str, question: Question) -> None:
+    """Keep a file as it is. That always works, unless it has markers."""
+    outcome = _answer(world, name, question.path, None, [])
+    if outcome.before.ordinary != outcome.after.ordinary:
+        world.fault("misplaced", f"resolve {question.path} changed a file")
+    if outcome.done.code not in (DONE, KILLED) and not outcome.before.with_markers:
+        world.fault("unresolvable", f"{question.path}: {outcome.done.err}")
 
 
-def _is_path_taken(asked: list[Listed], state: State) -> bool:
-    """Return whether another file is, or may go, where a side has a new file. It must stay."""
-    moves = (each for each in asked if each.kind == "location")
-    renamed = (path for x in asked if x.kind == "rename/rename" for path in x.other_paths)
-    taken = {*state.files, *renamed}
-    return any(path in taken for each in moves for path in each.other_paths)
+def _edit_markers(world: World, name: str, question: Question) -> None:
+    """Do what a user of git does: edit the markers, and then mark the file as resolved."""
+    if question.path not in world.state(name).with_markers:
+        checked(world, name, "resolve", "--edit", question.path)
+    if question.path in world.state(name).with_markers:
+        edit_file(world, name, question.path)
+        _keep_file(world, name, question)
 
 
-def _check_tokens(
-    world: World, what: str, asked: list[Listed], outcome: Outcome, removed: Tokens
-) -> None:
-    """Only the places in conflict change, and an answer to an order only reorders."""
-    before, after = outcome.before, outcome.after
-    at_stake = _in_sides([each for each in asked if each.kind != "order"]) | before.uncommitted
-    if not what.endswith("--both"):  # what people wrote between the markers is in no listed side
-        blocks = (block for each in asked for block in BLOCK.findall(before.text(each.path)))
-        at_stake |= tokens(*NOTE.findall("\n".join(blocks)))
-    if all(each.pointer is not None for each in asked):
-        is_order = any(each.kind == "order" for each in asked)
-        if changed := (before.shown ^ after.shown) - at_stake:
-            world.fault("order-answer" if is_order else "misplaced", f"{what}: {sorted(changed)}")
-    is_inside = all(each.pointer is not None or each.kind == "contents" for each in asked)
-    if is_inside and (lost := before.shown - after.shown - at_stake - removed):
-        world.fault("lost-on-resolve", f"{what}: {sorted(lost)}")
+def _delete_conflict_file(world: World, name: str, question: Question) -> None:
+    before = world.state(name)
+    world.shell.delete(name, question.file)
+    world.model.removed |= world.state(name).removed_since(before)
 
 
-def _check_exit_code(
-    world: World, name: str, what: str, asked: list[Listed], before: list[Listed], code: int
-) -> None:
-    """`resolve` exits with 1 exactly if a place is open afterwards.
-
-    That needs three or more sides, or an answer that brings another conflict to the path: it
-    undoes an edit which had resolved that one, or removes its file under another name.
-    """
-    listed = _listed(world, name)
-    left = [each for each in listed if each.oid in {one.oid for one in asked}]
-    many = [each for each in asked if len(each.sides) > 2]
-    if code == DONE and left:
-        world.fault("resolve-exit", f"{what} exits with 0, but {left[0].kind} stays open")
-    known = {each.oid for each in before if each.path == asked[0].path}
-    reopened = [x for x in listed if x.path == asked[0].path and x.oid not in known]
-    if code == CONFLICTS and not (many and listed) and not reopened:
-        world.fault("resolve-exit", f"{what} exits with 1")
-    is_value = len(asked) == 1 and many and many[0].pointer is not None
-    if is_value and what.endswith("--theirs") and not left:
-        world.fault("resolve-exit", f"{what} chose one of {len(many[0].sides)} sides")
-    if is_value and "--side" in what and left:
-        world.fault("unresolvable", what)
+def _answer(
+    world: World, name: str, path: str, pointer: str | None, options: Sequence[str]
+) -> Outcome:
+    """Run `resolve`, and check what it changed, and what it says."""
+    place = [path] if pointer is None else [path, "--pointer", pointer]
+    outcome = run(world, name, "resolve", *place, *options)
+    what = " ".join(outcome.words)
+    asked = _selected(outcome.before, path, pointer)
+    check_answer(world, what, asked, outcome.before, outcome.after)
+    check_outcome(world, name, outcome)
+    if outcome.has_run:
+        closed = len(outcome.before.questions) - len(outcome.after.questions)
+        if (outcome.done.code == DONE) != (closed >= len(asked)):
+            said = f"{what} exits with {outcome.done.code}"
+            world.fault("resolve-exit", f"{said}, and closed {closed} of {len(asked)} conflicts")
+    return outcome
 
 
-def _check_side(world: World, what: str, side: Tokens, outcome: Outcome) -> None:
-    if outcome.before.is_clean and (missing := side - outcome.after.shown):
-        world.fault("wrong-side", f"{what}: {sorted(missing)} is missing")
+def _selected(state: State, path: str, pointer: str | None) -> list[Question]:
+    """Return the conflicts at or below a path, also of files that a side wants to have there."""
+    selected = []
+    for question in state.questions:
+        paths = (PurePosixPath(known) for known in (question.path, *question.wanted_paths))
+        is_at_path = any(known.is_relative_to(path) for known in paths)
+        if is_at_path and pointer in (None, state.pointer_of(question)):
+            selected.append(question)
+    return selected

@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 from simulation.checks.command import checked
-from simulation.checks.history import ancestors
-from simulation.steps.files import edit, note_decisions
+from simulation.steps.files import edit
+from simulation.versions import ancestors
 from simulation.world import World
 
 
 def stash(world: World, name: str) -> None:
     """The stash must have exactly the files that were there."""
     edit(world, name)
-    note_decisions(world, name)
     outcome = checked(world, name, "stash")
     if outcome.is_logged:
         refs = outcome.after.refs
@@ -32,13 +31,14 @@ def stash_pop(world: World, name: str) -> None:
     if parent not in ancestors(versions, [refs.position.commit]):
         model.copied |= versions[oid].held
     outcome = checked(world, name, "stash", "pop", chosen)
+    if outcome.after.refs.position.commit not in (refs.position.commit, *refs.tips.values()):
+        world.fault("made-up-commit", "stash pop made a commit")
     lost = versions[oid].held - versions[parent].held - outcome.after.held - model.removed
     if outcome.is_logged and lost:
         world.fault("lost-edit", f"stash pop: {sorted(lost)}")
 
 
 def amend(world: World, name: str) -> None:
-    note_decisions(world, name)
     outcome = checked(world, name, "commit", "--amend", "-m", "amended")
     if outcome.has_run and not outcome.after.is_clean:
         world.fault("dirty", "after commit")

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from simulation.checks.command import checked
-from simulation.checks.history import ancestors
 from simulation.checks.sharing import on_branch
 from simulation.steps.history import BRANCHES, TOPICS
+from simulation.versions import ancestors
 from simulation.world import World
 
 

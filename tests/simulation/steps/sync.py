@@ -6,11 +6,11 @@ import os
 
 from pyvcs.cli.exit_codes import CONFLICTS
 from simulation.checks.command import checked
-from simulation.checks.history import ancestors, check_new_commits
+from simulation.checks.history import check_new_commits
 from simulation.checks.sharing import exchanging, note_received, on_shared_branches
 from simulation.server import HUB, Server
 from simulation.steps.history import TOPICS
-from simulation.versions import State
+from simulation.versions import State, ancestors
 from simulation.world import World
 
 _FOLDER = "drop"
@@ -18,7 +18,7 @@ _FOLDER = "drop"
 
 def sync(world: World, name: str) -> None:
     other = world.other(name)
-    _sync_with(world, name, other, f"../{other}")
+    sync_with(world, name, other, f"../{other}")
 
 
 def start_server(world: World, name: str) -> None:
@@ -27,7 +27,7 @@ def start_server(world: World, name: str) -> None:
 
 def sync_with_server(world: World, name: str) -> None:
     assert world.server is not None
-    _sync_with(world, name, HUB, world.server.url)
+    sync_with(world, name, HUB, world.server.url)
 
 
 def restart_server(world: World, _name: str) -> None:
@@ -36,7 +36,7 @@ def restart_server(world: World, _name: str) -> None:
     world.server.start()
 
 
-def _sync_with(world: World, name: str, other: str, address: str) -> None:
+def sync_with(world: World, name: str, other: str, address: str) -> None:
     theirs, private = world.state(other), sorted(world.state(name).refs.private & {*TOPICS})
     way = world.random.choice([[], [], [], ["--pull"], ["--push"]])
     share = ["-b", private[0]] if private and not way and world.chance(0.3) else []

@@ -1,0 +1,55 @@
+"""Count the conflicts that come back after an answer. That is a nuisance, but it loses nothing."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from dataclasses import dataclass
+
+from pyvcs.objects.oid import Oid
+from simulation.contents import Tokens
+from simulation.versions import Version, Versions, ancestors
+
+_Sides = frozenset[Tokens]
+"""What a person recognizes a conflict by, wherever its file has moved."""
+
+
+@dataclass(frozen=True)
+class Answered:
+    """How many conflicts about contents were answered in a run, and how many of them came back."""
+
+    total: int
+    came_back: int
+
+
+def count_answered(versions: Versions) -> Answered:
+    """Count the conflicts that a merge has, although they were answered once in its history.
+
+    Two answers may disagree, and a person may revert an answer. Then it is right to ask again.
+    """
+    answers: dict[_Sides, set[Oid]] = defaultdict(set)
+    reopenings: dict[_Sides, set[Oid]] = defaultdict(set)
+    for oid, commit in versions.commits.items():
+        if len(commit.parents) == 1:
+            before = _asked(versions[commit.parents[0]])
+            after = _asked(versions[oid])
+            for sides in before - after:
+                answers[sides].add(oid)
+            for sides in after - before:
+                reopenings[sides].add(oid)
+    came_back = set()
+    for oid, commit in versions.commits.items():
+        if len(commit.parents) > 1:
+            for sides in _asked(versions[oid]) & answers.keys():
+                history = ancestors(versions, [oid])
+                if len(answers[sides] & history) == 1 and not reopenings[sides] & history:
+                    came_back.add(sides)
+    return Answered(total=len(answers), came_back=len(came_back))
+
+
+def _asked(version: Version) -> set[_Sides]:
+    """Return the conflicts about contents. A copy asks the same, however its file is edited."""
+    return {
+        frozenset(question.sides[1:] if question.form == "copy" else question.sides)
+        for question in version.questions
+        if question.held
+    }

@@ -1,0 +1,76 @@
+"""Check that an answer changes only its places, and note what the person answered against."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from simulation.conflict_files import Question
+from simulation.contents import BLOCK, Tokens, all_values, records_in, tokens
+from simulation.versions import Version
+from simulation.world import World
+
+
+def check_answer(
+    world: World, what: str, asked: Sequence[Question], before: Version, after: Version
+) -> None:
+    """Check the files before and after an answer to the `asked` conflicts."""
+    at_stake = Tokens().union(*(_at_stake(question, before) for question in asked))
+    if lost := before.held - after.held - at_stake:
+        world.fault("lost-on-resolve", f"{what}: {sorted(lost)}")
+    is_inside_files = all(question.form in ("values", "lines") for question in asked)
+    if is_inside_files and not before.with_markers:
+        if changed := (before.shown ^ after.shown) - at_stake:
+            is_order = all(question.kind == "order" for question in asked)
+            world.fault("order-answer" if is_order else "misplaced", f"{what}: {sorted(changed)}")
+        _check_other_files(world, what, asked, before, after)
+        _check_other_records(world, what, asked, before, after)
+    world.model.removed |= at_stake & after.removed_since(before)
+    world.model.copied |= after.shown - before.shown
+
+
+def _at_stake(question: Question, version: Version) -> Tokens:
+    """Return the tokens that an answer to a conflict may remove or bring back."""
+    text = version.text(question.path)
+    if question.form == "paths":  # only a side that deleted the file can delete it
+        return tokens(text) if "" in question.wanted_paths else Tokens()
+    if question.kind == "order":
+        return Tokens()
+    between_markers = tokens(*(block[0] for block in BLOCK.finditer(text)))
+    return question.in_sides | question.base | between_markers
+
+
+def _check_other_files(
+    world: World, what: str, asked: Sequence[Question], before: Version, after: Version
+) -> None:
+    paths = before.ordinary.keys() | after.ordinary.keys()
+    for path in sorted(paths - {question.path for question in asked}):
+        if before.files.get(path) != after.files.get(path):
+            world.fault("misplaced", f"{what} changed {path}")
+
+
+def _check_other_records(
+    world: World, what: str, asked: Sequence[Question], before: Version, after: Version
+) -> None:
+    """Check the records with an id that neither contain one of the places, nor are in a side."""
+    if any(question.form != "values" for question in asked):
+        return
+    meant: set[str] = set()
+    for question in asked:
+        meant |= tokens(question.address) | _at_stake(question, before)
+    for path in sorted({question.path for question in asked}):
+        old = records_in(before.document(path))
+        new = records_in(after.document(path))
+        for record_id in sorted((old.keys() | new.keys()) - meant):
+            has_changed = old.get(record_id) != new.get(record_id)
+            if has_changed and not _has_place(record_id, asked, before):
+                world.fault("other-record", f"{what} changed {record_id} in {path}")
+
+
+def _has_place(record_id: str, asked: Sequence[Question], version: Version) -> bool:
+    """Return whether a place is inside a record. An address names no id outside of a list."""
+    for question in asked:
+        record = records_in(version.document(question.path)).get(record_id)
+        place = version.value_in(question)
+        if place is not None and any(value is place for value in all_values(record)):
+            return True
+    return False
