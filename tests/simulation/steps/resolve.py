@@ -15,7 +15,7 @@ from simulation.steps.files import commit, edit_file
 from simulation.versions import State
 from simulation.world import World
 
-_SIDES = ("--ours", "--ours", "--theirs", "--theirs", "--both", "--base")
+_SIDES = ("--ours", "--ours", "--theirs", "--theirs", "--side=1", "--side=2", "--both", "--base")
 
 
 def resolve(world: World, name: str) -> None:
@@ -50,7 +50,9 @@ def _take_side(world: World, name: str, question: Question) -> None:
 
 
 def _side_named(world: World, name: str, question: Question, option: str) -> Tokens | None:
-    """Return the side that `pyvcs conflicts` shows as ours or theirs, or None if there is none."""
+    """Return the side that `pyvcs conflicts` shows under this name, or None if there is none."""
+    if option.startswith("--side="):
+        return question.sides[int(option.removeprefix("--side=")) - 1]
     pointer = world.state(name).pointer_of(question)
     listed = [
         conflict
