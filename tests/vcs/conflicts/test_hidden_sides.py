@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs import Repository
+from pyvcs.errors import Refused
 
 
 @pytest.fixture
@@ -57,3 +58,12 @@ def test_one_undo_takes_back_a_commit_that_moved_a_conflict_file(
     assert {path.name for path in tmp_path.glob("*.json*")} == {"card.json", "menu.json.conflict"}
     repository.redo()
     assert {path.name for path in tmp_path.glob("*.json*")} == {"card.json", "card.json.conflict"}
+
+
+def test_a_refused_amend_moves_no_conflict_file(repository: Repository, tmp_path: Path) -> None:
+    diverge(repository, tmp_path, first="tea", work="soup")
+    repository.merge("first")
+    (tmp_path / "menu.json").rename(tmp_path / "card.json")
+    with pytest.raises(Refused, match="canonical merge"):
+        repository.commit("rename", amend=True)
+    assert (tmp_path / "menu.json.conflict").exists()
