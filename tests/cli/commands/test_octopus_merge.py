@@ -55,6 +55,7 @@ def test_conflicts_of_several_are_recorded(terminal: Terminal) -> None:
     terminal.run("switch", "main")
     done = terminal.run("merge", "one", "two", "three", check=False)
     assert done.code == 1
+    assert "the markers in 'base' don't show all its conflicts" in done.err
     shown = terminal.run("conflicts", "base", check=False).out
     assert all(f"| {name}" in shown for name in ("one", "two", "three"))
 
