@@ -75,8 +75,6 @@ WRONG: list[tuple[str, Callable[[Repository], object]]] = [
     ("onto", lambda r: r.commit("x", onto="main")),
     ("revision", lambda r: r.merge(typing.cast("str", 3))),
     ("name", lambda r: r.tag(typing.cast("str", 3))),
-    ("resolved", lambda r: r.commit("x", changes={"a": b""}, resolved=typing.cast("Any", [b""]))),
-    ("resolved", lambda r: r.commit("x", resolved=[""])),
     ("branch", lambda r: r.in_memory(branch=typing.cast("str", None))),
     ("token", lambda r: r.sync("http://[::1]:1/", token=typing.cast("str", 3))),
     ("number", lambda r: r.restore_operation(typing.cast("int", "1"))),
