@@ -78,6 +78,7 @@ oracle: .venv/with-test
 	  $(or $(MERGES),500) $(or $(SEED),1) $(FAMILY)
 fuzz: .venv/with-test
 	$(PYTEST) -m hypothesis --hypothesis-profile=fuzz
+	PYVCS_EXHAUSTIVE=1 $(PYTEST) tests/laws/test_small_lists.py
 soak: .venv/with-test
 	PYVCS_SOAK=1 .venv/bin/pytest -q -s tests/faults/test_fleet.py tests/faults/test_partitions.py \
 	  tests/laws/test_real_merges.py

@@ -74,8 +74,6 @@ def _in_base(merged: dict[str, Json] | list[Json], base: SideValue) -> list[Side
         return [base.get(key, ABSENT) if isinstance(base, dict) else ABSENT for key in merged]
     old = base if isinstance(base, list) else []
     found = name_items([old, merged, old], NO_RULE, ValueKeys())
-    if found is None:
-        return [*merged]
     by_name = dict(zip(found.names[0], old, strict=True))
     return [by_name.get(name, ABSENT) for name in found.names[1]]
 

@@ -26,6 +26,13 @@ def equal_values(a: SideValue, b: SideValue) -> bool:
     return a is b or (a == b and (_written_alike(a, b) or _agree(a, b, exactly=False)))
 
 
+def all_differ(base: SideValue, ours: SideValue, theirs: SideValue) -> bool:
+    """Return whether both sides changed a value, and in different ways."""
+    return not (
+        equal_values(ours, theirs) or equal_values(base, ours) or equal_values(base, theirs)
+    )
+
+
 def identical_values(a: SideValue, b: SideValue) -> bool:
     """Whether two values are equal, with the same order of keys and format of numbers."""
     return a is b or (a == b and (_written_alike(a, b) or _agree(a, b, exactly=True)))
