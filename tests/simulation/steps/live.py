@@ -61,7 +61,8 @@ def live_resolve(world: World, name: str) -> None:
             for question in before.questions
             if question.path == path and before.pointer_of(question) == conflict.pointer
         ]
-        check_answer(world, "a live answer", asked, before, world.versions[made])
+        old = tokens(*(before.value_in(question) for question in asked if question.kind != "order"))
+        check_answer(world, "a live answer", asked, before, world.versions[made], overwritten=old)
         _check_commit(world, name, seen, made, tokens(json.dumps(document)))
 
 
