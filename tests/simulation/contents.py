@@ -50,7 +50,8 @@ def tokens(*values: object) -> Tokens:
 def token_counts(text: str) -> Counter[str]:
     """Return how often a text has each token. Between markers, it counts at most once."""
     between_markers = tokens(*(block["upper"] + block["lower"] for block in BLOCK.finditer(text)))
-    return Counter(TOKEN.findall(BLOCK.sub("", text))) | Counter(between_markers)
+    outside: Counter[str] = Counter(TOKEN.findall(BLOCK.sub("", text)))
+    return outside | Counter(between_markers)
 
 
 def without_base(text: str) -> str:
