@@ -67,3 +67,13 @@ def test_a_refused_amend_moves_no_conflict_file(repository: Repository, tmp_path
     with pytest.raises(Refused, match="canonical merge"):
         repository.commit("rename", amend=True)
     assert (tmp_path / "menu.json.conflict").exists()
+
+
+def test_stash_refuses_markers_without_their_conflict_file(
+    repository: Repository, tmp_path: Path
+) -> None:
+    diverge(repository, tmp_path, first="tea", work="soup")
+    repository.merge("first", markers=True)
+    (tmp_path / "menu.json.conflict").unlink()
+    with pytest.raises(Refused, match="markers"):
+        repository.stash()
