@@ -46,15 +46,13 @@ def test_nothing_goes_wrong(seed: int) -> None:
     assert "faults: 0" in simulate(str(seed))
 
 
-@pytest.mark.parametrize(
-    ("planted", "found"),
-    [("merge_forgets_a_side", "lost-"), ("edit_closes_a_conflict", "lost-in-commit")],
-)
-def test_a_planted_loss_is_found(planted: str, found: str) -> None:
-    command = [sys.executable, "-m", "simulation.planted", planted, str(HOT)]
+@pytest.mark.parametrize("planted", ["merge_forgets_a_side", "edit_closes_a_conflict"])
+def test_a_planted_loss_is_found(planted: str) -> None:
+    options = ["--ignore", "closed-by-edit"]  # the law itself must find it
+    command = [sys.executable, "-m", "simulation.planted", planted, str(HOT), *options]
     done = subprocess.run(command, cwd=TESTS, capture_output=True, text=True, check=False)
     assert done.returncode == 1
-    assert f": {found}" in done.stdout, done.stderr
+    assert ": lost-" in done.stdout, done.stderr
 
 
 @pytest.mark.extension
