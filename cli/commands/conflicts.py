@@ -10,7 +10,6 @@ from functools import partial
 
 import click
 
-from pyvcs import Answer, Conflict
 from pyvcs.cli.exit_codes import CONFLICTS, DONE
 from pyvcs.cli.format.conflict import detail_lines, details_shape
 from pyvcs.cli.format.json import conflict_shape
@@ -20,8 +19,14 @@ from pyvcs.cli.parser.parameters import number
 from pyvcs.cli.session import Session
 from pyvcs.cli.suggestions import accept_suggested
 from pyvcs.cli.terminal.output import info, write, write_json
+from pyvcs.conflicts.answers import Answer
+from pyvcs.conflicts.describe import describe_conflicts
+from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.conflicts.sentences import place_name
 from pyvcs.errors import Refused, Usage
+from pyvcs.merge.conflicts.conflict import Conflict
+from pyvcs.operations.merge_tool import resolve_with_tool
+from pyvcs.operations.resolve import edit_conflicts, resolve
 from pyvcs.state.programs import shell_command
 from pyvcs.worktree.path_text import path_text
 
@@ -30,7 +35,7 @@ from pyvcs.worktree.path_text import path_text
 @click.argument("paths", nargs=-1, metavar="[PATH]...", shell_complete=complete("conflicted"))
 @click.option("--json", "as_json", is_flag=True, help="Print the conflicts as JSON.")
 @click.pass_obj
-def conflicts(session: Session, paths: tuple[str, ...], as_json: bool) -> int:
+def conflicts_command(session: Session, paths: tuple[str, ...], as_json: bool) -> int:
     """List the conflicts in the working tree.
 
     You see the base and all sides, who wrote them, where and when, and how to resolve each
@@ -42,14 +47,14 @@ def conflicts(session: Session, paths: tuple[str, ...], as_json: bool) -> int:
     Example:
       pyvcs conflicts package.json
     """
-    repository = session.repository
-    found = repository.describe_conflicts(repository.open_conflicts(paths=session.paths(paths)))
+    replica = session.replica
+    found = describe_conflicts(replica, open_conflicts(replica, paths=session.paths(paths)))
     if as_json:
         write_json([details_shape(details) for details in found])
     else:
         for details in found:
             write("\n".join(detail_lines(details)))
-    return CONFLICTS if found or has_legacy_tip(repository) else DONE
+    return CONFLICTS if found or has_legacy_tip(replica) else DONE
 
 
 @click.command("resolve")
@@ -69,7 +74,7 @@ def conflicts(session: Session, paths: tuple[str, ...], as_json: bool) -> int:
 @click.option("--edit", is_flag=True, help="Write markers into the file, with ours on top.")
 @click.option("--json", "as_json", is_flag=True, help="Print the resolved conflicts as JSON.")
 @click.pass_obj
-def resolve(
+def resolve_command(
     session: Session,
     paths: tuple[str, ...],
     ours: bool,
@@ -116,20 +121,20 @@ def resolve(
         return accept_suggested(session, paths, pointer, as_json=as_json)
     if not paths and place_id is None:
         raise Usage("name a PATH, or `.` for all", hint="`pyvcs conflicts` lists the conflicts")
-    repository = session.repository
+    replica = session.replica
     asked = session.paths(paths)
     if edit:
-        _tell_markers(repository.edit_conflicts(*asked))
+        _tell_markers(edit_conflicts(replica, *asked))
         return DONE
     take = sides[0] if sides else None
     if tool is None:
         content = None if value is None else value.encode("utf-8", "surrogateescape")
-        resolved = repository.resolve_conflicts(
-            *asked, pointer=pointer, place_id=place_id, take=take, value=content
+        resolved = resolve(
+            replica, *asked, pointer=pointer, place_id=place_id, take=take, value=content
         )
     else:
-        resolved = repository.resolve_with_tool(
-            *asked, pointer=pointer, place_id=place_id, tool=partial(_run_tool, tool)
+        resolved = resolve_with_tool(
+            replica, *asked, pointer=pointer, place_id=place_id, tool=partial(_run_tool, tool)
         )
     _tell_done(resolved.done, as_json=as_json)
     _tell_left(resolved.left, resolved.missing_sides)

@@ -69,7 +69,7 @@ from pyvcs.worktree.path_text import printable
 @click.option("--json", "as_json", is_flag=True, help="Print result and conflicts as JSON.")
 @git_defaults("--stdout", "-p")
 @click.pass_obj
-def merge_three_files(
+def merge_three_files_command(
     session: Session,
     base: str,
     ours: str,

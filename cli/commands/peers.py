@@ -4,18 +4,19 @@ from __future__ import annotations
 
 import click
 
-from pyvcs.cli.format.status import attention_lines
+from pyvcs.cli.format.attention import attention_lines
 from pyvcs.cli.format.text import counted, when_text
 from pyvcs.cli.parser.groups import Group
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write, write_json
-from pyvcs.ext.watch import PeerRecord, add_peer, list_peers, remove_peer
+from pyvcs.ext.watch.peers import add_peer, list_peers, remove_peer
+from pyvcs.sync.peers import PeerRecord
 
 
 @click.group("peers", cls=Group, invoke_without_command=True)
 @click.option("--json", "as_json", is_flag=True, help="Print the peers as JSON.")
 @click.pass_obj
-def peers(session: Session, as_json: bool) -> None:
+def peers_command(session: Session, as_json: bool) -> None:
     """List, add or remove the replicas to stay in sync with.
 
     The list is shared: every sync passes it on. `serve --peer` and `watch` sync with the
@@ -30,8 +31,8 @@ def peers(session: Session, as_json: bool) -> None:
     """
     if click.get_current_context().invoked_subcommand:
         return
-    repository = session.repository
-    peers = list_peers(repository)
+    replica = session.replica
+    peers = list_peers(replica)
     if as_json:
         write_json(
             [{"address": it.address, "name": it.name, **it.record.as_json()} for it in peers]
@@ -39,30 +40,30 @@ def peers(session: Session, as_json: bool) -> None:
         return
     for peer in peers:
         write(_peer_line(peer.name, peer.address, peer.record))
-    for line in attention_lines(repository):
+    for line in attention_lines(replica):
         write(line)
 
 
-@peers.command("add")
+@peers_command.command("add")
 @click.argument("url")
 @click.option("--name", default="", help="A name for the peer.")
 @click.pass_obj
-def peers_add(session: Session, url: str, name: str) -> None:
+def peers_add_command(session: Session, url: str, name: str) -> None:
     """Add a peer.
 
     \b
     Example:
       pyvcs peers add https://harbour.example:8080/ --name harbour
     """
-    add_peer(session.repository, url, name)
+    add_peer(session.replica, url, name)
 
 
-@peers.command("remove")
+@peers_command.command("remove")
 @click.argument("url")
 @click.pass_obj
-def peers_remove(session: Session, url: str) -> None:
+def peers_remove_command(session: Session, url: str) -> None:
     """Remove a peer, here and on every replica that syncs."""
-    remove_peer(session.repository, url)
+    remove_peer(session.replica, url)
 
 
 def _peer_line(name: str, address: str, record: PeerRecord) -> str:

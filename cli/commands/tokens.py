@@ -13,13 +13,13 @@ from pyvcs.cli.parser.parameters import number
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.errors import Usage
-from pyvcs.ext.server import Token, add_token, list_tokens, revoke_token
+from pyvcs.ext.server.tokens import Token, add_token, list_tokens, revoke_token
 
 
 @click.group("token", cls=Group, invoke_without_command=True)
 @click.option("--json", "as_json", is_flag=True, help="Print the tokens as JSON.")
 @click.pass_obj
-def token(session: Session, as_json: bool) -> None:
+def token_command(session: Session, as_json: bool) -> None:
     """Create, list and revoke tokens for `pyvcs serve --http`.
 
     The list doesn't show their secrets.
@@ -31,7 +31,7 @@ def token(session: Session, as_json: bool) -> None:
     if click.get_current_context().invoked_subcommand:
         return
 
-    tokens = list_tokens(session.repository)
+    tokens = list_tokens(session.replica)
     if as_json:
         write_json([_token_shape(token) for token in tokens])
         return
@@ -48,7 +48,7 @@ def _expiry_column(token: Token) -> str:
     return f"\tuntil {when_text(token.expires_ms)}"
 
 
-@token.command("add")
+@token_command.command("add")
 @click.argument("name")
 @click.option(
     "--move",
@@ -59,7 +59,7 @@ def _expiry_column(token: Token) -> str:
 @click.option("--read-only", is_flag=True, help="The token can't change anything.")
 @click.option("--days", type=number(1, 36_500), help="Days until the token expires.")
 @click.pass_obj
-def add(
+def add_command(
     session: Session,
     name: str,
     move: tuple[str, ...],
@@ -79,17 +79,17 @@ def add(
         raise Usage("use either --read-only or --move")
     if not move and not read_only:
         move = ("*",)
-    write(add_token(session.repository, name, move=move, days=days))
+    write(add_token(session.replica, name, move=move, days=days))
     info("Copy the secret now: pyvcs doesn't show it again. On the client, set PYVCS_TOKEN to it,")
     info("or run `pyvcs config remote.NAME.token TOKEN`.")
 
 
-@token.command("revoke")
+@token_command.command("revoke")
 @click.argument("name")
 @click.pass_obj
-def revoke(session: Session, name: str) -> None:
+def revoke_command(session: Session, name: str) -> None:
     """Revoke a token: new requests with it are refused."""
-    revoke_token(session.repository, name)
+    revoke_token(session.replica, name)
 
 
 def _token_shape(token: Token) -> Shape:

@@ -17,12 +17,11 @@ from pyvcs.objects.arguments import FilePath
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.operations.follow import check_out_tip, update_worktree
 from pyvcs.replica import Replica
-from pyvcs.repository import Repository
 from pyvcs.state.location import FOLDER, git_import_hint
 
 
 def export_history(
-    repository: Repository, folder: FilePath, *, branches: Collection[str] = ()
+    replica: Replica, folder: FilePath, *, branches: Collection[str] = ()
 ) -> Exported:
     """Export to the git repository in a folder, which is created if necessary.
 
@@ -34,11 +33,11 @@ def export_history(
     2
     """
     target = GitRepository.init(os.fsdecode(folder))
-    return export_git(repository._replica, target, branches=branches)
+    return export_git(replica, target, branches=branches)
 
 
 def import_history(
-    repository: Repository,
+    replica: Replica,
     source: FilePath,
     *,
     branches: Collection[str] = (),
@@ -57,7 +56,7 @@ def import_history(
     ('main',)
     """
     with opened(os.fsdecode(source)) as git:
-        return _import(repository._replica, git, branches, allow_unrelated=allow_unrelated)
+        return _import(replica, git, branches, allow_unrelated=allow_unrelated)
 
 
 def _import(

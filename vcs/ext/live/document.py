@@ -36,7 +36,6 @@ from pyvcs.operations.commit_answer import commit_answer, conflict_id, find_conf
 from pyvcs.queries.revision import resolve_revision
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
-from pyvcs.repository import Repository
 from pyvcs.state.unsaved import unsaved
 
 if TYPE_CHECKING:
@@ -53,7 +52,7 @@ POLL_SECONDS = 0.1
 
 
 def open_document(
-    repository: Repository,
+    replica: Replica,
     path: FilePath,
     *,
     create: dict[str, Any] | list[Any] | None = None,
@@ -72,7 +71,6 @@ def open_document(
     """
     check_type("author", author, Identity, type(None))
     check_type("create", create, dict, list, type(None))
-    replica = repository._replica
     path_in_commit = replica.path(path)
     if create is not None:
         create_if_missing(replica, path_in_commit, create, author or replica.identity())

@@ -21,7 +21,6 @@ from pyvcs.errors import Corrupt, NotFound, Refused, UnsupportedFormat, Usage
 from pyvcs.objects.arguments import check_several
 from pyvcs.objects.backends.base import Backend
 from pyvcs.replica import Replica
-from pyvcs.repository import Repository
 from pyvcs.state.location import TOKENS_KEY
 from pyvcs.state.state_file import StateFile
 from pyvcs.sync.bucket_repository import BucketReplica
@@ -216,7 +215,7 @@ def _has_unsupported_limit(entry: Mapping[str, Any]) -> bool:
 
 
 def add_token(
-    repository: Repository,
+    replica: Replica,
     name: str,
     *,
     move: Iterable[str] = EVERYTHING,
@@ -231,29 +230,29 @@ def add_token(
     >>> secret = add_token(repository, "laptop", move=["topic/*"], days=90)
     """
     rights = Rights(move=tuple(check_several("move", move, str)))
-    now_ms = repository._replica.now_ms()
+    now_ms = replica.now_ms()
     expires_ms = None if days is None else now_ms + days * 86_400_000
-    store = _tokens_of(repository._replica)
+    store = _tokens_of(replica)
     return store.add(name, rights, now_ms=now_ms, expires_ms=expires_ms)[1]
 
 
-def list_tokens(repository: Repository) -> list[Token]:
+def list_tokens(replica: Replica) -> list[Token]:
     """Return all tokens, sorted by name, without their secrets.
 
     >>> secret = add_token(repository, "reader", move=())
     >>> [(token.name, token.rights.move) for token in list_tokens(repository)]
     [('reader', ())]
     """
-    return _tokens_of(repository._replica).all()
+    return _tokens_of(replica).all()
 
 
-def revoke_token(repository: Repository, name: str) -> None:
+def revoke_token(replica: Replica, name: str) -> None:
     """Revoke a token: new requests with it are refused. Raises NotFound.
 
     >>> secret = add_token(repository, "laptop")
     >>> revoke_token(repository, "laptop")
     """
-    _tokens_of(repository._replica).revoke(name)
+    _tokens_of(replica).revoke(name)
 
 
 _TOKENS = StateFile[list[Token]](

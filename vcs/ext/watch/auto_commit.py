@@ -12,8 +12,11 @@ from typing import Protocol, TypeAlias
 from pyvcs.errors import IdentityUnknown, InvalidObject, NothingToCommit, PyvcsError, Refused
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.commit import Contents
-from pyvcs.repository import Repository
+from pyvcs.operations.commit import Contents, commit_worktree
+from pyvcs.operations.status import check_rules, status
+from pyvcs.queries.commit_files import list_files
+from pyvcs.queries.diff import diff_changes
+from pyvcs.replica import Replica
 from pyvcs.state.config import machine_name
 from pyvcs.worktree.changes import Change
 from pyvcs.worktree.path_text import path_text, some_of
@@ -67,10 +70,10 @@ class AutoCommitter:
         self._failed: dict[_Group, str] = {}
         self._question = question
 
-    def poll(self, repository: Repository) -> None:
+    def poll(self, replica: Replica) -> None:
         """Commit what has settled. Raises Refused if most files have vanished: don't sync then."""
         try:
-            warnings = self._poll(repository)
+            warnings = self._poll(replica)
         except _Vanished:
             raise
         except (PyvcsError, OSError) as error:
@@ -80,31 +83,31 @@ class AutoCommitter:
                 _log.warning(warning)
         self.warnings = warnings
 
-    def _poll(self, repository: Repository) -> list[str]:
-        status = repository.status()
-        before, changes = self._seen, list(status.changes)
+    def _poll(self, replica: Replica) -> list[str]:
+        current = status(replica)
+        before, changes = self._seen, list(current.changes)
         if changes != before:
-            self._seen, self._renamed = changes, _renamed_paths(repository, changes)
+            self._seen, self._renamed = changes, _renamed_paths(replica, changes)
         unmoved = [change for change in changes if change.path not in self._renamed]
         vanished = {path for path in _deleted(unmoved) if not parse_conflict_name(path)}
-        self._check_deletions(repository, vanished)
-        if status.branch is None:
+        self._check_deletions(replica, vanished)
+        if current.branch is None:
             raise Refused("you are not on a branch", hint="`pyvcs switch BRANCH` goes back")
         added = [change for change in unmoved if change.before is None]
-        doubts = dict(_doubts(added, is_first=status.commit is None))
+        doubts = dict(_doubts(added, is_first=current.commit is None))
         held = {path for paths in doubts.values() for path in paths}
         ready = {change for change in _settled(changes, before) if change.path not in held}
         settled = [group for group in _grouped(changes) if ready.issuperset(group)]
-        self._commit_settled(repository, settled)
+        self._commit_settled(replica, settled)
         skipped = [
             f"not committed: {path_text(path)} ({reason}); list it in .pyvcsignore to hide this"
-            for path, reason in sorted(status.skipped)
+            for path, reason in sorted(current.skipped)
         ]
         return [*doubts, *self._failure_lines(), *skipped]
 
-    def _check_deletions(self, repository: Repository, deleted: set[bytes]) -> None:
+    def _check_deletions(self, replica: Replica, deleted: set[bytes]) -> None:
         """Raise _Vanished if these are most of the files, unless a person has confirmed it."""
-        total = len(repository.files("HEAD")) if len(deleted) > 1 else 0
+        total = len(list_files(replica, "HEAD")) if len(deleted) > 1 else 0
         if not total or 2 * len(deleted) <= total:
             self._question.withdraw()
         elif not self._question.confirms(deleted):
@@ -115,23 +118,23 @@ class AutoCommitter:
                 " connect their drive, or run `pyvcs restore .`",
             )
 
-    def _commit_settled(self, repository: Repository, settled: list[_Group]) -> None:
+    def _commit_settled(self, replica: Replica, settled: list[_Group]) -> None:
         """Commit new changes. Of those that failed, try one: if it works now, all get a new try."""
         current = set(settled)
         self._failed = {group: why for group, why in self._failed.items() if group in current}
         fresh = [group for group in settled if group not in self._failed]
         if oldest := next(iter(self._failed), None):
             del self._failed[oldest]
-            self._commit_or_split(repository, [oldest])
+            self._commit_or_split(replica, [oldest])
             if oldest not in self._failed:
                 self._failed.clear()
         if fresh:
-            self._commit_or_split(repository, fresh)
+            self._commit_or_split(replica, fresh)
 
-    def _commit_or_split(self, repository: Repository, groups: list[_Group]) -> None:
+    def _commit_or_split(self, replica: Replica, groups: list[_Group]) -> None:
         """Commit changes. If a file may be why this fails, find it by bisection."""
         try:
-            self._commit(repository, [change for group in groups for change in group])
+            self._commit(replica, [change for group in groups for change in group])
         except IdentityUnknown:
             raise
         except (InvalidObject, Refused, OSError) as error:
@@ -139,10 +142,10 @@ class AutoCommitter:
                 self._failed[groups[0]] = self._reason(error)
                 return
             middle = len(groups) // 2
-            self._commit_or_split(repository, groups[:middle])
-            self._commit_or_split(repository, groups[middle:])
+            self._commit_or_split(replica, groups[:middle])
+            self._commit_or_split(replica, groups[middle:])
 
-    def _commit(self, repository: Repository, changes: list[Change]) -> None:
+    def _commit(self, replica: Replica, changes: list[Change]) -> None:
         paths, deleted = [change.path for change in changes], _deleted(changes)
         is_all = len(changes) == len(self._seen)
 
@@ -152,12 +155,12 @@ class AutoCommitter:
             chosen = [each for each in found if each.path in wanted]
             return {it.path: it.found for it in chosen if it.found or it.path in deleted}
 
-        summary = _message(changes, machine_name(repository._replica.config))
+        summary = _message(changes, machine_name(replica.config))
         message = self._hooks.before_commit([] if is_all else paths, summary)
         with suppress(NothingToCommit):  # someone else has just committed them
-            oid = repository.commit(message, choose=choose)
+            oid = commit_worktree(replica, message, choose=choose)
             _log.info(f"committed {oid.short()} {summary}")
-            for warning in repository.check_rules():
+            for warning in check_rules(replica):
                 _log.warning(warning)
             self._hooks.after_commit(oid)
 
@@ -198,13 +201,13 @@ def _settled(changes: list[Change], before: list[Change]) -> list[Change]:
     return [each for each in changes if each in known and (each.found or not is_deleting)]
 
 
-def _renamed_paths(repository: Repository, changes: list[Change]) -> set[bytes]:
+def _renamed_paths(replica: Replica, changes: list[Change]) -> set[bytes]:
     """Return the old and new paths of renamed files. These have neither vanished, nor are new."""
     candidates = [each for each in changes if each.before is None or each.found is None]
     if len(_deleted(changes)) in (0, len(candidates)):
         return set()
     try:
-        files = repository.diff_changes(candidates)
+        files = diff_changes(replica, candidates)
     except (PyvcsError, OSError):  # a new file can't be read, or is being written
         return set()
     return {path for file in files if file.source for path in (file.source, file.path)}

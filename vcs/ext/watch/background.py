@@ -13,7 +13,6 @@ from pyvcs.ext.watch.gossip import EVERY_SECONDS, Gossip, Meeting, patterns_of
 from pyvcs.operations.follow import update_worktree
 from pyvcs.operations.status import WATCHER
 from pyvcs.replica import Replica
-from pyvcs.repository import Repository
 from pyvcs.sync.open_replica import open_replica
 from pyvcs.sync.report import SyncReport
 from pyvcs.sync.sync import sync
@@ -22,7 +21,7 @@ _JOIN_SECONDS = 2.0
 
 
 def watch(
-    repository: Repository,
+    replica: Replica,
     remote: str | None = None,
     *,
     every: float = EVERY_SECONDS,
@@ -48,11 +47,11 @@ def watch(
     ...     [meeting.report.pushed.commits for meeting in rounds.get()]
     [2]
     """
-    if repository._replica.location is None:
+    if replica.location is None:
         raise Refused("a repository in memory can't be watched", hint="call `sync` yourself")
-    folder = repository._replica.location.name
-    patterns_of(repository._replica)  # raises an error now if they are invalid
-    is_new = not repository._replica.refs.tips
+    folder = replica.location.name
+    patterns_of(replica)  # raises an error now if they are invalid
+    is_new = not replica.refs.tips
 
     def reopen() -> Replica:
         before_round()
@@ -75,14 +74,14 @@ def watch(
     return in_background(partial(gossip.run, after_round=after_round), folder)
 
 
-def note_waiting(repository: Repository, lines: Iterable[str]) -> None:
+def note_waiting(replica: Replica, lines: Iterable[str]) -> None:
     """Record what your watcher is waiting for, so that `status` shows it in any process.
 
     >>> note_waiting(repository, ["the stick is not connected"])
     >>> repository.status().watcher
     ('the stick is not connected',)
     """
-    WATCHER.update(repository._replica.backend, lambda _old: tuple(lines))
+    WATCHER.update(replica.backend, lambda _old: tuple(lines))
 
 
 @contextmanager

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
-from pyvcs.repository import Repository
+from pyvcs.replica import Replica
 from pyvcs.sync import peers as stored_peers
 from pyvcs.sync.peers import PeerRecord, PeerStore, commits_behind
 
@@ -18,36 +18,36 @@ class PeerStatus:
     record: PeerRecord
 
 
-def add_peer(repository: Repository, address: str, name: str = "") -> None:
+def add_peer(replica: Replica, address: str, name: str = "") -> None:
     """Add a peer to the list, or rename it if `name` is new.
 
     Raises Usage if the address or name is invalid, or the address contains a secret.
 
     >>> add_peer(repository, "https://harbour.example/", "harbour")
     """
-    stored_peers.add_peer(repository._replica, address, name)
+    stored_peers.add_peer(replica, address, name)
 
 
-def remove_peer(repository: Repository, address: str) -> None:
+def remove_peer(replica: Replica, address: str) -> None:
     """Remove a peer from the list, on all replicas. Raises NotFound if it is not in the list.
 
     >>> add_peer(repository, "https://harbour.example/")
     >>> remove_peer(repository, "https://harbour.example/")
     """
-    stored_peers.remove_peer(repository._replica, address)
+    stored_peers.remove_peer(replica, address)
 
 
-def list_peers(repository: Repository) -> list[PeerStatus]:
+def list_peers(replica: Replica) -> list[PeerStatus]:
     """Return the peers, each with its last sync. Raises Corrupt if the list is damaged.
 
     >>> add_peer(repository, "https://harbour.example/", "harbour")
     >>> [(peer.name, peer.record.seen_ms) for peer in list_peers(repository)]
     [('harbour', None)]
     """
-    store = PeerStore(repository._replica.backend)
+    store = PeerStore(replica.backend)
     peers, records = store.read().live(), store.records()
     for address, record in records.items():
-        behind = commits_behind(repository._replica, address)
+        behind = commits_behind(replica, address)
         records[address] = record if behind is None else replace(record, behind=behind)
     return [
         PeerStatus(peer.address, peer.name, records.get(peer.address, PeerRecord()))

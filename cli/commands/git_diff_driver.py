@@ -1,0 +1,34 @@
+"""`pyvcs git diff-driver`, which `git diff` runs to show documents by value."""
+
+from __future__ import annotations
+
+import click
+
+from pyvcs.cli.format.colour import paint_for
+from pyvcs.cli.format.diff import Form, print_files
+from pyvcs.cli.session import Session
+from pyvcs.cli.terminal.output import write
+from pyvcs.errors import Usage
+from pyvcs.objects.kind import Mode
+from pyvcs.queries.diff import diff_files
+
+
+@click.command("diff-driver", hidden=True)
+@click.argument("words", nargs=-1, metavar="PATH [OLD ID MODE NEW ID MODE [NEW-PATH HEADER]]")
+@click.option("--color", type=click.Choice(("always", "never")), help="Whether to use colour.")
+@click.pass_obj
+def diff_driver_command(session: Session, words: tuple[str, ...], color: str | None) -> None:
+    """Compare two versions of a file for `git diff`, with the arguments that git passes."""
+    if len(words) == 1:
+        write(f"* Unmerged path {words[0]}")
+        return
+    if len(words) < 7:
+        raise Usage("diff-driver takes the arguments that git passes to an external diff")
+    path, old, _, old_mode, new, _, new_mode, *renamed = words
+    special = {"100755": Mode.EXECUTABLE, "120000": Mode.SYMLINK}
+    before, after = (special.get(mode, Mode.FILE) for mode in (old_mode, new_mode))
+    names = path, renamed[0] if renamed else path
+    if found := diff_files(old, new, names=names, modes=(before, after)):
+        print_files([found], Form(), paint_for(session, color or "never"))
+    elif renamed:
+        write(f"diff --git a/{path} b/{names[1]}\nrename from {path}\nrename to {names[1]}")

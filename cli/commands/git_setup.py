@@ -1,0 +1,173 @@
+"""`pyvcs git install-driver`, `driver-status` and `uninstall-driver`."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator, Sequence
+
+import click
+
+from pyvcs.cli.exit_codes import CONFLICTS, DONE
+from pyvcs.cli.format.json import path_shape
+from pyvcs.cli.format.text import counted, some_paths
+from pyvcs.cli.session import Session
+from pyvcs.cli.terminal.output import info, write, write_json
+from pyvcs.errors import Usage
+from pyvcs.ext.git.driver_setup import (
+    DriverStatus,
+    install_merge_driver,
+    merge_driver_status,
+    uninstall_merge_driver,
+)
+
+_where = click.option(
+    "--global",
+    "is_global",
+    is_flag=True,
+    help="For all your repositories, not only for this one.",
+)
+
+
+@click.command("install-driver")
+@_where
+@click.option(
+    "--private",
+    "is_private",
+    is_flag=True,
+    help="Write to .git/info/attributes, not .gitattributes.",
+)
+@click.option(
+    "--pattern",
+    "--patterns",
+    "patterns",
+    multiple=True,
+    metavar="PATTERN",
+    help="Files to merge with pyvcs (can be repeated).",
+)
+@click.option(
+    "--only-conflicts/--no-only-conflicts",
+    default=None,
+    help="Start pyvcs only where git's own merge stops. That is much faster for many files, but"
+    " elsewhere it finds no duplicate keys, and applies no rules or checks.",
+)
+@click.option("--diff/--no-diff", default=None, help="Let `git diff` show documents by value.")
+@click.pass_obj
+def install_driver_command(
+    session: Session,
+    is_global: bool,
+    is_private: bool,
+    patterns: tuple[str, ...],
+    only_conflicts: bool | None,
+    diff: bool | None,
+) -> None:
+    """Let git merge JSON, notebooks and lock files with pyvcs.
+
+    Changes git's configuration and .gitattributes (with --global, your own attributes file), so
+    that merge, rebase, cherry-pick and stash pop use pyvcs. Your own lines are kept, and take
+    precedence. Merge rules are read from .pyvcs.toml in the repository. Unless you have set git's
+    merge.accept, it becomes `changelog`: changelogs keep the entries of both sides. Running it
+    again keeps your earlier options, and leaves your files alone.
+
+    \b
+    Example:
+      pyvcs git install-driver --pattern '*.json' --pattern '*.ipynb'
+    """
+    if is_global and is_private:
+        raise Usage("use either --private (one repository) or --global (all)")
+    done = install_merge_driver(
+        session.folder,
+        is_global=is_global,
+        is_private=is_private,
+        patterns=patterns,
+        only_conflicts=only_conflicts,
+        diff=diff,
+    )
+    if not done.patterns:
+        write(f"the driver is installed, but no files use it: {done.path} has no patterns")
+        info("hint: `pyvcs git install-driver --private` sets patterns for all commits")
+        return
+    merged = some_paths([os.fsencode(pattern) for pattern in done.patterns], limit=3)
+    write(f"git merges {merged} with pyvcs; see {done.path}")
+    if only_conflicts:
+        info("note: where git merges cleanly, pyvcs doesn't start, and finds no duplicate keys")
+    if "higher-version" not in done.accepted:
+        add = f"git config {'--global ' * is_global}--add merge.accept higher-version"
+        info(f"hint: to take the higher of two raised versions without asking, run `{add}`")
+    if done.overridden:
+        paths = some_paths([os.fsencode(path) for path in done.overridden])
+        info(f"hint: your own attributes choose another merge driver for {paths}")
+    if done.to_commit:
+        info("hint: commit .gitattributes to share the patterns with your team")
+
+
+@click.command("driver-status")
+@click.option("--json", "as_json", is_flag=True, help="Print the status and all files as JSON.")
+@click.pass_obj
+def driver_status_command(session: Session, as_json: bool) -> int:
+    """Show whether git merges with pyvcs here, and which files.
+
+    Exits with 1 if it merges none. Also names the files that pyvcs could merge, but that git
+    doesn't pass to it.
+    """
+    status = merge_driver_status(session.folder)
+    if as_json:
+        write_json(_status_shape(status))
+    else:
+        for line in _status_lines(status):
+            write(line)
+        if not status.runs:
+            info("hint: run `pyvcs git install-driver`")
+        elif not status.files:
+            info("hint: `pyvcs git install-driver --private` sets patterns for all commits")
+    return DONE if status.is_active else CONFLICTS
+
+
+def _status_lines(status: DriverStatus) -> Iterator[str]:
+    if status.python is None:
+        yield "not active: the driver is not installed"
+    elif not status.runs:
+        yield f"not active: {status.python} can't start pyvcs, so git merges by itself"
+    elif not status.files:
+        yield "not active: the driver is installed, but no tracked file has its attribute"
+    else:
+        when = "where its own merge stops" if status.only_conflicts else "if both sides changed one"
+        yield f"active: git merges {counted(len(status.files), 'file')} with pyvcs, {when}"
+        yield from _by_ending(status.files)
+        if status.diff:
+            yield "`git diff` shows documents by value"
+    if status.runs and status.other_files:
+        yield f"pyvcs could also merge {counted(len(status.other_files), 'file')}:"
+        yield from _by_ending(status.other_files)
+
+
+def _by_ending(paths: Sequence[bytes]) -> Iterator[str]:
+    """Yield a line for each kind of file, with the first few paths."""
+    kinds: dict[bytes, list[bytes]] = {}
+    for path in paths:
+        kinds.setdefault(path.rpartition(b"/")[2].rpartition(b".")[2], []).append(path)
+    return (f"  {some_paths(each, limit=3)}" for each in kinds.values())
+
+
+def _status_shape(status: DriverStatus) -> dict[str, object]:
+    return {
+        "active": status.is_active,
+        "python": status.python,
+        "runs": status.runs,
+        "only_conflicts": status.only_conflicts,
+        "diff": status.diff,
+        "files": [*map(path_shape, status.files)],
+        "other_files": [*map(path_shape, status.other_files)],
+    }
+
+
+@click.command("uninstall-driver")
+@_where
+@click.pass_obj
+def uninstall_driver_command(session: Session, is_global: bool) -> None:
+    """Undo what install-driver did."""
+    stays = uninstall_merge_driver(session.folder, is_global=is_global)
+    write("git no longer uses pyvcs to merge")
+    if stays:
+        info(
+            "hint: .gitattributes still names the driver: without it, git merges these files itself"
+        )

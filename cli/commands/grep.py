@@ -1,0 +1,124 @@
+"""`pyvcs grep`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+from typing import TYPE_CHECKING
+
+import click
+
+from pyvcs.cli.exit_codes import CONFLICTS, DONE
+from pyvcs.cli.format.colour import Paint, color_option, paint_for
+from pyvcs.cli.format.json import path_shape
+from pyvcs.cli.format.text import left_out_lines
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.parameters import CommandWithPaths, git_defaults, quiet_option
+from pyvcs.cli.parser.revisions_and_paths import commit_and_paths, is_path
+from pyvcs.cli.session import Session
+from pyvcs.cli.terminal.output import info, write, write_json
+from pyvcs.cli.terminal.pager import pager
+from pyvcs.errors import PyvcsError
+from pyvcs.queries.commit_files import left_out
+from pyvcs.queries.grep import search
+from pyvcs.queries.revision import resolve_commit
+from pyvcs.worktree.path_text import path_text
+
+if TYPE_CHECKING:
+    from pyvcs.queries.grep import FoundLine
+
+
+@click.command("grep", cls=CommandWithPaths)
+@click.argument(
+    "words",
+    nargs=-1,
+    required=True,
+    metavar="[REVISION] PATTERN [PATH]...",
+    shell_complete=complete("revisions", "paths"),
+)
+@click.option("-i", "--ignore-case", is_flag=True, help="Ignore upper and lower case.")
+@click.option(
+    "-F", "--fixed-strings", is_flag=True, help="Search for plain text, not a regular expression."
+)
+@click.option("-l", "--files-with-matches", "names", is_flag=True, help="Only list the paths.")
+@quiet_option
+@color_option
+@click.option("--json", "as_json", is_flag=True, help="Print the lines as JSON.")
+@git_defaults("--extended-regexp", "--line-number", "--perl-regexp", "-E", "-P", "-n")
+@click.pass_obj
+def grep_command(
+    session: Session,
+    words: tuple[str, ...],
+    ignore_case: bool,
+    fixed_strings: bool,
+    names: bool,
+    color: str,
+    as_json: bool,
+    after: list[str] | None,
+) -> int:
+    """Search the files of a commit for a regular expression.
+
+    REVISION is HEAD by default; it may also follow PATTERN. With PATHs, search only these. Exits
+    with 1 if nothing matches.
+
+    \b
+    Example:
+      pyvcs grep 'leek|potato' recipes/
+    """
+    pattern, *rest = words
+    if _begins_with_revision(session, words, after):
+        pattern, rest[0] = rest[0], pattern
+    commit, paths = commit_and_paths(session, rest, after)
+    found = search(
+        session.replica,
+        pattern,
+        commit,
+        paths=paths,
+        ignore_case=ignore_case,
+        fixed_strings=fixed_strings,
+    )
+    for line in left_out_lines(left_out(session.replica, commit)):
+        info(line)
+    paint = paint_for(session, color)
+    if as_json:
+        lines = list(found)
+        write_json(
+            [
+                {"path": path_shape(line.path), "line": line.number, "text": line.text}
+                for line in lines
+            ]
+        )
+        return DONE if lines else CONFLICTS
+    with pager(session):
+        if names:
+            return _print_names(found, paint)
+        return _print_lines(found, paint)
+
+
+def _begins_with_revision(
+    session: Session, words: Sequence[str], after: Sequence[str] | None
+) -> bool:
+    """Return whether the first word is the revision: not in `main src`, if `src` is a path."""
+    try:
+        resolve_commit(session.replica, words[0])
+    except PyvcsError:
+        return False
+    with suppress(PyvcsError):  # a path outside the repository
+        return len(words) > 1 and not (after is None and is_path(session, [], words[1]))
+    return True
+
+
+def _print_names(found: Iterable[FoundLine], paint: Paint) -> int:
+    names = dict.fromkeys(line.path for line in found)
+    for name in names:
+        write(paint("place", path_text(name)))
+    return DONE if names else CONFLICTS
+
+
+def _print_lines(found: Iterable[FoundLine], paint: Paint) -> int:
+    code = CONFLICTS
+    for line in found:
+        code = DONE
+        name = paint("place", path_text(line.path))
+        write(f"{name}:{line.number}:{line.text}" if line.number else f"Binary file {name} matches")
+    return code
