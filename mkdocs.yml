@@ -63,6 +63,7 @@ nav:
       - Glossary: docs/glossary.md
       - Formats:
           - Objects: docs/formats/objects.md
+          - Conflict files: docs/formats/conflicts.md
           - Packs: docs/formats/pack.md
           - Refs: docs/formats/refs.md
           - Sync protocol: docs/formats/wire.md

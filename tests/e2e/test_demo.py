@@ -28,7 +28,8 @@ def test_two_replicas_converge_and_a_resolution_arrives(terminal: Terminal, done
     assert len(tips) == 6
     assert tips[0] == tips[1]
     assert len(set(tips)) == 3
-    assert "value: package.json at /description" in done.out
+    assert "Alice and Bob both changed /description in package.json" in done.out
+    assert '{"pyvcs conflict": 1' in done.out
     assert done.out.count("objects checked, no problem") == 2
     for name in DOCUMENTS:
         alice, bob = (terminal.read(f"here/{who}/{name}") for who in ("alice", "bob"))
