@@ -42,19 +42,26 @@ def take_sides(
     at one of these places. With `overwrite`, a value of a document is set without a merge.
     `like` are other versions of the document, which show how a value was written.
     """
-    places = [place for place in file.places if place.id in chosen]
     if file.form is Form.VALUES:
-        answers = {place: chosen[place.id] for place in places}
+        answers = {place: chosen[place.id] for place in file.places if place.id in chosen}
         try:
             document = parse_document(path, content, file.format)
             return _take_values(document, answers, like, overwrite=overwrite)
         except (NotJson, ValueError):  # it is invalid, or its format can't hold this value
             return None
+    return _take_lines(file, content, chosen)
+
+
+def _take_lines(file: ConflictFile, content: bytes, chosen: Mapping[str, bytes]) -> bytes | None:
+    """Merge the change from the rejected sides to the chosen ones into a text."""
+    places = [place for place in file.places if place.id in chosen]
+    # `text_with` defaults to the shown side. Where that is chosen, start from the hidden one.
     rejected = {
         place.id: place.sides[1].content
         for place in places
         if file.form is Form.LINES and chosen[place.id] == place.shown
     }
+    # A choice that is neither the base nor a side combines the sides, as `--both` does.
     keeps_both = all(chosen[place.id] not in (place.base, *place.contents) for place in places)
     merged = merge_text(
         base=file.text_with(rejected),
@@ -76,7 +83,10 @@ def _add_beside_an_edit(
 def _change_beside_an_edit(
     before: list[bytes], now: list[bytes], after: list[bytes]
 ) -> list[bytes] | None:
-    """Make a change whose lines are intact, although those next to them were edited."""
+    """Make a change whose lines are intact, although those next to them were edited.
+
+    Returns `now` with the change from `before` to `after`, or None unless it fits exactly once.
+    """
     head = common_prefix(before, after)
     tail = common_suffix(before[head:], after[head:])
     old = before[head : len(before) - tail]

@@ -46,7 +46,10 @@ def _warn_of_unmarked(files: PlannedFiles, path: bytes, conflicts: Iterable[Conf
 
 
 def plan_markers(files: PlannedFiles, conflicts: Iterable[Conflict]) -> None:
-    """Plan markers for conflicts in lines and values, with our side on top."""
+    """Plan markers for conflicts in lines and values, with our side on top.
+
+    If no side is ours, the shown one is on top. A file that has markers already is skipped.
+    """
     markable = [conflict for conflict in conflicts if conflict.form in (Form.LINES, Form.VALUES)]
     ours_by_path: dict[bytes, dict[Conflict, int]] = {}
     for conflict, index in zip(markable, our_sides(files.replica, markable), strict=True):
@@ -68,10 +71,11 @@ def plan_markers(files: PlannedFiles, conflicts: Iterable[Conflict]) -> None:
 def markers_lifted(
     files: PlannedFiles, conflicts: Collection[Conflict], *, edited: bool = False
 ) -> Iterator[None]:
-    """Plan the files of some conflicts without their markers, so that the block can answer them.
+    """Take the markers out of the planned files while a `with` block answers their conflicts.
 
-    Afterwards, the places that are still open get their markers back. Raises Refused if taking out
-    the markers would drop an edit, or if the conflicts are said to be `edited`, but have markers.
+    Afterwards, the places that are still open get their markers back. `edited` means that the
+    person resolved these conflicts by hand, so none of them may have markers left.
+    Raises Refused if one has, or if taking out the markers would drop an edit.
     """
     marked: list[Conflict] = []
     for path in sorted({conflict.path for conflict in conflicts}):
