@@ -97,7 +97,9 @@ def _everybody(conflict: Conflict) -> str:
         return "Both sides" if len(sides) == 2 else f"{len(sides)} sides"
     if len(people) == 1:
         count = "Two" if len(sides) == 2 else len(sides)
-        return f"{count} commits by {people.pop()}"
+        origins = [origin for side in sides for origin in parse_label(side.label)]
+        changes = "commits" if all(origin.commit for origin in origins) else "edits"
+        return f"{count} {changes} by {people.pop()}"
     return f"{_listed(people)} {'both' if len(people) == 2 else 'all'}"
 
 

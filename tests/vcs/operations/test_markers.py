@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import shlex
 from pathlib import Path
 
 import pytest
@@ -207,3 +208,24 @@ def test_the_hints_of_a_rebase_leave_no_conflict_in_any_commit(tmp_path: Path, m
     for expected in (files("both", "both"), files("both", "middle"), files("middle", "middle")):
         assert {name: terminal.read(name) for name in files_in(tmp_path)} == expected
         terminal.run("switch", "--detach", "HEAD~1")
+
+
+@pytest.mark.parametrize("name", ["my notes", "-notes"])
+def test_the_hint_of_a_refused_commit_works_as_printed(tmp_path: Path, name: str) -> None:
+    repository = diverged(tmp_path, name, base="milk\n", ours="tea\n", theirs="soup\n")
+    repository.merge("topic", markers=True)
+    terminal = Terminal(tmp_path)
+    refusal = terminal.run("commit", "-m", "done", check=False).err
+    [command] = re.findall(r"`pyvcs ([^`]* --ours)`", refusal)
+    terminal.run(*shlex.split(command))
+    assert files_in(tmp_path) == {name: b"tea\n"}
+
+
+def test_a_stashed_edit_is_not_called_a_commit(tmp_path: Path) -> None:
+    terminal = Terminal.init(tmp_path)
+    terminal.commit("milk", {"f": "milk\n"})
+    terminal.write("f", "tea\n")
+    terminal.run("stash")
+    terminal.commit("soup", {"f": "soup\n"})
+    popped = terminal.run("stash", "pop", check=False)
+    assert "Two edits by Ada changed the same lines in f" in popped.out + popped.err
