@@ -101,8 +101,8 @@ def test_three_hosts_agree_after_one_was_killed_and_edited_offline(tmp_path: Pat
                 wait_until(lambda: agree(*hosts), "the same state again")
                 back = f"INFO http://{second.address}:8080/: in contact again"
                 wait_until(lambda: back in first.log, "the others see it again")
-                conflict = "changed the same lines in depth.txt"
-                wait_until(lambda: conflict in second.log, "it tells of the conflict")
+                conflict = re.compile(r"WARNING conflict on main: .* same lines in depth\.txt")
+                wait_until(lambda: bool(conflict.search(second.log)), "it tells of the conflict")
         assert {"from0", "from1", "from2"} <= files_in(third.at_home.folder).keys()
         assert not any("Traceback" in host.log for host in hosts)
 
