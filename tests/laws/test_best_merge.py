@@ -205,12 +205,12 @@ def test_an_absent_side_is_never_the_shown_one(team: list[Person]) -> None:
 
 def test_misses_of_renames_and_rules_count(tmp_path: Path) -> None:
     ann, lines = Person.init(tmp_path / "ann"), "".join(f"line {n}\n" for n in range(20))
-    ann.commit("first", {"a": lines, ".pyvcs.toml": "# old\n"})
+    ann.commit("first", {"a": lines, ".pyvcs.toml": "version = 1 # old\n"})
     ann.run("branch", "topic")
     ann.run("mv", "a", "b")
-    ann.commit("rename", {"b": "top\n" + lines, ".pyvcs.toml": "# new\n"})
+    ann.commit("rename", {"b": "top\n" + lines, ".pyvcs.toml": "version = 1 # new\n"})
     ann.run("switch", "topic")
-    ann.commit("edit", {"a": lines + "end\n", ".pyvcs.toml": "# new\n"})
+    ann.commit("edit", {"a": lines + "end\n", ".pyvcs.toml": "version = 1 # new\n"})
     ann.run("switch", "main")
     for path in ("a", ".pyvcs.toml"):
         erase(ann, "HEAD~1", path)
@@ -248,7 +248,7 @@ def test_after_an_upgrade_fsck_is_clean_and_merge_merges_again(team: list[Person
 
 def test_a_server_commits_no_merge_that_missed_a_blob(team: list[Person]) -> None:
     ann, ben, _ = team
-    ann.commit("rules", {".pyvcs.toml": "# none\n"})
+    ann.commit("rules", {".pyvcs.toml": "version = 1 # none\n"})
     erase(ann, "HEAD", ".pyvcs.toml")
     with ann.open() as server, ben.open() as client:
         server._replica.makes_server_merges = True

@@ -6,6 +6,7 @@ import json
 
 import pytest
 from replicas import Team, assert_whole, settle, tips
+from unchecked_rules import commit_unchecked_rules
 
 COUNTER = b"""version = 1
 [[file]]
@@ -84,7 +85,8 @@ def test_rules_in_conflict_count_as_they_were() -> None:
 
 def test_rules_that_cannot_be_read_count_as_none() -> None:
     team = Team(2)
-    team.commit(0, {".pyvcs.toml": b"version = 9", "stats.json": stats(10)})
+    commit_unchecked_rules(team.replicas[0], b"version = 9")
+    team.commit(0, {"stats.json": stats(10)})
     settle(team.replicas)
     for number in range(2):
         team.commit(number, {"stats.json": stats(11 + number)})

@@ -170,22 +170,12 @@ def test_what_is_no_time_is_refused(text: str) -> None:
         parse_time(text, now=NOW, option="--date")
 
 
-def test_rules_that_cannot_be_read_are_told_of(terminal: Terminal) -> None:
-    terminal.write(".pyvcs.toml", "version = 1\n[[file]]\n")
-    done = terminal.run("commit", "-m", "rules")
-    assert "warning: .pyvcs.toml is ignored: a [[file]] needs a path" in done.err
-    terminal.write(".pyvcs.toml", "version = 1\n[[file]]\npath = 'a'\ndriver = 'union'\n")
-    assert terminal.run("commit", "-m", "rules").err == ""
-
-
 def test_comments_do_not_count() -> None:
     assert without_comments("\n\na\n# b\n\nc  \n#d\n\n") == "a\n\nc\n"
 
 
 def test_rules_that_count_for_nothing_are_told_of(terminal: Terminal) -> None:
     terminal.write("rules", "version = 1\n[[file]]\npath = 'a'\nschema = 'schema'\n")
-    (terminal.folder / ".pyvcs.toml").symlink_to("rules")
-    assert "is ignored: it is not a file" in terminal.run("commit", "-m", "a link").err
     (terminal.folder / "rules").replace(terminal.folder / ".pyvcs.toml")
     assert "in a pre-commit hook" in terminal.run("commit", "-m", "schema").err
     terminal.write(".pyvcs.toml", "version = 1\n")

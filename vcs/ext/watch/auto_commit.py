@@ -9,7 +9,14 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import Protocol, TypeAlias
 
-from pyvcs.errors import IdentityUnknown, InvalidObject, NothingToCommit, PyvcsError, Refused
+from pyvcs.errors import (
+    IdentityUnknown,
+    InvalidObject,
+    InvalidRules,
+    NothingToCommit,
+    PyvcsError,
+    Refused,
+)
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.commit import Contents
@@ -134,7 +141,7 @@ class AutoCommitter:
             self._commit(repository, [change for group in groups for change in group])
         except IdentityUnknown:
             raise
-        except (InvalidObject, Refused, OSError) as error:
+        except (InvalidObject, InvalidRules, Refused, OSError) as error:
             if len(groups) == 1:
                 self._failed[groups[0]] = self._reason(error)
                 return

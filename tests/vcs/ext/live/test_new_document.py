@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 from people import ADA
+from unchecked_rules import commit_unchecked_rules
 
 from pyvcs.errors import NotJson, PathExists, Refused, Usage
 from pyvcs.ext.live.new_document import MAX_LISTED, new_document
@@ -188,5 +189,7 @@ def test_your_exception_stands() -> None:
 def test_a_document_is_refused(
     rules: bytes, path: str, error: type[Exception], message: str
 ) -> None:
+    repository = having({})
+    commit_unchecked_rules(repository, rules)
     with pytest.raises(error, match=message):
-        create(having({RULES: rules}), path)
+        create(repository, path)

@@ -1,0 +1,21 @@
+"""Commit merge rules without the check of `commit`, as git or an older release would."""
+
+from __future__ import annotations
+
+from pyvcs import Identity, Repository
+from pyvcs.merge.file_format import RULES_PATH
+from pyvcs.objects.kind import Mode
+from pyvcs.objects.store.placeholder import put_file
+from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.operations.commit_changes import NewEdit, commit_one
+
+
+def commit_unchecked_rules(repository: Repository, rules: bytes) -> None:
+    """Commit any content as `.pyvcs.toml` to the current branch."""
+    replica = repository._replica
+    author = Identity("Ada", "ada@example.org")
+    with replica.transaction("commit") as tx:
+        with StoreWriter(replica.store) as writer:
+            blob = put_file(replica.store, writer, rules)
+            writer.publish()
+        commit_one(replica, tx, NewEdit("rules", {RULES_PATH: (Mode.FILE, blob)}, author=author))

@@ -1,0 +1,35 @@
+"""Invalid merge rules can't be committed: one typo would turn off all rules."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from pyvcs import Identity, Repository
+from pyvcs.errors import InvalidRules
+
+ANN = Identity("Ann", "ann@example.org")
+TYPO = b'version = 1\n[[file]]\npath = "*"\n[[file.place]]\npointer = "/tags"\nmerge = "sett"\n'
+
+
+def test_a_program_cannot_commit_invalid_rules(tmp_path: Path) -> None:
+    with Repository.init(tmp_path / "store", bare=True) as store:
+        store.commit("first", changes={"a": b"a"}, author=ANN)
+        with pytest.raises(InvalidRules, match=r"\.pyvcs\.toml.*sett"):
+            store.commit("rules", changes={".pyvcs.toml": TYPO, "b": b"b"}, author=ANN)
+        assert store.files("main") == ["a"]
+
+
+def test_rules_in_the_working_tree_are_refused_until_they_are_valid(tmp_path: Path) -> None:
+    with Repository.init(tmp_path / "work") as repository:
+        rules = tmp_path / "work" / ".pyvcs.toml"
+        rules.symlink_to("elsewhere")
+        with pytest.raises(InvalidRules, match="not a file"):
+            repository.commit("rules", author=ANN)
+        rules.unlink()
+        rules.write_bytes(TYPO)
+        with pytest.raises(InvalidRules, match="sett"):
+            repository.commit("rules", author=ANN)
+        rules.write_bytes(TYPO.replace(b"sett", b"set"))
+        assert repository.files(repository.commit("rules", author=ANN)) == [".pyvcs.toml"]
