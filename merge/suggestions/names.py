@@ -7,7 +7,7 @@ import re
 from pyvcs.errors import InvalidConfig
 
 NAMES = (
-    *("higher-version", "keep-removal", "later-time", "keep-both", "unite"),
+    *("higher-version", "keep-removal", "later-time", "keep-both", "by-position", "unite"),
     *("changelog", "contains", "words"),
 )
 

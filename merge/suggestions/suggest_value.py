@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from datetime import datetime
 from typing import Any
 
 from pyvcs.merge.file_format import is_lock_file
 from pyvcs.merge.json.equality import ValueKeys, canonical_text, equal_values
+from pyvcs.merge.json.lists.plain_lists import comparable
+from pyvcs.merge.json.merge_json import merge_json
 from pyvcs.merge.json.pointer import resolve_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.json.value_merge import JsonConflict
@@ -49,13 +52,17 @@ def suggest_value(conflict: JsonConflict, document: Json, path: bytes = b"") -> 
     versions = versions_at(path, conflict.pointer)
     if conflict.kind is ConflictKind.VALUE_DELETE:
         return _keep_removal(conflict, versions, path) if versions else None
-    if conflict.kind is not ConflictKind.VALUE:
-        return None
-    if versions:
+    if versions and conflict.kind is ConflictKind.VALUE:
         return _higher_version(conflict, versions)
     if is_lock_file(path) or path.endswith((b".lock", b".lock.json", b".resolved")):
         return None  # the members of a lock entry belong together
-    return _later_time(conflict) or _unite(conflict) or _by_words(conflict)
+    if conflict.kind is ConflictKind.REVIEW:
+        return _by_position(conflict)
+    if conflict.kind is not ConflictKind.VALUE:
+        return None
+    return (
+        _later_time(conflict) or _unite(conflict) or _by_words(conflict) or _by_position(conflict)
+    )
 
 
 def _higher_version(conflict: JsonConflict, versions: Versions) -> Suggestion | None:
@@ -123,6 +130,29 @@ def _keep_both(conflict: JsonConflict, document: Json) -> Suggestion | None:
     if any(old.issuperset(map(keys.of, side)) for side in (conflict.ours, conflict.theirs)):
         return None  # a side only moved items
     return Suggestion("keep-both", "both sides added items here, and the list has them all", shown)
+
+
+def _by_position(conflict: JsonConflict) -> Suggestion | None:
+    """Suggest what `order = "fixed"` would give for a list that may be a vector or a table."""
+    base, ours, theirs = lists = (conflict.base, conflict.ours, conflict.theirs)
+    if not all(isinstance(items, list) and not _has_objects(items) for items in lists):
+        return None
+    merged = merge_json(base=base, ours=ours, theirs=theirs, rules={"/**": {"order": "fixed"}})
+    if not merged.is_clean:
+        return None
+    *versions, result = map(Counter, comparable([*lists, merged.value], ValueKeys()))
+    for item in versions[0]:
+        is_unique = all(counts[item] == 1 for counts in versions)
+        if is_unique and result[item] != 1:
+            return None  # the sides have moved it, so its position doesn't identify it
+    why = 'the positions don\'t conflict; if this is a vector or a table, declare order = "fixed"'
+    return Suggestion("by-position", why, merged.value)
+
+
+def _has_objects(value: Json) -> bool:
+    if isinstance(value, list):
+        return any(_has_objects(item) for item in value)
+    return isinstance(value, dict)
 
 
 def _unite(conflict: JsonConflict) -> Suggestion | None:
