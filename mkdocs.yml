@@ -58,6 +58,7 @@ nav:
       - Output for scripts: docs/scripting.md
       - Python API: docs/api.md
       - Documents: docs/formats/documents.md
+      - How JSON merges: docs/json-merges.md
       - Merge rules: docs/formats/rules.md
       - Conflicts: docs/suggestions.md
       - Glossary: docs/glossary.md
