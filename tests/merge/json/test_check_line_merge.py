@@ -72,9 +72,9 @@ def test_lines_never_move_an_edit_to_another_position(merge: Merge) -> None:
     assert merge(base, ours, [1, 0, 2, 3, 9, 5, 6, 0]) is None
 
 
-def test_lines_stand_in_a_list_that_repeats_values(merge: Merge) -> None:
+def test_lines_do_not_stand_if_a_deleted_value_may_have_moved(merge: Merge) -> None:
     sides = "-e a -e b -v c end", "-v x -e a -e b end", "-e a -e b end"
-    assert merge(*(each.split() for each in sides)) == sides[1].split()
+    assert merge(*(each.split() for each in sides)) is None
 
 
 @pytest.mark.parametrize("rest", ["", "xx"])

@@ -8,8 +8,7 @@ import pytest
 from mirrored import merged_both_ways
 
 from pyvcs.merge.documents.merge_document import merge_json_text
-from pyvcs.merge.json.value import ABSENT, Json
-from pyvcs.merge.json.value_merge import JsonConflict
+from pyvcs.merge.json.value import Json
 from pyvcs.merge.result import ConflictKind
 
 HARBOUR: Json = {"depth": 4, "berths": 20, "fuel": False}
@@ -25,16 +24,10 @@ def test_values_alone_do_not_show_that_a_key_was_renamed() -> None:
     assert [(c.kind, c.pointer) for c in merged.conflicts] == [("value/delete", "/old quay")]
 
 
-def test_a_new_object_in_the_place_of_a_deleted_one_may_be_that_one() -> None:
-    merged = merged_both_ways({"a": 1, "old quay": HARBOUR}, {"a": 1, "quay": FUELLED}, {"a": 1})
-    assert merged.conflicts == (
-        JsonConflict(ConflictKind.VALUE_DELETE, "/quay", HARBOUR, FUELLED, ABSENT),
-    )
-
-
-@pytest.mark.parametrize("theirs", [{}, {"abort": "Cancel"}])
-def test_an_equal_value_in_the_place_of_a_deleted_one_may_be_that_one(theirs: Json) -> None:
-    assert not merged_both_ways({"stop": "Cancel"}, {"cancel": "Cancel"}, theirs).is_clean
+@pytest.mark.parametrize("ours", [{"a": 1, "quay": FUELLED}, {"quay": FUELLED, "a": 1}])
+def test_the_place_of_a_new_key_causes_no_conflict(ours: Json) -> None:
+    merged = merged_both_ways({"a": 1, "old quay": HARBOUR}, ours, {"a": 1})
+    assert (merged.is_clean, merged.value) == (True, ours)
 
 
 def test_a_merge_by_lines_settles_whether_a_key_was_renamed() -> None:

@@ -196,6 +196,53 @@ def _scripts(dice: Dice) -> dict[str, Any]:
     return {key: text_of([sentence(dice) for _ in range(6)]) for key in ("run", "test")}
 
 
+def _plain_list(dice: Dice) -> str:
+    """Merge short lists with repeated values and comments, sometimes as declared vectors."""
+    base = [(dice.below(6), f"item {index}") for index in dice.times(3, 7)]
+    versions = [base, list(base), list(base)]
+    for side in versions[1:]:
+        for _ in dice.times(1, 2):
+            index = dice.below(len(side))
+            value, comment = side.pop(index)
+            if dice.one_in(4):
+                side.insert(dice.below(len(side) + 1), (value, comment))
+            elif not dice.one_in(5):
+                side.insert(index, (dice.below(9), comment))
+    texts = [text_of([f"- {value}  # {comment}" for value, comment in items]) for items in versions]
+    fixed = '[[file]]\npath = "*"\n[[file.place]]\npointer = ""\norder = "fixed"\n'
+    return merged(dice, "a.yaml", texts, fixed if dice.one_in(4) else "")
+
+
+def _moved_cards(dice: Dice) -> str:
+    """Merge boards on which each side moves a card, and edits one."""
+
+    def board(columns: list[int], sizes: list[int]) -> str:
+        lists: dict[str, Any] = {f"column{number}": [] for number in range(3)}
+        for card, column in enumerate(columns):
+            lists[f"column{column}"].append({"id": f"card{card}", "size": sizes[card]})
+        return writers.write_json(lists, 0)
+
+    def changed(numbers: list[int]) -> list[int]:
+        result = list(numbers)
+        result[dice.below(len(result))] = dice.below(3)
+        return result
+
+    columns = [dice.below(3) for _ in range(3)]
+    sizes = [9, 9, 9]
+    sides = [board(changed(columns), changed(sizes)) for _ in range(2)]
+    rules = '[[file]]\npath = "*"\n[[file.place]]\npointer = "/*"\nidentity = "id"\nmoves = true\n'
+    return merged(dice, "a.json", [board(columns, sizes), *sides], rules)
+
+
+def _duplicate_keys(dice: Dice) -> str:
+    """Merge files that already have a key twice, and to which both sides add a key."""
+    base = [f"{key}: {number}" for number, key in enumerate("abcdeaf")]
+    versions = [base, list(base), list(base)]
+    for side in versions[1:]:
+        side.insert(dice.below(len(side) + 1), f"{dice.pick('aabx')}: {dice.below(99)}")
+    return merged(dice, "a.yaml", [text_of(lines) for lines in versions])
+
+
 FAMILIES: dict[str, tuple[Family, int]] = {
     "text": (_text, 400),
     "long texts": (_long_text, 3),
@@ -207,6 +254,9 @@ FAMILIES: dict[str, tuple[Family, int]] = {
     "lock files by entry": (_lock_file, 200),
     "json": (partial(_documents, "a.json a.JSON data", drawn_object, writers.write_json), 300),
     "json lists": (partial(_documents, "a.json", drawn_list, writers.write_json), 400),
+    "plain lists": (_plain_list, 150),
+    "moves between lists": (_moved_cards, 80),
+    "duplicate keys": (_duplicate_keys, 60),
     "jsonc": (partial(_documents, "a.jsonc a.json", drawn_object, writers.write_jsonc), 150),
     "json lines": (
         partial(_documents, "a.jsonl a.json", partial(records, identity="id"), writers.write_jsonl),

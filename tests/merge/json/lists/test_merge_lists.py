@@ -151,7 +151,6 @@ def test_the_identity_is_a_scalar_field_that_no_two_items_of_a_version_have_alik
         ([1, 2, 3], [1, 9, 2, 3], [1, 3], [1, 9, 3]),
         ([1, 2], [1, 2, 3], [], [3]),
         ([1, 2], [1, 9, 2], [], [9]),
-        ([1, 2], [0, 1, 2], [2, 1], [0, 2, 1]),
     ],
 )
 def test_items_without_identity_merge_by_equality(
@@ -169,7 +168,8 @@ def test_items_without_identity_merge_by_equality(
         ([1], [1, 2], [1, 3], [1, 2, 3], [("order", "", [], [2], [3])]),
         ([1], [2], [3], [3], [("value", "/0", 1, 2, 3)]),
         ([1], [], [2], [2], [("value/delete", "/0", 1, ABSENT, 2)]),
-        ([1, 2], [3], [4, 5, 6], [3, 4, 5, 6], [("order", "", [], [3], [4, 5, 6])]),
+        ([1, 2], [3], [4, 5, 6], [4, 5, 6], [("value", "", [1, 2], [3], [4, 5, 6])]),
+        ([1, 2], [0, 1, 2], [2, 1], [0, 2, 1], [("order", "", [], [0], [2])]),
     ],
 )
 def test_a_conflict_has_all_that_each_side_had_there(
@@ -267,12 +267,11 @@ def test_numbers_may_become_equal_if_others_in_their_list_are(old: Json, new: Js
     assert merged.is_clean
 
 
-def test_a_text_that_both_moved_and_edited_is_there_once() -> None:
+def test_a_text_that_was_moved_and_edited_is_a_new_item() -> None:
     texts = ["wash the windows", "b", "c", "d"]
     ours, theirs = "wash the big windows", "wash all the windows"
     merged = merged_both_ways(texts, ["b", "c", "d", ours], ["b", theirs, "c", "d"])
-    assert merged.value in (["b", "c", "d", ours], ["b", "c", "d", theirs])
-    assert [(c.ours, c.theirs) for c in merged.conflicts] == [(ours, theirs)]
+    assert (merged.is_clean, merged.value) == (True, ["b", theirs, "c", "d", ours])
 
 
 def test_an_edit_never_lands_in_the_neighbour_of_a_deleted_item() -> None:

@@ -7,6 +7,10 @@ from typing import Any
 import pytest
 from mirrored import merged_both_ways
 
+from pyvcs.merge import merge_json
+
+FIXED = {"/**": {"order": "fixed"}}
+
 
 @pytest.mark.parametrize(
     ("base", "ours", "theirs", "expected"),
@@ -17,11 +21,37 @@ from mirrored import merged_both_ways
         ([0, 0, 0], [1, 1, 0], [1, 0, 0], [1, 1, 0]),
     ],
 )
-def test_values_that_may_repeat_merge_by_position(
+def test_a_vector_merges_by_position_if_declared_or_accepted(
     base: Any, ours: Any, theirs: Any, expected: Any
 ) -> None:
-    merged = merged_both_ways(base, ours, theirs)
-    assert (merged.is_clean, merged.value) == (True, expected)
+    declared = merged_both_ways(base, ours, theirs, FIXED)
+    assert (declared.is_clean, declared.value) == (True, expected)
+    undeclared = merge_json(base=base, ours=ours, theirs=theirs)
+    if undeclared.is_clean:
+        assert undeclared.value == expected
+    for conflict in undeclared.conflicts:
+        assert conflict.suggestion is not None
+        assert (conflict.suggestion.name, conflict.suggestion.value) == ("by-position", expected)
+
+
+def test_no_suggestion_doubles_an_item_that_both_sides_moved() -> None:
+    [conflict] = merge_json(base=[1, 2, 3], ours=[2, 9, 3], theirs=[1, 9, 2]).conflicts
+    assert conflict.suggestion is None
+
+
+def test_lines_never_shift_a_declared_vector() -> None:
+    merged = merge_json(base=[1, 2, 3, 4], ours=[2, 3, 4], theirs=[1, 2, 3, 9], rules=FIXED)
+    assert [(conflict.kind, conflict.pointer) for conflict in merged.conflicts] == [("value", "")]
+
+
+def test_an_edit_follows_numbers_that_shift() -> None:
+    merged = merged_both_ways([1, 2, 3, 4], [2, 3, 4, 5], [1, 2, 9, 4])
+    assert (merged.is_clean, merged.value) == (True, [2, 9, 4, 5])
+
+
+def test_one_side_may_include_the_edits_of_the_other() -> None:
+    merged = merged_both_ways([1, 0, 0], [0, 1, 0], [0, 0, 1, 0])
+    assert (merged.is_clean, merged.value) == (True, [0, 0, 1, 0])
 
 
 @pytest.mark.parametrize(
@@ -44,11 +74,8 @@ def test_values_that_may_repeat_merge_by_position(
         pytest.param([*"abc"], [*"bac"], [*"axc"], id="swapped, or edited twice"),
         pytest.param([*"ab"], [*"aab"], [*"cb"], id="which of two equal items is the old one"),
         pytest.param([*"abc"], [*"axyc"], [*"ac"], id="a new item may be the deleted one"),
-        pytest.param([1, 0, 0], [0, 1, 0], [0, 0, 1, 0], id="diff3 has a conflict"),
         pytest.param([1, 2, 3, 4], [2, 3, 4, 5], [1, 2, 4, 5], id="a removed number comes back"),
-        pytest.param(
-            ["src/old", "m", "z"], ["m", "z"], ["m", "z", "src/old/a/b/c"], id="edited and moved"
-        ),
+        pytest.param([*"a1b1c1"], [*"b1c1d1"], [*"a1b9c1"], id="options shift"),
     ],
 )
 def test_a_list_with_two_readings_is_in_conflict(base: Any, ours: Any, theirs: Any) -> None:

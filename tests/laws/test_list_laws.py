@@ -1,0 +1,69 @@
+"""The laws of lists and objects (docs/json-merges.md), for drawn lists that shrink."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from hypothesis import example, given
+from hypothesis import strategies as st
+from list_laws import Lists, check_items_survive, check_plain_laws, check_symmetry, outcome_of
+
+from pyvcs.merge.json.merge_json import merge_values
+
+
+@st.composite
+def edited_lists(draw: st.DrawFn, *, unique: bool) -> Lists:
+    """Draw a list, and two copies in which items are changed, moved, added or deleted."""
+    values = st.integers(0, 30 if unique else 4)
+    base = draw(st.lists(values, max_size=7, unique=unique))
+    versions = [base, list(base), list(base)]
+    actions = st.sampled_from(["change", "move", "add", "delete"])
+    edits = st.tuples(actions, st.integers(0, 7), st.integers(0, 7), values)
+    for side in versions[1:]:
+        for action, source, target, value in draw(st.lists(edits, min_size=1, max_size=3)):
+            if unique and value in side:
+                continue
+            if action == "add" or not side:
+                side.insert(target, value)
+            elif action == "change":
+                side[source % len(side)] = value
+            elif action == "move":
+                side.insert(target, side.pop(source % len(side)))
+            else:
+                del side[source % len(side)]
+    return versions
+
+
+@given(edited_lists(unique=True))
+@example([[1, 2, 3, 4, 5, 6], [1, 4, 5, 2, 3, 6], [1, 2, 4, 5, 3, 6]])
+def test_the_laws_hold_for_distinct_values(lists: Lists) -> None:
+    check_plain_laws(lists)
+
+
+@given(edited_lists(unique=False))
+def test_the_laws_hold_for_repeated_values(lists: Lists) -> None:
+    check_plain_laws(lists)
+
+
+@pytest.mark.parametrize("field", ["id", "size"])
+@given(numbers=edited_lists(unique=True))
+def test_no_record_is_lost_or_doubled(field: str, numbers: Lists) -> None:
+    lists = [[{field: number, "group": number % 3} for number in items] for items in numbers]
+    outcome = outcome_of(lists)
+    check_items_survive(lists, outcome)
+    check_symmetry(lists, outcome)
+
+
+OBJECTS = st.dictionaries(st.sampled_from("abcde"), st.sampled_from([1, 2, {"x": 1}, {"y": 1}]))
+
+
+@given(st.lists(OBJECTS, min_size=3, max_size=3), st.data())
+def test_the_order_of_keys_causes_no_conflict(objects: list[Any], data: st.DataObject) -> None:
+    shuffled = [dict(data.draw(st.permutations(list(members.items())))) for members in objects]
+    first, second = (
+        merge_values(base=base, ours=ours, theirs=theirs)
+        for base, ours, theirs in (objects, shuffled)
+    )
+    assert first.value == second.value
+    assert {mark.path for mark in first.conflicts} == {mark.path for mark in second.conflicts}

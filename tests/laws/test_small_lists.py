@@ -1,0 +1,49 @@
+"""The laws of list merges hold for all small lists. `make fuzz` checks all, `make test` a sample.
+
+Each family has about 1.8 million triples. One triple stands for all that differ from it only by:
+
+- Swapping the sides. The laws merge both ways, and compare the results.
+- Renaming the values. The merge matches items only by equality. How values sort decides only what a
+  conflict shows, and the laws also merge each triple with values that sort in reverse.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Iterator
+from itertools import combinations_with_replacement, islice, permutations, product
+
+import pytest
+from list_laws import Lists, check_plain_laws
+
+STEP = 1 if os.environ.get("PYVCS_EXHAUSTIVE") else 97
+
+
+def short_lists() -> Iterator[Lists]:
+    """Yield the triples of lists with up to four items out of three values."""
+    lists = [list(items) for length in range(5) for items in product(range(3), repeat=length)]
+    for base in lists:
+        if base == _numbered_by_appearance([base])[0]:
+            for ours, theirs in product(lists, repeat=2):
+                triple = [base, ours, theirs]
+                is_first_naming = triple == _numbered_by_appearance(triple)
+                if is_first_naming and triple <= _numbered_by_appearance([base, theirs, ours]):
+                    yield triple
+
+
+def _numbered_by_appearance(lists: Lists) -> list[list[int]]:
+    numbers: dict[int, int] = {}
+    return [[numbers.setdefault(item, len(numbers)) for item in items] for items in lists]
+
+
+def reordered_lists() -> Iterator[Lists]:
+    """Yield the triples of permutations of five items."""
+    base = list(range(5))
+    for ours, theirs in combinations_with_replacement(permutations(base), 2):
+        yield [base, list(ours), list(theirs)]
+
+
+@pytest.mark.parametrize("triples", [short_lists, reordered_lists])
+def test_the_laws_hold_for_small_lists(triples: Callable[[], Iterator[Lists]]) -> None:
+    for lists in islice(triples(), 0, None, STEP):
+        check_plain_laws(lists)

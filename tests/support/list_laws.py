@@ -1,0 +1,88 @@
+"""The laws of list merges, as assertions about three lists of numbers."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any, NamedTuple
+
+from pyvcs.merge.json.marks import take
+from pyvcs.merge.json.merge_json import merge_json, merge_values
+from pyvcs.merge.sequence.diff3 import diff3
+
+Lists = Sequence[list[Any]]
+"""Base, ours and theirs."""
+
+
+class Outcome(NamedTuple):
+    """What a merge shows, and what you get by taking one side in all its conflicts."""
+
+    is_clean: bool
+    shown: Any
+    with_ours: Any
+    with_theirs: Any
+
+
+def outcome_of(lists: Lists) -> Outcome:
+    """Merge three lists, and answer their conflicts in both ways."""
+    base, ours, theirs = lists
+    merged = merge_values(base=base, ours=ours, theirs=theirs)
+    # Only `merge_json` tries whether a merge by lines ends the conflicts.
+    final = merge_json(base=base, ours=ours, theirs=theirs) if merged.conflicts else merged
+    if not final.conflicts:
+        return Outcome(True, final.value, final.value, final.value)
+    with_ours = take(merged.value, [(mark, mark.sides[0]) for mark in merged.conflicts])
+    with_theirs = take(merged.value, [(mark, mark.sides[1]) for mark in merged.conflicts])
+    return Outcome(False, merged.value, with_ours, with_theirs)
+
+
+def check_items_survive(lists: Lists, outcome: Outcome) -> None:
+    """An item that all versions have once is there once. Taking a side keeps what it added."""
+    base, ours, theirs = lists
+    for item in base:
+        if all(version.count(item) == 1 for version in lists):
+            for result in (outcome.shown, outcome.with_ours, outcome.with_theirs):
+                assert result.count(item) == 1, f"lost or doubled: {lists}, {outcome}"
+    for side, result in ((ours, outcome.with_ours), (theirs, outcome.with_theirs)):
+        for item in side:
+            assert item in base or item in result, f"addition lost: {lists}, {outcome}"
+
+
+def check_symmetry(lists: Lists, outcome: Outcome) -> None:
+    """It doesn't matter which side is ours."""
+    base, ours, theirs = lists
+    mirrored = outcome._replace(with_ours=outcome.with_theirs, with_theirs=outcome.with_ours)
+    assert outcome_of([base, theirs, ours]) == mirrored, f"asymmetric: {lists}, {outcome}"
+
+
+def check_renaming(lists: Lists, outcome: Outcome, names: Mapping[int, str]) -> None:
+    """Other values merge alike. Only an order that is in conflict may depend on how they sort."""
+
+    def renamed(items: list[int]) -> list[str]:
+        return [names[item] for item in items]
+
+    found = outcome_of([renamed(version) for version in lists])
+    message = f"names matter: {lists}, {outcome}, {found}"
+    assert found.is_clean == outcome.is_clean, message
+    assert sorted(found.with_ours) == sorted(renamed(outcome.with_ours)), message
+    assert sorted(found.with_theirs) == sorted(renamed(outcome.with_theirs)), message
+    if outcome.is_clean:
+        assert found.shown == renamed(outcome.shown), message
+
+
+def check_diff3_agrees(lists: Lists, outcome: Outcome) -> None:
+    """If both the merge and plain diff3 are clean, they give the same list."""
+    base, ours, theirs = lists
+    if outcome.is_clean:
+        paper = diff3(base=base, ours=ours, theirs=theirs)
+        if paper.is_clean:
+            assert list(paper.result) == outcome.shown, f"diff3 differs: {lists}, {outcome}"
+
+
+def check_plain_laws(lists: Lists) -> None:
+    """Check all laws for lists of numbers below 90."""
+    outcome = outcome_of(lists)
+    check_items_survive(lists, outcome)
+    check_symmetry(lists, outcome)
+    check_diff3_agrees(lists, outcome)
+    in_reverse_order = {item: f"x{99 - item}" for version in lists for item in version}
+    check_renaming(lists, outcome, in_reverse_order)
