@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from itertools import permutations
 from typing import Any
 
 import pytest
@@ -145,17 +146,23 @@ def ran(source: str, output: str | None, count: int | None) -> Any:
     return cells(source, id="a", outputs=[{"text": output}] * bool(output), execution_count=count)
 
 
-@pytest.mark.parametrize("old", [("6", 1), (None, None)])
-@pytest.mark.parametrize("own", [("7", 2), ("6", 1), (None, None)])
+@pytest.mark.parametrize(("old", "own"), list(permutations([("7", 2), ("6", 1), (None, None)], 2)))
 def test_a_cell_has_the_outputs_of_the_side_that_changed_its_source(old: Any, own: Any) -> None:
     edited = ran(LONG + "\nprint(1)", *own)
     merged = merge_values("a.ipynb", ran(LONG, *old), edited, ran(LONG, "a long old result", 9))
     assert clean_value(merged) == edited
 
 
-@pytest.mark.parametrize("own", [("7", 2), ("6", 1)], ids=["both ran", "one ran"])
-def test_outputs_of_two_other_sources_are_cleared(own: Any) -> None:
-    ours, theirs = ran("# a sum\n" + LONG, *own), ran(LONG + " # once", "8", 3)
+@pytest.mark.parametrize("new", [("8", 3), (None, None)], ids=["ran", "cleared"])
+@pytest.mark.parametrize("source", [LONG, LONG + " # once"], ids=["same source", "edited"])
+def test_outputs_that_only_one_side_changed_keep_the_change(source: str, new: Any) -> None:
+    ours = ran("# a sum\n" + LONG, "6", 1)
+    merged = merge_values("a.ipynb", ran(LONG, "6", 1), ours, ran(source, *new))
+    assert clean_value(merged) == ran("# a sum\n" + source, *new)
+
+
+def test_outputs_of_two_other_sources_are_cleared() -> None:
+    ours, theirs = ran("# a sum\n" + LONG, "7", 2), ran(LONG + " # once", "8", 3)
     merged = merge_values("a.ipynb", ran(LONG, "6", 1), ours, theirs)
     assert clean_value(merged) == ran("# a sum\n" + LONG + " # once", None, None)
 
