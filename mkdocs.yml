@@ -58,11 +58,13 @@ nav:
       - Output for scripts: docs/scripting.md
       - Python API: docs/api.md
       - Documents: docs/formats/documents.md
+      - How JSON merges: docs/json-merges.md
       - Merge rules: docs/formats/rules.md
       - Conflicts: docs/suggestions.md
       - Glossary: docs/glossary.md
       - Formats:
           - Objects: docs/formats/objects.md
+          - Conflict files: docs/formats/conflicts.md
           - Packs: docs/formats/pack.md
           - Refs: docs/formats/refs.md
           - Sync protocol: docs/formats/wire.md
