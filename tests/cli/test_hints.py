@@ -1,22 +1,26 @@
-"""Errors of the library name arguments; the command line names its options instead."""
+"""A hint is written for a terminal. A traceback shows it, or other advice for a program."""
 
 from __future__ import annotations
 
 import ast
+import pickle
 import re
-from functools import cache
+import traceback
 from pathlib import Path
 
 import pytest
 
-from pyvcs.cli.hints import TRANSLATIONS, with_options
+from pyvcs.errors import Corrupt, NotARepository, Refused
+from pyvcs.objects.commit import Identity
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
+from pyvcs.sync.sync import sync
 
 ROOT = Path(__file__).parents[2]
-OPTION = re.compile(r"(?<![\w-])--?[a-z]")
 ARGUMENT = re.compile(r"`(?!Repository)[\w.]+[(=]")  # only programs get errors that name the class
 
 
-@cache
 def texts_of_errors() -> list[str]:
     """Return the messages and hints in the library, with NAME for what is filled in."""
     found = []
@@ -35,6 +39,8 @@ def is_about_an_error(node: ast.AST) -> bool:
 
 
 def texts_in(node: ast.AST) -> list[str]:
+    if isinstance(node, ast.keyword) and node.arg == "python":
+        return []
     if isinstance(node, ast.JoinedStr):
         parts = (texts_in(it)[0] if isinstance(it, ast.Constant) else "NAME" for it in node.values)
         return ["".join(parts)]
@@ -43,16 +49,33 @@ def texts_in(node: ast.AST) -> list[str]:
     return [text for child in ast.iter_child_nodes(node) for text in texts_in(child)]
 
 
-def test_no_error_of_the_library_names_an_option() -> None:
-    texts = [re.sub("`git .*?(`|$)", "", text) for text in texts_of_errors()]
-    assert [text for text in texts if OPTION.search(text)] == []
+def in_traceback(error: BaseException) -> str:
+    return "".join(traceback.format_exception_only(error))
 
 
 def test_the_command_line_names_no_argument_of_python() -> None:
-    assert [text for text in texts_of_errors() if ARGUMENT.search(with_options(text))] == []
+    assert [text for text in texts_of_errors() if ARGUMENT.search(text)] == []
 
 
-@pytest.mark.extension
-def test_every_translation_is_used() -> None:
-    texts = "\n".join(texts_of_errors())
-    assert [each for each in TRANSLATIONS if each.partition("{}")[0] not in texts] == []
+def test_a_traceback_shows_the_hint_once_even_from_another_process() -> None:
+    error = pickle.loads(pickle.dumps(Corrupt("a pack is damaged")))
+    assert in_traceback(error).count("pyvcs fsck --repair") == 1
+
+
+def test_a_traceback_shows_a_hint_that_was_corrected(tmp_path: Path) -> None:
+    with pytest.raises(NotARepository) as raised:
+        clone("localhost:8080", tmp_path / "copy")
+    assert in_traceback(raised.value).splitlines()[1:] == ["hint: write http://localhost:8080/"]
+
+
+def test_a_person_is_told_the_option_and_a_program_the_argument() -> None:
+    ours = Replica.in_memory()
+    theirs = Replica.in_memory()
+    ada = Identity("Ada", "ada@example.org")
+    commit_changes(ours, "soup", {"soup.txt": b"leek"}, author=ada)
+    commit_changes(theirs, "tea", {"tea.txt": b"green"}, author=ada)
+    with pytest.raises(Refused) as raised:
+        sync(ours, theirs)
+    assert "--allow-unrelated-histories" in raised.value.hint
+    assert "allow_unrelated=True" in in_traceback(raised.value)
+    assert "--allow" not in in_traceback(raised.value)

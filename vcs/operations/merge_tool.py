@@ -58,7 +58,7 @@ def resolve_with_tool(
         if len(conflict.place.sides) > 2 or conflict.form in (Form.PATHS, Form.UNREADABLE):
             raise Refused(
                 f"a merge tool takes two contents, so it can't resolve {place_name(conflict)}",
-                hint="take a side with `resolve_conflicts(take=N)`, or edit the file",
+                hint="take a side with `pyvcs resolve --side N`, or edit the file",
             )
     done: list[Conflict] = []
     with replica.ref_store.one_command():
@@ -99,7 +99,7 @@ def _ask_file(replica: Replica, group: Sequence[Conflict], tool: Tool) -> bool:
     if has_markers(result):
         raise Refused(
             f"the merge tool left conflict markers, so {in_quotes(path)} is unchanged",
-            hint="save the result in MERGED, or use `resolve_conflicts(PATH, take='ours')`",
+            hint="save the result in MERGED, or use `pyvcs resolve PATH --ours`",
         )
     with replica.transaction("resolve") as tx:
         files = PlannedFiles(replica)

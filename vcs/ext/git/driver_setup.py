@@ -225,9 +225,7 @@ def _repository(folder: str, *, is_global: bool) -> GitRepository:
     """Return the repository that contains a folder, whatever its hash algorithm is."""
     found = find_in_git(folder, "--absolute-git-dir")
     if found is None and not is_global:
-        raise NotARepository(
-            f"{folder!r} is not a git repository", hint="use `is_global=True` for all"
-        )
+        raise NotARepository(f"{folder!r} is not a git repository", hint="use --global for all")
     return GitRepository(found or folder, is_named=found is not None)
 
 

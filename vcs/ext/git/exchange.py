@@ -77,7 +77,7 @@ def import_from_git(
 ) -> Imported:
     """Import a git repository into the repository at `path`, which is created if necessary.
 
-    The other arguments and the errors are those of `import_history` and `Repository.open`.
+    The other arguments and the errors are those of `import_history`.
     Raises Refused if `path` is another folder that is not empty.
 
     >>> _ = export_history(repository, "../project")

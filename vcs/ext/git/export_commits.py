@@ -107,7 +107,8 @@ class CommitExport:
             except RecursionError:
                 raise InvalidObject(
                     f"the commit {oid} has folders that are nested more than {MAX_DEPTH} deep",
-                    hint="git can't get this commit, so export other branches: `branches=[NAME]`",
+                    hint="git can't get this commit, so export other branches: `--branch NAME`",
+                    python="git can't get this commit, so export other branches: `branches=[NAME]`",
                 ) from None
             raw = to_git(commit, tree, parents, self._merged(commit))
             sha = self.pack.add("commit", raw)

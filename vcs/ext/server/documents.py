@@ -85,7 +85,7 @@ class Documents:
         try:
             return self.replica.identity()
         except IdentityUnknown as error:
-            error.hint = _SET_IDENTITY
+            error.set_hint(_SET_IDENTITY)
             raise
 
     def may_edit(self, branch: str) -> bool:
@@ -108,7 +108,7 @@ class Documents:
         if branch in refs.private and not self.rights.is_owner:
             raise Refused(
                 "the current branch is private",
-                hint="its owner can share it with `share_branch(NAME)`",
+                hint="its owner can share it with `pyvcs branch --share NAME`",
             )
         tip = commit_or_tip(self.replica, None) if self.rights.is_owner else refs.tips.get(branch)
         if tip is None:

@@ -121,7 +121,7 @@ class AutoCommitter:
             raise _Vanished(
                 f"stopped, because {len(deleted):,} of {total:,} files have vanished"
                 f" ({_listed(sorted(deleted), limit=3)})",
-                hint="to delete them everywhere, run `commit('delete')`; to get them back,"
+                hint="to delete them everywhere, run `pyvcs commit -m delete`; to get them back,"
                 " connect their drive, or run `pyvcs restore .`",
             )
 

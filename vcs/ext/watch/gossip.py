@@ -61,7 +61,7 @@ class Meeting:
 
 def _failure(address: str, error: Exception) -> Meeting:
     if os.path.isabs(address) and isinstance(error, NotARepository):
-        hint = "connect its drive; if it is new, `init_folder(PATH)` sets it up"
+        hint = "connect its drive; if it is new, `pyvcs init --folder PATH` sets it up"
         return Meeting(address, None, f"there is nothing to sync with at {address}", hint)
     if isinstance(error, OSError) and error.filename is not None:
         return Meeting(address, None, f"{os.fsdecode(error.filename)}: {error.strerror}")

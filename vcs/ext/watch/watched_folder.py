@@ -241,7 +241,7 @@ def _check_path(replica: Replica, path: Path) -> None:
     if not _holds_history(path) and (not path.parent.is_dir() or _is_unmounted(path.resolve())):
         raise NotARepository(
             f"{path} seems to be on a drive that is not connected",
-            hint="connect it, and try again; `init_folder(PATH)` creates the folder anyway",
+            hint="connect it, and try again; `pyvcs init --folder PATH` creates the folder anyway",
         )
 
 

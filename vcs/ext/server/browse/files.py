@@ -116,7 +116,7 @@ def _content(kind: str, name: str, content: bytes, *, as_html: bool) -> dict[str
 def changes(documents: Documents, revision: str, base: str, skip: int) -> Json:
     """Return a commit, and a page of the files that differ from `base`.
 
-    Without a base, these are the files that the commit changed, as `Repository.show` defines them.
+    Without a base, these are the files that the commit changed, as `pyvcs show` defines them.
     """
     replica, oid = documents.replica, documents.commit(revision)
     before: Oid | None = documents.commit(base) if base else None
