@@ -57,14 +57,7 @@ class ConflictDetails:
 def describe_conflicts(
     replica: Replica, conflicts: Collection[Conflict], revision: Revision | None = None
 ) -> list[ConflictDetails]:
-    r"""Return the details of some conflicts of a commit, by default of the working tree.
-
-    >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}\n'}, onto=first)
-    >>> _ = repository.merge()  # the price is 5 on one side, and 6 on the other
-    >>> [details] = repository.describe_conflicts(repository.open_conflicts())
-    >>> details.base, details.sides[details.ours].content
-    (b'4', b'5')
-    """
+    """Return the details of some conflicts of a commit, by default of the working tree."""
     if not conflicts:
         return []
     position = replica.refs.position

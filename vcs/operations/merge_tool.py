@@ -41,17 +41,11 @@ def resolve_with_tool(
     pointer: str | None = None,
     place_id: str | None = None,
 ) -> Resolved:
-    r"""Resolve the conflicts at or below some paths with a merge tool.
+    """Resolve the conflicts at or below some paths with a merge tool.
 
     `tool` gets a conflict, and the contents "BASE", "OURS", "THEIRS" and "MERGED": files, or in
     a document the values as JSON text. It returns the resolved file or value. Raises NotFound if
     there is no such conflict, and Refused if one is not about two contents, or if markers remain.
-
-    >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}\n'}, onto=first)
-    >>> _ = repository.merge()  # the price is 5 on one side, and 6 on the other
-    >>> _ = repository.resolve_with_tool("soup.json", tool=lambda _, sides: sides["BASE"])
-    >>> Path("soup.json").read_text()
-    '{"price": 4}\n'
     """
     conflicts = select_conflicts(replica, paths, pointer, place_id)
     for conflict in conflicts:

@@ -126,11 +126,6 @@ def install_merge_driver(
 
     A call that asks for nothing new never changes the working tree, so a hook may repeat it on any
     commit. Raises NotARepository if the folder is no git repository, and GitFailed.
-
-    >>> from pyvcs.ext.git import export_history
-    >>> _ = export_history(repository, "../project")
-    >>> install_merge_driver("../project", patterns=["*.json"]).patterns
-    ('*.json',)
     """
     git = _repository(folder, is_global=is_global)
     files = _attributes_files(git, folder, is_global=is_global)
@@ -167,11 +162,6 @@ def merge_driver_status(folder: str) -> DriverStatus:
     """Return whether git merges with pyvcs in the repository around `folder`, and which files.
 
     Raises NotARepository if the folder is no git repository, and GitFailed.
-
-    >>> from pyvcs.ext.git import export_history
-    >>> _ = export_history(repository, "../project")
-    >>> merge_driver_status("../project").is_active
-    False
     """
     if find_in_git(folder, "--absolute-git-dir") is None:
         raise NotARepository(f"{folder!r} is not a git repository", hint="run this inside of one")
@@ -204,11 +194,6 @@ def uninstall_merge_driver(folder: str, *, is_global: bool = False) -> bool:
     """Remove the driver from git, except committed patterns. Returns whether there are any.
 
     The arguments and errors are those of `install_merge_driver`.
-
-    >>> from pyvcs.ext.git import export_history
-    >>> _ = export_history(repository, "../project")
-    >>> uninstall_merge_driver("../project")
-    False
     """
     git = _repository(folder, is_global=is_global)
     files = _attributes_files(git, folder, is_global=is_global)

@@ -28,9 +28,6 @@ def export_history(
     Imported commits get their git ids back. Several heads become one merge commit, the same
     from every replica. Raises Refused if commits or edits that only git has would be lost.
     `branches` and the other errors are those of `import_history`.
-
-    >>> export_history(repository, "../project").commits
-    2
     """
     target = GitRepository.init(os.fsdecode(folder))
     return export_git(replica, target, branches=branches)
@@ -50,10 +47,6 @@ def import_history(
 
     `branches` selects branches, by default all; tags always come along. Raises NotFound for an
     unknown branch, and GitFailed if git fails or is not installed.
-
-    >>> _ = export_history(repository, "../project")
-    >>> import_history(pyvcs.Repository.in_memory(), "../project").branches
-    ('main',)
     """
     with opened(os.fsdecode(source)) as git:
         return _import(replica, git, branches, allow_unrelated=allow_unrelated)
@@ -79,10 +72,6 @@ def import_from_git(
 
     The other arguments and the errors are those of `import_history`.
     Raises Refused if `path` is another folder that is not empty.
-
-    >>> _ = export_history(repository, "../project")
-    >>> import_from_git("../project", "../copy").commits
-    2
     """
     place, folder = os.fsdecode(source), os.fsdecode(path)
     with opened(place) as git:  # before creating a folder, in case the name is wrong

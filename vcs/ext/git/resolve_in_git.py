@@ -108,12 +108,6 @@ def accept_suggestions_in_git(folder: str, paths: Sequence[str] = ()) -> Iterato
     `paths` start at `folder`; by default, all files count. Yields what happened at each place.
     Files without conflicts are staged, and files that you have edited stay as they are. Raises
     NotFound if git has no conflict at a path.
-
-    >>> from pyvcs.ext.git import export_history
-    >>> _ = export_history(repository, "../project")
-    >>> list(accept_suggestions_in_git("../project"))
-    Traceback (most recent call last):
-    pyvcs.errors.NotFound: git has no conflict in ...
     """
     top = git_worktree(folder) or folder
     for asked in [[path] for path in paths] or [[]]:

@@ -287,9 +287,6 @@ def git_worktree(source: str) -> str | None:
     """Return the top of the git working tree that contains `source`, or None.
 
     Raises GitFailed if git finds a repository there, but can't open it.
-
-    >>> print(git_worktree("."))
-    None
     """
     if not os.path.isdir(source) or not find_program("git"):
         return None

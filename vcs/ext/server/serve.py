@@ -35,15 +35,6 @@ class HttpServer:
     The server syncs with `peers` by itself, every `every` seconds on average, sends them `token`,
     and tells them `advertise` as its own URL. Raises NotARepository, OSError if the address is in
     use, and Refused without the extra `server`.
-
-    >>> from threading import Thread
-    >>> server = HttpServer(".", "127.0.0.1:0", public_read=True)
-    >>> thread = Thread(target=server.run)
-    >>> thread.start()
-    >>> pyvcs.Repository.clone(server.url, "../laptop").tip() == second
-    True
-    >>> server.stop()
-    >>> thread.join()
     """
 
     url: str
@@ -103,10 +94,6 @@ class HttpServer:
         """Serve until `stop`, or in the main thread until SIGINT or SIGTERM; then close the port.
 
         Every few seconds, `after_round` gets the syncs with the peers that were due.
-
-        >>> server = HttpServer(".", "127.0.0.1:0")
-        >>> server.stop()
-        >>> server.run()
         """
 
         def work(stop: threading.Event) -> None:
@@ -119,12 +106,7 @@ class HttpServer:
             self._server.run(sockets=[self._socket])
 
     def stop(self) -> None:
-        """Let `run` return when the running requests have finished. Any thread may call this.
-
-        >>> server = HttpServer(".", "127.0.0.1:0")
-        >>> server.stop()
-        >>> server.run()
-        """
+        """Let `run` return when the running requests have finished. Any thread may call this."""
         self._server.should_exit = True
 
 

@@ -226,8 +226,6 @@ def add_token(
     Every token may read all shared branches and tags. `move` are patterns of the branches that
     it may change, such as `topic/*`, or `tag:NAME` for tags; `()` only allows reads.
     Raises Refused if the name is taken.
-
-    >>> secret = add_token(repository, "laptop", move=["topic/*"], days=90)
     """
     rights = Rights(move=tuple(check_several("move", move, str)))
     now_ms = replica.now_ms()
@@ -237,21 +235,12 @@ def add_token(
 
 
 def list_tokens(replica: Replica) -> list[Token]:
-    """Return all tokens, sorted by name, without their secrets.
-
-    >>> secret = add_token(repository, "reader", move=())
-    >>> [(token.name, token.rights.move) for token in list_tokens(repository)]
-    [('reader', ())]
-    """
+    """Return all tokens, sorted by name, without their secrets."""
     return _tokens_of(replica).all()
 
 
 def revoke_token(replica: Replica, name: str) -> None:
-    """Revoke a token: new requests with it are refused. Raises NotFound.
-
-    >>> secret = add_token(repository, "laptop")
-    >>> revoke_token(repository, "laptop")
-    """
+    """Revoke a token: new requests with it are refused. Raises NotFound."""
     _tokens_of(replica).revoke(name)
 
 

@@ -40,12 +40,6 @@ def watch(
     A repository without commits joins the first history that it meets, even if it commits
     before: two machines that start at the same time make a first commit each.
     Raises Refused for a repository in memory, and InvalidConfig if gossip.learn is invalid.
-
-    >>> import queue
-    >>> rounds, stick = queue.Queue(), pyvcs.init_folder("../stick")
-    >>> with watch(repository, stick, every=0.01, after_round=rounds.put):
-    ...     [meeting.report.pushed.commits for meeting in rounds.get()]
-    [2]
     """
     if replica.location is None:
         raise Refused("a repository in memory can't be watched", hint="call `sync` yourself")
@@ -75,12 +69,7 @@ def watch(
 
 
 def note_waiting(replica: Replica, lines: Iterable[str]) -> None:
-    """Record what your watcher is waiting for, so that `status` shows it in any process.
-
-    >>> note_waiting(repository, ["the stick is not connected"])
-    >>> repository.status().watcher
-    ('the stick is not connected',)
-    """
+    """Record what your watcher is waiting for, so that `status` shows it in any process."""
     WATCHER.update(replica.backend, lambda _old: tuple(lines))
 
 

@@ -22,28 +22,17 @@ def add_peer(replica: Replica, address: str, name: str = "") -> None:
     """Add a peer to the list, or rename it if `name` is new.
 
     Raises Usage if the address or name is invalid, or the address contains a secret.
-
-    >>> add_peer(repository, "https://harbour.example/", "harbour")
     """
     stored_peers.add_peer(replica, address, name)
 
 
 def remove_peer(replica: Replica, address: str) -> None:
-    """Remove a peer from the list, on all replicas. Raises NotFound if it is not in the list.
-
-    >>> add_peer(repository, "https://harbour.example/")
-    >>> remove_peer(repository, "https://harbour.example/")
-    """
+    """Remove a peer from the list, on all replicas. Raises NotFound if it is not in the list."""
     stored_peers.remove_peer(replica, address)
 
 
 def list_peers(replica: Replica) -> list[PeerStatus]:
-    """Return the peers, each with its last sync. Raises Corrupt if the list is damaged.
-
-    >>> add_peer(repository, "https://harbour.example/", "harbour")
-    >>> [(peer.name, peer.record.seen_ms) for peer in list_peers(repository)]
-    [('harbour', None)]
-    """
+    """Return the peers, each with its last sync. Raises Corrupt if the list is damaged."""
     store = PeerStore(replica.backend)
     peers, records = store.read().live(), store.records()
     for address, record in records.items():

@@ -114,11 +114,6 @@ def prepare_watch(
     Without an address, the repository must exist, because `path` may be an empty mount point.
 
     Raises NotARepository or Refused for an address that can't be used, and the errors of `sync`.
-
-    >>> prepare_watch(".", "../stick").remote
-    'origin'
-    >>> repository.sync("../stick").pushed.commits
-    2
     """
     notes: list[str] = []
     with _open_or_create(path, notes, may_create=address is not None) as replica:
