@@ -6,7 +6,8 @@ from collections.abc import Collection, Sequence
 from contextlib import suppress
 from itertools import islice
 
-from pyvcs.conflicts.uncommitted_side import is_own_edit
+from pyvcs.conflicts import open_conflicts
+from pyvcs.conflicts.uncommitted_side import is_own_edit, is_uncommitted
 from pyvcs.errors import PyvcsError
 from pyvcs.merge.conflicts.conflict import Conflict, ConflictSide, Form
 from pyvcs.merge.conflicts.labels import commit_prefixes
@@ -15,6 +16,7 @@ from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences, content_at, file_at
 from pyvcs.queries.revision import resolve_commit
+from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.replica import Replica
 
 MAX_OPERATIONS = 1_000
@@ -29,7 +31,8 @@ _WANTS_THE_NAME = 1
 def our_sides(replica: Replica, conflicts: Collection[Conflict]) -> list[int | None]:
     """Return for each conflict the index of our side in `place.sides`, or None if none is ours."""
     checked_out = _checked_out(replica) if conflicts else []
-    ours = {conflict: _our_side(replica, conflict, checked_out) for conflict in conflicts}
+    edits = _our_edits(replica, conflicts)
+    ours = {conflict: _our_side(replica, conflict, checked_out, edits) for conflict in conflicts}
     our_files = {conflict.path for conflict, index in ours.items() if index is not None}
     for conflict, index in ours.items():
         # Our version may have joined a file after that had stepped aside for a folder.
@@ -48,12 +51,34 @@ def commits_of_side(replica: Replica, side: ConflictSide) -> list[Oid]:
     return commits
 
 
-def _our_side(replica: Replica, conflict: Conflict, checked_out: Sequence[Oid]) -> int | None:
+def _our_edits(replica: Replica, conflicts: Collection[Conflict]) -> set[str]:
+    """Return the labels of the sides that were uncommitted edits of this replica.
+
+    A repository gets a new id when you move or copy it. So an edit with another id is ours, too,
+    if the working tree has it, and it did not come with the commit that is checked out.
+    """
+    edits = set(filter(is_uncommitted, _labels(conflicts)))
+    ours = {label for label in edits if is_own_edit(replica, label)}
+    commit = replica.refs.position.commit
+    if ours == edits or commit is None or not replica.has_worktree:
+        return ours
+    in_worktree = _labels(open_conflicts.conflicts_in_worktree(WorktreeSnapshot(replica, commit)))
+    only_here = in_worktree - _labels(open_conflicts.conflicts(replica, commit))
+    return ours | (edits & only_here)
+
+
+def _labels(conflicts: Collection[Conflict]) -> set[str]:
+    return {side.label for conflict in conflicts for side in conflict.place.sides}
+
+
+def _our_side(
+    replica: Replica, conflict: Conflict, checked_out: Sequence[Oid], our_edits: Collection[str]
+) -> int | None:
     """Go back through the commits that were checked out, until one contains only one side."""
     if conflict.form is Form.COPY:
         return _our_version(replica, conflict, checked_out)
     for index, side in enumerate(conflict.place.sides):
-        if is_own_edit(replica, side.label):
+        if side.label in our_edits:
             return index
     sides = [commits_of_side(replica, side) for side in conflict.place.sides]
     made_here = [

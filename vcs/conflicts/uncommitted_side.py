@@ -19,6 +19,11 @@ def uncommitted_label(replica: Replica) -> str:
     return format_label(name, replica.timestamp().seconds, _source(replica))
 
 
+def is_uncommitted(label: str) -> bool:
+    """Return whether a side with this label was an uncommitted edit, on any replica."""
+    return "(uncommitted in " in label
+
+
 def is_own_edit(replica: Replica, label: str) -> bool:
     """Return whether a side with this label was an uncommitted edit of this replica."""
     return label.endswith(f"({_source(replica)})")

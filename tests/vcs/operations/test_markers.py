@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 import shlex
+import shutil
 from pathlib import Path
 
 import pytest
@@ -229,3 +230,15 @@ def test_a_stashed_edit_is_not_called_a_commit(tmp_path: Path) -> None:
     terminal.commit("soup", {"f": "soup\n"})
     popped = terminal.run("stash", "pop", check=False)
     assert "Two edits by Ada changed the same lines in f" in popped.out + popped.err
+
+
+@either_side_shown
+def test_an_uncommitted_edit_stays_ours_in_a_copied_repository(tmp_path: Path, mine: str) -> None:
+    repository = diverged(tmp_path / "old", base="meal\n", ours="milk\n", theirs="middle\n")
+    write(tmp_path / "old", {"f": f"{mine}\n"})
+    repository.stash()
+    repository.switch("topic")
+    Terminal(tmp_path / "old").run("stash", "pop", check=False)
+    copy = shutil.copytree(tmp_path / "old", tmp_path / "new")
+    Terminal(copy).run("resolve", "f", "--ours")
+    assert files_in(copy) == {"f": f"{mine}\n".encode()}
