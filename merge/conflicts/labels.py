@@ -16,7 +16,7 @@ _WITHOUT_SEPARATORS = str.maketrans("+\r\n()", "     ")
 _VIA = re.compile(r" via(?P<heads>(?: [0-9a-f]{12})+)$")
 _LABEL = re.compile(
     r"(?P<who>.*?)(?:, (?P<time>[0-9-]{10} [0-9:]{5}) UTC)?"
-    r" \((?:(?P<commit>[0-9a-f]{12})|uncommitted in \w+)\)"
+    r" \((?:(?P<commit>[0-9a-f]{12})|uncommitted in [0-9a-f]+)\)"
 )
 
 
@@ -88,7 +88,7 @@ def without_heads(label: str) -> str:
 def commit_prefixes(label: str) -> list[str]:
     """Return the abbreviated ids of the commits with which a side came into its merge."""
     if via := _VIA.search(label):
-        return via["heads"].split()
+        return via["heads"].removeprefix(" ").split(" ")
     return re.findall(r"\(([0-9a-f]{12})\)", label)
 
 

@@ -59,4 +59,8 @@ class SideWriters:
         return None if file is None else file[1]
 
     def _line_counts(self, blob: Oid) -> Counter[bytes]:
-        return Counter((self._objects.blob_up_to(blob, MAX_MERGE_BYTES) or b"").splitlines())
+        return _count_lines(self._objects.blob_up_to(blob, MAX_MERGE_BYTES) or b"")
+
+
+def _count_lines(content: bytes) -> Counter[bytes]:
+    return Counter(content.splitlines())
