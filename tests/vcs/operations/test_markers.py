@@ -217,8 +217,8 @@ def test_the_hint_of_a_refused_commit_works_as_printed(tmp_path: Path, name: str
     repository.merge("topic", markers=True)
     terminal = Terminal(tmp_path)
     refusal = terminal.run("commit", "-m", "done", check=False).err
-    [command] = re.findall(r"`pyvcs ([^`]* --ours)`", refusal)
-    terminal.run(*shlex.split(command))
+    [command] = re.findall(r"`pyvcs (resolve [^`]*)`", refusal)
+    terminal.run(*shlex.split(command), "--ours")
     assert files_in(tmp_path) == {name: b"tea\n"}
 
 
