@@ -121,13 +121,14 @@ def cards(*names: str) -> str:
     return json.dumps([{"id": name[0], "title": name} for name in names])
 
 
-@pytest.mark.parametrize(("take", "names"), [("ours", "axb"), ("theirs", "bax")])
-def test_an_insertion_between_two_cards_that_the_other_side_swapped_is_about_order(
+@pytest.mark.parametrize(("take", "names"), [("ours", "axb"), ("theirs", "ba")])
+def test_an_insertion_between_two_cards_that_the_other_side_swapped_needs_a_review(
     tmp_path: Path, take: Answer, names: str
 ) -> None:
     base, ours, theirs = cards(*"ab"), cards(*"axb"), cards(*"ba")
     repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
-    assert [item.kind for item in open_conflicts(repository._replica)] == ["order"]
+    assert [item.kind for item in open_conflicts(repository._replica)] == ["review"]
+    assert sorted(card["id"] for card in json.loads(files_in(tmp_path)["l.json"])) == list("abx")
     resolve(repository._replica, b"l.json", take=take)
     assert files_in(tmp_path)["l.json"].decode() == cards(*names)
 
