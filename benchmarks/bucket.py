@@ -24,8 +24,14 @@ import obstore
 from histories import ADA, Edits, History, path_of
 from timing import QUICK
 
-from pyvcs.repository import Repository
+from pyvcs.find_replica import find_replica
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.queries.branches import tip
+from pyvcs.queries.commit_files import read_file
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
 from pyvcs.sync.storages.bucket_storage import connect
+from pyvcs.sync.sync import sync
 
 OLD = (
     (100,)
@@ -102,26 +108,26 @@ def measure(counter: Counter, root: Path, old: int, address: str) -> None:
         history.grow(min(AT_A_TIME, old - done))
     ours = history.ours
     first = Row(counter, old, "first push")
-    first.run(lambda: ours.sync(address))
+    first.run(lambda: sync(ours, address))
     first.print()
-    clone = Row(counter, old, "clone")
-    clone.run(lambda: Repository.clone(address, os.fspath(root / "clone"), bare=True))
-    clone.print()
+    cloned = Row(counter, old, "clone")
+    cloned.run(lambda: clone(address, os.fspath(root / "clone"), bare=True))
+    cloned.print()
     read_one_file(counter, root, old, address, "/".join(path_of(0)))
-    other = Repository.open(os.fspath(root / "clone"))
+    other = Replica.open(os.fspath(root / "clone"))
     idle = Row(counter, old, "idle")
     for _ in range(30):
-        idle.run(lambda: ours.sync(address))
+        idle.run(lambda: sync(ours, address))
     idle.print()
     for new, times in NEW.items():
         push, pull = (Row(counter, old, f"{way} {new:,} new") for way in ("push", "pull"))
         for _ in range(times):
             history.grow(new)
-            push.run(lambda: ours.sync(address))
-            pull.run(lambda: other.sync(address))
+            push.run(lambda: sync(ours, address))
+            pull.run(lambda: sync(other, address))
         push.print()
         pull.print()
-    assert other.tip() == ours.tip()
+    assert tip(other) == tip(ours)
 
 
 def read_one_file(counter: Counter, root: Path, old: int, address: str, path: str) -> None:
@@ -129,46 +135,46 @@ def read_one_file(counter: Counter, root: Path, old: int, address: str, path: st
     reading = Row(counter, old, "read one file")
     for number in range(3):
         os.environ["XDG_CACHE_HOME"] = os.fspath(root / f"cache{number}")
-        reading.run(lambda: Repository.open(address).read("HEAD", path))
+        reading.run(lambda: read_file(find_replica(address), "HEAD", path))
     reading.print()
 
 
 def measure_files(counter: Counter, root: Path, address: str) -> None:
     """Compare a sync of new large files with a plain upload of as many bytes."""
-    ours = Repository.init(os.fspath(root / "files"), bare=True)
+    ours = Replica.init(os.fspath(root / "files"), bare=True)
     rng = random.Random(1)
-    sync, plain = (Row(counter, 0, f"{way} {FILE_MIB * 4} MiB") for way in ("push", "upload"))
+    syncing, plain = (Row(counter, 0, f"{way} {FILE_MIB * 4} MiB") for way in ("push", "upload"))
     for run in range(5):
         files: dict[str, bytes | None] = {
             f"{run}/{number}": rng.randbytes(FILE_MIB << 20) for number in range(4)
         }
-        ours.commit("new files", changes=files, author=ADA)
-        sync.run(lambda: ours.sync(address))
+        commit_changes(ours, "new files", files, author=ADA)
+        syncing.run(lambda: sync(ours, address))
         content = rng.randbytes(FILE_MIB << 22)
         plain.run(partial(obstore.put, connect(address)[0], f"plain/{run}", content))
-    sync.print()
+    syncing.print()
     plain.print()
     read_one_file(counter, root, 0, address, "0/0")
 
 
 def push_for_a_while(address: str, start: Barrier, writer: int) -> float:
     """Commit and sync on the one branch again and again; return the pushes a second."""
-    ours = Repository.in_memory()
-    ours.sync(address)
+    ours = Replica.in_memory()
+    sync(ours, address)
     start.wait()
     started, pushes = perf_counter(), 0
     while perf_counter() < started + SECONDS:
         pushes += 1
-        ours.commit("edit", changes={str(writer): b"%d" % pushes}, author=ADA)
-        ours.sync(address)
+        commit_changes(ours, "edit", {str(writer): b"%d" % pushes}, author=ADA)
+        sync(ours, address)
     return pushes / (perf_counter() - started)
 
 
 def measure_writers(address: str, writers: int) -> None:
     """Measure how many pushes a second some processes make together."""
-    first = Repository.in_memory()
-    first.commit("first", changes={"first": b""}, author=ADA)
-    first.sync(address)
+    first = Replica.in_memory()
+    commit_changes(first, "first", {"first": b""}, author=ADA)
+    sync(first, address)
     context = get_context("spawn")  # the threads of obstore don't survive a fork
     with context.Manager() as manager, ProcessPoolExecutor(writers, context) as pool:
         work = partial(push_for_a_while, address, manager.Barrier(writers))

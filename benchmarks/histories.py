@@ -15,7 +15,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.tree import Tree, TreeEntry
 from pyvcs.operations.heads import with_heads
-from pyvcs.repository import Repository
+from pyvcs.replica import Replica
 
 START = 1_600_000_000
 ADA = Identity("Ada", "ada@example.org")
@@ -55,7 +55,7 @@ class History:
     """A history in a bare pyvcs repository."""
 
     def __init__(self, root: Path, edits: Edits) -> None:
-        self.ours = Repository.init(os.fspath(root / "pyvcs"), bare=True)
+        self.ours = Replica.init(os.fspath(root / "pyvcs"), bare=True)
         self._edits = edits
         self._folders: dict[str, dict[str, Oid]] = {}
         self._trees: dict[str, Oid] = {}
@@ -66,13 +66,13 @@ class History:
         self._add(self._edits.count, [self._edits.next() for _ in range(commits)])
 
     def _add(self, first: int, rounds: list[dict[int, bytes]]) -> None:
-        with StoreWriter(self.ours._replica.store) as writer:
+        with StoreWriter(self.ours.store) as writer:
             for number, changed in enumerate(rounds, first):
                 self._commit(writer, number, changed)
             writer.publish()
-        refs = self.ours._replica.refs
-        with self.ours._replica.transaction("commit") as tx:
-            tx.commit(with_heads(self.ours._replica, refs, "main", self._tip), "grow")
+        refs = self.ours.refs
+        with self.ours.transaction("commit") as tx:
+            tx.commit(with_heads(self.ours, refs, "main", self._tip), "grow")
 
     def _commit(self, writer: StoreWriter, number: int, changed: dict[int, bytes]) -> None:
         for file, content in changed.items():

@@ -14,8 +14,10 @@ from sync import fetch_git, fetch_ours
 from timing import PYVCS, Contestant, Times, cpu_times, in_turn, row, run
 
 from pyvcs.operations.heads import with_heads
+from pyvcs.queries.revision import resolve_commit
 from pyvcs.refs.ref import Refs
-from pyvcs.repository import Repository
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
 
 if TYPE_CHECKING:
     from large_history import Pair
@@ -37,7 +39,7 @@ def serve_clone(pair: Pair) -> None:
     with serving(pair.ours, "--public-read") as served:
         urlopen(served.url + "healthz").close()  # it has started
         before, start = served.cpu_seconds(), time.perf_counter()
-        Repository.clone(served.url, pair.root / "copy", bare=True, progress=progress)
+        clone(served.url, pair.root / "copy", bare=True, progress=progress)
         ours = Times([1000 * (served.cpu_seconds() - before)], peak=served.peak_mib())
     git = cpu_times(in_turn([Contestant("git", pair.git, [["sh", "-c", _PACK_OBJECTS]])], 1))
     row(f"{pair.name}: serve a clone; git pack-objects", {"pyvcs": ours, **git}, 1.0)
@@ -61,7 +63,7 @@ def catch_up(pair: Pair) -> None:
     name = f"{pair.name}: sync of {count:,} commits"
     pair.copy("pyvcs behind", "pyvcs copy")
     pair.copy("git behind", "copy")
-    ours = fetch_ours(Repository.open(pair.root / "pyvcs copy"), Repository.open(pair.ours))
+    ours = fetch_ours(Replica.open(pair.root / "pyvcs copy"), Replica.open(pair.ours))
     git = fetch_git(pair.root / "copy", pair.root / "copy")
     sizes(f"{name}, sent", sum(ours[:2]) / 1e6, sum(git[:2]) / 1e6, 1.0)
     before = megabytes(pair.root / "pyvcs behind/objects")
@@ -97,8 +99,8 @@ def _create_replicas_at(pair: Pair, commit: str) -> None:
     ):
         run(["git", *command], pair.root / "git behind")
     pair.copy("pyvcs", "pyvcs copy")
-    earlier = Repository.open(pair.root / "pyvcs copy")
-    heads, replica = [earlier.resolve(commit)], earlier._replica
+    earlier = Replica.open(pair.root / "pyvcs copy")
+    heads, replica = [resolve_commit(earlier, commit)], earlier
     with replica.transaction("reset") as tx:  # without a tombstone, which a sync would pass on
         tx.record(with_heads(replica, Refs(tx.refs.position), branch, heads), "reset")
     run([*PYVCS, "-C", "pyvcs copy", "gc"], pair.root)

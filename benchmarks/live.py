@@ -22,7 +22,8 @@ from time import perf_counter
 import httpx
 from timing import ENVIRONMENT, PYVCS, QUICK
 
-from pyvcs.repository import Repository
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.replica import Replica
 
 LISTENERS = (1, 10) if QUICK else (1, 10, 100)
 WRITERS = (1, 5) if QUICK else (1, 5, 20)
@@ -144,11 +145,11 @@ def serving(folder: str) -> Iterator[tuple[str, str]]:
 def main() -> None:
     """Start a server, and measure it."""
     with tempfile.TemporaryDirectory(prefix="pyvcs-bench-") as folder:
-        repository = Repository.init(folder, bare=True)
+        replica = Replica.init(folder, bare=True)
         board = json.dumps(BOARD, indent=1).encode()
         changes = {name_of(n).rpartition("/")[2]: board for n in range(max(WRITERS))}
         os.environ.update(ENVIRONMENT)
-        repository.commit("boards", changes=changes)
+        commit_changes(replica, "boards", changes)
         with serving(folder) as (url, token):
             asyncio.run(measure(url, token))
 

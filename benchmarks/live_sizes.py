@@ -21,8 +21,9 @@ from time import perf_counter
 
 from timing import ENVIRONMENT, PYVCS, QUICK
 
-from pyvcs.ext.live import open_document
-from pyvcs.repository import Repository
+from pyvcs.ext.live.document import open_document
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.replica import Replica
 
 EDITS = 500 if QUICK else 10_000
 CARDS = 100
@@ -92,10 +93,10 @@ def size_of(folder: Path) -> int:
 
 def with_pyvcs(folder: Path, board: object, edits: list[tuple[int, str]]) -> None:
     """Edit a live document, and print its rows."""
-    repository = Repository.init(os.fspath(folder), bare=True)
+    replica = Replica.init(os.fspath(folder), bare=True)
     content = json.dumps(board, indent=1).encode()
-    repository.commit("a board", changes={"board.json": content})
-    document = open_document(repository, "board.json")
+    commit_changes(replica, "a board", {"board.json": content})
+    document = open_document(replica, "board.json")
     for place, text in edits:
         document["cards"][place]["text"] = text
         document.flush()
@@ -142,7 +143,7 @@ def measure(name: str, folder: Path, last: tuple[int, str]) -> None:
     times = []
     for _ in range(OPENINGS):
         start = perf_counter()
-        value = open_document(Repository.open(os.fspath(folder), search=False), "board.json")
+        value = open_document(Replica.open(os.fspath(folder), search=False), "board.json")
         times.append(1000 * (perf_counter() - start))
         assert value["cards"][last[0]]["text"] == last[1]
     show(name, size_of(folder), median(times))

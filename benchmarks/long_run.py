@@ -15,7 +15,9 @@ from pathlib import Path
 from server import pyvcs_writer, serve_pyvcs
 from timing import ENVIRONMENT, QUICK
 
-from pyvcs.repository import Repository
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
 
 SECONDS = int(os.environ.get("BENCH_SECONDS") or (5 if QUICK else 60))
 COMMITS = 200 if QUICK else 20_000
@@ -38,7 +40,7 @@ def serve(root: Path) -> None:
         for second in range(1, SECONDS + 1):
             writers[second % len(writers)](second)
             if second % 60 == 1:
-                Repository.in_memory().sync(served.url, token=served.token)
+                sync(Replica.in_memory(), served.url, token=served.token)
             if second % max(SECONDS // STEPS, 1) == 0:
                 print(f"{second:19,} {memory(served.process.pid)}", flush=True)
             time.sleep(max(start + second - time.monotonic(), 0))
@@ -49,11 +51,11 @@ def commit(root: Path) -> None:
     print("commits by the library    MiB      peak")
     rng = random.Random(1)
     files = [[b"%050x\n" % rng.getrandbits(200) for _ in range(100)] for _ in range(200)]
-    repository = Repository.init(root / "library", bare=True)
+    replica = Replica.init(root / "library", bare=True)
     for count in range(1, COMMITS + 1):
         number = rng.randrange(len(files))
         files[number][rng.randrange(100)] = b"%050x\n" % rng.getrandbits(200)
-        repository.commit("edit", changes={f"{number % 10}/{number}": b"".join(files[number])})
+        commit_changes(replica, "edit", {f"{number % 10}/{number}": b"".join(files[number])})
         if count % (COMMITS // STEPS) == 0:
             print(f"{count:19,} {memory(os.getpid())}", flush=True)
 

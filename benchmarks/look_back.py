@@ -19,7 +19,7 @@ from packs import megabytes, sizes
 from sync import fetch_git
 from timing import LONG, PYVCS, Contestant, Times, cpu_times, in_turn, row, run
 
-from pyvcs.repository import Repository
+from pyvcs.replica import Replica
 from pyvcs.sync.client import Client
 from pyvcs.sync.report import SyncOptions
 from pyvcs.sync.transports.http import HttpTransport
@@ -81,9 +81,9 @@ def clone_bytes(root: Path, name: str) -> None:
         command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True
     ) as server:
         assert server.stdout is not None
-        here = Repository.init(os.fspath(root / "clone"), bare=True)
+        here = Replica.init(os.fspath(root / "clone"), bare=True)
         with HttpTransport(server.stdout.readline().strip(), None) as transport:
-            client = Client(here._replica, transport, SyncOptions(push=False))
+            client = Client(here, transport, SyncOptions(push=False))
             client.run()
         server.terminate()
     git = root / "git-clone"

@@ -13,7 +13,8 @@ from pathlib import Path
 from timing import PYVCS, QUICK, Times, row, run
 
 from pyvcs.objects.commit import Identity
-from pyvcs.repository import Repository
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.replica import Replica
 
 EDITS = (50,) if QUICK else (1_000, 10_000)
 ADA = Identity("Ada", "ada@example.org")
@@ -42,13 +43,13 @@ def versions(edits: int) -> Iterator[bytes]:
 
 def document(root: Path, edits: int) -> None:
     """Commit the same edits of a document with both programs, one by one."""
-    ours = Repository.init(os.fspath(root / "pyvcs"), bare=True)
+    ours = Replica.init(os.fspath(root / "pyvcs"), bare=True)
     subprocess.run(["git", "init", "-q", "--bare", "-b", "main", root / "git"], check=True)
     command = ["git", "-C", os.fspath(root / "git"), "fast-import", "--quiet"]
     with subprocess.Popen(command, stdin=subprocess.PIPE) as git:
         assert git.stdin is not None
         for number, content in enumerate(versions(edits)):
-            ours.commit("edit", changes={"data.json": content}, author=ADA)
+            commit_changes(ours, "edit", {"data.json": content}, author=ADA)
             head = b"commit refs/heads/main\ncommitter A <a> %d +0000\ndata 4\nedit\n" % number
             git.stdin.write(head + b"M 100644 inline data.json\ndata %d\n" % len(content))
             git.stdin.write(content + b"\n")

@@ -24,7 +24,10 @@ from typing import Any
 from timing import ENVIRONMENT, PYVCS, QUICK
 
 from pyvcs.objects.commit import Identity
-from pyvcs.repository import Repository
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.queries.commit_files import read_file
+from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
 
 WRITERS = (1, 5) if QUICK else (1, 10, 50)
 SECONDS = float(os.environ.get("BENCH_SECONDS") or (3 if QUICK else 20))
@@ -57,8 +60,8 @@ class Served:
 @contextmanager
 def serve_pyvcs(folder: Path) -> Iterator[Served]:
     """Serve a new repository with a file for each writer."""
-    repository = Repository.init(folder, bare=True)
-    repository.commit("start", changes={f"{n}.txt": b"0\n" for n in range(max(WRITERS))})
+    replica = Replica.init(folder, bare=True)
+    commit_changes(replica, "start", {f"{n}.txt": b"0\n" for n in range(max(WRITERS))})
     add = [*PYVCS, "-C", os.fspath(folder), "token", "add", "writers"]
     token = subprocess.run(add, capture_output=True, text=True, check=True).stdout.strip()
     with serving(folder, "--max-rate", "1000000") as served:
@@ -120,13 +123,13 @@ def run_git(folder: Path, *words: str | Path, check: bool = True) -> bool:
 def pyvcs_writer(url: str, token: str, me: int, _folder: Path) -> Callable[[int], None]:
     """Return a function that makes one edit and syncs it."""
     author = Identity(f"writer {me}", "")
-    repository = Repository.in_memory()
-    repository.sync(url, token=token)
+    replica = Replica.in_memory()
+    sync(replica, url, token=token)
 
     def write(number: int) -> None:
         changes = {f"{me}.txt": b"%d\n" % number}
-        repository.commit(f"edit {number}", changes=changes, author=author)
-        repository.sync(url, token=token)
+        commit_changes(replica, f"edit {number}", changes, author=author)
+        sync(replica, url, token=token)
 
     return write
 
@@ -194,9 +197,9 @@ def measure(name: str, serve: Any, writer: Any, writers: int) -> None:
 
 def check_edits(served: Served, edits: int) -> None:
     """Raise an error unless every edit is on the server, by the counters of the writers."""
-    there = Repository.in_memory()
-    there.sync(served.url, token=served.token)
-    found = sum(int(there.read("main", f"{n}.txt")) for n in range(max(WRITERS)))
+    there = Replica.in_memory()
+    sync(there, served.url, token=served.token)
+    found = sum(int(read_file(there, "main", f"{n}.txt")) for n in range(max(WRITERS)))
     if found != edits:
         raise AssertionError(f"{found} of {edits} edits are on the server")
 

@@ -17,7 +17,8 @@ from pathlib import Path
 from histories import Edits, TwoHistories
 from timing import PYVCS, QUICK
 
-from pyvcs.repository import Repository
+from pyvcs.queries.branches import tip
+from pyvcs.replica import Replica
 from pyvcs.sync.client import Client
 from pyvcs.sync.report import SyncOptions
 from pyvcs.sync.transports.pipe import PipeTransport
@@ -49,17 +50,17 @@ with open(os.environ["PYVCS_COUNTS"], "w") as file:
 """
 
 
-def serve(there: Repository) -> PipeTransport:
+def serve(there: Replica) -> PipeTransport:
     """Return a connection to a repository through its own process."""
-    assert there._replica.location is not None
-    folder = os.fsdecode(there._replica.location.folder)
+    assert there.location is not None
+    folder = os.fsdecode(there.location.folder)
     return PipeTransport([*PYVCS, "serve", "--stdio", folder], folder)
 
 
-def fetch_ours(here: Repository, there: Repository) -> tuple[int, int, int]:
+def fetch_ours(here: Replica, there: Replica) -> tuple[int, int, int]:
     """Sync once; return the bytes up and down, and the round trips."""
     with serve(there) as transport:
-        client = Client(here._replica, transport, SyncOptions())
+        client = Client(here, transport, SyncOptions())
         client.run()
     session = client.session
     return session.sent_bytes, session.received_bytes, session.round_trips
@@ -83,7 +84,7 @@ def fetches(root: Path, old: int) -> None:
     both = TwoHistories(root, Edits(FILES))
     for done in range(0, old, AT_A_TIME):
         both.grow(min(AT_A_TIME, old - done))
-    here = Repository.init(os.fspath(root / "here"), bare=True)
+    here = Replica.init(os.fspath(root / "here"), bare=True)
     fetch_ours(here, both.ours)
     git = root / "git-here"
     subprocess.run(["git", "clone", "-q", "--no-local", "--bare", both.git, git], check=True)
@@ -95,7 +96,7 @@ def fetches(root: Path, old: int) -> None:
         ):
             up, down, turns = numbers
             print(f"{old:8,} {new:6,}  {name:6} {up:8,} {down:10,} {turns:6}")
-    assert here.tip() == both.ours.tip()
+    assert tip(here) == tip(both.ours)
 
 
 def main() -> None:

@@ -23,7 +23,8 @@ from live import serving
 from live_sizes import size_of
 from timing import ENVIRONMENT, PYVCS, QUICK
 
-from pyvcs.repository import Repository
+from pyvcs.queries.commit_files import read_file
+from pyvcs.replica import Replica
 
 EDITS = 200 if QUICK else 4_000
 
@@ -57,7 +58,7 @@ def with_pyvcs(edits: list[Edit], together: int) -> tuple[str, float, int, int]:
     commits = [[each for edit in edits[n : n + together] for each in edit] for n in starts]
     script = Path(str(files("pyvcs.ext.server")), "page", "live.js").as_uri()
     with tempfile.TemporaryDirectory(prefix="pyvcs-bench-") as folder:
-        Repository.init(folder, bare=True)
+        Replica.init(folder, bare=True)
         before = sum(os.times()[2:4])
         with serving(folder) as (url, token):
             task = {"script": script, "server": url, "token": token, "commits": commits}
@@ -65,7 +66,7 @@ def with_pyvcs(edits: list[Edit], together: int) -> tuple[str, float, int, int]:
             sent = int(subprocess.check_output(node, input=json.dumps(task).encode()))
         seconds = sum(os.times()[2:4]) - before
         subprocess.run([*PYVCS, "-C", folder, "gc"], check=True, capture_output=True)
-        text = json.loads(Repository.open(folder).read("main", "trace.json"))["text"]
+        text = json.loads(read_file(Replica.open(folder), "main", "trace.json"))["text"]
         return text, seconds, sent, size_of(Path(folder))
 
 

@@ -11,8 +11,14 @@ from house import ROOT
 from terminal import Terminal
 from transcripts import check
 
+from pyvcs.conflicts.describe import describe_conflicts
+from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.merge import ABSENT
-from pyvcs.repository import Repository
+from pyvcs.operations.merge import merge
+from pyvcs.queries.branches import tip
+from pyvcs.queries.commit_files import list_files
+from pyvcs.queries.revision import resolve_commit
+from pyvcs.replica import Replica
 
 
 def manifest(licence: str = "MIT", **dependencies: str) -> str:
@@ -89,14 +95,14 @@ def test_edits_since_the_merge_are_kept(tmp_path: Path) -> None:
 
 @pytest.mark.extension
 def test_programs_get_the_suggestions(tmp_path: Path) -> None:
-    from pyvcs.ext.live import open_document
+    from pyvcs.ext.live.document import open_document
 
-    repository = Repository.open(diverged(tmp_path, FILES).folder)
-    repository.merge("topic")
-    found = repository.describe_conflicts(repository.conflicts())
+    replica = Replica.open(diverged(tmp_path, FILES).folder)
+    merge(replica, "topic")
+    found = describe_conflicts(replica, conflicts(replica))
     values = [details.suggestion and details.suggestion.value for details in found]
     assert values == [["a", "b", "c"], b"title\n\nat ten on Monday\n", ABSENT, "^2.0", None]
-    live = open_document(repository, "package.json").conflicts
+    live = open_document(replica, "package.json").conflicts
     assert [each.suggestion and each.suggestion.value for each in live] == values[2:]
 
 
@@ -117,21 +123,21 @@ def test_merge_file_has_the_content_with_all_suggestions(tmp_path: Path) -> None
 
 def test_merge_accepts_what_the_setting_names_in_a_commit_of_its_own(tmp_path: Path) -> None:
     terminal = diverged(tmp_path, RAISED)
-    repository = Repository.open(terminal.folder)
-    ours = repository.tip()
+    replica = Replica.open(terminal.folder)
+    ours = tip(replica)
     terminal.write("draft.txt", "not yet")
     terminal.run("config", "merge.accept", "changelog,higher-version")
     done = terminal.run("merge", "topic")
     assert "package.json at /dependencies/tide: accepted higher-version" in done.err
     assert 'dropped "^1.4"' in done.err
     assert terminal.read("package.json") == manifest(tide="^2.0")
-    assert repository.files() == ["package.json"]
-    tip = repository._replica.store.commit(repository.resolve("main"))
-    assert (tip.is_automatic, repository.conflicts()) == (False, ())
-    assert repository._replica.store.commit(*tip.parents).is_canonical
+    assert list_files(replica) == ["package.json"]
+    latest = replica.store.commit(resolve_commit(replica, "main"))
+    assert (latest.is_automatic, conflicts(replica)) == (False, ())
+    assert replica.store.commit(*latest.parents).is_canonical
     terminal.run("fsck")
     terminal.run("undo")
-    assert (repository.tip(), terminal.read("package.json")) == (ours, manifest(tide="^1.4"))
+    assert (tip(replica), terminal.read("package.json")) == (ours, manifest(tide="^1.4"))
     terminal.run("redo")
     assert terminal.read("package.json") == manifest(tide="^2.0")
 
@@ -166,8 +172,8 @@ def test_a_sync_accepts_nothing(tmp_path: Path) -> None:
     there.commit("theirs", {"package.json": theirs})
     assert there.run("sync", check=False).code == 1
     for terminal in (here, there):
-        repository = Repository.open(terminal.folder)
-        [details] = repository.describe_conflicts(repository.conflicts(), "main")
+        replica = Replica.open(terminal.folder)
+        [details] = describe_conflicts(replica, conflicts(replica), "main")
         assert details.suggestion is not None
 
 

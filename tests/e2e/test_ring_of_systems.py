@@ -11,8 +11,10 @@ from disks import exfat
 from people import files_in, write
 from terminal import Terminal
 
-from pyvcs import Mode, Repository
+from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import files_of
+from pyvcs.queries.revision import resolve_commit
+from pyvcs.replica import Replica
 
 REFUSED = ("why?.md", "Notes etc.", "src/aux.c", "a\\b.txt", "C:x.txt", "nul/x", "\udcff")
 DEEP = "/".join(["folder" * 8] * 6)
@@ -65,7 +67,8 @@ def test_three_systems_agree_and_change_only_what_people_changed(tmp_path: Path)
         assert windows.pyvcs("status", "--porcelain") == ""
         assert [each.run("status", "--porcelain").out for each in (linux, stick)] == ["", ""]
         assert (
-            len({Repository.open(each.folder).resolve() for each in (linux, windows, stick)}) == 1
+            len({resolve_commit(Replica.open(each.folder)) for each in (linux, windows, stick)})
+            == 1
         )
         assert files_in(windows.folder) == files_in(stick.folder)
 
@@ -75,8 +78,8 @@ def test_three_systems_agree_and_change_only_what_people_changed(tmp_path: Path)
         name: it.encode() for name, it in (untouched | edited).items()
     }
     assert not (tmp_path / "outside").exists()
-    with Repository.open(linux.folder) as repository:
-        store = repository._replica.store
-        files = files_of(store, store.commit(repository.resolve()).tree)
+    with Replica.open(linux.folder) as replica:
+        store = replica.store
+        files = files_of(store, store.commit(resolve_commit(replica)).tree)
         special = {path: mode for path, (mode, _) in files if mode is not Mode.FILE}
     assert special == {b"Build.sh": Mode.EXECUTABLE, b"link": Mode.SYMLINK}

@@ -12,17 +12,25 @@ from people import ADA, commit, files_in, new_repository, write
 from processes import kill_within
 
 from pyvcs.errors import NothingToCommit
+from pyvcs.operations.branch import switch
+from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.fsck import check
 from pyvcs.operations.gc import collect
-from pyvcs.repository import Repository
+from pyvcs.operations.status import status
+from pyvcs.queries.commit_files import list_files
+from pyvcs.queries.revision import resolve_commit
+from pyvcs.replica import Replica
 
 WORKER = """
 import os, sys
-import pyvcs
 from pyvcs.objects.commit import Identity
+from pyvcs.operations.branch import switch
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.merge import merge
+from pyvcs.replica import Replica
 folder, start = sys.argv[1], int(sys.argv[2])
 ada = Identity("Ada", "ada@example.org")
-repository = pyvcs.Repository.open(folder)
+replica = Replica.open(folder)
 number = start
 while True:
     number += 1
@@ -30,11 +38,11 @@ while True:
         os.makedirs(os.path.dirname(os.path.join(folder, name)), exist_ok=True)
         with open(os.path.join(folder, name), "w") as file:
             file.write(f"{number}\\n" * 50)
-    oid = repository.commit(f"number {number}", author=ada)
+    oid = commit_worktree(replica, f"number {number}", author=ada)
     os.write(1, f"{number} {oid}\\n".encode())
-    repository.switch("side" if number % 2 else "main")
+    switch(replica, "side" if number % 2 else "main")
     if number % 7 == 0:
-        repository.merge("main" if number % 2 else "side")
+        merge(replica, "main" if number % 2 else "side")
 """
 
 
@@ -55,33 +63,33 @@ def run_and_kill(folder: Path, start: int, wait_for: int, rng: random.Random) ->
 def test_a_killed_writer_never_leaves_a_broken_repository(tmp_path: Path) -> None:
     rng = random.Random(0)
     commit(new_repository(tmp_path), {"a": "0\n", "d/b": "0\n"})
-    repository = Repository.open(os.fspath(tmp_path))
-    repository.switch("side", create=True)
-    repository.switch("main")
+    replica = Replica.open(os.fspath(tmp_path))
+    switch(replica, "side", create=True)
+    switch(replica, "main")
     number = 0
     for _ in range(5):
         told = run_and_kill(tmp_path, number, rng.randrange(1, 4), rng)
         number = int(told[-1].split()[0]) + 1
-        repository = Repository.open(os.fspath(tmp_path))
-        report = check(repository._replica)
+        replica = Replica.open(os.fspath(tmp_path))
+        report = check(replica)
         assert report.problems == ()
         for line in told:  # what was told as done is there
-            assert repository._replica.store.commit(repository.resolve(line.split()[1]))
+            assert replica.store.commit(resolve_commit(replica, line.split()[1]))
         before = files_in(tmp_path)
         try:
-            repository.commit("what the crash left", author=ADA)
+            commit_worktree(replica, "what the crash left", author=ADA)
         except NothingToCommit:
-            assert repository.status().is_clean
-        committed = {name for branch in ("main", "side") for name in repository.files(branch)}
+            assert status(replica).is_clean
+        committed = {name for branch in ("main", "side") for name in list_files(replica, branch)}
         kept = {name for name in before if name.startswith("new/")}
         assert kept <= committed | set(files_in(tmp_path))
 
 
 def test_leftovers_of_killed_writers_are_swept_by_gc(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    commit(repository, {"a": "1"})
+    replica = new_repository(tmp_path)
+    commit(replica, {"a": "1"})
     write(tmp_path / ".pyvcs", {"tmp-0123456789abcdef": "half a pack", "tmp-12/a:b": ""})
     (tmp_path / ".pyvcs/tmp-34").symlink_to("nowhere")
-    collect(repository._replica)
+    collect(replica)
     assert [name for name in os.listdir(tmp_path / ".pyvcs") if name.startswith("tmp-")] == []
-    assert check(repository._replica).is_clean
+    assert check(replica).is_clean

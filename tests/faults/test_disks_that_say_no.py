@@ -23,7 +23,8 @@ from terminal import Done, Terminal
 
 from pyvcs.cli import exit_codes
 from pyvcs.objects import codec
-from pyvcs.repository import Repository
+from pyvcs.queries.branches import tip
+from pyvcs.replica import Replica
 
 KIB = 1024
 
@@ -120,8 +121,8 @@ def test_on_a_full_disk_nothing_is_lost(terminal: Terminal, disk: Path, words: l
 
 @pytest.mark.extension
 def test_a_page_saves_its_edit_once_there_is_room(terminal: Terminal, disk: Path) -> None:
-    repository = Repository.open(terminal.folder)
-    token, seen = new_token(repository), str(repository.tip())
+    replica = Replica.open(terminal.folder)
+    token, seen = new_token(replica), str(tip(replica))
     edit = {"id": "1", "rev": seen, "ops": [{"op": "replace", "path": "", "value": "x" * KIB}]}
     with Server(terminal.folder) as server:
         url, headers = f"{server.url}api/documents/d/1", {"authorization": f"Bearer {token}"}

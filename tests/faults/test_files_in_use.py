@@ -13,10 +13,12 @@ import pytest
 from stored_bytes import files_with
 from terminal import Terminal
 
-from pyvcs import Repository
 from pyvcs.errors import Refused
 from pyvcs.objects.backends.directory import DirectoryBackend
 from pyvcs.objects.store.pack_list import MANY_PACKS
+from pyvcs.operations.erase.erase import erase
+from pyvcs.queries.log import log
+from pyvcs.replica import Replica
 
 on_windows = pytest.mark.skipif(os.name != "nt", reason="only Windows can't remove open files")
 
@@ -34,14 +36,14 @@ def packs(terminal: Terminal) -> list[Path]:
 
 
 def test_packs_are_merged_while_a_server_reads_them(terminal: Terminal) -> None:
-    server = Repository.open(terminal.folder)
+    server = Replica.open(terminal.folder)
     for number in range(MANY_PACKS):
         terminal.commit(f"more {number}", {"a.txt": f"more {number}\n"})
-        assert len(list(server.log())) == 4 + number
+        assert len(list(log(server))) == 4 + number
     before = len(packs(terminal))
     terminal.run("gc")
     assert len(packs(terminal)) < before < MANY_PACKS
-    assert len(list(server.log())) == 3 + MANY_PACKS
+    assert len(list(log(server))) == 3 + MANY_PACKS
 
 
 def test_a_later_gc_removes_a_pack_that_another_program_had_open(terminal: Terminal) -> None:
@@ -79,17 +81,19 @@ def test_erasing_says_that_an_open_pack_stays_and_removes_it_later(terminal: Ter
     terminal.commit("oops", {"a.txt": secret})
     (held,) = set(packs(terminal)) - before
     terminal.commit("gone", {"a.txt": "gone"})
-    with Repository.open(terminal.folder) as repository:
+    with Replica.open(terminal.folder) as replica:
         with held.open("rb"), pytest.raises(Refused, match="still has erased content"):
-            repository.erase(paths=["a.txt"])
-        repository.erase(paths=["a.txt"])
+            erase(replica, paths=["a.txt"])
+        erase(replica, paths=["a.txt"])
     assert files_with(terminal.folder, secret.encode()) == []
     terminal.run("fsck")
 
 
 WITHOUT_LOCKS = """
-from pyvcs import Repository
 from pyvcs.errors import Locked
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.gc import collect
+from pyvcs.replica import Replica
 from pyvcs.state.lock import lock
 
 with lock(".pyvcs", command="first"):
@@ -98,8 +102,8 @@ with lock(".pyvcs", command="first"):
             print("both have the lock")
     except Locked as error:
         print(error.message, error.hint)
-Repository.open(".").commit("without locks")
-Repository.open(".").gc()
+commit_worktree(Replica.open("."), "without locks")
+collect(Replica.open("."))
 """
 
 

@@ -15,6 +15,8 @@ from drawn_edits import edits_disputed, edits_made, edits_replaced, edits_shown
 from fleet import Fleet
 from replicas import assert_whole
 
+from pyvcs.queries.branches import tip
+
 pytestmark = pytest.mark.skipif(
     os.name == "nt", reason="the fleet uses sockets as file descriptors, which needs POSIX"
 )
@@ -38,7 +40,7 @@ def test_a_fleet_settles_in_few_rounds_and_loses_no_edit(
         fleet.gossip(ring=way == "ring")
         assert fleet.branches() == settled, "an exchange of merges goes on"
         replicas = [member.open() for member in fleet.members]
-    assert len({each.tip("main") for each in replicas}) == 1
+    assert len({tip(each, "main") for each in replicas}) == 1
     assert_whole(replicas)
     made, shown, disputed, replaced = (
         tell(replicas[0]) for tell in (edits_made, edits_shown, edits_disputed, edits_replaced)
@@ -65,6 +67,6 @@ def test_two_that_sync_with_each_other_at_the_same_instant_end_in_one_tip(tmp_pa
             fleet.gossip()
             assert fleet.branches() == settled
         replicas = [member.open() for member in fleet.members]
-    assert replicas[0].tip("main") == replicas[1].tip("main")
+    assert tip(replicas[0], "main") == tip(replicas[1], "main")
     assert_whole(replicas)
     assert edits_made(replicas[0]) == fleet.figures.made

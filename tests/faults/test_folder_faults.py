@@ -14,21 +14,27 @@ from processes import kill_within
 from replicas import assert_whole
 from terminal import NO_BYTECODE, Terminal
 
-from pyvcs import init_folder
-from pyvcs.repository import Repository
+from pyvcs.queries.branches import heads, tip
+from pyvcs.queries.commit_files import read_file
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
+from pyvcs.sync.segments.connect import init_folder
+from pyvcs.sync.sync import sync
 
 WORKER = """
 import os, sys
-import pyvcs
 from pyvcs.objects.commit import Identity
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
 folder, stick, name, rounds, start = *sys.argv[1:4], int(sys.argv[4]), int(sys.argv[5])
-repository = pyvcs.Repository.open(folder)
+replica = Replica.open(folder)
 for number in range(start, start + rounds):
     noise = os.urandom(2000).hex().encode()
     change = {f"{name}/{number}.txt": noise, f"{name}.txt": b"%d" % number}
-    repository.commit(f"{name} {number}", changes=change, author=Identity(name, "x@example.org"))
+    commit_changes(replica, f"{name} {number}", change, author=Identity(name, "x@example.org"))
     os.write(1, f"{number}\\n".encode())
-    repository.sync(stick)
+    sync(replica, stick)
 """
 
 
@@ -38,24 +44,21 @@ def start(folder: Path, stick: Path, rounds: int, first: int = 0) -> subprocess.
     return subprocess.Popen([sys.executable, "-c", WORKER, *arguments], stdout=subprocess.PIPE)
 
 
-def team(folder: Path, stick: Path, size: int) -> list[Repository]:
+def team(folder: Path, stick: Path, size: int) -> list[Replica]:
     first = new_repository(folder / "r0")
     commit(first, {"root": "r"})
-    first.sync(os.fspath(stick))
+    sync(first, os.fspath(stick))
     others = [
-        Repository.clone(os.fspath(stick), os.fspath(folder / f"r{number}"))
-        for number in range(1, size)
+        clone(os.fspath(stick), os.fspath(folder / f"r{number}")) for number in range(1, size)
     ]
     return [first, *others]
 
 
-def assert_one_state(replicas: list[Repository], stick: Path) -> None:
+def assert_one_state(replicas: list[Replica], stick: Path) -> None:
     for replica in [*replicas, *replicas]:
-        assert replica.sync(os.fspath(stick)).notes == ()
-    assert len({replica.tip() for replica in replicas}) == 1
-    assert all(
-        replica._replica.refs.branches == replicas[0]._replica.refs.branches for replica in replicas
-    )
+        assert sync(replica, os.fspath(stick)).notes == ()
+    assert len({tip(replica) for replica in replicas}) == 1
+    assert all(replica.refs.branches == replicas[0].refs.branches for replica in replicas)
     assert_whole(replicas)
 
 
@@ -69,7 +72,7 @@ def test_processes_that_use_it_at_once_converge(tmp_path: Path) -> None:
     assert_one_state(replicas, stick)
     for number in range(3):
         for edit in range(4):
-            assert replicas[0].read("main", f"r{number}/{edit}.txt")
+            assert read_file(replicas[0], "main", f"r{number}/{edit}.txt")
 
 
 def test_two_processes_of_one_replica_lose_no_commit(tmp_path: Path) -> None:
@@ -78,8 +81,8 @@ def test_two_processes_of_one_replica_lose_no_commit(tmp_path: Path) -> None:
     for child in [start(tmp_path / "r0", stick, 6, first) for first in (0, 100)]:
         child.communicate()
         assert child.returncode == 0
-    clone = Repository.clone(os.fspath(stick), os.fspath(tmp_path / "clone"))
-    assert clone.tip() == replica.tip()
+    cloned = clone(os.fspath(stick), os.fspath(tmp_path / "clone"))
+    assert tip(cloned) == tip(replica)
 
 
 @pytest.mark.parametrize("seed", range(2))
@@ -97,13 +100,13 @@ def test_a_process_that_is_killed_in_a_sync_harms_nobody(tmp_path: Path, seed: i
         child.stdout.close()
         child.wait()
         number = told[-1] + 1
-        report = replicas[1].sync(os.fspath(stick))
+        report = sync(replicas[1], os.fspath(stick))
         assert report.notes == ()
         assert_whole([replicas[1]])
-    assert_one_state([Repository.open(os.fspath(tmp_path / "r0")), replicas[1]], stick)
-    replicas[1].sync(os.fspath(stick))
+    assert_one_state([Replica.open(os.fspath(tmp_path / "r0")), replicas[1]], stick)
+    sync(replicas[1], os.fspath(stick))
     for edit in range(number):
-        assert replicas[1].read("main", f"r0/{edit}.txt")
+        assert read_file(replicas[1], "main", f"r0/{edit}.txt")
 
 
 def test_a_full_disk_leaves_the_folder_and_the_repository_as_they_were(tmp_path: Path) -> None:
@@ -112,9 +115,9 @@ def test_a_full_disk_leaves_the_folder_and_the_repository_as_they_were(tmp_path:
     commit(ada, {"large": os.urandom(100_000)})
     before = {path: path.read_bytes() for path in stick.rglob("*") if path.is_file()}
     terminal = Terminal(tmp_path / "r0")
-    sync = [sys.executable, "-m", "pyvcs", "sync", os.fspath(stick)]
+    command = [sys.executable, "-m", "pyvcs", "sync", os.fspath(stick)]
     full = subprocess.run(  # no file may grow beyond 8 KiB, as on a full disk
-        ["sh", "-c", 'ulimit -f 16; exec "$@"', "sh", *sync],
+        ["sh", "-c", 'ulimit -f 16; exec "$@"', "sh", *command],
         cwd=terminal.folder,
         env={**terminal.environ, **NO_BYTECODE},
         capture_output=True,
@@ -124,9 +127,9 @@ def test_a_full_disk_leaves_the_folder_and_the_repository_as_they_were(tmp_path:
     assert full.returncode == 9
     assert f"{stick}: cannot be written: File too large" in full.stderr
     assert {path: path.read_bytes() for path in stick.rglob("*") if path.is_file()} == before
-    ada.sync(os.fspath(stick))
-    bob.sync(os.fspath(stick))
-    assert ada.tip() == bob.tip()
+    sync(ada, os.fspath(stick))
+    sync(bob, os.fspath(stick))
+    assert tip(ada) == tip(bob)
 
 
 def test_a_folder_that_cannot_be_written_is_read_all_the_same(tmp_path: Path) -> None:
@@ -134,13 +137,13 @@ def test_a_folder_that_cannot_be_written_is_read_all_the_same(tmp_path: Path) ->
     init_folder(stick)
     ada, bob = team(tmp_path, stick, 2)
     theirs = commit(ada, {"a": "1"})
-    ada.sync(os.fspath(stick))
+    sync(ada, os.fspath(stick))
     script = 'set -e; mount --bind "$1" "$1"; mount -o remount,bind,ro "$1"; shift; exec "$@"'
     if subprocess.run(["sh", "-c", "unshare -m true"], check=False, capture_output=True).returncode:
         pytest.skip("this machine lets nobody mount, so that nothing is read-only")
     terminal = Terminal(tmp_path / "r1")
 
-    def sync(*options: str) -> subprocess.CompletedProcess[str]:
+    def run_sync(*options: str) -> subprocess.CompletedProcess[str]:
         command = [sys.executable, "-m", "pyvcs", "sync", os.fspath(stick), *options]
         return subprocess.run(
             ["unshare", "-m", "sh", "-c", script, "sh", os.fspath(stick), *command],
@@ -151,12 +154,12 @@ def test_a_folder_that_cannot_be_written_is_read_all_the_same(tmp_path: Path) ->
             text=True,
         )
 
-    done = sync()  # there is nothing to write
+    done = run_sync()  # there is nothing to write
     assert (done.returncode, done.stderr) == (0, "")
-    assert bob.heads() == (theirs,)
+    assert heads(bob) == (theirs,)
     assert "a" in files_in(tmp_path / "r1")
     commit(bob, {"b": "1"})
-    refused = sync()
+    refused = run_sync()
     assert refused.returncode == 9
     assert "cannot be written: Read-only file system" in refused.stderr
-    assert sync("--pull").returncode == 0
+    assert run_sync("--pull").returncode == 0

@@ -19,6 +19,7 @@ from wires import run_session
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.packs import pack
 from pyvcs.objects.packs.block import encode_block
+from pyvcs.queries.branches import tip
 from pyvcs.sync.transfer import quarantine
 
 WATCHED = {pack.__file__, quarantine.__file__}
@@ -69,15 +70,15 @@ def a_team() -> Team:
 def test_what_an_interrupted_sync_keeps_aside_is_whole() -> None:
     here, there = a_team().replicas
     moments = Moments(0)
-    traced(moments, lambda: run_session(here._replica, there._replica))
+    traced(moments, lambda: run_session(here, there))
     kept = 0
     for moment in random.Random(2).sample(range(1, moments.count + 1), 15):
         here, there = a_team().replicas
         with pytest.raises(KeyboardInterrupt):
-            traced(Moments(moment), partial(run_session, here._replica, there._replica))
-        kept += bool(list(here._replica.backend.keys("partial/")))
-        run_session(here._replica, there._replica)
-        assert here.tip() == there.tip(), moment
+            traced(Moments(moment), partial(run_session, here, there))
+        kept += bool(list(here.backend.keys("partial/")))
+        run_session(here, there)
+        assert tip(here) == tip(there), moment
         assert_whole([here, there])
     assert kept > 2
 

@@ -17,8 +17,20 @@ from terminal import NO_BYTECODE, Terminal
 
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.store.tree_files import commit_differences
+from pyvcs.operations.branch import switch
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.erase.erase import accept_erasures, erase
+from pyvcs.operations.erase.requests import erasure_requests
+from pyvcs.operations.fsck import check
 from pyvcs.operations.gc import collect
-from pyvcs.repository import Repository
+from pyvcs.operations.merge import merge
+from pyvcs.operations.status import status
+from pyvcs.operations.tag import create_tag
+from pyvcs.operations.undo import undo
+from pyvcs.queries.branches import branches
+from pyvcs.queries.commit_files import read_file
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
 
 pytestmark = pytest.mark.skipif(not hasattr(os, "fork"), reason="the worker needs os.fork")
 
@@ -65,14 +77,14 @@ EDITS = {"edited": b"an edit", "d/new": b"a new file", "clash": b"half of a reso
 def folder(tmp_path: Path) -> Path:
     """A working tree with a conflict and with edits that are in no commit, and a clone ahead."""
     folder = tmp_path / "here"
-    repository = new_repository(folder)
-    commit(repository, {"edited": LINES, "clash": "1", "d/x": "1"})
-    repository.switch("other", create=True)
-    commit(repository, {"clash": "theirs"})
-    repository.switch("main")
-    commit(repository, {"clash": "ours"})
-    repository.merge("other")
-    ahead = Repository.clone(os.fspath(folder), os.fspath(tmp_path / "ahead"))
+    replica = new_repository(folder)
+    commit(replica, {"edited": LINES, "clash": "1", "d/x": "1"})
+    switch(replica, "other", create=True)
+    commit(replica, {"clash": "theirs"})
+    switch(replica, "main")
+    commit(replica, {"clash": "ours"})
+    merge(replica, "other")
+    ahead = clone(os.fspath(folder), os.fspath(tmp_path / "ahead"))
     commit(ahead, {"edited": b"top\n" + LINES, "d/x": None, "new": "2"})
     markers = (folder / "clash").read_bytes()
     write(folder, {**EDITS, "edited": LINES + EDITS["edited"]})
@@ -106,9 +118,9 @@ def test_every_edit_is_in_its_file_or_named_by_an_operation(
     folder: Path, command: str, error: int, step: int
 ) -> None:
     for each in tried(folder, command, error, step):
-        repository = Repository.open(os.fspath(each))
-        collect(repository._replica, prune=True)
-        store = repository._replica.store
+        replica = Replica.open(os.fspath(each))
+        collect(replica, prune=True)
+        store = replica.store
         found = [store.blob(oid) for oid, kind in store.oids() if kind is Kind.BLOB]
         found += [path.read_bytes() for path in each.rglob("*") if path.is_file()]
         for edit in EDITS.values():
@@ -116,9 +128,9 @@ def test_every_edit_is_in_its_file_or_named_by_an_operation(
 
 
 def test_a_full_disk_leaves_the_refs_of_before_or_after(folder: Path) -> None:
-    before = Repository.open(os.fspath(folder))._replica.refs
+    before = Replica.open(os.fspath(folder)).refs
     for each in tried(folder, "restore edited d/new clash", errno.ENOSPC, 2):
-        now = Repository.open(os.fspath(each))._replica.refs
+        now = Replica.open(os.fspath(each)).refs
         assert now == before or now.operation == before.operation + 1, each
         if now == before:
             assert files_in(each) == files_in(folder)
@@ -126,60 +138,61 @@ def test_a_full_disk_leaves_the_refs_of_before_or_after(folder: Path) -> None:
 
 @pytest.mark.parametrize("error", [0, errno.ENOSPC])
 def test_files_are_moved_if_the_log_says_so(folder: Path, error: int) -> None:
-    before, operation = files_in(folder), Repository.open(os.fspath(folder))._replica.refs.operation
+    before, operation = files_in(folder), Replica.open(os.fspath(folder)).refs.operation
     moved = {name.replace("d/", "e/"): content for name, content in before.items()}
     for each in tried(folder, "mv d e", error, 1):
-        repository = Repository.open(os.fspath(each))
-        repository.status()  # restores files
-        is_logged = repository._replica.refs.operation > operation
+        replica = Replica.open(os.fspath(each))
+        status(replica)  # restores files
+        is_logged = replica.refs.operation > operation
         assert files_in(each) == (moved if is_logged else before), each
 
 
 @pytest.mark.parametrize("command", ["switch topic", "switch --merge topic", "merge topic", "undo"])
 def test_no_commit_mixes_the_files_of_two_branches(tmp_path: Path, command: str) -> None:
     folder = tmp_path / "here"
-    repository = new_repository(folder)
-    commit(repository, {"a": "1", "b": "1", "gone": "1", "mine": "1"})
-    repository.switch("topic", create=True)
-    commit(repository, {"a": "2", "b": "2", "gone": None, "new/c": "2"})
-    repository.switch("main")
+    replica = new_repository(folder)
+    commit(replica, {"a": "1", "b": "1", "gone": "1", "mine": "1"})
+    switch(replica, "topic", create=True)
+    commit(replica, {"a": "2", "b": "2", "gone": None, "new/c": "2"})
+    switch(replica, "main")
     if command == "undo":
-        repository.merge("topic")
+        merge(replica, "topic")
     write(folder, {"mine": "an edit"})
     for each in tried(folder, command, 0, 1):
-        killed = Repository.open(os.fspath(each))
-        made = killed._replica.store.commit(killed.commit("after the crash", author=ADA))
+        killed = Replica.open(os.fspath(each))
+        made = killed.store.commit(commit_worktree(killed, "after the crash", author=ADA))
         (parent,) = made.parents
-        found = commit_differences(
-            killed._replica.store, parent, killed._replica.refs.position.commit
-        )
+        found = commit_differences(killed.store, parent, killed.refs.position.commit)
         assert [difference.path for difference in found] == [b"mine"], each
-        assert killed.status().is_clean
+        assert status(killed).is_clean
 
 
 def test_an_interrupted_expiry_leaves_a_log_that_goes_on(folder: Path) -> None:
     for each in tried(folder, "gc --prune=now", 0, 1):
-        repository = Repository.open(os.fspath(each))
-        assert repository.fsck().is_clean, each
-        repository.tag("v1")
-        assert [step.number for step in repository.undo().operations] == [7], each
+        replica = Replica.open(os.fspath(each))
+        assert check(replica).is_clean, each
+        create_tag(replica, "v1")
+        assert [step.number for step in undo(replica).operations] == [7], each
 
 
 def test_an_interrupted_erasure_loses_nothing_else_and_is_waiting(tmp_path: Path) -> None:
     folder, film, secret = tmp_path / "here", random.Random(1).randbytes(600_000), b"hunter2-9f3a"
-    repository = new_repository(folder)
-    first = commit(repository, {"d/film": film + secret, "d/conf": secret, "notes": "old"})
-    tip = commit(repository, {"d/film": film, "d/conf": "none", "notes": "new"})
+    replica = new_repository(folder)
+    first = commit(replica, {"d/film": film + secret, "d/conf": secret, "notes": "old"})
+    tip = commit(replica, {"d/film": film, "d/conf": "none", "notes": "new"})
     for each in tried(folder, "erase --yes d", 0, 1):
-        killed = Repository.open(os.fspath(each))
-        assert killed.fsck().is_clean, each
-        if killed.erasure_requests():
-            killed.accept_erasures()
-        elif killed.branches() == repository.branches():  # it has not begun
-            killed.erase(["d"])
+        killed = Replica.open(os.fspath(each))
+        assert check(killed).is_clean, each
+        if erasure_requests(killed):
+            accept_erasures(killed)
+        elif branches(killed) == branches(replica):  # it has not begun
+            erase(killed, ["d"])
         assert files_with(each, secret) == [], each
-        assert (killed.read(first, "notes"), killed.read(tip, "d/film")) == (b"old", film)
-        assert killed.erasure_requests() == []
+        assert (read_file(killed, first, "notes"), read_file(killed, tip, "d/film")) == (
+            b"old",
+            film,
+        )
+        assert erasure_requests(killed) == []
 
 
 @pytest.mark.parametrize(("start", "target"), [("main", "old"), ("old", "main")])
@@ -187,12 +200,12 @@ def test_an_interrupted_switch_never_makes_a_placeholder_an_edit(
     tmp_path: Path, start: str, target: str
 ) -> None:
     folder = tmp_path / "here"
-    repository = new_repository(folder)
-    commit(repository, {"conf": "secret", "notes": "old"})
-    repository.switch("old", create=True)
-    repository.switch("main")
-    commit(repository, {"conf": "none", "notes": "new"})
-    make_absent(repository, b"secret")
-    repository.switch(start)
+    replica = new_repository(folder)
+    commit(replica, {"conf": "secret", "notes": "old"})
+    switch(replica, "old", create=True)
+    switch(replica, "main")
+    commit(replica, {"conf": "none", "notes": "new"})
+    make_absent(replica, b"secret")
+    switch(replica, start)
     for copy in tried(folder, f"switch {target}", 0, 1):
-        assert Repository.open(copy).status().is_clean, copy
+        assert status(Replica.open(copy)).is_clean, copy

@@ -18,7 +18,10 @@ from replicas import assert_whole
 from servers import Server
 from waiting import wait_until
 
-from pyvcs.repository import Repository
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.queries.branches import tip
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
 
 pytestmark = pytest.mark.extension
 
@@ -33,13 +36,13 @@ class Members:
 
     def __init__(self, folder: Path, network: Network, stack: ExitStack) -> None:
         self._folders = [folder / str(number) for number in range(SIZE)]
-        first = Repository.init(os.fspath(self._folders[0]), bare=True)
-        first.commit("first", changes=first_files(), author=ADA)
+        first = Replica.init(os.fspath(self._folders[0]), bare=True)
+        commit_changes(first, "first", first_files(), author=ADA)
         for path in self._folders[1:]:
-            Repository.clone(os.fspath(self._folders[0]), os.fspath(path), bare=True)
+            clone(os.fspath(self._folders[0]), os.fspath(path), bare=True)
         self.made: dict[int, set[str]] = {number: set() for number in range(SIZE)}
         for number, path in enumerate(self._folders):
-            config = self[number]._replica.config
+            config = self[number].config
             if number:
                 config.unset("remote.origin.url")
             config.set("gossip.token", "one-secret-for-the-group")
@@ -57,8 +60,8 @@ class Members:
     def _others(number: int) -> Iterator[str]:
         return (f"http://{Network.address(n)}:{PORT}/" for n in range(SIZE) if n != number)
 
-    def __getitem__(self, number: int) -> Repository:
-        return Repository.open(os.fspath(self._folders[number]), search=False)
+    def __getitem__(self, number: int) -> Replica:
+        return Replica.open(os.fspath(self._folders[number]), search=False)
 
     def edit(self, number: int, rng: random.Random) -> None:
         token = f"r{number}x{len(self.made[number])}"
@@ -71,9 +74,7 @@ class Members:
     def agree(self, part: Sequence[int]) -> bool:
         """Whether the members of a part have one state, with all that was edited in it."""
         replicas = [self[number] for number in part]
-        if any(
-            each._replica.refs.branches != replicas[0]._replica.refs.branches for each in replicas
-        ):
+        if any(each.refs.branches != replicas[0].refs.branches for each in replicas):
             return False
         return self.made_by(part) <= edits_made(replicas[0])
 
@@ -112,7 +113,7 @@ def test_parts_of_a_divided_network_go_on_and_become_one_again(
             network.divide([everybody])
             healed.append(agreed(everybody, "all agree again"))
     replicas = [members[number] for number in everybody]
-    assert len({each.tip("main") for each in replicas}) == 1
+    assert len({tip(each, "main") for each in replicas}) == 1
     assert_whole(replicas)
     made = members.made_by(everybody)
     told = edits_told(replicas[0])

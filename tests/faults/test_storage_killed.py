@@ -16,7 +16,9 @@ from replicas import Team, assert_whole
 from storage_services import KEYS, PATIENCE_SECONDS, WITH_PARENT
 from waiting import wait_until
 
-from pyvcs.repository import Repository
+from pyvcs.queries.commit_files import list_files
+from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
 
 WRITERS = 8
 ROUNDS = int(os.environ.get("PYVCS_ROUNDS", "500"))
@@ -102,7 +104,7 @@ def test_no_confirmed_commit_is_lost_while_writers_and_daemons_die(
 ) -> None:
     team = Team(1)
     team.commit(0, {"root": b"1"})
-    team.replicas[0].sync(ceph.address)
+    sync(team.replicas[0], ceph.address)
     writers, coming = Writers(ceph.address, tmp_path), faults(ceph)
     kills = max(ROUNDS // WRITERS, len(coming))
     due = {kills * number // len(coming): fault for number, fault in enumerate(coming)}
@@ -116,7 +118,7 @@ def test_no_confirmed_commit_is_lost_while_writers_and_daemons_die(
     finally:
         codes = writers.kill()
     assert codes == {-signal.SIGKILL}
-    clone = Repository.in_memory()
-    assert clone.sync(ceph.address, push=False).pulled.skipped == ()
-    assert writers.confirmed() <= set(clone.files())
+    clone = Replica.in_memory()
+    assert sync(clone, ceph.address, push=False).pulled.skipped == ()
+    assert writers.confirmed() <= set(list_files(clone))
     assert_whole([clone])

@@ -11,16 +11,19 @@ from threading import Barrier
 from people import commit, new_repository, root_of
 from replicas import assert_whole
 
-from pyvcs.repository import Repository
+from pyvcs.queries.branches import tip
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
+from pyvcs.sync.sync import sync
 
 ROUNDS = 12
 
 
-def sync(here: Path, there: Path, together: Barrier) -> None:
+def sync_in_thread(here: Path, there: Path, together: Barrier) -> None:
     """Sync as a process of its own would: with nothing in memory from before."""
-    repository = Repository.open(os.fspath(here))
+    replica = Replica.open(os.fspath(here))
     together.wait()
-    repository.sync(os.fspath(there))
+    sync(replica, os.fspath(there))
 
 
 def test_all_end_in_one_tip_and_stay_there(tmp_path: Path) -> None:
@@ -30,7 +33,7 @@ def test_all_end_in_one_tip_and_stay_there(tmp_path: Path) -> None:
     team = [first]
     for number in range(1, size):
         folder = os.fspath(tmp_path / str(number))
-        team.append(Repository.clone(os.fspath(root_of(first)), folder))
+        team.append(clone(os.fspath(root_of(first)), folder))
     folders = [root_of(each) for each in team]
     with ThreadPoolExecutor(size) as pool:
         for number in range(ROUNDS):
@@ -39,11 +42,11 @@ def test_all_end_in_one_tip_and_stay_there(tmp_path: Path) -> None:
             for _ in range(size - 1):
                 together = Barrier(size)
                 pairs = zip(folders, [*folders[1:], folders[0]], strict=True)
-                for done in [pool.submit(sync, *pair, together) for pair in pairs]:
+                for done in [pool.submit(sync_in_thread, *pair, together) for pair in pairs]:
                     done.result()
-            tips = {each.tip() for each in team}
+            tips = {tip(each) for each in team}
             assert len(tips) == 1
-            before = [each._replica.refs for each in team]
-            team[0].sync(team[1])
-            assert [each._replica.refs for each in team] == before
+            before = [each.refs for each in team]
+            sync(team[0], team[1])
+            assert [each.refs for each in team] == before
     assert_whole(team)

@@ -11,17 +11,21 @@ from people import commit, new_repository
 from terminal import Terminal
 
 from pyvcs.operations.fsck import check
-from pyvcs.repository import Repository
+from pyvcs.operations.status import status
+from pyvcs.queries.branches import heads, tip
+from pyvcs.queries.log import log
+from pyvcs.replica import Replica
 
 COMMITTER = """
 import sys
-import pyvcs
 from pyvcs.objects.commit import Identity
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.replica import Replica
 folder, who, count = sys.argv[1], sys.argv[2], int(sys.argv[3])
 for number in range(count):
-    repository = pyvcs.Repository.open(folder)
-    repository.commit(f"{who} {number}", changes={f"{who}/{number}": b"x"},
-                      author=Identity(who, "x@example.org"))
+    replica = Replica.open(folder)
+    commit_changes(replica, f"{who} {number}", {f"{who}/{number}": b"x"},
+                   author=Identity(who, "x@example.org"))
 """
 
 HOLDER = """
@@ -40,11 +44,11 @@ def test_no_commit_of_concurrent_processes_is_lost(tmp_path: Path) -> None:
         for who in range(4)
     ]
     assert [child.wait(timeout=120) for child in children] == [0] * 4
-    repository = Repository.open(os.fspath(tmp_path))
-    subjects = {entry.commit.subject for entry in repository.log("main")}
+    replica = Replica.open(os.fspath(tmp_path))
+    subjects = {entry.commit.subject for entry in log(replica, "main")}
     assert {f"p{who} {number}" for who in range(4) for number in range(12)} <= subjects
-    assert len(repository.heads()) == 1
-    assert check(repository._replica).is_clean
+    assert len(heads(replica)) == 1
+    assert check(replica).is_clean
 
 
 def hold(folder: Path) -> subprocess.Popen[str]:
@@ -78,20 +82,20 @@ def test_the_second_process_goes_on_when_the_first_is_done(tmp_path: Path) -> No
 
 
 def test_a_lock_left_by_a_killed_process_is_none(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
+    replica = new_repository(tmp_path)
     with hold(tmp_path) as child:
         child.kill()
         child.wait()
     content = (tmp_path / ".pyvcs" / "lock").read_text()
     assert f"process {child.pid}" in content  # its words are still there, its lock is not
-    commit(repository, {"a": "1"})
+    commit(replica, {"a": "1"})
 
 
 def test_reading_needs_no_lock(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    oid = commit(repository, {"a": "1"})
+    replica = new_repository(tmp_path)
+    oid = commit(replica, {"a": "1"})
     with hold(tmp_path) as child:
-        found = Repository.open(os.fspath(tmp_path))
-        assert found.tip() == oid
-        assert found.status().is_clean
+        found = Replica.open(os.fspath(tmp_path))
+        assert tip(found) == oid
+        assert status(found).is_clean
         child.communicate("")

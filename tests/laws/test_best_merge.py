@@ -13,13 +13,17 @@ from releases import CURRENT, NO_YAML, OLD, Release, running_at
 from terminal import Done, Terminal
 from transcripts import check
 
-from pyvcs import Repository
+from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.merge.canonical import ENGINE
 from pyvcs.objects.commit import MAX_ENGINE, Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.erase_blobs import erase_blobs
 from pyvcs.objects.store.tree_files import file_at
 from pyvcs.operations.heads import publish_object
+from pyvcs.queries.branches import heads, tip
+from pyvcs.queries.commit_files import read_commit
+from pyvcs.queries.revision import resolve_commit
+from pyvcs.replica import Replica
 from pyvcs.sync.client import Client
 from pyvcs.sync.exchange import LocalTransport
 from pyvcs.sync.protocol.permissions import READ_ONLY, Rights
@@ -39,20 +43,20 @@ class Person(Terminal):
         assert done.code <= 1, done
         return done
 
-    def open(self) -> Repository:
-        return Repository.open(self.folder)
+    def open(self) -> Replica:
+        return Replica.open(self.folder)
 
     def tip(self, branch: str = "main") -> Oid:
         with self.open() as repository:
-            return repository.resolve(branch)
+            return resolve_commit(repository, branch)
 
     def has_conflicts(self, branch: str = "main") -> bool:
         with self.open() as repository:
-            return bool(repository.conflicts(branch))
+            return bool(conflicts(repository, branch))
 
     def merge(self, branch: str = "main") -> Commit:
         with self.open() as repository:
-            return repository.read_commit(self.tip(branch))
+            return read_commit(repository, self.tip(branch))
 
 
 @pytest.fixture(autouse=True)
@@ -80,8 +84,10 @@ def said_by(done: Done) -> str:
 
 def erase(person: Person, revision: str, path: str = FILE) -> None:
     with person.open() as repository:
-        store = repository._replica.store
-        file = file_at(store, store.commit(repository.resolve(revision)).tree, path.encode())
+        store = repository.store
+        file = file_at(
+            store, store.commit(resolve_commit(repository, revision)).tree, path.encode()
+        )
         assert file is not None
         erase_blobs(store, [file[1]])
 
@@ -188,8 +194,8 @@ def test_a_folder_drops_outdated_offers_and_nobody_fetches_them_again(team: list
     cy.run("sync", "--repack", "../drop")
     cy.run("clone", "../drop", "../eve")
     with cy.at(cy.folder.parent / "eve").open() as eve:
-        assert eve.tip() == cy.tip()
-        assert not eve._replica.store.has(outdated)
+        assert tip(eve) == cy.tip()
+        assert not eve.store.has(outdated)
 
 
 def test_an_absent_side_is_never_the_shown_one(team: list[Person]) -> None:
@@ -251,15 +257,15 @@ def test_a_server_commits_no_merge_that_missed_a_blob(team: list[Person]) -> Non
     ann.commit("rules", {".pyvcs.toml": "version = 1 # none\n"})
     erase(ann, "HEAD", ".pyvcs.toml")
     with ann.open() as server, ben.open() as client:
-        server._replica.makes_server_merges = True
-        Client(client._replica, LocalTransport(server._replica), SyncOptions(pull=False)).run()
-        assert len(server.heads()) == 2
+        server.makes_server_merges = True
+        Client(client, LocalTransport(server), SyncOptions(pull=False)).run()
+        assert len(heads(server)) == 2
 
 
 def forge(person: Person, **changes: Any) -> Oid:
     """Replace the tip by a merge that has only the files of one head."""
     with person.open() as repository:
-        replica, honest = repository._replica, person.merge()
+        replica, honest = repository, person.merge()
         tree = replica.store.commit(honest.parents[0]).tree
         forged = publish_object(replica, replace(honest, tree=tree, **changes))
         with replica.transaction("forge") as tx:
@@ -307,8 +313,8 @@ def test_an_offer_for_other_heads_is_ignored(team: list[Person]) -> None:
 
 
 class _Guarded(LocalTransport):
-    def __init__(self, there: Repository, rights: Rights) -> None:
-        super().__init__(there._replica)
+    def __init__(self, there: Replica, rights: Rights) -> None:
+        super().__init__(there)
         self._rights = rights
 
     def exchange(self, request: Any) -> Iterator[bytes]:
@@ -323,7 +329,7 @@ def test_an_offer_needs_the_right_to_move_the_branch(team: list[Person], rights:
     forge(ben, engine=MAX_ENGINE)
     with ann.open() as server, ben.open() as client:
         for _ in range(2):
-            Client(client._replica, _Guarded(server, rights), SyncOptions()).run()
+            Client(client, _Guarded(server, rights), SyncOptions()).run()
     assert ann.tip() == honest
 
 

@@ -7,6 +7,8 @@ import random
 from drawn_edits import TEXTS, first_files, make_edit
 from replicas import Team, assert_whole, pull_from, settle
 
+from pyvcs.queries.commit_files import read_file
+
 SIZE, TURNS, MAX_BYTES = 8, 12, 5_000
 """Without a limit the texts double with every turn from about the tenth: 11 KB at the last."""
 
@@ -23,8 +25,8 @@ def test_texts_that_many_dispute_for_long_stay_small() -> None:
         for number, replica in enumerate(team.replicas):
             if rng.random() < 0.7:
                 others = [other for other in range(SIZE) if other != number]
-                pull_from(replica._replica, team.replicas[rng.choice(others)]._replica)
-        sizes = [len(each.read("main", path)) for each in team.replicas for path in TEXTS]
+                pull_from(replica, team.replicas[rng.choice(others)])
+        sizes = [len(read_file(each, "main", path)) for each in team.replicas for path in TEXTS]
         longest = max(longest, *sizes)
     assert_whole(team.replicas[:1])
     assert longest < MAX_BYTES

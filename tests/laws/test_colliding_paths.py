@@ -12,10 +12,14 @@ from drawn_trees import Drawing
 from numbered_files import HOSTILE_NAMES, NAMES, NumberedTree, RandomTrees, tags_in, words_in
 from people import commit, files_in, new_repository, root_of
 
+from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.merge.tree.merge_trees import merge_trees
 from pyvcs.merge.tree.side import Side
 from pyvcs.objects.oid import Oid
-from pyvcs.repository import Repository
+from pyvcs.operations.branch import switch
+from pyvcs.operations.merge import merge
+from pyvcs.operations.resolve import resolve
+from pyvcs.replica import Replica
 
 
 def missing(wanted: Iterable[str], text: str) -> set[str]:
@@ -52,9 +56,9 @@ def test_merges_of_merges_keep_every_edit(seed: int, names: Sequence[str]) -> No
             assert not missing(words_in(head) - words_in(trees.base), text)
 
 
-def commit_tree(repository: Repository, tree: NumberedTree, name: str) -> None:
+def commit_tree(replica: Replica, tree: NumberedTree, name: str) -> None:
     """Commit a tree as the folder `work`, and a file `name`, so that the commit is never empty."""
-    folder = root_of(repository) / "work"
+    folder = root_of(replica) / "work"
     shutil.rmtree(folder, ignore_errors=True)
     for path, file in tree.items():
         target = folder / path
@@ -63,7 +67,7 @@ def commit_tree(repository: Repository, tree: NumberedTree, name: str) -> None:
             target.symlink_to(file.content)
         else:
             target.write_bytes(file.content.encode())
-    commit(repository, {name: name})
+    commit(replica, {name: name})
 
 
 @pytest.mark.parametrize("take", ["ours", "theirs"])
@@ -75,16 +79,16 @@ def test_taking_a_side_keeps_its_work_and_every_file_that_nobody_deleted(
     base = trees.base
     ours = trees.head()
     theirs = trees.head()
-    with new_repository(tmp_path) as repository:
-        commit_tree(repository, base, "base")
-        repository.switch("topic", create=True)
-        commit_tree(repository, theirs, "theirs")
-        repository.switch("main")
-        commit_tree(repository, ours, "ours")
-        if repository.merge("topic").conflicts:
-            repository.resolve_conflicts(".", take=take)
-        commit(repository, {"answer": take})
-        assert not repository.conflicts()
+    with new_repository(tmp_path) as replica:
+        commit_tree(replica, base, "base")
+        switch(replica, "topic", create=True)
+        commit_tree(replica, theirs, "theirs")
+        switch(replica, "main")
+        commit_tree(replica, ours, "ours")
+        if merge(replica, "topic").conflicts:
+            resolve(replica, ".", take=take)
+        commit(replica, {"answer": take})
+        assert not conflicts(replica)
 
     text = b"".join(files_in(tmp_path).values()).decode()
     taken, rejected = (ours, theirs) if take == "ours" else (theirs, ours)

@@ -17,10 +17,14 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, rule
 from replicas import Team, assert_whole, settle
 
-from pyvcs import init_folder
 from pyvcs.errors import NothingToCommit, PathUnknown, Refused, RevisionUnknown
 from pyvcs.operations.branch import create_branch, delete_branch, rename_branch, switch
-from pyvcs.repository import Repository
+from pyvcs.operations.merge import merge
+from pyvcs.operations.tag import create_tag, delete_tag
+from pyvcs.queries.commit_files import read_file
+from pyvcs.replica import Replica
+from pyvcs.sync.segments.connect import init_folder
+from pyvcs.sync.sync import sync
 
 SIZE = 4
 REPLICAS = st.integers(0, SIZE - 1)
@@ -50,13 +54,13 @@ class Replicas(RuleBasedStateMachine):
         self.stick = init_folder(os.path.join(self.folder.name, "stick"))
         self.record(0, {"notes.txt": text_of(["one", "two"]), "data.json": b"{}\n"})
         for replica in self.team.replicas[1:]:
-            replica.sync(self.team.replicas[0])
+            sync(replica, self.team.replicas[0])
 
     def record(self, at: int, changes: dict[str, bytes | None]) -> None:
         with suppress(NothingToCommit, Refused):  # nothing new, or a folder is in the way
             self.team.commit(at, changes)
 
-    def replica(self, at: int) -> Repository:
+    def replica(self, at: int) -> Replica:
         return self.team.replicas[at]
 
     @rule(at=REPLICAS, folder=FOLDERS, lines=LINES)
@@ -75,7 +79,7 @@ class Replicas(RuleBasedStateMachine):
     def rename_file(self, at: int, old: str, new: str) -> None:
         replica = self.replica(at)
         with suppress(PathUnknown, RevisionUnknown):
-            content = replica.read(replica._replica.refs.position.branch or "main", old)
+            content = read_file(replica, replica.refs.position.branch or "main", old)
             self.record(at, {old: None, new: content})
 
     @rule(at=REPLICAS)
@@ -85,65 +89,65 @@ class Replicas(RuleBasedStateMachine):
     @rule(at=REPLICAS, branch=BRANCHES)
     def go_to(self, at: int, branch: str) -> None:
         replica = self.replica(at)
-        if branch in replica._replica.refs.tips:
-            switch(replica._replica, branch)
+        if branch in replica.refs.tips:
+            switch(replica, branch)
 
     @rule(at=REPLICAS, branch=BRANCHES)
     def branch(self, at: int, branch: str) -> None:
         with suppress(Refused, RevisionUnknown):
-            create_branch(self.replica(at)._replica, branch)
+            create_branch(self.replica(at), branch)
 
     @rule(at=REPLICAS, branch=BRANCHES)
     def delete(self, at: int, branch: str) -> None:
         with suppress(Refused, RevisionUnknown):
-            delete_branch(self.replica(at)._replica, branch)
+            delete_branch(self.replica(at), branch)
 
     @rule(at=REPLICAS, old=BRANCHES, new=BRANCHES)
     def rename(self, at: int, old: str, new: str) -> None:
         with suppress(Refused, RevisionUnknown):
-            rename_branch(self.replica(at)._replica, old, new)
+            rename_branch(self.replica(at), old, new)
 
     @rule(at=REPLICAS, name=TAGS, force=st.booleans())
     def tag(self, at: int, name: str, force: bool) -> None:
         with suppress(Refused, RevisionUnknown):
-            self.replica(at).tag(name, force=force)
+            create_tag(self.replica(at), name, force=force)
 
     @rule(at=REPLICAS, name=TAGS)
     def untag(self, at: int, name: str) -> None:
         with suppress(RevisionUnknown):
-            self.replica(at).delete_tag(name)
+            delete_tag(self.replica(at), name)
 
     @rule(at=REPLICAS, branch=BRANCHES)
     def merge(self, at: int, branch: str) -> None:
         replica = self.replica(at)
-        if branch in replica._replica.refs.tips:
-            replica.merge(branch)
+        if branch in replica.refs.tips:
+            merge(replica, branch)
 
     @rule(
         here=REPLICAS, there=REPLICAS, pull=st.booleans(), push=st.booleans(), merge=st.booleans()
     )
     def sync(self, here: int, there: int, pull: bool, push: bool, merge: bool) -> None:
         if here != there:
-            self.replica(here).sync(self.replica(there), pull=pull, push=push, merge=merge)
+            sync(self.replica(here), self.replica(there), pull=pull, push=push, merge=merge)
 
     @rule(at=REPLICAS, pull=st.booleans(), push=st.booleans(), repack=st.booleans())
     def sync_with_the_folder(self, at: int, pull: bool, push: bool, repack: bool) -> None:
-        report = self.replica(at).sync(self.stick, pull=pull, push=push, repack=repack and push)
+        report = sync(self.replica(at), self.stick, pull=pull, push=push, repack=repack and push)
         assert report.notes == ()
 
     @invariant()
     def no_branch_has_an_ancestor_among_its_heads(self) -> None:
         for replica in self.team.replicas:
-            for ref in replica._replica.refs.branches.values():
-                assert replica._replica.history.heads(ref.oids) == ref.oids
+            for ref in replica.refs.branches.values():
+                assert replica.history.heads(ref.oids) == ref.oids
 
     def teardown(self) -> None:
         settle(self.team.replicas)
-        first = self.replica(0)._replica.refs
+        first = self.replica(0).refs
         for replica in self.team.replicas[1:]:
-            assert replica._replica.refs.tips == first.tips
-            assert replica._replica.refs.branches == first.branches
-            assert replica._replica.refs.tags == first.tags
+            assert replica.refs.tips == first.tips
+            assert replica.refs.branches == first.branches
+            assert replica.refs.tags == first.tags
         assert_whole(self.team.replicas)
         self.folder.cleanup()
 

@@ -14,8 +14,14 @@ from pasts import Past
 from people import commit, files_in, merged_branches
 from replicas import Team, settle
 
+from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.take_sides import take_sides
+from pyvcs.operations.branch import switch
+from pyvcs.operations.merge import merge
+from pyvcs.operations.resolve import resolve
+from pyvcs.queries.commit_files import read_file
+from pyvcs.sync.sync import sync
 
 HOSTS = 3
 ROUNDS = 4
@@ -46,13 +52,13 @@ def test_hosts_that_keep_writing_leave_one_place(what: str, at_once: bool) -> No
     numbers = Random(0).sample(range(1, 1000), HOSTS * ROUNDS)
     for _ in range(ROUNDS):
         for index, host in enumerate(hosts):
-            document = WRITES[what](json.loads(host.read("main", "d.json")), numbers.pop())
+            document = WRITES[what](json.loads(read_file(host, "main", "d.json")), numbers.pop())
             team.commit(index, {"d.json": json.dumps(document).encode()})
             if not at_once:
-                host.sync(hub)
+                sync(host, hub)
         if at_once:
             settle(team.replicas)
-    [conflict] = hub.conflicts("main")
+    [conflict] = conflicts(hub, "main")
     if conflict.kind != "order":  # an order has no single writer, so older ones can stay
         assert len(conflict.place.sides) <= HOSTS
 
@@ -62,12 +68,12 @@ def test_whoever_only_passes_a_value_on_does_not_replace_their_own_side() -> Non
     ann, bob, cid = team.replicas
     for index, value in enumerate([b"ann", b"bob", b"cid"]):
         team.commit(index, {"d.json": b'{"v": "%s"}' % value})
-    ann.sync(bob)
+    sync(ann, bob)
     team.commit(1, {"d.json": b'{"v": "bob again"}'})
-    ann.sync(bob)
+    sync(ann, bob)
     team.commit(0, {"unrelated": b"work"})
-    ann.sync(cid)
-    [conflict] = ann.conflicts("main")
+    sync(ann, cid)
+    [conflict] = conflicts(ann, "main")
     assert sorted(conflict.place.contents) == [b'"ann"', b'"bob again"', b'"cid"']
 
 
@@ -117,12 +123,12 @@ def test_a_new_conflict_follows_a_rename_on_another_head(path: str) -> None:
 def test_an_answer_counts_although_another_head_renamed_the_file(tmp_path: Path, path: str) -> None:
     old, tea, soup = (TEMPLATES[path] % word for word in ("old", "tea", "soup"))
     with merged_branches(tmp_path, {path: old}, {path: tea}, {path: soup}) as repository:
-        repository.switch("answer", create=True)
-        repository.resolve_conflicts(path, take="theirs")
+        switch(repository, "answer", create=True)
+        resolve(repository, path, take="theirs")
         commit(repository, {})
-        repository.switch("main")
+        switch(repository, "main")
         commit(repository, {path: None, f"new/{path}": (tmp_path / path).read_bytes()})
-        repository.merge("answer")
+        merge(repository, "answer")
     assert files_in(tmp_path) == {"keep": b"x\n", f"new/{path}": soup.encode()}
 
 

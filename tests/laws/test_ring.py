@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from replicas import Team, assert_whole, pull_from, tips
 
+from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
@@ -27,22 +28,22 @@ def test_a_ring_that_pulls_at_the_same_time_settles_in_fewer_rounds_than_it_has_
     team = Team(size)
     first = team.commit(0, {"list.txt": b"start\n"}, "start")
     for replica in team.replicas[1:]:
-        pull_from(replica._replica, team.replicas[0]._replica)
+        pull_from(replica, team.replicas[0])
     assert set(tips(team.replicas)) == {first}
     for index in range(size):
         team.commit(index, {f"notes/{index:02}.txt": b"mine\n"}, f"edit {index}")
     rounds = 0
     while len(set(tips(team.replicas))) > 1:
         rounds += 1
-        before = [snapshot(replica._replica) for replica in team.replicas]
+        before = [snapshot(replica) for replica in team.replicas]
         for index, replica in enumerate(team.replicas):
-            pull_from(replica._replica, before[index - 1])
+            pull_from(replica, before[index - 1])
         assert rounds <= size - 1
     assert rounds == size - 1
     assert_whole(team.replicas)
     [tip] = set(tips(team.replicas))
     assert tip is not None
-    assert len(team.replicas[0]._replica.store.commit(tip).parents) == size
+    assert len(team.replicas[0].store.commit(tip).parents) == size
 
 
 def commits_of(replica: Replica) -> set[Oid]:
@@ -56,14 +57,14 @@ def test_servers_in_a_ring_settle_and_then_write_no_more_commits(size: int, *, c
     team = Team(size)
     team.commit(0, {"value.txt": b"0\n"}, "start")
     for replica in team.replicas[1:]:
-        pull_from(replica._replica, team.replicas[0]._replica)
+        pull_from(replica, team.replicas[0])
     for replica in team.replicas:
-        replica._replica.makes_server_merges = True
+        replica.makes_server_merges = True
 
     def pull_all_at_once() -> None:
-        before = [snapshot(replica._replica) for replica in team.replicas]
+        before = [snapshot(replica) for replica in team.replicas]
         for index, replica in enumerate(team.replicas):
-            pull_from(replica._replica, before[index - 1])
+            pull_from(replica, before[index - 1])
 
     for edits in range(3):  # the later ones on what is half merged
         for index in range(size):
@@ -75,13 +76,13 @@ def test_servers_in_a_ring_settle_and_then_write_no_more_commits(size: int, *, c
     for _ in range(2 * size):
         pull_all_at_once()
     assert len(set(tips(team.replicas))) == 1
-    settled = [commits_of(replica._replica) for replica in team.replicas]
+    settled = [commits_of(replica) for replica in team.replicas]
     for _ in range(size):
         pull_all_at_once()
-    assert [commits_of(replica._replica) for replica in team.replicas] == settled
+    assert [commits_of(replica) for replica in team.replicas] == settled
     assert_whole(team.replicas)
-    made = [team.replicas[0]._replica.store.commit(oid) for oid in settled[0]]
+    made = [team.replicas[0].store.commit(oid) for oid in settled[0]]
     merges = sum(commit.is_server_merge for commit in made)
     assert merges <= size * sum(commit.origin == "authored" for commit in made)
     assert merges or clash
-    assert bool(team.replicas[0].conflicts()) == clash
+    assert bool(conflicts(team.replicas[0])) == clash

@@ -8,6 +8,10 @@ import pytest
 from replicas import Team, assert_whole, settle, tips
 from unchecked_rules import commit_unchecked_rules
 
+from pyvcs.conflicts.open_conflicts import conflicts
+from pyvcs.queries.branches import tip
+from pyvcs.queries.commit_files import read_file
+
 COUNTER = b"""version = 1
 [[file]]
 path = "stats.json"
@@ -27,10 +31,10 @@ def visits(team: Team, name: str = "stats.json") -> tuple[object, int]:
     assert len(set(tips(team.replicas))) == 1
     assert_whole(team.replicas)
     replica = team.replicas[0]
-    tip = replica.tip()
-    assert tip is not None
-    found = json.loads(replica.read("main", name))["visits"]
-    return found, len(replica.conflicts(tip))
+    latest = tip(replica)
+    assert latest is not None
+    found = json.loads(read_file(replica, "main", name))["visits"]
+    return found, len(conflicts(replica, latest))
 
 
 def test_three_replicas_count_together() -> None:

@@ -16,8 +16,13 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.tree import Tree, TreeEntry
+from pyvcs.operations.branch import delete_branch, share_branch, switch
 from pyvcs.operations.new_commit import CommitInfo, new_commit
-from pyvcs.repository import Repository
+from pyvcs.queries.branches import heads, tip
+from pyvcs.queries.revision import resolve_commit
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
+from pyvcs.sync.sync import sync
 
 
 @pytest.fixture
@@ -27,22 +32,20 @@ def identity(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PYVCS_AUTHOR_EMAIL", "ada@example.org")
 
 
-def add_heads(repository: Repository, count: int) -> list[Oid]:
+def add_heads(replica: Replica, count: int) -> list[Oid]:
     """Commit many files at the same time, each alone on top of the current tip."""
-    refs, tip = repository._replica.refs, repository.resolve()
-    info = CommitInfo((tip,), "edit", repository._replica.identity())
+    refs, tip = replica.refs, resolve_commit(replica)
+    info = CommitInfo((tip,), "edit", replica.identity())
     heads: list[Oid] = []
-    with StoreWriter(repository._replica.store) as writer:
+    with StoreWriter(replica.store) as writer:
         file = writer.put(b"1")
         for number in range(count):
-            entries = [*repository._replica.store.tree(repository._replica.store.commit(tip).tree)]
+            entries = [*replica.store.tree(replica.store.commit(tip).tree)]
             entries.append(TreeEntry(b"f%05d" % number, Mode.FILE, file))
-            heads.append(
-                writer.put(new_commit(repository._replica, info, writer.put(Tree.of(entries))))
-            )
+            heads.append(writer.put(new_commit(replica, info, writer.put(Tree.of(entries)))))
         writer.publish()
     branch = refs.branch("main").moved(heads)
-    with repository._replica.transaction("commit") as tx:
+    with replica.transaction("commit") as tx:
         tx.commit(replace(refs, branches={"main": branch}), "commits")
     return heads
 
@@ -53,43 +56,41 @@ def test_thousands_of_heads_stop_nobody(
 ) -> None:
     crowd = new_repository(tmp_path / "crowd")
     commit(crowd, {"a": "1"})
-    bo = Repository.clone(os.fspath(tmp_path / "crowd"), os.fspath(tmp_path / "bo"))
-    heads = add_heads(crowd, count)
+    bo = clone(os.fspath(tmp_path / "crowd"), os.fspath(tmp_path / "bo"))
+    commits = add_heads(crowd, count)
     ours = commit(bo, {"b": "1"})
     if way == "path":
-        bo.sync(crowd)
+        sync(bo, crowd)
     else:
-        run_session(bo._replica, crowd._replica)
-    assert set(bo.heads()) == set(crowd.heads()) == {*heads, ours}
-    assert bo.tip() == crowd.tip()
-    assert bo._replica.store.commit(bo.resolve("main")).parents == merged_heads(
-        bo._replica.store, bo.heads()
-    )
+        run_session(bo, crowd)
+    assert set(heads(bo)) == set(heads(crowd)) == {*commits, ours}
+    assert tip(bo) == tip(crowd)
+    assert bo.store.commit(resolve_commit(bo, "main")).parents == merged_heads(bo.store, heads(bo))
     assert files_in(tmp_path / "bo") == {"a": b"1", "b": b"1"}
 
 
 def test_a_branch_of_many_heads_is_deleted_everywhere(tmp_path: Path, identity: None) -> None:
     crowd = new_repository(tmp_path / "crowd")
     commit(crowd, {"a": "1"})
-    crowd.switch("side", create=True)
-    crowd.share_branch("side")
-    bo = Repository.clone(os.fspath(tmp_path / "crowd"), os.fspath(tmp_path / "bo"))
+    switch(crowd, "side", create=True)
+    share_branch(crowd, "side")
+    bo = clone(os.fspath(tmp_path / "crowd"), os.fspath(tmp_path / "bo"))
     add_heads(crowd, 1000)
-    bo.sync(crowd)
-    bo.delete_branch("main", force=True)
-    bo.sync(crowd)
-    assert crowd._replica.refs.branch("main").is_deleted
+    sync(bo, crowd)
+    delete_branch(bo, "main", force=True)
+    sync(bo, crowd)
+    assert crowd.refs.branch("main").is_deleted
 
 
 def test_merge_combines_more_heads_than_a_tip_merges(tmp_path: Path, identity: None) -> None:
     ada = Terminal.init(tmp_path / "ada")
     ada.commit("start", {"a": "1"})
-    add_heads(Repository.open(os.fspath(tmp_path / "ada")), MAX_HEADS + 30)
+    add_heads(Replica.open(os.fspath(tmp_path / "ada")), MAX_HEADS + 30)
     ada.commit("ours", {"b": "1"})
     assert f"has {MAX_HEADS + 31} heads, and its tip merges the 100 oldest; run `pyvcs merge`" in (
         ada.run("status").out
     )
     ada.run("merge")
     assert len(files_in(tmp_path / "ada")) == MAX_HEADS + 32
-    assert len(Repository.open(os.fspath(tmp_path / "ada")).heads()) == 32
+    assert len(heads(Replica.open(os.fspath(tmp_path / "ada")))) == 32
     assert "heads" in ada.run("status").out

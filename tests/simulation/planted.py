@@ -12,8 +12,10 @@ from pathlib import Path
 import pytest
 
 from pyvcs.cli.main import run
+from pyvcs.conflicts.open_conflicts import conflicts, open_conflicts
 from pyvcs.merge.tree.new_conflicts import NewConflicts
-from pyvcs.repository import Repository
+from pyvcs.queries.commit_files import read_file
+from pyvcs.replica import Replica
 from simulation import shell
 from simulation.__main__ import main
 
@@ -36,12 +38,12 @@ def edit_closes_a_conflict(patch: pytest.MonkeyPatch) -> None:
 
 
 def _close_edited_conflicts(folder: str) -> None:
-    with Repository.open(folder) as repository:
-        if not repository.open_conflicts():
+    with Replica.open(folder) as replica:
+        if not open_conflicts(replica):
             return
-        for conflict in repository.conflicts():
+        for conflict in conflicts(replica):
             file = Path(folder, conflict.path.decode())
-            if file.is_file() and file.read_bytes() != repository.read("HEAD", conflict.path):
+            if file.is_file() and file.read_bytes() != read_file(replica, "HEAD", conflict.path):
                 Path(folder, conflict.file.decode()).unlink(missing_ok=True)
 
 

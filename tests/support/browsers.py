@@ -20,6 +20,20 @@ GO = """hash => new Promise(done => {
 })"""
 needs_chromium = pytest.mark.skipif(CHROMIUM is None, reason="apt install chromium")
 
+USE_NETWORK = """async kind => {
+  const delay = () => new Promise(done => setTimeout(done, kind === 'slow' && Math.random() * 250));
+  (await import('./live.js')).answerWith(async (url, options) => {
+    if (!url.pathname.includes('/documents/')) return fetch(url, options);
+    await delay();
+    const response = kind === 'loses edits' ? undefined : await fetch(url, options);
+    await delay();
+    if (kind === 'good' || (kind === 'slow' && Math.random() > 0.1)) return response;
+    console.log('lost');
+    throw new TypeError('lost');
+  });
+}"""
+"""Lets the edits of a page meet a network: good, slow, loses edits, or loses answers."""
+
 
 @contextmanager
 def open_browser() -> Iterator[Any]:

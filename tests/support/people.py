@@ -5,10 +5,12 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
-import pyvcs
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.oid import Oid
-from pyvcs.repository import Repository
+from pyvcs.operations.branch import switch
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.merge import merge
+from pyvcs.replica import Replica
 
 ADA = Identity("Ada", "ada@example.org")
 
@@ -16,10 +18,10 @@ Files = dict[str, str | bytes | None]
 """Contents by path; None removes a file."""
 
 
-def new_repository(folder: Path) -> Repository:
+def new_repository(folder: Path) -> Replica:
     """A repository with an empty working tree."""
     folder.mkdir(parents=True, exist_ok=True)
-    return pyvcs.Repository.init(os.fspath(folder))
+    return Replica.init(os.fspath(folder))
 
 
 def write(folder: Path, files: Files) -> None:
@@ -33,29 +35,29 @@ def write(folder: Path, files: Files) -> None:
         path.write_bytes(content.encode() if isinstance(content, str) else content)
 
 
-def commit(repository: Repository, files: Files, message: str = "edit") -> Oid:
+def commit(replica: Replica, files: Files, message: str = "edit") -> Oid:
     """Write files into the working tree of a repository and commit them."""
-    write(root_of(repository), files)
-    return repository.commit(message, author=ADA)
+    write(root_of(replica), files)
+    return commit_worktree(replica, message, author=ADA)
 
 
-def merged_branches(folder: Path, base: Files, ours: Files, theirs: Files) -> Repository:
+def merged_branches(folder: Path, base: Files, ours: Files, theirs: Files) -> Replica:
     """A repository into whose main the branch topic was just merged; `keep` is a file of all."""
-    repository = new_repository(folder)
-    commit(repository, {"keep": "x\n", **base}, "base")
-    repository.switch("topic", create=True)
-    commit(repository, theirs, "theirs")
-    repository.switch("main")
-    commit(repository, ours, "ours")
-    repository.merge("topic")
-    return repository
+    replica = new_repository(folder)
+    commit(replica, {"keep": "x\n", **base}, "base")
+    switch(replica, "topic", create=True)
+    commit(replica, theirs, "theirs")
+    switch(replica, "main")
+    commit(replica, ours, "ours")
+    merge(replica, "topic")
+    return replica
 
 
-def root_of(repository: Repository) -> Path:
+def root_of(replica: Replica) -> Path:
     """The folder of a repository's working tree."""
-    assert repository._replica.location is not None
-    assert repository._replica.location.root is not None
-    return Path(os.fsdecode(repository._replica.location.root))
+    assert replica.location is not None
+    assert replica.location.root is not None
+    return Path(os.fsdecode(replica.location.root))
 
 
 def files_in(folder: Path) -> dict[str, bytes]:

@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-from pyvcs import Identity, Repository
 from pyvcs.merge.file_format import RULES_PATH
+from pyvcs.objects.commit import Identity
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.placeholder import put_file
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.operations.commit_changes import NewEdit, commit_one
+from pyvcs.replica import Replica
 
 
-def commit_unchecked_rules(repository: Repository, rules: bytes) -> None:
+def commit_unchecked_rules(repository: Replica, rules: bytes) -> None:
     """Commit any content as `.pyvcs.toml` to the current branch."""
-    replica = repository._replica
+    replica = repository
     author = Identity("Ada", "ada@example.org")
     with replica.transaction("commit") as tx:
         with StoreWriter(replica.store) as writer:

@@ -11,8 +11,16 @@ from house import ROOT
 from people import ADA
 
 import pyvcs
+from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.errors import ContentAbsent
-from pyvcs.repository import Repository
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.operations.fsck import check
+from pyvcs.operations.tag import tags
+from pyvcs.queries.branches import branches, tip
+from pyvcs.queries.commit_files import read_file
+from pyvcs.queries.log import log
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
 
 RELEASES = ROOT / "fixtures" / "releases"
 REPOSITORIES = sorted(RELEASES.glob("*/repository"))
@@ -24,21 +32,21 @@ def name_of(path: Path) -> str:
 
 
 @pytest.fixture(params=REPOSITORIES, ids=name_of)
-def repository(request: pytest.FixtureRequest, tmp_path: Path) -> Repository:
-    return Repository.open(shutil.copytree(request.param, tmp_path / "copy"))
+def repository(request: pytest.FixtureRequest, tmp_path: Path) -> Replica:
+    return Replica.open(shutil.copytree(request.param, tmp_path / "copy"))
 
 
-def assert_has_the_history(repository: Repository) -> None:
-    assert repository.fsck().problems == ()
-    subjects = [entry.commit.subject for entry in repository.log("main")]
+def assert_has_the_history(repository: Replica) -> None:
+    assert check(repository).problems == ()
+    subjects = [entry.commit.subject for entry in log(repository, "main")]
     lines = [f"line {number}" for number in range(5, -1, -1)]
     assert subjects == ["Merge of concurrent heads", "there", "here", *lines, "first"]
-    assert {*repository.branches()} - {"pyvcs/erased"} == {"main", "topic"}
-    assert [tag.name for tag in repository.tags()] == ["v1"]
-    assert repository.read("main", "notes.txt") == b"ONE\ntwo\nTHREE\n"
-    assert json.loads(repository.read("main", "data.json")) == {"v": 3, "w": 5}
-    assert len(repository.read("main", "big.txt")) == 793_000
-    assert repository.read("v1", "long.txt").count(b"edit") == 6
+    assert {*branches(repository)} - {"pyvcs/erased"} == {"main", "topic"}
+    assert [tag.name for tag in tags(repository)] == ["v1"]
+    assert read_file(repository, "main", "notes.txt") == b"ONE\ntwo\nTHREE\n"
+    assert json.loads(read_file(repository, "main", "data.json")) == {"v": 3, "w": 5}
+    assert len(read_file(repository, "main", "big.txt")) == 793_000
+    assert read_file(repository, "v1", "long.txt").count(b"edit") == 6
 
 
 def test_this_release_is_recorded() -> None:
@@ -46,24 +54,24 @@ def test_this_release_is_recorded() -> None:
     assert names >= {"repository", "storage", "encrypted-storage", "sync"}
 
 
-def test_a_repository_is_read(repository: Repository) -> None:
+def test_a_repository_is_read(repository: Replica) -> None:
     assert_has_the_history(repository)
 
 
-def test_a_repository_has_blocks_of_every_encoding(repository: Repository) -> None:
-    packs = repository._replica.store.packs.values()
+def test_a_repository_has_blocks_of_every_encoding(repository: Replica) -> None:
+    packs = repository.store.packs.values()
     places = [(pack, place) for pack in packs for _, place in pack.index.items()]
     assert {pack.stored(place.block).encoding for pack, place in places} == {0, 1, 2}
     assert {pack.index.order for pack in packs} == {0, 1}
     assert any(place.chunked for _, place in places)
 
 
-def test_work_goes_on_in_a_repository(repository: Repository, tmp_path: Path) -> None:
-    repository.commit("resolved", changes={"data.json": b'{"v": 4}\n'}, author=ADA)
-    assert not repository.conflicts("main")
-    clone = Repository.clone(tmp_path / "copy", tmp_path / "clone")
-    assert clone.tip() == repository.tip()
-    assert clone.fsck().problems == ()
+def test_work_goes_on_in_a_repository(repository: Replica, tmp_path: Path) -> None:
+    commit_changes(repository, "resolved", {"data.json": b'{"v": 4}\n'}, author=ADA)
+    assert not conflicts(repository, "main")
+    cloned = clone(tmp_path / "copy", tmp_path / "clone")
+    assert tip(cloned) == tip(repository)
+    assert check(cloned).problems == ()
 
 
 @pytest.mark.parametrize("source", COPIES, ids=name_of)
@@ -71,8 +79,8 @@ def test_a_storage_is_cloned(source: Path, tmp_path: Path, monkeypatch: pytest.M
     release = shutil.copytree(source.parent, tmp_path / "release")
     if (key := source.with_suffix(".key")).exists():
         monkeypatch.setenv("PYVCS_KEY", key.read_text(encoding="ascii"))
-    clone = Repository.clone(release / source.name, tmp_path / "clone", bare=True)
-    assert_has_the_history(clone)
-    assert [conflict.pointer for conflict in clone.conflicts("main")] == ["/v"]
+    cloned = clone(release / source.name, tmp_path / "clone", bare=True)
+    assert_has_the_history(cloned)
+    assert [conflict.pointer for conflict in conflicts(cloned, "main")] == ["/v"]
     with pytest.raises(ContentAbsent):
-        clone.read("v1~6", ".env")
+        read_file(cloned, "v1~6", ".env")

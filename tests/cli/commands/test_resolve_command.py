@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from terminal import Terminal
 
-from pyvcs import Oid
+from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.placeholder import placeholder
 
 

@@ -15,7 +15,9 @@ from pyvcs.cli.format.colour import Paint, paint_for
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import clean
 from pyvcs.objects.commit import Identity
-from pyvcs.repository import Repository
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.operations.merge import merge
+from pyvcs.replica import Replica
 
 TITLE = "\x1b]0;yours\x07"
 TURNED = "\u202e"
@@ -36,11 +38,11 @@ def terminal(tmp_path: Path) -> Terminal:
     """A repository whose names, messages and authors try to change the terminal."""
     made = Terminal.init(tmp_path / "here")
     made.commit("first", {"plain": "1\n"})
-    repository = Repository.open(os.fspath(made.folder))
+    replica = Replica.open(os.fspath(made.folder))
     author = Identity(f"Eve{TITLE}", ADA.email)
     changes = {f"f{TITLE}\nerror: x": b"1\n", f"{TURNED}.json": b'{"a\\u001b[2J": 1}'}
-    repository.commit(f"subject{TITLE}\n\nbody{TURNED}\n", changes=changes, author=author)
-    repository.merge()
+    commit_changes(replica, f"subject{TITLE}\n\nbody{TURNED}\n", changes, author=author)
+    merge(replica)
     made.write(f"f{TITLE}\nerror: x", "2\n")
     made.write(f"{TURNED}.json", '{"a\\u001b[2J": 2}')
     return made

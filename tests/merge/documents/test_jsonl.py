@@ -12,12 +12,16 @@ from hypothesis import given
 from hypothesis import strategies as st
 from people import commit, files_in, new_repository
 
+from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.errors import NotJson
 from pyvcs.merge.documents.merge_document import merge_json_text
 from pyvcs.merge.driver import merge_file
 from pyvcs.merge.json.merge_json import merge_json
 from pyvcs.merge.json.value_rules import FileRules, PointerPattern, ValueRule
 from pyvcs.merge.text.conflict_markers import Labels
+from pyvcs.operations.branch import switch
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.merge import merge
 from pyvcs.operations.resolve import resolve
 
 merge_jsonl = partial(merge_json_text, syntax="jsonl")
@@ -111,18 +115,18 @@ def test_logs_that_only_grow_lose_nothing_and_keep_every_line(seed: int) -> None
 
 
 def test_a_conflict_in_a_repository_is_resolved_at_its_place(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    commit(repository, {"log.jsonl": '{"id": 1}\n{"id": 2,  "v": 1}\n'})
-    repository.switch("topic", create=True)
-    commit(repository, {"log.jsonl": '{"id": 1}\n{"id": 2,  "v": 2}\n'})
-    repository.switch("main")
-    commit(repository, {"log.jsonl": '{"id": 1}\n{"id": 2,  "v": 3}\n'})
-    [conflict] = repository.merge("topic").conflicts
+    replica = new_repository(tmp_path)
+    commit(replica, {"log.jsonl": '{"id": 1}\n{"id": 2,  "v": 1}\n'})
+    switch(replica, "topic", create=True)
+    commit(replica, {"log.jsonl": '{"id": 1}\n{"id": 2,  "v": 2}\n'})
+    switch(replica, "main")
+    commit(replica, {"log.jsonl": '{"id": 1}\n{"id": 2,  "v": 3}\n'})
+    [conflict] = merge(replica, "topic").conflicts
     assert conflict.pointer == "/1/v"
-    resolve(repository._replica, b"log.jsonl", pointer="/1/v", value=b"5")
+    resolve(replica, b"log.jsonl", pointer="/1/v", value=b"5")
     assert files_in(tmp_path)["log.jsonl"] == b'{"id": 1}\n{"id": 2,  "v": 5}\n'
-    repository.commit("settled")
-    assert not repository.conflicts()
+    commit_worktree(replica, "settled")
+    assert not conflicts(replica)
 
 
 def test_rules_say_afterwards_what_they_said_before() -> None:

@@ -16,10 +16,12 @@ from pyvcs.objects.packs.block import AFTER, BLOCK_BYTES, BlockCache
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.repack import merge_packs, packs_out_of_order
 from pyvcs.objects.tree import Tree
-from pyvcs.repository import Repository
+from pyvcs.queries.branches import tip
+from pyvcs.queries.log import log
+from pyvcs.replica import Replica
 
 
-def edited(commits: int = 40) -> Repository:
+def edited(commits: int = 40) -> Replica:
     """Texts in folders, one of them long, another in chunks; a folder that moved."""
     team = Team(1)
     rng = random.Random(2)
@@ -42,14 +44,14 @@ def edited(commits: int = 40) -> Repository:
 
 def test_merged_packs_are_small_whole_and_in_order() -> None:
     there = edited()
-    before = dict(there._replica.store.oids())
-    loose = pack_bytes(there._replica.store)
-    merge_packs(there._replica.store, list(there._replica.store.packs))
-    assert dict(there._replica.store.oids()) == before
-    assert pack_bytes(there._replica.store) < loose / 1.5
-    assert packs_out_of_order(there._replica.store) == []
+    before = dict(there.store.oids())
+    loose = pack_bytes(there.store)
+    merge_packs(there.store, list(there.store.packs))
+    assert dict(there.store.oids()) == before
+    assert pack_bytes(there.store) < loose / 1.5
+    assert packs_out_of_order(there.store) == []
     assert_whole([there])
-    (pack,) = there._replica.store.packs.values()
+    (pack,) = there.store.packs.values()
     places = pack.index.by_position()
     assert any(pack.stored(place.block).encoding == AFTER for _, place in places)
     blocks = {place.block: len(pack.block(place.block, BlockCache())) for _, place in places}
@@ -59,18 +61,16 @@ def test_merged_packs_are_small_whole_and_in_order() -> None:
         seen[oid] = place.block
     for oid, place in places:
         if place.kind is not Kind.BLOB:
-            assert all(
-                seen[name] <= place.block for name in references(there._replica.store.value(oid))
-            )
+            assert all(seen[name] <= place.block for name in references(there.store.value(oid)))
 
 
 def test_versions_of_a_file_lie_together_newest_first() -> None:
     there = edited(12)
-    merge_packs(there._replica.store, list(there._replica.store.packs))
-    history = [entry.commit.tree for entry in there.log("main")]
-    trees = [there._replica.store.tree(tree) for tree in history]
+    merge_packs(there.store, list(there.store.packs))
+    history = [entry.commit.tree for entry in log(there, "main")]
+    trees = [there.store.tree(tree) for tree in history]
     files = [next(entry.oid for entry in tree if entry.name == b"long.txt") for tree in trees]
-    (pack,) = there._replica.store.packs.values()
+    (pack,) = there.store.packs.values()
     order = [oid for oid, _ in pack.index.by_position()]
     at = [order.index(oid) for oid in files]
     assert all(two == one + 1 for one, two in pairwise(at[1:]))
@@ -79,22 +79,22 @@ def test_versions_of_a_file_lie_together_newest_first() -> None:
 def test_the_same_objects_give_the_same_pack() -> None:
     there = edited()
     other = ObjectStore(MemoryBackend())
-    for key in there._replica.store.packs:
-        other.backend.swap(key, expected=None, new=there._replica.backend.read(key) or b"")
-    merge_packs(there._replica.store, list(there._replica.store.packs))
+    for key in there.store.packs:
+        other.backend.swap(key, expected=None, new=there.backend.read(key) or b"")
+    merge_packs(there.store, list(there.store.packs))
     merge_packs(other, list(other.packs)[::2])
     merge_packs(other, list(other.packs))
-    assert list(there._replica.store.packs) == list(other.packs)
+    assert list(there.store.packs) == list(other.packs)
 
 
 def test_folders_nested_deeper_than_python_calls_are_merged() -> None:
     there = edited(2)
-    tip = there.tip()
-    assert tip is not None
-    (tree,) = put_all(there._replica.store, [Tree()])
-    tree = put_nested(there._replica.store, tree, 1_500)
-    put_all(there._replica.store, [replace(there._replica.store.commit(tip), tree=tree)])
-    before = dict(there._replica.store.oids())
-    merge_packs(there._replica.store, list(there._replica.store.packs))
-    assert dict(there._replica.store.oids()) == before
-    assert packs_out_of_order(there._replica.store) == []
+    latest = tip(there)
+    assert latest is not None
+    (tree,) = put_all(there.store, [Tree()])
+    tree = put_nested(there.store, tree, 1_500)
+    put_all(there.store, [replace(there.store.commit(latest), tree=tree)])
+    before = dict(there.store.oids())
+    merge_packs(there.store, list(there.store.packs))
+    assert dict(there.store.oids()) == before
+    assert packs_out_of_order(there.store) == []

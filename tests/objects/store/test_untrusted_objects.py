@@ -65,7 +65,7 @@ def plain() -> Commit:
     team = Team(1)
     first = team.commit(0, {"a": b"1"})
     oid = team.commit(0, {"a": b"2"}, "a longer message\n\nwith a body")
-    commit = team.replicas[0]._replica.store.commit(oid)
+    commit = team.replicas[0].store.commit(oid)
     assert commit.parents == (first,)
     return commit
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pyvcs.objects.oid import Oid
-from pyvcs.repository import Repository
+from pyvcs.replica import Replica
 from simulation.world import World
 
 
@@ -12,8 +12,8 @@ def check_erased(world: World, name: str) -> None:
     model = world.model
     if not model.listed:
         return
-    with Repository.open(name, search=False) as repository:
-        store = repository._replica.store
+    with Replica.open(name, search=False) as replica:
+        store = replica.store
         copies = {oid: {x.is_stub for _, x in store.copies(oid)} for oid in model.listed}
     here = {oid for oid, are_stubs in copies.items() if False in are_stubs}
     stubs = {oid for oid, are_stubs in copies.items() if are_stubs == {True}}

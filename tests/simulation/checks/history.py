@@ -8,7 +8,7 @@ from pyvcs.merge.server_merge import engine_of
 from pyvcs.merge.virtual_bases import merge_commits
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
-from pyvcs.repository import Repository
+from pyvcs.replica import Replica
 from simulation.checks.files import check_files
 from simulation.checks.losses import check_commit_of_person, check_merge
 from simulation.contents import COUNTER, parse
@@ -32,11 +32,11 @@ def check_new_commits(world: World) -> None:
             check_commit_of_person(world, oid)
         if (engine := engine_of(commit)) and len(commit.parents) == 2 and not commit.missed:
             with (
-                Repository.open(name) as repository,
+                Replica.open(name) as replica,
                 crash_is_fault("the mirrored merge"),
                 running(Release(engine)),
             ):
-                _check_three_way(world, repository, oid)
+                _check_three_way(world, replica, oid)
 
 
 def check_nothing_made_up(world: World, state: State, *, since: int) -> None:
@@ -80,15 +80,15 @@ def _check_counter(world: World, merge: Oid) -> None:
         world.fault("miscounted", f"{merge.short()}: {count(merge)}, not {expected(merge)}")
 
 
-def _check_three_way(world: World, repository: Repository, merge: Oid) -> None:
+def _check_three_way(world: World, replica: Replica, merge: Oid) -> None:
     """Check the modes and the symmetry of a merge of two commits, if they have one merge base."""
     versions = world.versions
     ours, theirs = versions.commits[merge].parents
-    if len(bases := repository._replica.history.merge_bases([ours], [theirs])) != 1:
+    if len(bases := replica.history.merge_bases([ours], [theirs])) != 1:
         return
     _check_modes(world, [versions[oid] for oid in (*bases, ours, theirs, merge)])
-    draft = Draft(repository._replica.store)
-    merged = merge_commits(draft, repository._replica.history, [theirs, ours])
+    draft = Draft(replica.store)
+    merged = merge_commits(draft, replica.history, [theirs, ours])
     if merged.missed:
         return  # this replica has only taken the merge
     mirrored = versions.version(draft, merged.tree)

@@ -7,9 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
+from functools import partial
 
 from pyvcs.objects.oid import Oid
-from pyvcs.repository import Repository
+from pyvcs.queries.commit_files import has_object
+from pyvcs.replica import Replica
 from simulation.checks.erased import check_erased
 from simulation.shell import KILLED, Done
 from simulation.versions import State, ancestors
@@ -48,8 +50,8 @@ def exchanging(world: World, *names: str, new: str | None = None) -> Iterator[No
 
 
 def _stored(name: str, commits: Sequence[Oid]) -> set[Oid]:
-    with Repository.open(name, search=False) as repository:
-        return set(filter(repository.has_object, commits))
+    with Replica.open(name, search=False) as replica:
+        return set(filter(partial(has_object, replica), commits))
 
 
 def note_received(world: World, name: str, before: State, after: State) -> None:

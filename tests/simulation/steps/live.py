@@ -12,7 +12,8 @@ from typing import TYPE_CHECKING, Any
 from pyvcs.errors import PathUnknown
 from pyvcs.merge.json.json_diff import compare_json
 from pyvcs.objects.oid import Oid
-from pyvcs.repository import Repository
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.replica import Replica
 from simulation.checks.answers import check_answer
 from simulation.checks.history import check_new_commits
 from simulation.contents import COUNTER, Tokens, parse, tokens
@@ -22,7 +23,7 @@ from simulation.versions import ancestors
 from simulation.world import World
 
 if TYPE_CHECKING:  # most profiles run without the extensions
-    from pyvcs.ext.live import Document
+    from pyvcs.ext.live.document import Document
 
 
 def live_edit(world: World, name: str) -> None:
@@ -68,13 +69,13 @@ def live_resolve(world: World, name: str) -> None:
 
 def _document(world: World, name: str) -> tuple[str, Document] | None:
     """Return the open document of a replica. If there is none, open one if possible."""
-    from pyvcs.ext.live import open_document
+    from pyvcs.ext.live.document import open_document
 
     refs = world.state(name).refs
     if name not in world.documents:
         files = world.versions[refs.tips.get(refs.position.branch or "")].files
         if path := world.choose_path(path for path in files if path.endswith(".json")):
-            world.documents[name] = path, open_document(Repository.open(name), path)
+            world.documents[name] = path, open_document(Replica.open(name), path)
     return world.documents.get(name)
 
 
@@ -95,8 +96,8 @@ def count_visits(world: World, name: str) -> None:
         return
     changes = {COUNTER: {"count": old["count"] + 1}}
     world.shell.script.append(f"# a program in {name} commits {changes} twice onto {seen}")
-    with crash_is_fault("a visit"), Repository.open(name) as repository:
-        made = {repository.commit("visit", changes=changes, onto=seen) for _ in range(2)}
+    with crash_is_fault("a visit"), Replica.open(name) as replica:
+        made = {commit_changes(replica, "visit", changes, onto=seen) for _ in range(2)}
     if len(made) < 2:  # the check of merges adds up commits, so it can't see this
         world.fault("miscounted", "two edits have become one commit")
     check_new_commits(world)

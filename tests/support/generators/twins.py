@@ -12,7 +12,7 @@ from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import apply_changes
-from pyvcs.repository import Repository
+from pyvcs.replica import Replica
 
 START = 1_700_000_000
 ADA = Identity("Ada", "ada@example.org")
@@ -21,7 +21,7 @@ Files = Mapping[str, bytes]
 
 
 def store_commit(
-    repository: Repository,
+    repository: Replica,
     message: str,
     parents: Sequence[Oid],
     files: Files,
@@ -30,13 +30,13 @@ def store_commit(
     author: Identity = ADA,
 ) -> Oid:
     """Put a commit of just these files and parents into a store; no ref moves."""
-    with StoreWriter(repository._replica.store) as writer:
+    with StoreWriter(repository.store) as writer:
         changes = {
             name.encode(): (Mode.FILE, writer.put(content)) for name, content in files.items()
         }
         time = Timestamp(seconds)
         commit = Commit(
-            tree=apply_changes(repository._replica.store, writer, None, changes),
+            tree=apply_changes(repository.store, writer, None, changes),
             parents=tuple(parents),
             message=message + "\n",
             authored=time,
@@ -55,7 +55,7 @@ class Twins:
     """Commits by name, in a repository in memory and, when `finish` was called, in git."""
 
     def __init__(self) -> None:
-        self.repository = Repository.in_memory()
+        self.repository = Replica.in_memory()
         self.oids: dict[str, Oid] = {}
         self.git = Path()
         self.hashes: dict[str, str] = {}

@@ -13,7 +13,7 @@ from pyvcs.objects.store.erase_blobs import erase_blobs
 from pyvcs.objects.tree import Tree, TreeEntry
 from pyvcs.operations.heads import with_heads
 from pyvcs.refs.ref import ERASED_BRANCH
-from pyvcs.repository import Repository
+from pyvcs.replica import Replica
 
 
 def oid_of_blob(content: bytes) -> Oid:
@@ -21,9 +21,9 @@ def oid_of_blob(content: bytes) -> Oid:
     return codec.oid_of(codec.encode(content))
 
 
-def list_as_erased(repository: Repository, *oids: Oid) -> None:
+def list_as_erased(repository: Replica, *oids: Oid) -> None:
     """Add oids to the branch of erasures. The bytes stay."""
-    replica = repository._replica
+    replica = repository
     entries = (TreeEntry(str(oid).encode(), Mode.FILE, oid_of_blob(b"")) for oid in sorted(oids))
     with replica.transaction("erase") as tx:
         _, tree = put_all(replica.store, [b"", Tree(tuple(entries))])
@@ -35,16 +35,16 @@ def list_as_erased(repository: Repository, *oids: Oid) -> None:
         tx.commit(with_heads(replica, tx.refs, ERASED_BRANCH, heads), "erase")
 
 
-def make_absent(repository: Repository, *contents: bytes) -> None:
+def make_absent(repository: Replica, *contents: bytes) -> None:
     """List these contents, and destroy them here."""
     oids = [*map(oid_of_blob, contents)]
     list_as_erased(repository, *oids)
-    erase_blobs(repository._replica.store, oids)
+    erase_blobs(repository.store, oids)
 
 
-def has_bytes(repository: Repository, text: bytes) -> bool:
+def has_bytes(repository: Replica, text: bytes) -> bool:
     """Whether any block of any pack contains a text."""
-    store = repository._replica.store
+    store = repository.store
     store.refresh()
     return any(
         text in pack.block(block, store.block_cache)

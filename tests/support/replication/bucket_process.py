@@ -14,8 +14,11 @@ from itertools import count
 from typing import TypeVar
 
 from pyvcs.errors import ConnectionLost
+from pyvcs.find_replica import find_replica
 from pyvcs.objects.commit import Identity
-from pyvcs.repository import Repository
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
 
 T = TypeVar("T")
 
@@ -31,20 +34,20 @@ def retried(work: Callable[[], T]) -> T:
 
 def main(address: str, name: str, kind: str) -> None:
     is_server = kind == "server"
-    writer = retried(partial(Repository.open, address)) if is_server else Repository.in_memory()
-    sync: Callable[[], object] = (lambda: None) if is_server else partial(writer.sync, address)
-    retried(sync)
+    writer = retried(partial(find_replica, address)) if is_server else Replica.in_memory()
+    publish: Callable[[], object] = (lambda: None) if is_server else partial(sync, writer, address)
+    retried(publish)
     paths = (f"{name}/{number}" for number in count())
 
     def commit() -> str:
         path = next(paths)  # a new one for each attempt, because a failed one may have arrived
         content = os.urandom(100_000 if path.endswith("2") else 10)  # some need a pack
-        writer.commit(path, changes={path: content}, author=Identity(name, ""))
+        commit_changes(writer, path, {path: content}, author=Identity(name, ""))
         return path
 
     while True:
         path = retried(commit)
-        retried(sync)
+        retried(publish)
         os.write(sys.stdout.fileno(), f"{path}\n".encode())
 
 

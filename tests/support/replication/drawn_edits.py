@@ -12,10 +12,15 @@ import random
 import re
 from collections.abc import Iterable
 
+from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.merge.conflicts.conflict import Conflict
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.oid import Oid
-from pyvcs.repository import Repository
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.queries.branches import tip
+from pyvcs.queries.commit_files import read_file
+from pyvcs.queries.log import log
+from pyvcs.replica import Replica
 
 DOCUMENTS = ("data0.json", "data1.json")
 TEXTS = ("notes0.txt", "notes1.txt")
@@ -34,22 +39,22 @@ def first_files() -> dict[str, bytes | None]:
     return {**dict.fromkeys(DOCUMENTS, document), **dict.fromkeys(TEXTS, text)}
 
 
-def make_edit(repository: Repository, token: str, rng: random.Random) -> Oid:
+def make_edit(replica: Replica, token: str, rng: random.Random) -> Oid:
     """Commit one drawn edit of what the tip shows, as a person would who sees what is there."""
-    seen = repository.tip("main")
+    seen = tip(replica, "main")
     assert seen is not None
     path = rng.choice(DOCUMENTS + TEXTS)
-    before = repository.read(str(seen), path).decode()
-    disputed = _disputed(repository, seen, path)
+    before = read_file(replica, str(seen), path).decode()
+    disputed = _disputed(replica, seen, path)
     change = _edited_document if path in DOCUMENTS else _edited_text
     after, gone = change(before, token, sorted(disputed), rng)
     message = f"{token}\n\n{_REPLACES}{' '.join(sorted(gone))}\n"
     author = Identity(token.partition("x")[0], "x@example.org")
     changes: dict[str, bytes | None] = {path: after.encode()}
-    for conflict in repository.conflicts(seen):
+    for conflict in conflicts(replica, seen):
         if conflict.path == path.encode():  # the edit keeps all sides, so it can close them
             changes[conflict.file.decode()] = None
-    return repository.commit(message, changes=changes, onto=seen, author=author)
+    return commit_changes(replica, message, changes, onto=seen, author=author)
 
 
 def _edited_document(
@@ -91,9 +96,9 @@ def tokens_in(text: str) -> set[str]:
     return set(_TOKEN.findall(text))
 
 
-def _disputed(repository: Repository, seen: Oid, path: str) -> set[str]:
-    conflicts = repository.conflicts(seen)
-    return _tokens_of(conflict for conflict in conflicts if conflict.path == path.encode())
+def _disputed(replica: Replica, seen: Oid, path: str) -> set[str]:
+    found = conflicts(replica, seen)
+    return _tokens_of(conflict for conflict in found if conflict.path == path.encode())
 
 
 def _tokens_of(conflicts: Iterable[Conflict]) -> set[str]:
@@ -102,29 +107,29 @@ def _tokens_of(conflicts: Iterable[Conflict]) -> set[str]:
     return tokens_in(b" ".join(contents).decode())
 
 
-def edits_made(repository: Repository) -> set[str]:
+def edits_made(replica: Replica) -> set[str]:
     """The tokens of all edits in the history."""
-    subjects = (entry.commit.subject for entry in repository.log("main"))
+    subjects = (entry.commit.subject for entry in log(replica, "main"))
     return {subject for subject in subjects if _TOKEN.fullmatch(subject)}
 
 
-def edits_disputed(repository: Repository) -> set[str]:
+def edits_disputed(replica: Replica) -> set[str]:
     """The tokens in the conflicts of the tip."""
-    return _tokens_of(repository.conflicts("main"))
+    return _tokens_of(conflicts(replica, "main"))
 
 
-def edits_told(repository: Repository) -> set[str]:
+def edits_told(replica: Replica) -> set[str]:
     """The tokens that are in a file, in a conflict, or were taken away by somebody who saw them."""
-    return edits_shown(repository) | edits_disputed(repository) | edits_replaced(repository)
+    return edits_shown(replica) | edits_disputed(replica) | edits_replaced(replica)
 
 
-def edits_shown(repository: Repository) -> set[str]:
+def edits_shown(replica: Replica) -> set[str]:
     """The tokens in the files of the tip."""
-    texts = (repository.read("main", path).decode() for path in DOCUMENTS + TEXTS)
+    texts = (read_file(replica, "main", path).decode() for path in DOCUMENTS + TEXTS)
     return {token for text in texts for token in tokens_in(text)}
 
 
-def edits_replaced(repository: Repository) -> set[str]:
+def edits_replaced(replica: Replica) -> set[str]:
     """The tokens that somebody saw and took away."""
-    messages = (entry.commit.message for entry in repository.log("main"))
+    messages = (entry.commit.message for entry in log(replica, "main"))
     return {token for text in messages for token in tokens_in(text.partition(_REPLACES)[2])}

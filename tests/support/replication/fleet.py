@@ -19,7 +19,9 @@ from drawn_edits import first_files
 from lossy_link import LossyLink, nothing
 from people import ADA
 
-from pyvcs.repository import Repository
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
 
 SCRIPT = Path(__file__).with_name("replica_process.py")
 TEMPORARY = ("ConnectionLost", "Locked")
@@ -109,9 +111,9 @@ class Member:
         self.kill()
         self._close()
 
-    def open(self) -> Repository:
+    def open(self) -> Replica:
         """Its repository, to be looked at from here."""
-        return Repository.open(os.fspath(self.folder), search=False)
+        return Replica.open(os.fspath(self.folder), search=False)
 
 
 class Fleet:
@@ -121,10 +123,10 @@ class Fleet:
         self.rng = random.Random(seed)
         self.figures = Figures()
         self._edits = 0
-        first = Repository.init(os.fspath(folder / "0"), bare=True)
-        first.commit("first", changes=first_files(), author=ADA)
+        first = Replica.init(os.fspath(folder / "0"), bare=True)
+        commit_changes(first, "first", first_files(), author=ADA)
         for number in range(1, size):
-            Repository.clone(os.fspath(folder / "0"), os.fspath(folder / str(number)), bare=True)
+            clone(os.fspath(folder / "0"), os.fspath(folder / str(number)), bare=True)
         self.members = [Member(number, folder / str(number)) for number in range(size)]
 
     def __enter__(self) -> Self:
@@ -234,4 +236,4 @@ class Fleet:
 
     def branches(self) -> list[object]:
         """The branches of each replica, with heads and stamps."""
-        return [member.open()._replica.refs.branches for member in self.members]
+        return [member.open().refs.branches for member in self.members]

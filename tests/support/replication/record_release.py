@@ -18,24 +18,27 @@ from pathlib import Path
 from replicas import Team, pull_from
 from wires import Wire, run_session
 
-from pyvcs import init_folder, new_key
 from pyvcs.objects.clock import ReplicaId
+from pyvcs.operations.branch import create_branch, delete_branch, share_branch
+from pyvcs.operations.erase.erase import erase
+from pyvcs.operations.gc import collect
+from pyvcs.operations.tag import create_tag
 from pyvcs.replica import Replica
-from pyvcs.repository import Repository
 from pyvcs.sync.protocol.frames import FrameReader
 from pyvcs.sync.protocol.messages import decode_message
 from pyvcs.sync.report import SyncOptions
+from pyvcs.sync.segments.connect import init_folder
+from pyvcs.sync.segments.files import new_key
+from pyvcs.sync.sync import sync
 
 KEPT = ("format", "refs", "operations", "objects/")
 
 
-def history() -> Repository:
+def history() -> Replica:
     """Return the repository, in memory."""
     team = Team(2)
     here, there = team.replicas
-    here._replica.__dict__["id"], there._replica.__dict__["id"] = (
-        ReplicaId(digit * 32) for digit in "12"
-    )
+    here.__dict__["id"], there.__dict__["id"] = (ReplicaId(digit * 32) for digit in "12")
     rng = random.Random(1)
     lines = [b"the line that has the number %d\n" % number for number in range(5000)]
     big = b"".join(rng.choices([b"%d" % digit * 60 + b"\n" for digit in range(10)], k=13_000))
@@ -44,31 +47,31 @@ def history() -> Repository:
     for number in range(6):
         lines[rng.randrange(len(lines))] = b"edit %d\n" % number
         team.commit(0, {"long.txt": b"".join(lines), ".env": None}, f"line {number}")
-    here.tag("v1", message="the first one")
-    here.erase([".env"])
-    here.gc()
-    pull_from(there._replica, here._replica)
+    create_tag(here, "v1", message="the first one")
+    erase(here, [".env"])
+    collect(here)
+    pull_from(there, here)
     team.commit(0, {"notes.txt": b"ONE\ntwo\nthree\n", "data.json": b'{"v": 2, "w": 5}\n'}, "here")
     team.commit(1, {"notes.txt": b"one\ntwo\nTHREE\n", "data.json": b'{"v": 3, "w": 5}\n'}, "there")
     for name in ("topic", "deleted"):
-        there.create_branch(name)
-        there.share_branch(name)
-    pull_from(here._replica, there._replica)
-    here.delete_branch("deleted", force=True)
+        create_branch(there, name)
+        share_branch(there, name)
+    pull_from(here, there)
+    delete_branch(here, "deleted", force=True)
     return here
 
 
 def record_history(folder: Path) -> None:
     """Write the history as a repository, a storage, and an encrypted one with its key."""
     made = history()
-    for key in (key for prefix in KEPT for key in made._replica.backend.keys(prefix)):
+    for key in (key for prefix in KEPT for key in made.backend.keys(prefix)):
         path = folder / "repository" / key
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(made._replica.backend.read(key) or b"")
-    made.sync(init_folder(folder / "storage"))
+        path.write_bytes(made.backend.read(key) or b"")
+    sync(made, init_folder(folder / "storage"))
     os.environ["PYVCS_KEY"] = new_key()
     (folder / "encrypted-storage.key").write_text(os.environ["PYVCS_KEY"], encoding="ascii")
-    made.sync(init_folder(folder / "encrypted-storage", key=os.environ["PYVCS_KEY"]))
+    sync(made, init_folder(folder / "encrypted-storage", key=os.environ["PYVCS_KEY"]))
 
 
 def record_sessions(folder: Path) -> None:
@@ -76,18 +79,18 @@ def record_sessions(folder: Path) -> None:
     team = Team(2)
     here, there = team.replicas
     team.commit(1, {"notes.txt": b"one\ntwo\n", "d/data.json": b"{}\n"})
-    there.tag("v1")
-    cloned = run_session(here._replica, there._replica, SyncOptions(push=False))
+    create_tag(there, "v1")
+    cloned = run_session(here, there, SyncOptions(push=False))
     _write(folder / "clone.json", cloned)
-    run_session(here._replica, there._replica)
+    run_session(here, there)
     team.commit(0, {"notes.txt": b"one\nTWO\n"})
-    _write(folder / "known_peer.json", run_session(here._replica, there._replica))
+    _write(folder / "known_peer.json", run_session(here, there))
     team.commit(0, {"notes.txt": b"ONE\nTWO\n"})
     team.commit(1, {"d/data.json": b'{"a": 1}\n'})
-    stranger = Replica(here._replica.backend, None, now_ms=here._replica.now_ms)
-    for key in list(here._replica.backend.keys("peer-cache/")):
-        here._replica.backend.delete(key)
-    _write(folder / "strangers.json", run_session(stranger, there._replica))
+    stranger = Replica(here.backend, None, now_ms=here.now_ms)
+    for key in list(here.backend.keys("peer-cache/")):
+        here.backend.delete(key)
+    _write(folder / "strangers.json", run_session(stranger, there))
 
 
 def _write(path: Path, wire: Wire) -> None:

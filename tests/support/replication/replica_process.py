@@ -22,7 +22,7 @@ from lossy_link import LOOPBACK
 
 from pyvcs.errors import ConnectionLost, PyvcsError
 from pyvcs.objects.backends.directory import write_all
-from pyvcs.repository import Repository
+from pyvcs.replica import Replica
 from pyvcs.sync.client import Client
 from pyvcs.sync.report import SyncOptions
 from pyvcs.sync.transports.pipe import read_pieces, serve_pipe
@@ -71,7 +71,7 @@ def answer_all(folder: str, listener: socket.socket) -> None:
 def _answer(folder: str, connection: socket.socket) -> None:
     with connection, suppress(ConnectionLost, ConnectionResetError, BrokenPipeError):
         descriptor = connection.fileno()
-        serve_pipe(Repository.open(folder, search=False)._replica, descriptor, descriptor)
+        serve_pipe(Replica.open(folder, search=False), descriptor, descriptor)
 
 
 def end_at_a_fault(fault: threading.ExceptHookArgs) -> None:
@@ -82,13 +82,13 @@ def end_at_a_fault(fault: threading.ExceptHookArgs) -> None:
 
 def obey(folder: str, what: str, first: str | int, second: str | float) -> dict[str, str]:
     """Obey one order; what came of it."""
-    repository = Repository.open(folder, search=False)
+    replica = Replica.open(folder, search=False)
     try:
         if what == "edit":
-            make_edit(repository, str(first), random.Random(second))
+            make_edit(replica, str(first), random.Random(second))
         else:
             with SocketTransport(int(first), str(second)) as transport:
-                Client(repository._replica, transport, SyncOptions()).run()
+                Client(replica, transport, SyncOptions()).run()
     except PyvcsError as error:
         return {"error": type(error).__name__, "message": error.message}
     return {"error": "", "message": ""}

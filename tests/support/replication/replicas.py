@@ -7,9 +7,10 @@ from itertools import count
 
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.oid import Oid
+from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.fsck import check
+from pyvcs.queries.commit_files import list_files
 from pyvcs.replica import Replica
-from pyvcs.repository import Repository
 from pyvcs.sync.exchange import exchange
 from pyvcs.sync.report import FetchResult, SyncOptions
 
@@ -23,16 +24,16 @@ class Team:
         self._clock = count(START_MS, 1000)
         self.replicas = [self.joins() for _ in range(size)]
 
-    def joins(self) -> Repository:
+    def joins(self) -> Replica:
         """One more replica, empty."""
-        return Repository.in_memory(now_ms=lambda: next(self._clock))
+        return Replica.in_memory(now_ms=lambda: next(self._clock))
 
     def commit(self, at: int, changes: dict[str, bytes | None], message: str = "edit") -> Oid:
         """Let the person at one replica commit some changes. Files that are gone stay gone."""
         author = Identity(f"Person {at}", f"person{at}@example.org")
-        here = self.replicas[at].files()
+        here = list_files(self.replicas[at])
         left = {path: new for path, new in changes.items() if new is not None or path in here}
-        return self.replicas[at].commit(message, changes=left, author=author)
+        return commit_changes(self.replicas[at], message, left, author=author)
 
 
 def pull_from(receiver: Replica, sender: Replica) -> FetchResult:
@@ -40,20 +41,20 @@ def pull_from(receiver: Replica, sender: Replica) -> FetchResult:
     return exchange(receiver, sender, SyncOptions(push=False, allow_unrelated=True), [])[0]
 
 
-def settle(replicas: Sequence[Repository]) -> None:
+def settle(replicas: Sequence[Replica]) -> None:
     """Let every replica hear of all that the others know, twice round the circle."""
     for _ in range(2):
         for index in range(len(replicas)):
-            pull_from(replicas[index]._replica, replicas[index - 1]._replica)
+            pull_from(replicas[index], replicas[index - 1])
 
 
-def assert_whole(replicas: Sequence[Repository]) -> None:
+def assert_whole(replicas: Sequence[Replica]) -> None:
     """Every replica passes fsck."""
     for replica in replicas:
-        report = check(replica._replica)
+        report = check(replica)
         assert report.problems == ()
 
 
-def tips(replicas: Sequence[Repository], branch: str = "main") -> Iterator[Oid | None]:
+def tips(replicas: Sequence[Replica], branch: str = "main") -> Iterator[Oid | None]:
     """The tip of a branch on each replica."""
-    return (replica._replica.refs.tips.get(branch) for replica in replicas)
+    return (replica.refs.tips.get(branch) for replica in replicas)

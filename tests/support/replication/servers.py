@@ -14,7 +14,6 @@ from people import root_of
 from processes import STOPPABLE_PYVCS, ask_to_stop
 
 from pyvcs.replica import Replica
-from pyvcs.repository import Repository
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS, Rights
 
 
@@ -87,7 +86,7 @@ class Server:
 
 
 @contextmanager
-def serving(there: Repository, address: str = "127.0.0.1:0", **options: Any) -> Iterator[str]:
+def serving(there: Replica, address: str = "127.0.0.1:0", **options: Any) -> Iterator[str]:
     """The URL of an `HttpServer` in a thread, which starts sooner than a process."""
     from pyvcs.ext.server.serve import HttpServer
 
@@ -109,7 +108,7 @@ class Ui(Server):
         self.url, self.token = self.url.split("#token=")
 
 
-def new_token(there: Repository, name: str = "ada", rights: Rights = ALL_RIGHTS) -> str:
+def new_token(there: Replica, name: str = "ada", rights: Rights = ALL_RIGHTS) -> str:
     """The secret of a new token for a repository."""
     from pyvcs.ext.server.tokens import TokenStore
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from pyvcs import Repository, SyncReport
-from pyvcs.sync.report import SyncOptions, report_of
+from pyvcs.replica import Replica
+from pyvcs.sync.report import SyncOptions, SyncReport, report_of
 from pyvcs.sync.segments.exchange import exchange_with_storage
 from pyvcs.sync.segments.files import StorageFiles
 from pyvcs.sync.segments.remote import StorageRemote
@@ -11,7 +11,7 @@ from pyvcs.sync.storages.storage import Storage
 
 
 def sync_with(
-    repository: Repository,
+    repository: Replica,
     storage: Storage,
     *,
     key: str | None = None,
@@ -19,7 +19,7 @@ def sync_with(
     repack: bool = False,
 ) -> SyncReport:
     """Sync as a new process would, and allow unrelated histories."""
-    replica, notes = repository._replica, list[str]()
+    replica, notes = repository, list[str]()
     remote = StorageRemote(replica, StorageFiles(storage, key))
     options = SyncOptions(push=push, allow_unrelated=True, repack=repack)
     before = replica.refs
@@ -27,8 +27,8 @@ def sync_with(
     return report_of(replica, before, storage.name, pulled, pushed, notes=notes)
 
 
-def clone_of(storage: Storage, *, key: str | None = None) -> Repository:
+def clone_of(storage: Storage, *, key: str | None = None) -> Replica:
     """Return a new repository in memory that has pulled from a storage."""
-    repository = Repository.in_memory()
+    repository = Replica.in_memory()
     sync_with(repository, storage, key=key, push=False)
     return repository

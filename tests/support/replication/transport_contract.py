@@ -16,10 +16,15 @@ from people import commit, files_in, new_repository
 from replicas import assert_whole
 
 from pyvcs.errors import Refused
-from pyvcs.operations.branch import create_branch, delete_branch
-from pyvcs.repository import Repository
+from pyvcs.operations.branch import create_branch, delete_branch, rename_branch, share_branch
+from pyvcs.operations.merge import merge
+from pyvcs.operations.tag import create_tag, delete_tag, tags
+from pyvcs.queries.branches import heads, tip
+from pyvcs.queries.commit_files import list_files, read_file
+from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
 
-Reach = Callable[[Repository], str | Repository]
+Reach = Callable[[Replica], str | Replica]
 Exchange = Callable[..., object]
 
 
@@ -27,49 +32,49 @@ class ExchangeContract:
     """Two replicas that heard of each other have the same commits, so the same state."""
 
     @pytest.fixture
-    def here(self, tmp_path: Path) -> Repository:
+    def here(self, tmp_path: Path) -> Replica:
         return new_repository(tmp_path / "here")
 
     @pytest.fixture
-    def there(self, tmp_path: Path) -> Repository:
+    def there(self, tmp_path: Path) -> Replica:
         return new_repository(tmp_path / "there")
 
     def test_two_empty_ones_stay_empty(
-        self, here: Repository, there: Repository, exchange: Exchange
+        self, here: Replica, there: Replica, exchange: Exchange
     ) -> None:
         exchange(here, there)
-        assert (here.tip(), there.tip()) == (None, None)
+        assert (tip(here), tip(there)) == (None, None)
 
     def test_both_end_in_one_state(
-        self, here: Repository, there: Repository, exchange: Exchange, tmp_path: Path
+        self, here: Replica, there: Replica, exchange: Exchange, tmp_path: Path
     ) -> None:
         commit(here, {"a": "1"})
         exchange(here, there)
-        assert there.tip() == here.tip()
+        assert tip(there) == tip(here)
         commit(here, {"b": "ours"})
         commit(there, {"c": "theirs"})
         exchange(here, there)
-        assert here._replica.refs.branches == there._replica.refs.branches
+        assert here.refs.branches == there.refs.branches
         assert files_in(tmp_path / "here") == files_in(tmp_path / "there")
         assert set(files_in(tmp_path / "here")) == {"a", "b", "c"}
         assert_whole([here, there])
 
     def test_an_exchange_without_news_changes_nothing(
-        self, here: Repository, there: Repository, exchange: Exchange
+        self, here: Replica, there: Replica, exchange: Exchange
     ) -> None:
         commit(here, {"a": "1"})
         exchange(here, there)
         commit(here, {"a": "2"})
         commit(there, {"a": "3"})
         exchange(here, there)
-        before = here._replica.refs, there._replica.refs
+        before = here.refs, there.refs
         for _ in range(2):
             exchange(here, there)
-        assert (here._replica.refs, there._replica.refs) == before
-        assert here.tip() == there.tip()
+        assert (here.refs, there.refs) == before
+        assert tip(here) == tip(there)
 
     def test_a_large_file_and_many_small_ones_arrive_whole(
-        self, here: Repository, there: Repository, exchange: Exchange, tmp_path: Path
+        self, here: Replica, there: Replica, exchange: Exchange, tmp_path: Path
     ) -> None:
         big = b"".join(index.to_bytes(4, "big") for index in range(500_000))
         commit(there, {"big": big, **{f"d{n % 7}/{n}": str(n) for n in range(500)}})
@@ -81,43 +86,39 @@ class ExchangeContract:
         assert_whole([here, there])
 
     def test_two_projects_are_not_mixed_by_mistake(
-        self, here: Repository, there: Repository, exchange: Exchange
+        self, here: Replica, there: Replica, exchange: Exchange
     ) -> None:
         ours, theirs = commit(here, {"a": "1"}), commit(there, {"b": "1"})
         with pytest.raises(Refused, match="no commit in common"):
             exchange(here, there)
-        assert (here.heads(), there.heads()) == ((ours,), (theirs,))
+        assert (heads(here), heads(there)) == ((ours,), (theirs,))
         exchange(here, there, allow_unrelated=True)
-        assert here.tip() == there.tip()
-        assert here.files() == ["a", "b"]
+        assert tip(here) == tip(there)
+        assert list_files(here) == ["a", "b"]
 
     def test_deletions_new_names_and_tags_travel(
         self,
-        here: Repository,
-        there: Repository,
+        here: Replica,
+        there: Replica,
         exchange: Exchange,
         monkeypatch: pytest.MonkeyPatch,
     ) -> None:
         monkeypatch.setenv("PYVCS_AUTHOR_NAME", "Ada")
         monkeypatch.setenv("PYVCS_AUTHOR_EMAIL", "ada@example.org")
         commit(here, {"a": "1"})
-        create_branch(here._replica, "topic")
-        create_branch(here._replica, "old")
-        here.share_branch("topic", "old")
-        here.tag("v1")
-        here.tag("v2", message="with a word")
+        create_branch(here, "topic")
+        create_branch(here, "old")
+        share_branch(here, "topic", "old")
+        create_tag(here, "v1")
+        create_tag(here, "v2", message="with a word")
         exchange(here, there)
-        assert there._replica.refs.tags == here._replica.refs.tags
-        delete_branch(there._replica, "topic")
-        there.rename_branch("old", "new")
-        there.delete_tag("v1")
+        assert there.refs.tags == here.refs.tags
+        delete_branch(there, "topic")
+        rename_branch(there, "old", "new")
+        delete_tag(there, "v1")
         exchange(here, there)
-        assert (
-            here._replica.refs.live_branches()
-            == there._replica.refs.live_branches()
-            == ["main", "new"]
-        )
-        assert [tag.name for tag in here.tags()] == [tag.name for tag in there.tags()] == ["v2"]
+        assert here.refs.live_branches() == there.refs.live_branches() == ["main", "new"]
+        assert [tag.name for tag in tags(here)] == [tag.name for tag in tags(there)] == ["v2"]
 
 
 class TransportContract(ExchangeContract):
@@ -125,34 +126,34 @@ class TransportContract(ExchangeContract):
 
     @pytest.fixture
     def exchange(self, reach: Reach) -> Exchange:
-        def exchange(here: Repository, there: Repository, allow_unrelated: bool = False) -> None:
-            here.sync(reach(there), allow_unrelated=allow_unrelated)
-            if there.tip() is not None:
-                there.merge()  # a sync changes the files of the one who runs it only
+        def exchange(here: Replica, there: Replica, allow_unrelated: bool = False) -> None:
+            sync(here, reach(there), allow_unrelated=allow_unrelated)
+            if tip(there) is not None:
+                merge(there)  # a sync changes the files of the one who runs it only
 
         return exchange
 
     def test_what_one_has_comes_to_the_other(
-        self, here: Repository, there: Repository, reach: Reach
+        self, here: Replica, there: Replica, reach: Reach
     ) -> None:
         commit(there, {"a": "1", "d/b": "2"})
-        tip = commit(there, {"a": "2"})
-        report = here.sync(reach(there))
+        latest = commit(there, {"a": "2"})
+        report = sync(here, reach(there))
         assert (report.pulled.commits, report.pushed.commits) == (2, 0)
-        assert here.tip() == tip
+        assert tip(here) == latest
         mine = commit(here, {"c": "3"})
-        report = here.sync(reach(there))
+        report = sync(here, reach(there))
         assert (report.pulled.commits, report.pushed.commits) == (0, 1)
         assert [(move.branch, move.after) for move in report.pushed.moved] == [("main", mine)]
-        assert there.tip() == mine
+        assert tip(there) == mine
         assert_whole([here, there])
 
-    def test_one_way_only(self, here: Repository, there: Repository, reach: Reach) -> None:
+    def test_one_way_only(self, here: Replica, there: Replica, reach: Reach) -> None:
         commit(here, {"a": "1"})
-        here.sync(reach(there), pull=False)
-        there.merge()
+        sync(here, reach(there), pull=False)
+        merge(there)
         ours, theirs = commit(here, {"b": "1"}), commit(there, {"c": "1"})
-        here.sync(reach(there), push=False)
-        assert (set(here.heads()), there.heads()) == ({ours, theirs}, (theirs,))
-        here.sync(reach(there), pull=False)
-        assert [there.read("main", name) for name in "abc"] == [b"1"] * 3
+        sync(here, reach(there), push=False)
+        assert (set(heads(here)), heads(there)) == ({ours, theirs}, (theirs,))
+        sync(here, reach(there), pull=False)
+        assert [read_file(there, "main", name) for name in "abc"] == [b"1"] * 3

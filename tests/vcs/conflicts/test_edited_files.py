@@ -6,7 +6,10 @@ import json
 
 from counted_work import at_most_steps
 
-from pyvcs.repository import Repository
+from pyvcs.conflicts.open_conflicts import conflicts
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
 
 
 def test_a_commit_matches_a_list_once_for_all_conflicts_in_it() -> None:
@@ -14,13 +17,13 @@ def test_a_commit_matches_a_list_once_for_all_conflicts_in_it() -> None:
         items = [*({"id": n} for n in new), *({"id": n, "berth": berth} for n in range(300))]
         return {"lots.json": json.dumps(items, indent=1).encode()}
 
-    ada, bo = Repository.in_memory(), Repository.in_memory()
-    ada.commit("start", changes=lots(1))
-    bo.sync(ada, allow_unrelated=True)
-    ada.commit("two", changes=lots(2))
-    bo.commit("three", changes=lots(3))
-    ada.sync(bo)
+    ada, bo = Replica.in_memory(), Replica.in_memory()
+    commit_changes(ada, "start", lots(1))
+    sync(bo, ada, allow_unrelated=True)
+    commit_changes(ada, "two", lots(2))
+    commit_changes(bo, "three", lots(3))
+    sync(ada, bo)
     with at_most_steps(500_000):
-        ada.commit("one more", changes=lots(3, 1000))
-    pointers = {conflict.pointer for conflict in ada.conflicts()}
+        commit_changes(ada, "one more", lots(3, 1000))
+    pointers = {conflict.pointer for conflict in conflicts(ada)}
     assert pointers == {f"/{n}/berth" for n in range(1, 301)}

@@ -8,72 +8,80 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs import Repository
+from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.errors import Refused
+from pyvcs.operations.branch import switch
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.merge import merge
+from pyvcs.operations.rewrite.cherry_pick import cherry_pick
+from pyvcs.operations.rewrite.stash import stash
+from pyvcs.operations.undo import redo, undo
+from pyvcs.queries.branches import tip
+from pyvcs.replica import Replica
 
 
 @pytest.fixture
-def repository(tmp_path: Path) -> Iterator[Repository]:
-    with Repository.init(tmp_path) as repository:
-        repository.config.set("user.name", "Ann")
-        repository.config.set("user.email", "ann@example.org")
-        yield repository
+def replica(tmp_path: Path) -> Iterator[Replica]:
+    with Replica.init(tmp_path) as replica:
+        replica.config.set("user.name", "Ann")
+        replica.config.set("user.email", "ann@example.org")
+        yield replica
 
 
-def save(repository: Repository, folder: Path, drink: str) -> None:
+def save(replica: Replica, folder: Path, drink: str) -> None:
     (folder / "menu.json").write_text(json.dumps({"drink": drink}))
-    repository.commit(drink)
+    commit_worktree(replica, drink)
 
 
-def diverge(repository: Repository, folder: Path, **drinks: str) -> None:
+def diverge(replica: Replica, folder: Path, **drinks: str) -> None:
     """Give each branch its own drink, and stay on the last one."""
-    save(repository, folder, "milk")
+    save(replica, folder, "milk")
     for branch, drink in drinks.items():
-        repository.switch(branch, create=True, start="main")
-        save(repository, folder, drink)
+        switch(replica, branch, create=True, start="main")
+        save(replica, folder, drink)
 
 
 @pytest.mark.parametrize(("own", "picked"), [("tea", "soup"), ("soup", "tea")])
 def test_a_cherry_pick_in_conflict_does_not_replace_your_value(
-    repository: Repository, tmp_path: Path, own: str, picked: str
+    replica: Replica, tmp_path: Path, own: str, picked: str
 ) -> None:
-    diverge(repository, tmp_path, first=picked, second="juice", work=own)
-    repository.cherry_pick("first")
-    repository.merge("second")
-    [conflict] = repository.conflicts()
+    diverge(replica, tmp_path, first=picked, second="juice", work=own)
+    cherry_pick(replica, "first")
+    merge(replica, "second")
+    [conflict] = conflicts(replica)
     assert sorted(conflict.place.contents) == [b'"juice"', b'"soup"', b'"tea"']
 
 
 def test_one_undo_takes_back_a_commit_that_moved_a_conflict_file(
-    repository: Repository, tmp_path: Path
+    replica: Replica, tmp_path: Path
 ) -> None:
-    diverge(repository, tmp_path, first="tea", work="soup")
-    repository.merge("first")
-    merged = repository.tip()
+    diverge(replica, tmp_path, first="tea", work="soup")
+    merge(replica, "first")
+    merged = tip(replica)
     (tmp_path / "menu.json").rename(tmp_path / "card.json")
-    repository.commit("rename")
+    commit_worktree(replica, "rename")
 
-    repository.undo()
-    assert repository.tip() == merged
+    undo(replica)
+    assert tip(replica) == merged
     assert {path.name for path in tmp_path.glob("*.json*")} == {"card.json", "menu.json.conflict"}
-    repository.redo()
+    redo(replica)
     assert {path.name for path in tmp_path.glob("*.json*")} == {"card.json", "card.json.conflict"}
 
 
-def test_a_refused_amend_moves_no_conflict_file(repository: Repository, tmp_path: Path) -> None:
-    diverge(repository, tmp_path, first="tea", work="soup")
-    repository.merge("first")
+def test_a_refused_amend_moves_no_conflict_file(replica: Replica, tmp_path: Path) -> None:
+    diverge(replica, tmp_path, first="tea", work="soup")
+    merge(replica, "first")
     (tmp_path / "menu.json").rename(tmp_path / "card.json")
     with pytest.raises(Refused, match="canonical merge"):
-        repository.commit("rename", amend=True)
+        commit_worktree(replica, "rename", amend=True)
     assert (tmp_path / "menu.json.conflict").exists()
 
 
 def test_stash_refuses_markers_without_their_conflict_file(
-    repository: Repository, tmp_path: Path
+    replica: Replica, tmp_path: Path
 ) -> None:
-    diverge(repository, tmp_path, first="tea", work="soup")
-    repository.merge("first", markers=True)
+    diverge(replica, tmp_path, first="tea", work="soup")
+    merge(replica, "first", markers=True)
     (tmp_path / "menu.json.conflict").unlink()
     with pytest.raises(Refused, match="markers"):
-        repository.stash()
+        stash(replica)

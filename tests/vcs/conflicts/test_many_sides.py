@@ -8,26 +8,32 @@ from pathlib import Path
 import pytest
 from people import commit, files_in, new_repository, write
 
-from pyvcs.conflicts.open_conflicts import open_conflicts
+from pyvcs.conflicts.open_conflicts import conflicts, open_conflicts
 from pyvcs.errors import Refused
+from pyvcs.operations.branch import switch
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.operations.merge import merge
 from pyvcs.operations.resolve import resolve
-from pyvcs.repository import Repository
+from pyvcs.queries.branches import branches
+from pyvcs.queries.commit_files import read_file
+from pyvcs.replica import Replica
 
 NAMES = ["ada", "bob", "cid", "dan", "eva", "fay", "gus"]
 
 
-def all_disagree(folder: Path, path: str, base: str, versions: list[str]) -> Repository:
+def all_disagree(folder: Path, path: str, base: str, versions: list[str]) -> Replica:
     """A repository on a branch of the first version, into which all the others were merged."""
-    repository = new_repository(folder)
-    commit(repository, {path: base}, "base")
+    replica = new_repository(folder)
+    commit(replica, {path: base}, "base")
     for name, version in zip(NAMES, versions, strict=False):
-        repository.switch(name, create=True)
-        commit(repository, {path: version}, name)
-        repository.switch("main")
-    repository.switch(NAMES[0])
+        switch(replica, name, create=True)
+        commit(replica, {path: version}, name)
+        switch(replica, "main")
+    switch(replica, NAMES[0])
     for name in NAMES[1 : len(versions)]:
-        repository.merge(name)
-    return repository
+        merge(replica, name)
+    return replica
 
 
 def versions_of_a_line() -> list[str]:
@@ -35,27 +41,27 @@ def versions_of_a_line() -> list[str]:
 
 
 def test_an_edit_elsewhere_leaves_every_side_open(tmp_path: Path) -> None:
-    repository = all_disagree(tmp_path, "poem", "title\n\nby nobody\n\nend\n", versions_of_a_line())
-    commit(repository, {"poem": files_in(tmp_path)["poem"].replace(b"end", b"The End")})
-    listed = {side for conflict in repository.conflicts() for side in conflict.place.contents}
+    replica = all_disagree(tmp_path, "poem", "title\n\nby nobody\n\nend\n", versions_of_a_line())
+    commit(replica, {"poem": files_in(tmp_path)["poem"].replace(b"end", b"The End")})
+    listed = {side for conflict in conflicts(replica) for side in conflict.place.contents}
     assert listed == {f"by {name}\n".encode() for name in NAMES}
 
 
 def test_a_program_that_writes_a_file_leaves_its_conflicts_open_too(tmp_path: Path) -> None:
     base = {"by": "nobody", "year": 1900}
     versions = [json.dumps({**base, "by": name}, indent=1) for name in NAMES[:3]]
-    repository = all_disagree(tmp_path, "book.json", json.dumps(base, indent=1), versions)
-    shown = json.loads(repository.read(repository.branches()[0], "book.json"))
-    assert [len(conflict.place.sides) for conflict in repository.conflicts()] == [3]
-    repository.commit("year", changes={"book.json": json.dumps({**shown, "year": 2000}).encode()})
-    assert [len(conflict.place.sides) for conflict in repository.conflicts()] == [3]
-    repository.commit("by", changes={"book.json": json.dumps({"by": "all three"}).encode()})
-    assert len(repository.conflicts()) == 1
+    replica = all_disagree(tmp_path, "book.json", json.dumps(base, indent=1), versions)
+    shown = json.loads(read_file(replica, branches(replica)[0], "book.json"))
+    assert [len(conflict.place.sides) for conflict in conflicts(replica)] == [3]
+    commit_changes(replica, "year", {"book.json": json.dumps({**shown, "year": 2000}).encode()})
+    assert [len(conflict.place.sides) for conflict in conflicts(replica)] == [3]
+    commit_changes(replica, "by", {"book.json": json.dumps({"by": "all three"}).encode()})
+    assert len(conflicts(replica)) == 1
 
 
 def test_ours_is_what_stood_here_before(tmp_path: Path) -> None:
-    repository = all_disagree(tmp_path, "poem", "title\n\nby nobody\n\nend\n", versions_of_a_line())
-    resolve(repository._replica, b"poem", take="ours")
+    replica = all_disagree(tmp_path, "poem", "title\n\nby nobody\n\nend\n", versions_of_a_line())
+    resolve(replica, b"poem", take="ours")
     assert files_in(tmp_path)["poem"].decode() == versions_of_a_line()[0]
 
 
@@ -65,31 +71,31 @@ def test_ours_is_ours_where_one_side_is_shown(tmp_path: Path, path: str) -> None
         json.dumps({"by": name}) + ("" if path.endswith("json") else "\0")
         for name in ("nobody", *NAMES)
     )
-    repository = all_disagree(tmp_path, path, base, versions)
-    resolve(repository._replica, path.encode(), take="ours")
+    replica = all_disagree(tmp_path, path, base, versions)
+    resolve(replica, path.encode(), take="ours")
     assert files_in(tmp_path)[path].decode() == versions[0]
 
 
 def test_only_an_answer_closes_a_conflict_that_the_file_does_not_show(tmp_path: Path) -> None:
-    repository = all_disagree(tmp_path, "data", "\0 0", ["\0 1", "\0 2", "\0 3"])
+    replica = all_disagree(tmp_path, "data", "\0 0", ["\0 1", "\0 2", "\0 3"])
     write(tmp_path, {"data": files_in(tmp_path)["data"] + b" and more"})
-    repository.commit("more")
-    assert len(open_conflicts(repository._replica)) == 2
-    resolve(repository._replica, b"data")
-    repository.commit("settled")
-    assert open_conflicts(repository._replica) == ()
+    commit_worktree(replica, "more")
+    assert len(open_conflicts(replica)) == 2
+    resolve(replica, b"data")
+    commit_worktree(replica, "settled")
+    assert open_conflicts(replica) == ()
 
 
 def test_both_sides_are_taken_where_they_fit(tmp_path: Path) -> None:
     lists = [f"list:\n{name}\n" for name in NAMES]
     guests = all_disagree(tmp_path / "list", "guests", "list:\n", lists)
-    resolve(guests._replica, b"guests", take="both")
+    resolve(guests, b"guests", take="both")
     first, ours, *others = files_in(tmp_path / "list")["guests"].decode().split()
     assert [first, ours, *sorted(others)] == ["list:", *NAMES]
     versions = [json.dumps({"by": name}) for name in NAMES[:3]]
     value = all_disagree(tmp_path / "value", "value.json", versions[2], versions[:2])
     with pytest.raises(Refused, match="has no side 'both'"):
-        resolve(value._replica, b"value.json", take="both")
+        resolve(value, b"value.json", take="both")
 
 
 def test_ours_has_our_edit_of_an_item_that_one_deletes_and_another_edits(tmp_path: Path) -> None:
@@ -101,7 +107,7 @@ def test_ours_has_our_edit_of_an_item_that_one_deletes_and_another_edits(tmp_pat
             json.dumps([{"boat": f"Tern {number}"}, *each], indent=1)
             for each in ([gull], *versions)
         )
-        repository = all_disagree(tmp_path / str(number), "l.json", base, texts)
-        resolve(repository._replica, b"l.json", take="ours")
+        replica = all_disagree(tmp_path / str(number), "l.json", base, texts)
+        resolve(replica, b"l.json", take="ours")
         [_, ours] = json.loads(files_in(tmp_path / str(number))["l.json"])
         assert ours["berth"] == 5

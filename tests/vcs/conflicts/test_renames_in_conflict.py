@@ -10,38 +10,39 @@ from people import Files, commit, files_in, merged_branches, write
 from terminal import Terminal
 
 from pyvcs.conflicts.answers import Answer
-from pyvcs.conflicts.open_conflicts import open_conflicts
+from pyvcs.conflicts.open_conflicts import conflicts, open_conflicts
+from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.resolve import resolve
 from pyvcs.operations.undo import undo
-from pyvcs.repository import Repository
+from pyvcs.replica import Replica
 
 TEXT = "".join(f"line {number}\n" for number in range(10))
 OTHER = "".join(f"other {number}\n" for number in range(10))
 EDITED = TEXT + "more\n"
 
 
-def two_names(folder: Path) -> Repository:
+def two_names(folder: Path) -> Replica:
     """Ours and theirs gave a file different names; theirs edited it as well."""
     theirs: Files = {"a": None, "z": EDITED}
     return merged_branches(folder, {"a": TEXT}, {"a": None, "m": TEXT}, theirs)
 
 
-def a_new_file_that_followed(folder: Path) -> Repository:
+def a_new_file_that_followed(folder: Path) -> Replica:
     """Ours renamed a folder, theirs put a file into it."""
     base: Files = {"old/a": TEXT, "old/b": OTHER}
     ours: Files = {"old/a": None, "old/b": None, "new/a": TEXT, "new/b": OTHER}
     return merged_branches(folder, base, ours, {"old/c": "new file\n"})
 
 
-def kinds(repository: Repository) -> list[tuple[str, str]]:
+def kinds(replica: Replica) -> list[tuple[str, str]]:
     """Kind and path of what is open."""
-    found = open_conflicts(repository._replica)
+    found = open_conflicts(replica)
     return [(str(item.kind), item.path.decode()) for item in found]
 
 
 def test_an_edit_follows_the_rename_of_the_other_side(tmp_path: Path) -> None:
-    repository = merged_branches(tmp_path, {"a": TEXT}, {"a": None, "d/b": TEXT}, {"a": EDITED})
-    assert kinds(repository) == []
+    replica = merged_branches(tmp_path, {"a": TEXT}, {"a": None, "d/b": TEXT}, {"a": EDITED})
+    assert kinds(replica) == []
     assert files_in(tmp_path) == {"keep": b"x\n", "d/b": EDITED.encode()}
 
 
@@ -49,42 +50,42 @@ def test_an_edit_follows_the_rename_of_the_other_side(tmp_path: Path) -> None:
 def test_of_two_names_the_one_of_a_side_is_kept_with_all_edits(
     tmp_path: Path, side: Answer, name: str
 ) -> None:
-    repository = two_names(tmp_path)
-    assert kinds(repository) == [("rename/rename", "z")]
-    resolve(repository._replica, b"m", take=side)
+    replica = two_names(tmp_path)
+    assert kinds(replica) == [("rename/rename", "z")]
+    resolve(replica, b"m", take=side)
     assert files_in(tmp_path) == {"keep": b"x\n", name: EDITED.encode()}
-    assert repository.conflicts(repository.commit("resolved")) == ()
+    assert conflicts(replica, commit_worktree(replica, "resolved")) == ()
 
 
 def test_taking_the_base_puts_the_old_name_back(tmp_path: Path) -> None:
-    repository = two_names(tmp_path)
-    resolve(repository._replica, b"m", take="base")
+    replica = two_names(tmp_path)
+    resolve(replica, b"m", take="base")
     assert files_in(tmp_path) == {"keep": b"x\n", "a": EDITED.encode()}
-    undo(repository._replica)
+    undo(replica)
     assert files_in(tmp_path)["z"] == EDITED.encode()
 
 
 def test_all_conflicts_of_a_renamed_file_are_stored_in_one_pack(tmp_path: Path) -> None:
     sides: list[Files] = [{"a.json": json.dumps(dict.fromkeys("abcdefgh", n))} for n in range(3)]
-    repository = merged_branches(tmp_path, *sides)
+    replica = merged_branches(tmp_path, *sides)
     (tmp_path / "a.json").rename(tmp_path / "b.json")
-    before = len(repository._replica.store.packs)
-    repository.commit("renamed")
-    assert kinds(repository) == [("value", "b.json")] * 8
-    repository._replica.store.refresh()
-    assert len(repository._replica.store.packs) <= before + 2
+    before = len(replica.store.packs)
+    commit_worktree(replica, "renamed")
+    assert kinds(replica) == [("value", "b.json")] * 8
+    replica.store.refresh()
+    assert len(replica.store.packs) <= before + 2
 
 
 def test_a_new_file_in_a_renamed_folder_follows(tmp_path: Path) -> None:
-    repository = a_new_file_that_followed(tmp_path)
-    assert kinds(repository) == []
+    replica = a_new_file_that_followed(tmp_path)
+    assert kinds(replica) == []
     assert "new/c" in files_in(tmp_path)
 
 
 def test_a_file_that_goes_back_overwrites_no_other(tmp_path: Path) -> None:
-    repository = two_names(tmp_path)
+    replica = two_names(tmp_path)
     write(tmp_path, {"a": "mine\n"})
-    resolve(repository._replica, b"m", take="base")
+    resolve(replica, b"m", take="base")
     assert files_in(tmp_path)["a"] == EDITED.encode()
     assert b"mine\n" in files_in(tmp_path).values()
 
@@ -93,9 +94,9 @@ def test_a_file_that_goes_back_overwrites_no_other(tmp_path: Path) -> None:
 def test_a_renamed_file_that_was_deleted_is_kept_or_not(
     tmp_path: Path, side: Answer, is_kept: bool
 ) -> None:
-    repository = merged_branches(tmp_path, {"a": TEXT}, {"a": None, "b": TEXT}, {"a": None})
-    assert kinds(repository) == [("rename/delete", "b")]
-    resolve(repository._replica, b"b", take=side)
+    replica = merged_branches(tmp_path, {"a": TEXT}, {"a": None, "b": TEXT}, {"a": None})
+    assert kinds(replica) == [("rename/delete", "b")]
+    resolve(replica, b"b", take=side)
     assert ("b" in files_in(tmp_path)) == is_kept
 
 
@@ -117,12 +118,12 @@ def test_undo_puts_folders_back_that_stood_where_the_file_goes(
 ) -> None:
     ours: Files = {"a": None, "m": TEXT, "z/q": "in z\n"}
     theirs: Files = {"a": None, "z": EDITED, "m/r": "in m\n"}
-    repository = merged_branches(tmp_path, {"a": TEXT}, ours, theirs)
+    replica = merged_branches(tmp_path, {"a": TEXT}, ours, theirs)
     before = files_in(tmp_path)
     assert set(before) > {"keep", "m/r", "z/q"}
-    resolve(repository._replica, b"m", take=side)
+    resolve(replica, b"m", take=side)
     assert files_in(tmp_path) != before
-    undo(repository._replica)
+    undo(replica)
     assert files_in(tmp_path) == before
 
 
@@ -136,14 +137,14 @@ def test_the_name_of_a_side_does_not_drop_what_the_other_wrote_elsewhere(
     text, our_text, their_text = (json.dumps(each, indent=1) for each in (base, ours, theirs))
     ours_now: Files = {"a.json": None, "m.json": our_text}
     theirs_now: Files = {"a.json": None, "z.json": their_text}
-    repository = merged_branches(tmp_path, {"a.json": text}, ours_now, theirs_now)
-    resolve(repository._replica, take=side)
+    replica = merged_branches(tmp_path, {"a.json": text}, ours_now, theirs_now)
+    resolve(replica, take=side)
     (name,) = set(files_in(tmp_path)) - {"keep"}
     taken = ours if side == "ours" else theirs
     assert json.loads(files_in(tmp_path)[name]) == {**base, "one": 1, "other": 2, "x": taken["x"]}
 
 
-def in_conflict(folder: Path, name: str = "a") -> Repository:
+def in_conflict(folder: Path, name: str = "a") -> Replica:
     """A file that ours and theirs changed at one place."""
     texts = [TEXT, TEXT.replace("line 5", "ours"), TEXT.replace("line 5", "theirs")]
     if name.endswith(".json"):
@@ -155,59 +156,59 @@ def in_conflict(folder: Path, name: str = "a") -> Repository:
 @pytest.mark.parametrize(("old", "new"), [("a", "b"), ("a.json", "d/b.json")])
 def test_a_conflict_follows_a_file_that_is_renamed(tmp_path: Path, old: str, new: str) -> None:
     """To rename it says nothing about what is in it."""
-    repository = in_conflict(tmp_path, old)
-    ((kind, _),) = kinds(repository)
+    replica = in_conflict(tmp_path, old)
+    ((kind, _),) = kinds(replica)
     (tmp_path / new).parent.mkdir(exist_ok=True)
     (tmp_path / old).rename(tmp_path / new)
-    oid = repository.commit("renamed")
-    assert kinds(repository) == [(kind, new)]
-    assert len(repository.conflicts(oid)) == 1
-    resolve(repository._replica, new.encode(), take="theirs")
+    oid = commit_worktree(replica, "renamed")
+    assert kinds(replica) == [(kind, new)]
+    assert len(conflicts(replica, oid)) == 1
+    resolve(replica, new.encode(), take="theirs")
     assert b"theirs" in files_in(tmp_path)[new] or b'"x": 2' in files_in(tmp_path)[new]
-    assert repository.conflicts(repository.commit("resolved")) == ()
+    assert conflicts(replica, commit_worktree(replica, "resolved")) == ()
 
 
 @pytest.mark.parametrize("take", ["theirs", None])
 def test_a_renamed_file_can_be_resolved_before_the_commit(
     tmp_path: Path, take: Answer | None
 ) -> None:
-    repository = in_conflict(tmp_path)
+    replica = in_conflict(tmp_path)
     Terminal(tmp_path).run("mv", "a", "b")
-    resolve(repository._replica, b"b", take=take)
+    resolve(replica, b"b", take=take)
     assert b"theirs" in files_in(tmp_path)["b"]
-    assert repository.conflicts(repository.commit("both")) == ()
+    assert conflicts(replica, commit_worktree(replica, "both")) == ()
 
 
 def test_a_document_that_was_renamed_can_be_resolved_before_the_commit(tmp_path: Path) -> None:
-    repository = in_conflict(tmp_path, "a.json")
+    replica = in_conflict(tmp_path, "a.json")
     Terminal(tmp_path).run("mv", "a.json", "b.json")
-    resolve(repository._replica, b"b.json", take="theirs")
+    resolve(replica, b"b.json", take="theirs")
     assert b'"x": 2' in files_in(tmp_path)["b.json"]
-    assert repository.conflicts(repository.commit("both")) == ()
+    assert conflicts(replica, commit_worktree(replica, "both")) == ()
 
 
 @pytest.mark.parametrize("first", ["a", "b"])
 def test_a_conflict_follows_files_that_move_in_a_chain(tmp_path: Path, first: str) -> None:
     base: Files = {"a": TEXT, "b": OTHER}
-    repository = merged_branches(tmp_path, base, {"a": TEXT + "ours\n"}, {"a": TEXT + "theirs\n"})
+    replica = merged_branches(tmp_path, base, {"a": TEXT + "ours\n"}, {"a": TEXT + "theirs\n"})
     (second,) = base.keys() - {first}
     Terminal(tmp_path).run("mv", first, "c")
     Terminal(tmp_path).run("mv", second, first)
-    repository.commit("renamed")
-    assert kinds(repository) == [("contents", "c" if first == "a" else "b")]
+    commit_worktree(replica, "renamed")
+    assert kinds(replica) == [("contents", "c" if first == "a" else "b")]
 
 
 def test_a_conflict_does_not_move_to_a_backup(tmp_path: Path) -> None:
     sides: list[Files] = [{"a.json": f'{{"n": {n}, "m": 0}}'} for n in range(3)]
-    repository = merged_branches(tmp_path, *sides)
+    replica = merged_branches(tmp_path, *sides)
     merged = (tmp_path / "a.json").read_text()
     write(tmp_path, {"old.json": merged, "a.json": merged.replace('"m": 0', '"m": 1')})
-    assert kinds(repository) == [("value", "a.json")]
+    assert kinds(replica) == [("value", "a.json")]
 
 
 def test_a_kept_file_stays_where_it_was_moved_since(tmp_path: Path) -> None:
-    repository = merged_branches(tmp_path, {"a": TEXT}, {"a": None, "b": TEXT}, {"a": None})
-    commit(repository, {"b": None, "c": TEXT})
-    commit(repository, {"b": OTHER})
-    resolve(repository._replica, b"c", take="ours")
+    replica = merged_branches(tmp_path, {"a": TEXT}, {"a": None, "b": TEXT}, {"a": None})
+    commit(replica, {"b": None, "c": TEXT})
+    commit(replica, {"b": OTHER})
+    resolve(replica, b"c", take="ours")
     assert files_in(tmp_path) == {"keep": b"x\n", "b": OTHER.encode(), "c": TEXT.encode()}

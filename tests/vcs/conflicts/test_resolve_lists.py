@@ -11,6 +11,7 @@ from people import Files, files_in, merged_branches
 from pyvcs.conflicts.answers import Answer
 from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.operations.resolve import resolve
+from pyvcs.operations.undo import undo
 
 
 @pytest.mark.parametrize(("take", "run"), [("ours", [7, 8]), ("theirs", [8, 7]), ("base", [7, 8])])
@@ -18,10 +19,10 @@ def test_the_side_that_is_taken_of_two_insertions_comes_first(
     tmp_path: Path, take: Answer, run: list[int]
 ) -> None:
     base, ours, theirs = (json.dumps({"l": [1, 2, *new, 3, 4]}, indent=1) for new in ([], [7], [8]))
-    repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
-    [item] = open_conflicts(repository._replica)
+    replica = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
+    [item] = open_conflicts(replica)
     assert (item.kind, item.pointer) == ("order", "/l")
-    resolve(repository._replica, b"l.json", take=take)
+    resolve(replica, b"l.json", take=take)
     assert json.loads(files_in(tmp_path)["l.json"]) == {"l": [1, 2, *run, 3, 4]}
 
 
@@ -40,10 +41,10 @@ def test_a_side_can_be_taken_of_a_list_and_of_items_in_it(
         json.dumps([{"id": 1}, *new, {"id": 2}])
         for new in ([], [{"id": 7, "b": "x"}, {"id": 8}], [{"id": 7, "b": "y"}, {"id": 9}])
     )
-    repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
-    kinds = [str(item.kind) for item in open_conflicts(repository._replica)]
+    replica = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
+    kinds = [str(item.kind) for item in open_conflicts(replica)]
     assert sorted(kinds) == ["order", "value"]
-    resolve(repository._replica, b"l.json", take=take)
+    resolve(replica, b"l.json", take=take)
     assert json.loads(files_in(tmp_path)["l.json"]) == expected
 
 
@@ -59,9 +60,9 @@ def test_a_side_is_taken_at_every_place_of_a_list(
     tmp_path: Path, take: Answer, expected: list[int]
 ) -> None:
     base, ours, theirs = (json.dumps(each) for each in ([1, 2], [7, 1, 2, 9], [8, 1, 2, 6]))
-    repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
-    assert [len(item.place.sides) for item in open_conflicts(repository._replica)] == [2]
-    resolve(repository._replica, b"l.json", take=take)
+    replica = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
+    assert [len(item.place.sides) for item in open_conflicts(replica)] == [2]
+    resolve(replica, b"l.json", take=take)
     assert json.loads(files_in(tmp_path)["l.json"]) == expected
 
 
@@ -76,8 +77,8 @@ def test_no_answer_restores_what_a_side_removed_beside_two_insertions(
         json.dumps([{"id": n, "berth": n} for n in ids])
         for ids in ([1, 2, 3, 5], [1, 2, 3, 7], [1, 5, 8])
     )
-    repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
-    resolve(repository._replica, b"l.json", take=take)
+    replica = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
+    resolve(replica, b"l.json", take=take)
     assert [item["id"] for item in json.loads(files_in(tmp_path)["l.json"])] == expected
 
 
@@ -93,8 +94,8 @@ def test_records_are_reordered_as_they_were_written(
     base, ours, theirs, expected = (
         "\n".join(map(record.format, each)) for each in ([1, 2, 3, 5], [1, 2, 3, 7], [1, 5, 8], ids)
     )
-    repository = merged_branches(tmp_path, {name: base}, {name: ours}, {name: theirs})
-    resolve(repository._replica, name.encode(), take=take)
+    replica = merged_branches(tmp_path, {name: base}, {name: ours}, {name: theirs})
+    resolve(replica, name.encode(), take=take)
     assert files_in(tmp_path)[name].decode() == expected
 
 
@@ -102,18 +103,18 @@ def test_records_are_reordered_as_they_were_written(
 def test_a_list_and_a_word_take_turns_in_yaml(tmp_path: Path, take: Answer) -> None:
     versions = {"base": "a: {n: 1}\n", "ours": "a:\n  - n: 1\n  - 2\n", "theirs": "a: word\n"}
     files: list[Files] = [{"l.yaml": each} for each in versions.values()]
-    repository = merged_branches(tmp_path, *files)
-    resolve(repository._replica, b"l.yaml", take=take)
+    replica = merged_branches(tmp_path, *files)
+    resolve(replica, b"l.yaml", take=take)
     assert files_in(tmp_path)["l.yaml"].decode() == versions[str(take)]
-    repository.undo()
-    resolve(repository._replica, b"l.yaml", pointer="/a", value=b"5")
+    undo(replica)
+    resolve(replica, b"l.yaml", pointer="/a", value=b"5")
     assert files_in(tmp_path)["l.yaml"] == b"a: 5\n"
 
 
 def test_a_list_replaces_a_block_mapping_of_yaml(tmp_path: Path) -> None:
     base, ours, theirs = ("a: x\n", "a:\n  b: y\n", "a:\n  b: z\n")
-    repository = merged_branches(tmp_path, {"l.yaml": base}, {"l.yaml": ours}, {"l.yaml": theirs})
-    resolve(repository._replica, b"l.yaml", pointer="/a", value=b'["p", "q"]')
+    replica = merged_branches(tmp_path, {"l.yaml": base}, {"l.yaml": ours}, {"l.yaml": theirs})
+    resolve(replica, b"l.yaml", pointer="/a", value=b'["p", "q"]')
     assert files_in(tmp_path)["l.yaml"] == b'a: ["p", "q"]\n'
 
 
@@ -126,10 +127,10 @@ def test_an_insertion_between_two_cards_that_the_other_side_swapped_needs_a_revi
     tmp_path: Path, take: Answer, names: str
 ) -> None:
     base, ours, theirs = cards(*"ab"), cards(*"axb"), cards(*"ba")
-    repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
-    assert [item.kind for item in open_conflicts(repository._replica)] == ["review"]
+    replica = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
+    assert [item.kind for item in open_conflicts(replica)] == ["review"]
     assert sorted(card["id"] for card in json.loads(files_in(tmp_path)["l.json"])) == list("abx")
-    resolve(repository._replica, b"l.json", take=take)
+    resolve(replica, b"l.json", take=take)
     assert files_in(tmp_path)["l.json"].decode() == cards(*names)
 
 
@@ -138,9 +139,9 @@ def test_an_answer_to_a_review_keeps_the_changes_that_are_not_in_doubt(
     tmp_path: Path, take: Answer, new: list[str]
 ) -> None:
     base, ours, theirs = cards(*"abcd"), cards("a1", *"xcd"), cards(*"ac", "d2")
-    repository = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
-    assert [item.kind for item in open_conflicts(repository._replica)] == ["review"]
-    resolve(repository._replica, b"l.json", take=take)
+    replica = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
+    assert [item.kind for item in open_conflicts(replica)] == ["review"]
+    resolve(replica, b"l.json", take=take)
     assert files_in(tmp_path)["l.json"].decode() == cards("a1", *new, "c", "d2")
 
 
@@ -148,8 +149,8 @@ def test_an_array_of_tables_goes_with_its_last_table(tmp_path: Path) -> None:
     base, ours, theirs = (
         "n = 1\n" + "".join(f"\n[[pier]]\nid = {n}\n" for n in ids) for ids in ([1, 2], [1], [2])
     )
-    repository = merged_branches(tmp_path, {"l.toml": base}, {"l.toml": ours}, {"l.toml": theirs})
-    assert (open_conflicts(repository._replica), files_in(tmp_path)["l.toml"]) == ((), b"n = 1\n")
+    replica = merged_branches(tmp_path, {"l.toml": base}, {"l.toml": ours}, {"l.toml": theirs})
+    assert (open_conflicts(replica), files_in(tmp_path)["l.toml"]) == ((), b"n = 1\n")
 
 
 def test_a_table_stays_without_its_last_key(tmp_path: Path) -> None:

@@ -4,7 +4,11 @@ from __future__ import annotations
 
 import json
 
-from pyvcs.repository import Repository
+from pyvcs.conflicts.open_conflicts import conflicts
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.queries.commit_files import read_file
+from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
 
 
 def berths(gull: int, *new: str) -> dict[str, bytes]:
@@ -13,37 +17,37 @@ def berths(gull: int, *new: str) -> dict[str, bytes]:
 
 
 def test_a_conflict_stays_resolved_when_another_person_moves_its_item() -> None:
-    ada, bo = Repository.in_memory(), Repository.in_memory()
-    ada.commit("start", changes=berths(1))
-    bo.sync(ada, allow_unrelated=True)
-    ada.commit("two", changes=berths(2))
-    bo.commit("three", changes=berths(3))
-    bo.sync(ada)
-    shown = json.loads(bo.read("main", "boats.json"))[1]["berth"]
-    assert [conflict.pointer for conflict in bo.conflicts()] == ["/1/berth"]
-    ada.commit("settled", changes={**berths(4), "boats.json.conflict": None})
-    bo.commit("a new boat", changes=berths(shown, "Skua"))
-    assert [conflict.pointer for conflict in bo.conflicts()] == ["/2/berth"]
-    bo.sync(ada)
-    assert bo.conflicts() == ()
-    assert bo.read("main", "boats.json") == berths(4, "Skua")["boats.json"]
+    ada, bo = Replica.in_memory(), Replica.in_memory()
+    commit_changes(ada, "start", berths(1))
+    sync(bo, ada, allow_unrelated=True)
+    commit_changes(ada, "two", berths(2))
+    commit_changes(bo, "three", berths(3))
+    sync(bo, ada)
+    shown = json.loads(read_file(bo, "main", "boats.json"))[1]["berth"]
+    assert [conflict.pointer for conflict in conflicts(bo)] == ["/1/berth"]
+    commit_changes(ada, "settled", {**berths(4), "boats.json.conflict": None})
+    commit_changes(bo, "a new boat", berths(shown, "Skua"))
+    assert [conflict.pointer for conflict in conflicts(bo)] == ["/2/berth"]
+    sync(bo, ada)
+    assert conflicts(bo) == ()
+    assert read_file(bo, "main", "boats.json") == berths(4, "Skua")["boats.json"]
 
 
 def test_a_conflict_stays_resolved_when_another_person_has_a_merge_with_more_heads() -> None:
     """The heads are merged by oid, so try some in which the third one comes between the others."""
     for number in range(6):
-        ada, bo, cy = (Repository.in_memory() for _ in range(3))
-        ada.commit("start", changes=berths(1))
+        ada, bo, cy = (Replica.in_memory() for _ in range(3))
+        commit_changes(ada, "start", berths(1))
         for other in (bo, cy):
-            other.sync(ada, allow_unrelated=True)
-        ada.commit("two", changes=berths(2))
-        bo.commit("three", changes=berths(3))
-        cy.commit("a new boat", changes=berths(1, f"Skua {number}"))
-        ada.sync(bo)
-        bo.sync(cy)
-        ada.commit("settled", changes={**berths(4), "boats.json.conflict": None})
-        bo.commit("elsewhere", changes={"notes.txt": b"moored"})
-        assert len(bo.conflicts()) == 1
-        bo.sync(ada)
-        assert bo.conflicts() == ()
-        assert bo.read("main", "boats.json") == berths(4, f"Skua {number}")["boats.json"]
+            sync(other, ada, allow_unrelated=True)
+        commit_changes(ada, "two", berths(2))
+        commit_changes(bo, "three", berths(3))
+        commit_changes(cy, "a new boat", berths(1, f"Skua {number}"))
+        sync(ada, bo)
+        sync(bo, cy)
+        commit_changes(ada, "settled", {**berths(4), "boats.json.conflict": None})
+        commit_changes(bo, "elsewhere", {"notes.txt": b"moored"})
+        assert len(conflicts(bo)) == 1
+        sync(bo, ada)
+        assert conflicts(bo) == ()
+        assert read_file(bo, "main", "boats.json") == berths(4, f"Skua {number}")["boats.json"]

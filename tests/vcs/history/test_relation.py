@@ -7,8 +7,11 @@ import random
 import pytest
 from replicas import Team, settle
 
-from pyvcs import Relation
+from pyvcs.history.commit_history import Relation
 from pyvcs.objects.oid import Oid
+from pyvcs.queries.branches import tip
+from pyvcs.queries.revision import relation
+from pyvcs.sync.sync import sync
 
 
 def test_two_commits_are_before_after_equal_or_concurrent() -> None:
@@ -18,11 +21,11 @@ def test_two_commits_are_before_after_equal_or_concurrent() -> None:
     ours, theirs = team.commit(0, {"a": b"2"}), team.commit(1, {"b": b"2"})
     settle(team.replicas)
     here = team.replicas[0]
-    assert here.relation(first, ours) is Relation.BEFORE
-    assert here.relation(ours, first) is Relation.AFTER
-    assert here.relation("main", str(here.tip())) is Relation.EQUAL
-    assert here.relation(ours, theirs) is Relation.CONCURRENT
-    assert here.relation(theirs, "main") is Relation.BEFORE
+    assert relation(here, first, ours) is Relation.BEFORE
+    assert relation(here, ours, first) is Relation.AFTER
+    assert relation(here, "main", str(tip(here))) is Relation.EQUAL
+    assert relation(here, ours, theirs) is Relation.CONCURRENT
+    assert relation(here, theirs, "main") is Relation.BEFORE
 
 
 @pytest.mark.parametrize("seed", range(3))
@@ -35,9 +38,9 @@ def test_it_says_what_the_sets_of_ancestors_say(seed: int) -> None:
     for number in range(25):
         made.append(team.commit(at := rng.randrange(3), {f"{at}": b"%d" % number}))
         if rng.random() < 0.4:
-            team.replicas[at].sync(team.replicas[(at + 1) % 3])
+            sync(team.replicas[at], team.replicas[(at + 1) % 3])
     settle(team.replicas)
-    history = team.replicas[0]._replica.history
+    history = team.replicas[0].history
     above = {oid: set(history.latest_first([oid])) for oid in made}
     for one in made:
         for other in made:

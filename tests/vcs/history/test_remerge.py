@@ -10,56 +10,65 @@ import pytest
 from people import ADA
 from terminal import Terminal
 
-from pyvcs import Oid, Repository
 from pyvcs.history.remerge import KEY
 from pyvcs.merge.canonical import ENGINE
 from pyvcs.merge.server_merge import AUTHOR
 from pyvcs.objects.commit import SERVER_MERGE
+from pyvcs.objects.oid import Oid
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.operations.fsck import check
 from pyvcs.operations.heads import publish_object, with_heads
+from pyvcs.queries.blame import blame_lines, blame_values
+from pyvcs.queries.commit_files import read_commit
+from pyvcs.queries.diff import show
+from pyvcs.queries.log import log
+from pyvcs.queries.revision import resolve_commit
+from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
 
 CLAIMS = ["this engine", "a newer engine", "an older engine", "a server"]
 LINES = "1\n2\n3\n4\n5\n"
 
 
-def commit(repository: Repository, files: Mapping[str, str | None]) -> Oid:
+def commit(repository: Replica, files: Mapping[str, str | None]) -> Oid:
     changes = {path: None if text is None else text.encode() for path, text in files.items()}
-    return repository.commit("edit", changes=changes, author=ADA)
+    return commit_changes(repository, "edit", changes, author=ADA)
 
 
-def forge(peer: Repository, claim: str, files: Mapping[str, str | None]) -> Oid:
+def forge(peer: Replica, claim: str, files: Mapping[str, str | None]) -> Oid:
     """Let a peer put changes into a merge, and bury it below more merges and commits."""
-    other, replica = Repository.in_memory(), peer._replica
+    other, replica = Replica.in_memory(), peer
     commit(peer, {"auth": LINES, "old": "hole\n", "rules.json": '{"admin": false}\n'})
-    other.sync(peer)
+    sync(other, peer)
     commit(peer, {"auth": "one" + LINES[1:], "old": "mended\n"})
     commit(other, {"auth": LINES[:-2] + "five\n"})
-    peer.sync(other, push=False)
-    merge = peer.read_commit(peer.resolve("main"))
-    merge = replace(merge, tree=peer.read_commit(commit(peer, files)).tree)
+    sync(peer, other, push=False)
+    merge = read_commit(peer, resolve_commit(peer, "main"))
+    merge = replace(merge, tree=read_commit(peer, commit(peer, files)).tree)
     if claim == "a server":
         extra = ((SERVER_MERGE, b"%d" % ENGINE),)
         merge = replace(merge, engine=None, author=AUTHOR, committer=AUTHOR, extra=extra)
     else:
         merge = replace(merge, engine=ENGINE + ("newer" in claim) - ("older" in claim))
     forged = publish_object(replica, merge)
-    top = replace(peer.read_commit(commit(peer, {"x": ""})), parents=(forged,))
+    top = replace(read_commit(peer, commit(peer, {"x": ""})), parents=(forged,))
     refs = with_heads(replica, replica.refs, "main", [publish_object(replica, top)])
     replica.ref_store.swap(replica.refs, refs, command="forge", now_ms=0)
     for number in range(3):
-        peer.sync(other)
+        sync(peer, other)
         commit(other, {"theirs": str(number)})
         commit(peer, {"ours": str(number)})
-    peer.sync(other)
+    sync(peer, other)
     return forged
 
 
-def victim_of(claim: str, files: Mapping[str, str | None]) -> tuple[Repository, Oid]:
-    peer, victim = Repository.in_memory(), Repository.in_memory()
+def victim_of(claim: str, files: Mapping[str, str | None]) -> tuple[Replica, Oid]:
+    peer, victim = Replica.in_memory(), Replica.in_memory()
     forged = forge(peer, claim, files)
-    notes = victim.sync(peer).notes
+    notes = sync(victim, peer).notes
     assert (forged.short() in "".join(notes)) == claim.endswith("er engine")
     commit(peer, {"later": ""})
-    assert not victim.sync(peer).notes
+    assert not sync(victim, peer).notes
     return victim, forged
 
 
@@ -67,14 +76,16 @@ def victim_of(claim: str, files: Mapping[str, str | None]) -> tuple[Repository, 
 def test_a_smuggled_line_is_the_change_of_its_merge(claim: str) -> None:
     victim, forged = victim_of(claim, {"auth": "one\n2\n3\nsmuggled\n4\nfive\n"})
     for _ in ("computed", "cached"):
-        [file] = victim.show(forged)
+        [file] = show(victim, forged)
         assert (file.old(), file.count_lines().added) == (b"one\n2\n3\n4\nfive\n", 1)
-        merges = [entry for entry in victim.log(with_changes=True) if entry.commit.is_automatic]
+        merges = [entry for entry in log(victim, with_changes=True) if entry.commit.is_automatic]
         assert len(merges) > 1
         assert [entry.oid for entry in merges if entry.changes] == [forged]
-        assert [entry.oid for entry in victim.log(changing=b"smuggled")] == [forged]
-        assert [line for line, by in victim.blame("auth") if by.commit == forged] == [b"smuggled\n"]
-    report = victim.fsck()
+        assert [entry.oid for entry in log(victim, changing=b"smuggled")] == [forged]
+        assert [line for line, by in blame_lines(victim, "auth") if by.commit == forged] == [
+            b"smuggled\n"
+        ]
+    report = check(victim)
     assert [each.oid for each in (*report.problems, *report.notes)] == [forged]
     assert report.is_clean == claim.endswith("er engine")
 
@@ -82,45 +93,45 @@ def test_a_smuggled_line_is_the_change_of_its_merge(claim: str) -> None:
 @pytest.mark.parametrize("claim", CLAIMS)
 def test_a_merge_that_takes_one_side_is_blamed_for_what_it_brings_back(claim: str) -> None:
     victim, forged = victim_of(claim, {"old": "hole\n"})
-    assert [by.commit for _, by in victim.blame("old")] == [forged]
-    assert next(victim.log(path="old")).oid == forged
-    assert next(victim.log(changing=b"mended")).oid == forged
-    assert forged not in [entry.oid for entry in victim.log(path="rules.json")]
+    assert [by.commit for _, by in blame_lines(victim, "old")] == [forged]
+    assert next(log(victim, path="old")).oid == forged
+    assert next(log(victim, changing=b"mended")).oid == forged
+    assert forged not in [entry.oid for entry in log(victim, path="rules.json")]
 
 
 def test_changed_values_and_added_and_deleted_files_are_shown() -> None:
     files = {"rules.json": '{"admin": true}\n', "new": "run me\n", "old": None}
     victim, forged = victim_of("this engine", files)
-    assert [file.letter for file in victim.show(forged)] == ["A", "D", "M"]
-    assert victim.blame_values("rules.json", "/admin")[0][2].commit == forged
-    assert victim.blame("new")[0][1].commit == forged
-    assert next(victim.log(paths=["old"])).oid == forged
+    assert [file.letter for file in show(victim, forged)] == ["A", "D", "M"]
+    assert blame_values(victim, "rules.json", "/admin")[0][2].commit == forged
+    assert blame_lines(victim, "new")[0][1].commit == forged
+    assert next(log(victim, paths=["old"])).oid == forged
 
 
 def test_honest_merges_of_many_heads_change_nothing_and_are_checked_once() -> None:
-    server, *writers = (Repository.in_memory() for _ in range(4))
-    server._replica.makes_server_merges = True
+    server, *writers = (Replica.in_memory() for _ in range(4))
+    server.makes_server_merges = True
     commit(server, {"list": "[]\n", "lines": LINES})
     for step in range(4):
         for writer in writers:
-            writer.sync(server, push=False)
+            sync(writer, server, push=False)
         for number, writer in enumerate(writers):
             clash = {"lines": f"{number}\n"} if step == 2 else {}
             commit(writer, {f"f{number}": str(step), **clash})
-            writer.sync(server, pull=False)
-    reader = Repository.in_memory()
-    reader.sync(server)
-    merges = [entry for entry in reader.log() if entry.commit.is_automatic]
+            sync(writer, server, pull=False)
+    reader = Replica.in_memory()
+    sync(reader, server)
+    merges = [entry for entry in log(reader) if entry.commit.is_automatic]
     assert {entry.commit.origin for entry in merges} == {"canonical", "server-merge"}
-    assert reader._replica.backend.read(KEY) is None
-    assert server._replica.backend.read(KEY)  # it has computed them
+    assert reader.backend.read(KEY) is None
+    assert server.backend.read(KEY)  # it has computed them
     for _ in range(2):
-        assert not any(reader.show(entry.oid) for entry in merges)
-        assert len((reader._replica.backend.read(KEY) or b"").splitlines()) == len(merges)
+        assert not any(show(reader, entry.oid) for entry in merges)
+        assert len((reader.backend.read(KEY) or b"").splitlines()) == len(merges)
 
 
 def test_commands_show_a_forged_merge_although_the_peer_lists_it_as_equal(tmp_path: Path) -> None:
-    with Repository.init(tmp_path / "peer", bare=True) as peer:
+    with Replica.init(tmp_path / "peer", bare=True) as peer:
         forged = forge(peer, "this engine", {"new": "smuggled\n"})
     (tmp_path / "peer" / KEY).write_text(f"{ENGINE} {forged}\n")
     Terminal(tmp_path).run("clone", "peer", "victim")

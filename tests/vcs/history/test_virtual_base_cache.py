@@ -13,9 +13,12 @@ from pyvcs.history.virtual_base_cache import KEY, MAGIC, VirtualBaseCache
 from pyvcs.merge.canonical import ENGINE, canonical_merge
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
+from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.gc import collect
-from pyvcs.repository import Repository
+from pyvcs.queries.branches import tip
+from pyvcs.replica import Replica
 from pyvcs.state.cache_file import checked, with_checksum
+from pyvcs.sync.sync import sync
 
 
 class Counting(VirtualBaseCache):
@@ -29,59 +32,59 @@ class Counting(VirtualBaseCache):
 
 
 @pytest.fixture(scope="module")
-def busy() -> list[Repository]:
+def busy() -> list[Replica]:
     """Replicas that edited and met at random: they have not had one common head for long."""
     team, rng = Team(5), Random(4)
-    team.replicas[0].commit("first", changes=first_files(), author=ADA)
+    commit_changes(team.replicas[0], "first", first_files(), author=ADA)
     settle(team.replicas)
     for step in range(8):
         for number, replica in enumerate(team.replicas):
             make_edit(replica, f"r{number}x{step}", rng)
         for replica in team.replicas:
-            replica.sync(rng.choice([each for each in team.replicas if each is not replica]))
+            sync(replica, rng.choice([each for each in team.replicas if each is not replica]))
     return team.replicas
 
 
-def made_anew(replica: Repository) -> tuple[Oid, int]:
+def made_anew(replica: Replica) -> tuple[Oid, int]:
     """The tip, merged from its heads over what is kept, and how many folds had to be made."""
-    draft = Draft(replica._replica.store)
-    made = Counting(replica._replica.backend, draft)
-    heads = replica._replica.refs.branch("main").oids
-    tip = canonical_merge(draft, replica._replica.history, heads, virtual_bases=made)
-    made.save(replica._replica.store.has)
+    draft = Draft(replica.store)
+    made = Counting(replica.backend, draft)
+    heads = replica.refs.branch("main").oids
+    tip = canonical_merge(draft, replica.history, heads, virtual_bases=made)
+    made.save(replica.store.has)
     return tip, made.folds
 
 
-def needs_bases(replica: Repository) -> bool:
-    content = replica._replica.backend.read(KEY)
+def needs_bases(replica: Replica) -> bool:
+    content = replica.backend.read(KEY)
     try:
-        replica._replica.backend.delete(KEY)
+        replica.backend.delete(KEY)
         return made_anew(replica)[1] > 1
     finally:
-        replica._replica.backend.delete(KEY)
+        replica.backend.delete(KEY)
         if content is not None:
-            replica._replica.backend.swap(KEY, expected=None, new=content)
+            replica.backend.swap(KEY, expected=None, new=content)
 
 
-def test_a_merge_takes_what_earlier_ones_made(busy: list[Repository]) -> None:
+def test_a_merge_takes_what_earlier_ones_made(busy: list[Replica]) -> None:
     replica = next(filter(needs_bases, busy))
     made_anew(replica)
-    assert made_anew(replica) == (replica.tip(), 0)
+    assert made_anew(replica) == (tip(replica), 0)
 
 
-def test_replicas_with_and_without_them_agree(busy: list[Repository]) -> None:
+def test_replicas_with_and_without_them_agree(busy: list[Replica]) -> None:
     for replica in busy[::2]:
-        replica._replica.backend.delete(KEY)
+        replica.backend.delete(KEY)
     settle(busy)
     assert len(set(tips(busy))) == 1
     assert_whole(busy)
 
 
 @pytest.mark.parametrize("harm", ["damaged", "of another engine", "of another format"])
-def test_what_cannot_be_believed_is_made_anew(busy: list[Repository], harm: str) -> None:
+def test_what_cannot_be_believed_is_made_anew(busy: list[Replica], harm: str) -> None:
     replica = next(filter(needs_bases, busy))
     made_anew(replica)
-    content = replica._replica.backend.read(KEY)
+    content = replica.backend.read(KEY)
     assert content is not None
     engine, *rest = checked(MAGIC, content)
     assert engine == ENGINE
@@ -90,39 +93,37 @@ def test_what_cannot_be_believed_is_made_anew(busy: list[Repository], harm: str)
         "of another engine": with_checksum(MAGIC, (ENGINE + 1, *rest)),
         "of another format": with_checksum(b"pyvcsVB\x00", (ENGINE, *rest)),
     }[harm]
-    replica._replica.backend.swap(KEY, expected=content, new=bad)
-    tip, folds = made_anew(replica)
-    assert tip == replica.tip()
+    replica.backend.swap(KEY, expected=content, new=bad)
+    latest, folds = made_anew(replica)
+    assert latest == tip(replica)
     assert folds > 0
-    assert made_anew(replica) == (tip, 0), "the good ones stand in its place"
+    assert made_anew(replica) == (latest, 0), "the good ones stand in its place"
 
 
-def test_objects_that_a_gc_has_pruned_are_not_missed(busy: list[Repository]) -> None:
+def test_objects_that_a_gc_has_pruned_are_not_missed(busy: list[Replica]) -> None:
     replica = next(filter(needs_bases, busy))
     made_anew(replica)
-    collect(replica._replica, prune=True)
-    assert made_anew(replica)[0] == replica.tip()
+    collect(replica, prune=True)
+    assert made_anew(replica)[0] == tip(replica)
 
 
-def test_there_is_a_bound_and_the_oldest_go_first(busy: list[Repository]) -> None:
+def test_there_is_a_bound_and_the_oldest_go_first(busy: list[Replica]) -> None:
     replica = next(filter(needs_bases, busy))
-    heads = replica._replica.refs.branch("main").oids
-    replica._replica.backend.delete(KEY)
+    heads = replica.refs.branch("main").oids
+    replica.backend.delete(KEY)
     made_anew(replica)
-    before = replica._replica.backend.read(KEY)
+    before = replica.backend.read(KEY)
     assert before is not None
-    replica._replica.backend.delete(KEY)
+    replica.backend.delete(KEY)
     all_kept, all_lengths = checked(MAGIC, before)[1:3]
     bound = sum(all_lengths.values()) // 2
-    draft = Draft(replica._replica.store)
-    made = VirtualBaseCache(replica._replica.backend, draft, max_bytes=bound)
-    assert (
-        canonical_merge(draft, replica._replica.history, heads, virtual_bases=made) == replica.tip()
-    )
-    made.save(replica._replica.store.has)
-    content = replica._replica.backend.read(KEY)
+    draft = Draft(replica.store)
+    made = VirtualBaseCache(replica.backend, draft, max_bytes=bound)
+    assert canonical_merge(draft, replica.history, heads, virtual_bases=made) == tip(replica)
+    made.save(replica.store.has)
+    content = replica.backend.read(KEY)
     assert content is not None
     _, kept, lengths, _ = checked(MAGIC, content)
     assert 0 < sum(lengths.values()) <= bound
     assert kept.keys() < all_kept.keys()
-    assert made_anew(replica)[0] == replica.tip()
+    assert made_anew(replica)[0] == tip(replica)

@@ -16,56 +16,59 @@ from pyvcs.merge.server_merge import server_merge
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
 from pyvcs.operations.commit import amendable
+from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.fsck import check
 from pyvcs.operations.heads import publish_object
-from pyvcs.repository import Repository
+from pyvcs.operations.merge import merge
+from pyvcs.queries.branches import heads, tip
+from pyvcs.queries.commit_files import read_file
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
+from pyvcs.sync.sync import sync
 
 
 @pytest.fixture
-def server(tmp_path: Path) -> Repository:
+def server(tmp_path: Path) -> Replica:
     """A server with two commits that it has merged; the second is also in the clone `ada`."""
     server = new_repository(tmp_path / "server")
     commit(server, {"a": "1"}, "start")
-    ada = Repository.clone(os.fspath(tmp_path / "server"), os.fspath(tmp_path / "ada"))
+    ada = clone(os.fspath(tmp_path / "server"), os.fspath(tmp_path / "ada"))
     commit(server, {"b": "2"}, "theirs")
     commit(ada, {"c": "3"}, "ours")
-    server._replica.makes_server_merges = True
-    server.sync(ada, push=False)
+    server.makes_server_merges = True
+    sync(server, ada, push=False)
     return server
 
 
-def tip_of(repository: Repository) -> Oid:
-    tip = repository.tip()
-    assert tip is not None
-    return tip
+def tip_of(replica: Replica) -> Oid:
+    latest = tip(replica)
+    assert latest is not None
+    return latest
 
 
-def test_the_branch_has_one_head_that_holds_the_work_of_both(server: Repository) -> None:
-    assert server.heads() == (tip_of(server),)
-    assert [server.read("main", name) for name in "abc"] == [b"1", b"2", b"3"]
-    assert server._replica.store.commit(tip_of(server)).is_server_merge
-    assert check(server._replica).is_clean
+def test_the_branch_has_one_head_that_holds_the_work_of_both(server: Replica) -> None:
+    assert heads(server) == (tip_of(server),)
+    assert [read_file(server, "main", name) for name in "abc"] == [b"1", b"2", b"3"]
+    assert server.store.commit(tip_of(server)).is_server_merge
+    assert check(server).is_clean
 
 
-def test_fsck_finds_a_server_merge_that_is_not_the_merge_of_its_parents(server: Repository) -> None:
-    honest = server._replica.store.commit(tip_of(server))
+def test_fsck_finds_a_server_merge_that_is_not_the_merge_of_its_parents(server: Replica) -> None:
+    honest = server.store.commit(tip_of(server))
     forged = publish_object(
-        server._replica, replace(honest, tree=server._replica.store.commit(honest.parents[0]).tree)
+        server, replace(honest, tree=server.store.commit(honest.parents[0]).tree)
     )
-    [problem] = check(server._replica).problems
+    [problem] = check(server).problems
     assert (problem.kind, problem.oid) == ("merge", forged)
-    assert (
-        str(server_merge(Draft(server._replica.store), server._replica.history, honest.parents))
-        in problem.message
-    )
+    assert str(server_merge(Draft(server.store), server.history, honest.parents)) in problem.message
 
 
-def test_log_marks_it_and_ranges_and_amend_leave_it_alone(server: Repository) -> None:
-    server.merge()
+def test_log_marks_it_and_ranges_and_amend_leave_it_alone(server: Replica) -> None:
+    merge(server)
     with pytest.raises(Refused, match="is a server merge"):
-        amendable(server._replica, server._replica.refs)
-    assert server._replica.location is not None
-    terminal = Terminal(Path(os.fsdecode(server._replica.location.folder)).parent)
+        amendable(server, server.refs)
+    assert server.location is not None
+    terminal = Terminal(Path(os.fsdecode(server.location.folder)).parent)
     newest = json.loads(terminal.run("log", "--json", "-1").out)
     assert newest["kind"] == "server-merge"
     assert "Kind:   server merge" in terminal.run("log", "-1").out
@@ -75,7 +78,7 @@ def test_log_marks_it_and_ranges_and_amend_leave_it_alone(server: Repository) ->
 
 
 def test_without_merging_the_files_stay_and_the_heads_of_people_are_listed(
-    server: Repository, tmp_path: Path
+    server: Replica, tmp_path: Path
 ) -> None:
     ada = Terminal(tmp_path / "ada")
     stays = ada.run("sync", "../server", "--no-merge", check=False)
@@ -93,18 +96,18 @@ def test_without_merging_the_files_stay_and_the_heads_of_people_are_listed(
 
 
 def test_a_server_merge_takes_in_new_heads_although_another_head_conflicts_with_all() -> None:
-    server = Repository.in_memory()
-    server._replica.makes_server_merges = True
+    server = Replica.in_memory()
+    server.makes_server_merges = True
     lines = [b"%d\n" % number for number in range(60)]
-    first = server.commit("start", changes={"a": b"".join(lines)})
+    first = commit_changes(server, "start", {"a": b"".join(lines)})
 
     def edit(number: int) -> None:
         text = b"".join([*lines[:number], b"new\n", *lines[number + 1 :]])
-        server.commit("one line", changes={"a": text}, onto=first)
+        commit_changes(server, "one line", {"a": text}, onto=first)
 
     edit(0)
     edit(5)
-    server.commit("all lines", changes={"a": b"other\n"}, onto=first)
+    commit_changes(server, "all lines", {"a": b"other\n"}, onto=first)
     for number in range(10, 60, 5):
         edit(number)
-        assert len(server.heads()) == 2
+        assert len(heads(server)) == 2

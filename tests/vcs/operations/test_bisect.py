@@ -24,7 +24,7 @@ from pyvcs.operations.bisect import (
     start_bisection,
 )
 from pyvcs.operations.status import BISECT_KEY
-from pyvcs.repository import Repository
+from pyvcs.replica import Replica
 
 
 @given(histories(max_size=16), st.data())
@@ -74,55 +74,53 @@ def test_counts_a_long_history_with_many_merges() -> None:
     assert all(counts[n] == len(reached[n]) for n in range(0, 3000, 7))
 
 
-def history_in_memory(seed: int, count: int) -> tuple[Repository, list[Oid], list[tuple[int, ...]]]:
+def history_in_memory(seed: int, count: int) -> tuple[Replica, list[Oid], list[tuple[int, ...]]]:
     parents = woven(count, seed)
-    repository = Repository.in_memory()
+    replica = Replica.in_memory()
     oids: list[Oid] = []
     for number, above in enumerate(parents):
         at = [oids[n] for n in above]
-        oids.append(store_commit(repository, f"{number}", at, {}, seconds=START + number))
-    return repository, oids, parents
+        oids.append(store_commit(replica, f"{number}", at, {}, seconds=START + number))
+    return replica, oids, parents
 
 
 @pytest.mark.parametrize("seed", range(6))
 def test_finds_what_broke_and_says_when_it_cannot(seed: int) -> None:
-    repository, oids, parents = history_in_memory(seed, 60)
+    replica, oids, parents = history_in_memory(seed, 60)
     reached = slow_ancestors(dict(enumerate(parents)))
     rng = Random(seed)
     tip = max(range(60), key=lambda n: len(reached[n]))
     culprit = rng.choice(sorted(reached[tip] - {0}))
-    progress = start_bisection(repository._replica, oids[tip], [oids[0]])
+    progress = start_bisection(replica, oids[tip], [oids[0]])
     steps = 0
     while progress.next is not None:
         number = oids.index(progress.next)
-        progress = mark(
-            repository._replica, "bad" if culprit in reached[number] else "good", progress.next
-        )
+        progress = mark(replica, "bad" if culprit in reached[number] else "good", progress.next)
         steps += 1
     assert progress.found == oids[culprit]
     assert steps <= 12
-    reset_bisection(repository._replica)
+    reset_bisection(replica)
     skipped = [oids[n] for n in reached[tip] - {0, tip}]
-    start_bisection(repository._replica, oids[tip], [oids[0]])
-    stuck = mark(repository._replica, "skip", *skipped)
+    start_bisection(replica, oids[tip], [oids[0]])
+    stuck = mark(replica, "skip", *skipped)
     assert (stuck.next, stuck.found) == (None, None)
     assert len(stuck.candidates) == len(skipped) + 1
 
 
 def test_a_good_commit_beside_the_bad_one_lets_their_merge_base_be_tested() -> None:
-    repository = Repository.in_memory()
+    replica = Replica.in_memory()
     names: dict[str, Oid] = {}
     for number, (name, above) in enumerate(
         {"base": [], "good": ["base"], "a": ["base"], "b": ["a"], "bad": ["b"]}.items()
     ):
         at = [names[parent] for parent in above]
-        names[name] = store_commit(repository, name, at, {}, seconds=START + number)
-    progress = start_bisection(repository._replica, names["bad"], [names["good"]])
+        names[name] = store_commit(replica, name, at, {}, seconds=START + number)
+    progress = start_bisection(replica, names["bad"], [names["good"]])
     assert progress.next == names["base"]
-    assert mark(repository._replica, "good", names["base"]).next in (names["a"], names["b"])
+    assert mark(replica, "good", names["base"]).next in (names["a"], names["b"])
     with pytest.raises(Refused, match="fixed in between"):
-        mark(repository._replica, "bad", names["base"])
-    assert progress_of(repository._replica).state.bad == names["bad"]
+        mark(replica, "bad", names["base"])
+    assert progress_of(replica).state.bad == names["bad"]
 
 
 def test_a_damaged_or_newer_file_is_refused_and_reset_removes_it() -> None:
@@ -140,8 +138,8 @@ def test_a_damaged_or_newer_file_is_refused_and_reset_removes_it() -> None:
     ):
         with pytest.raises(Corrupt, match="`bisect` is damaged"):
             BISECTION.decode(wrong)
-    repository = Repository.in_memory()
-    repository._replica.backend.swap(BISECT_KEY, expected=None, new=b"nonsense")
-    reset_bisection(repository._replica)
+    replica = Replica.in_memory()
+    replica.backend.swap(BISECT_KEY, expected=None, new=b"nonsense")
+    reset_bisection(replica)
     with pytest.raises(Refused, match="you are not bisecting"):
-        progress_of(repository._replica)
+        progress_of(replica)

@@ -16,19 +16,28 @@ from people import ADA, commit, files_in, new_repository, write
 from replicas import pull_from
 from terminal import Terminal
 
+from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.objects.codec import encode, oid_of
+from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.follow import WorktreeUpdate, update_worktree
-from pyvcs.operations.merge import MergeKind
-from pyvcs.repository import Repository
+from pyvcs.operations.merge import MergeKind, merge
+from pyvcs.operations.resolve import resolve
+from pyvcs.operations.status import status
+from pyvcs.operations.undo import redo, undo
+from pyvcs.queries.branches import tip
+from pyvcs.queries.commit_files import read_file
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
+from pyvcs.sync.sync import sync
 
 LINES = "one\ntwo\nthree\nfour\nfive\nsix\nseven\n"
 
 
-def two(folder: Path, files: dict[str, str | bytes | None]) -> tuple[Repository, Repository]:
+def two(folder: Path, files: dict[str, str | bytes | None]) -> tuple[Replica, Replica]:
     """A repository with one commit, and its clone."""
     here = new_repository(folder / "here")
     commit(here, files)
-    there = Repository.clone(os.fspath(folder / "here"), os.fspath(folder / "there"))
+    there = clone(os.fspath(folder / "here"), os.fspath(folder / "there"))
     return here, there
 
 
@@ -41,19 +50,19 @@ def test_edits_elsewhere_in_the_file_stay_edits_on_top_of_what_came(tmp_path: Pa
         tmp_path / "here",
         {"a": LINES.replace("seven", "SEVEN"), "d.json": '{\n  "x": 1,\n  "y": 9\n}\n', "new": "n"},
     )
-    report = here.sync(there)
+    report = sync(here, there)
     assert report.followed
     assert report.following == WorktreeUpdate(tip, carried=(b"a", b"d.json"))
-    assert here._replica.refs.position.commit == tip
+    assert here.refs.position.commit == tip
     assert files_in(tmp_path / "here") == {
         "a": LINES.replace("one", "ONE").replace("seven", "SEVEN").encode(),
         "b": b"B",
         "d.json": b'{\n  "x": 2,\n  "y": 9\n}\n',
         "new": b"n",
     }
-    assert [change.path for change in here.status().changes] == [b"a", b"d.json", b"new"]
+    assert [change.path for change in status(here).changes] == [b"a", b"d.json", b"new"]
     commit(here, {}, "mine")
-    assert here.read("main", "a") == (tmp_path / "here" / "a").read_bytes()
+    assert read_file(here, "main", "a") == (tmp_path / "here" / "a").read_bytes()
 
 
 @pytest.mark.parametrize(
@@ -75,22 +84,22 @@ def test_an_edit_that_conflicts_gets_a_conflict_file(
     tmp_path: Path, edit: dict[str, str | bytes | None], theirs: dict[str, str | bytes | None]
 ) -> None:
     here, there = two(tmp_path, {"a": LINES, "b": b"\0", "other": LINES, "gone": "x"})
-    before = here._replica.refs.position
+    before = here.refs.position
     commit(there, {**theirs, "other": LINES.replace("one", "1"), "gone": None, "more": "x"})
     write(tmp_path / "here", {**edit, "other": LINES.replace("seven", "7")})
     standing = files_in(tmp_path / "here")
-    report = here.sync(there)
+    report = sync(here, there)
     assert report.followed
     assert len(report.conflicts) == 1
-    assert not here.conflicts()
-    here.undo()
-    assert (here._replica.refs.position, files_in(tmp_path / "here")) == (before, standing)
-    here.redo()
-    here.resolve_conflicts(".", take="ours")
+    assert not conflicts(here)
+    undo(here)
+    assert (here.refs.position, files_in(tmp_path / "here")) == (before, standing)
+    redo(here)
+    resolve(here, ".", take="ours")
     files = files_in(tmp_path / "here")
     assert [files.get(name) for name in edit] == [standing.get(name) for name in edit]
     assert files["other"].decode() == LINES.replace("one", "1").replace("seven", "7")
-    assert not here.conflicts(commit(here, {}))
+    assert not conflicts(here, commit(here, {}))
 
 
 def test_an_ignored_file_in_the_way_keeps_everything_as_it_was(tmp_path: Path) -> None:
@@ -98,7 +107,7 @@ def test_an_ignored_file_in_the_way_keeps_everything_as_it_was(tmp_path: Path) -
     commit(there, {"a": "theirs\n", "local": "theirs\n"})
     write(tmp_path / "here", {"a": "mine\n", ".pyvcsignore": "local\n", "local": "secret\n"})
     files = files_in(tmp_path / "here")
-    assert here.sync(there).following.in_the_way == (b"local",)
+    assert sync(here, there).following.in_the_way == (b"local",)
     assert files_in(tmp_path / "here") == files
 
 
@@ -106,7 +115,7 @@ def test_an_edit_follows_a_rename(tmp_path: Path) -> None:
     here, there = two(tmp_path, {"a": LINES})
     commit(there, {"a": None, "b": LINES})
     write(tmp_path / "here", {"a": LINES + "eight\n"})
-    here.sync(there)
+    sync(here, there)
     assert files_in(tmp_path / "here") == {"b": f"{LINES}eight\n".encode()}
 
 
@@ -117,7 +126,7 @@ def test_an_edit_in_conflict_outlasts_further_syncs(tmp_path: Path, name: str, m
     write(tmp_path / "here", {name: f'{{"v": "{mine}"}}\n'})
     for theirs in ("middle", "more", "zzz", "most"):
         commit(there, {name: f'{{"v": "{theirs}"}}\n'})
-        assert here.sync(there).followed
+        assert sync(here, there).followed
         assert mine.encode() in b"".join(files_in(tmp_path / "here").values())
 
 
@@ -126,8 +135,8 @@ def test_what_stood_in_a_merged_file_is_in_the_store(tmp_path: Path) -> None:
     commit(there, {"a": LINES.replace("one", "ONE")})
     edited = LINES.replace("seven", "SEVEN").encode()
     write(tmp_path / "here", {"a": edited})
-    here.sync(there)
-    assert here._replica.store.blob(oid_of(encode(edited))) == edited
+    sync(here, there)
+    assert here.store.blob(oid_of(encode(edited))) == edited
 
 
 def test_an_executable_bit_and_an_edit_meet(tmp_path: Path) -> None:
@@ -135,7 +144,7 @@ def test_an_executable_bit_and_an_edit_meet(tmp_path: Path) -> None:
     (tmp_path / "there" / "a").chmod(0o755)
     commit(there, {})
     write(tmp_path / "here", {"a": LINES + "eight\n"})
-    assert here.sync(there).followed
+    assert sync(here, there).followed
     assert (tmp_path / "here" / "a").stat().st_mode & 0o100
     assert (tmp_path / "here" / "a").read_text() == LINES + "eight\n"
 
@@ -144,16 +153,16 @@ def test_without_merge_the_heads_stay_apart_and_the_refs_are_the_same(tmp_path: 
     here, there = two(tmp_path, {"a": LINES})
     theirs, ours = commit(there, {"b": "1"}), commit(here, {"c": "1"})
     before = files_in(tmp_path / "here")
-    report = here.sync(there, merge=False)
+    report = sync(here, there, merge=False)
     assert report.following.is_apart
     assert not report.followed
     assert report.pulled.moved[0].heads == tuple(sorted({ours, theirs}))
-    assert here._replica.refs.position.commit == ours
+    assert here.refs.position.commit == ours
     assert files_in(tmp_path / "here") == before
-    assert here._replica.refs.tips == there._replica.refs.tips
-    outcome = here.merge("main")
+    assert here.refs.tips == there.refs.tips
+    outcome = merge(here, "main")
     assert (outcome.kind, outcome.before) == (MergeKind.FAST_FORWARD, ours)
-    assert here._replica.refs.position.commit == here.tip()
+    assert here.refs.position.commit == tip(here)
     assert "b" in files_in(tmp_path / "here")
 
 
@@ -161,13 +170,13 @@ def test_without_merge_one_head_is_followed(tmp_path: Path) -> None:
     here, there = two(tmp_path, {"a": LINES})
     tip = commit(there, {"a": LINES.replace("one", "1"), "b": "1"})
     write(tmp_path / "here", {"c": "mine"})
-    assert here.sync(there, merge=False).followed
-    assert here._replica.refs.position.commit == tip
+    assert sync(here, there, merge=False).followed
+    assert here.refs.position.commit == tip
     tip = commit(there, {"a": LINES.replace("one", "2")})
     write(tmp_path / "here", {"a": LINES.replace("one", "1") + "eight\n"})
-    assert here.sync(there, merge=False).following.in_the_way == (b"a",)
-    assert here.sync(there).following.carried == (b"a",)
-    assert here._replica.refs.position.commit == tip
+    assert sync(here, there, merge=False).following.in_the_way == (b"a",)
+    assert sync(here, there).following.carried == (b"a",)
+    assert here.refs.position.commit == tip
 
 
 def test_the_terminal_says_what_happened_and_what_to_run(tmp_path: Path) -> None:
@@ -215,19 +224,19 @@ def test_nothing_that_was_not_committed_is_ever_lost(
         for name, text in changes.items():
             if text is not None or (side / name).exists():
                 write(side, {name: text})
-    if there.status().changes:
-        there.commit("theirs", author=ADA)
-    before, position = files_in(root), here._replica.refs.position.commit
-    edited = {change.path.decode() for change in here.status().changes}
-    report = here.sync(there)
+    if status(there).changes:
+        commit_worktree(there, "theirs", author=ADA)
+    before, position = files_in(root), here.refs.position.commit
+    edited = {change.path.decode() for change in status(here).changes}
+    report = sync(here, there)
     after = files_in(root)
     if not report.followed:
-        assert (after, here._replica.refs.position.commit) == (before, position)
+        assert (after, here.refs.position.commit) == (before, position)
         return
-    assert here._replica.refs.position.commit == here.tip()
+    assert here.refs.position.commit == tip(here)
     for name in edited - {path.decode() for path in report.following.carried}:
         assert after.get(name) == before.get(name)
-    left = {change.path.decode() for change in here.status().changes}
+    left = {change.path.decode() for change in status(here).changes}
     assert left <= edited | {path.decode() for path in report.following.carried}
 
 
@@ -237,20 +246,20 @@ def test_a_crash_while_edits_are_carried_can_be_gone_on_from(tmp_path: Path) -> 
     names = [f"f{number}" for number in range(4)]
     here, there = two(tmp_path, dict.fromkeys(names, LINES))
     commit(there, {name: LINES.replace("one", "ONE") for name in names})
-    pull_from(here._replica, there._replica)
+    pull_from(here, there)
     edited, merged = LINES.replace("seven", "SEVEN"), LINES.replace("one", "ONE")
     merged = merged.replace("seven", "SEVEN")
     for _ in range(3):
         for name in names:
             write(tmp_path / "here", {name: rng.choice([edited, merged])})
-        position = here._replica.refs
-        assert update_worktree(here._replica).is_at_tip
+        position = here.refs
+        assert update_worktree(here).is_at_tip
         assert set(files_in(tmp_path / "here").values()) == {merged.encode()}
-        here._replica.ref_store.swap(
-            here._replica.refs,
+        here.ref_store.swap(
+            here.refs,
             position,
             command="as before the crash",
-            now_ms=here._replica.now_ms(),
+            now_ms=here.now_ms(),
         )
 
 
@@ -265,8 +274,8 @@ def test_a_file_saved_while_a_sync_writes_is_merged_too(tmp_path: Path) -> None:
         ] != saved.encode():
             write(tmp_path / "here", {"a": saved})
 
-    here._replica.progress = save
-    assert here.sync(there).following.carried == (b"a",)
+    here.progress = save
+    assert sync(here, there).following.carried == (b"a",)
     assert files_in(tmp_path / "here") == {"a": saved.replace("one", "ONE").encode(), "b": b"B"}
 
 
@@ -274,10 +283,10 @@ def test_a_file_that_is_ignored_elsewhere_stays_on_this_disk(tmp_path: Path) -> 
     here, there = two(tmp_path, {"a": "1", "local": "port 80", "edited": "port 80"})
     write(tmp_path / "here", {"edited": "port 81"})
     commit(there, {".pyvcsignore": "local\nedited\n", "local": None, "edited": None})
-    assert here.sync(there).followed
+    assert sync(here, there).followed
     assert (tmp_path / "here/local").read_text() == "port 80"
     assert (tmp_path / "here/edited").read_text() == "port 81"
-    assert here.status().is_clean
+    assert status(here).is_clean
 
 
 @pytest.mark.parametrize("resolution", ["resolved\n", None])

@@ -12,10 +12,17 @@ from pyvcs.errors import ObjectMissing, Refused
 from pyvcs.objects.commit import Timestamp
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.store.store_writer import StoreWriter
-from pyvcs.operations.branch import delete_branch
+from pyvcs.operations.bisect import start_bisection
+from pyvcs.operations.branch import delete_branch, switch
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.files import restore
 from pyvcs.operations.fsck import check
 from pyvcs.operations.gc import collect
-from pyvcs.repository import Repository
+from pyvcs.operations.undo import redo, undo
+from pyvcs.queries.commit_files import has_object
+from pyvcs.queries.log import log
+from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
 
 DAY_MS = 24 * 3600 * 1000
 
@@ -24,61 +31,61 @@ def test_keeps_all_that_is_named_and_prunes_only_when_told(tmp_path: Path) -> No
     repository = new_repository(tmp_path)
     for number in range(5):
         commit(repository, {"a": f"{number}"})
-    with StoreWriter(repository._replica.store) as writer:
+    with StoreWriter(repository.store) as writer:
         stray = writer.put(b"nobody names me")
         writer.publish()
-    done = collect(repository._replica)
+    done = collect(repository)
     assert (done.packs_before, done.packs_after, done.pruned) == (6, 1, 0)
-    assert repository._replica.store.blob(stray) == b"nobody names me"
-    assert collect(repository._replica, prune=True).pruned == 1
+    assert repository.store.blob(stray) == b"nobody names me"
+    assert collect(repository, prune=True).pruned == 1
     with pytest.raises(ObjectMissing):
-        repository._replica.store.blob(stray)
-    assert check(repository._replica).is_clean
-    assert len(list(repository.log())) == 5
+        repository.store.blob(stray)
+    assert check(repository).is_clean
+    assert len(list(log(repository))) == 5
 
 
 def test_keeps_what_an_earlier_state_named(tmp_path: Path) -> None:
     """A deleted branch can be brought back from the operation log."""
     repository = new_repository(tmp_path)
     commit(repository, {"a": "1"})
-    repository.switch("topic", create=True)
+    switch(repository, "topic", create=True)
     topic = commit(repository, {"a": "2"})
-    repository.switch("main")
-    delete_branch(repository._replica, "topic")
-    assert collect(repository._replica, prune=True).pruned == 0
-    assert repository._replica.store.commit(topic).author == ADA
+    switch(repository, "main")
+    delete_branch(repository, "topic")
+    assert collect(repository, prune=True).pruned == 0
+    assert repository.store.commit(topic).author == ADA
 
 
 def test_packs_are_merged_by_themselves_when_there_are_many(tmp_path: Path) -> None:
     repository = new_repository(tmp_path)
     for number in range(120):
         commit(repository, {"a": f"{number}"})
-    assert len(repository._replica.store.packs) < 60
-    assert check(repository._replica).is_clean
-    commits = [oid for oid, kind in set(repository._replica.store.oids()) if kind is Kind.COMMIT]
+    assert len(repository.store.packs) < 60
+    assert check(repository).is_clean
+    commits = [oid for oid, kind in set(repository.store.oids()) if kind is Kind.COMMIT]
     assert len(commits) == 120
 
 
 def test_prunes_what_no_branch_has_had_for_30_days(tmp_path: Path) -> None:
     repository = new_repository(tmp_path)
-    replica = repository._replica
+    replica = repository
     replica.now_ms = lambda: DAY_MS
     amended = commit(repository, {"a": "a secret"})
     replica.now_ms = lambda: 10 * DAY_MS
     write(tmp_path, {"a": "none"})
-    repository.commit("better", amend=True)
+    commit_worktree(repository, "better", amend=True)
     replica.now_ms = lambda: 39 * DAY_MS
     commit(repository, {"a": "later"})
-    done = repository.gc(prune=True)
+    done = collect(repository, prune=True)
     assert (done.expired, done.pruned) == (1, 0)
     replica.now_ms = lambda: 41 * DAY_MS
-    assert repository.gc().expired == 0
-    assert repository.gc(prune=True).expired == 1
-    assert not repository.has_object(amended)
-    assert [each.number for each in repository.undo().operations] == [3]
+    assert collect(repository).expired == 0
+    assert collect(repository, prune=True).expired == 1
+    assert not has_object(repository, amended)
+    assert [each.number for each in undo(repository).operations] == [3]
     with pytest.raises(Refused, match="no operation to undo"):
-        repository.undo()
-    assert repository.fsck().is_clean
+        undo(repository)
+    assert check(repository).is_clean
 
 
 def test_prunes_now_when_told(tmp_path: Path) -> None:
@@ -95,34 +102,34 @@ def test_prunes_now_when_told(tmp_path: Path) -> None:
 
 def test_an_expired_operation_is_not_redone(tmp_path: Path) -> None:
     repository = new_repository(tmp_path)
-    repository._replica.now_ms = lambda: 0
+    repository.now_ms = lambda: 0
     commit(repository, {"a": "1"})
-    repository._replica.now_ms = lambda: DAY_MS
-    repository.undo()
-    repository.gc(prune=True, expire=Timestamp(1))
+    repository.now_ms = lambda: DAY_MS
+    undo(repository)
+    collect(repository, prune=True, expire=Timestamp(1))
     with pytest.raises(Refused, match="nothing to redo"):
-        repository.redo()
+        redo(repository)
 
 
 def test_commits_stay_shared_when_their_descendants_are_pruned(tmp_path: Path) -> None:
     repository = new_repository(tmp_path)
     commit(repository, {"a": "1"})
-    repository.switch("topic", create=True)
+    switch(repository, "topic", create=True)
     removed = commit(repository, {"a": "2"})
-    repository.sync(Repository.in_memory(), share=["topic"])
-    repository.switch("main")
-    repository.delete_branch("topic", force=True)
-    repository.gc(prune=True, expire=repository.now())
-    assert not repository.has_object(removed)
+    sync(repository, Replica.in_memory(), share=["topic"])
+    switch(repository, "main")
+    delete_branch(repository, "topic", force=True)
+    collect(repository, prune=True, expire=repository.timestamp())
+    assert not has_object(repository, removed)
     with pytest.raises(Refused, match="shared commit"):
-        repository.commit("another message", amend=True)
+        commit_worktree(repository, "another message", amend=True)
 
 
 def test_keeps_the_commits_of_a_bisection(tmp_path: Path) -> None:
     repository = new_repository(tmp_path)
     good, _, bad = (commit(repository, {"a": text}) for text in "123")
-    repository.undo()
-    repository.restore(["a"])
-    repository.bisect.start(bad, [good])
-    repository.gc(prune=True, expire=repository.now())
-    assert repository.has_object(bad)
+    undo(repository)
+    restore(repository, ["a"])
+    start_bisection(repository, bad, [good])
+    collect(repository, prune=True, expire=repository.timestamp())
+    assert has_object(repository, bad)

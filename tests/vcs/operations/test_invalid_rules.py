@@ -6,15 +6,18 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs import Identity, Repository
 from pyvcs.errors import InvalidRules
+from pyvcs.objects.commit import Identity
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.queries.commit_files import list_files
+from pyvcs.replica import Replica
 
 ANN = Identity("Ann", "ann@example.org")
 TYPO = b'version = 1\n[[file]]\npath = "*"\n[[file.place]]\npointer = "/tags"\nmerge = "sett"\n'
 
 
 def test_a_program_cannot_commit_invalid_rules(tmp_path: Path) -> None:
-    with Repository.init(tmp_path / "store", bare=True) as store:
+    with Replica.init(tmp_path / "store", bare=True) as store:
         store.commit("first", changes={"a": b"a"}, author=ANN)
         with pytest.raises(InvalidRules, match=r"\.pyvcs\.toml.*sett"):
             store.commit("rules", changes={".pyvcs.toml": TYPO, "b": b"b"}, author=ANN)
@@ -22,14 +25,14 @@ def test_a_program_cannot_commit_invalid_rules(tmp_path: Path) -> None:
 
 
 def test_rules_in_the_working_tree_are_refused_until_they_are_valid(tmp_path: Path) -> None:
-    with Repository.init(tmp_path / "work") as repository:
+    with Replica.init(tmp_path / "work") as replica:
         rules = tmp_path / "work" / ".pyvcs.toml"
         rules.symlink_to("elsewhere")
         with pytest.raises(InvalidRules, match="not a file"):
-            repository.commit("rules", author=ANN)
+            commit_worktree(replica, "rules", author=ANN)
         rules.unlink()
         rules.write_bytes(TYPO)
         with pytest.raises(InvalidRules, match="sett"):
-            repository.commit("rules", author=ANN)
+            commit_worktree(replica, "rules", author=ANN)
         rules.write_bytes(TYPO.replace(b"sett", b"set"))
-        assert repository.files(repository.commit("rules", author=ANN)) == [".pyvcs.toml"]
+        assert list_files(replica, commit_worktree(replica, "rules", author=ANN)) == [".pyvcs.toml"]

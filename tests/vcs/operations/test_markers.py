@@ -12,9 +12,21 @@ import pytest
 from people import commit, files_in, new_repository, write
 from terminal import Terminal
 
-from pyvcs import Answer, Repository
+from pyvcs.conflicts.answers import Answer
+from pyvcs.conflicts.open_conflicts import conflicts, open_conflicts
 from pyvcs.errors import Refused, WouldOverwrite
 from pyvcs.merge import ConflictText, parse_conflicts
+from pyvcs.operations.branch import switch
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.files import move, remove, restore
+from pyvcs.operations.merge import merge
+from pyvcs.operations.resolve import resolve
+from pyvcs.operations.rewrite.stash import stash
+from pyvcs.operations.undo import redo, undo
+from pyvcs.queries.commit_files import list_files
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
+from pyvcs.sync.sync import sync
 
 # A merge shows the greater side, so the other person's "middle" is shown in one of these two.
 either_side_shown = pytest.mark.parametrize("mine", ["alpha", "zulu"])
@@ -25,23 +37,23 @@ def text(**lines: str) -> str:
     return "".join(f"{lines.get(name, name)}\n" for name in "abcdefghijk")
 
 
-def diverged(folder: Path, name: str = "f", *, base: str, ours: str, theirs: str) -> Repository:
+def diverged(folder: Path, name: str = "f", *, base: str, ours: str, theirs: str) -> Replica:
     """Return a repository on main, where the branch topic has their version."""
-    repository = new_repository(folder)
-    commit(repository, {name: base.encode()})
-    repository.switch("topic", create=True)
-    commit(repository, {name: theirs.encode()})
-    repository.switch("main")
-    commit(repository, {name: ours.encode()})
-    return repository
+    replica = new_repository(folder)
+    commit(replica, {name: base.encode()})
+    switch(replica, "topic", create=True)
+    commit(replica, {name: theirs.encode()})
+    switch(replica, "main")
+    commit(replica, {name: ours.encode()})
+    return replica
 
 
-def with_two_blocks(folder: Path, mine: str) -> Repository:
-    repository = diverged(
+def with_two_blocks(folder: Path, mine: str) -> Replica:
+    replica = diverged(
         folder, base=text(), ours=text(a=mine, k=mine), theirs=text(a="middle", k="more")
     )
-    repository.merge("topic", markers=True)
-    return repository
+    merge(replica, "topic", markers=True)
+    return replica
 
 
 def blocks(file: Path) -> list[ConflictText]:
@@ -59,30 +71,30 @@ def edit(file: Path, pattern: str, new: str) -> None:
     "command", ["merge topic", "rebase topic", "cherry-pick topic", "revert HEAD~1", "stash pop"]
 )
 def test_a_git_user_edits_resolves_and_commits(tmp_path: Path, command: str, mine: str) -> None:
-    repository = diverged(tmp_path, base="meal\n", ours="milk\n", theirs="middle\n")
+    replica = diverged(tmp_path, base="meal\n", ours="milk\n", theirs="middle\n")
     write(tmp_path, {"f": f"{mine}\n"})
     terminal = Terminal(tmp_path)
     if command == "stash pop":
-        repository.stash()
-        repository.switch("topic")
+        stash(replica)
+        switch(replica, "topic")
     else:
-        repository.commit("mine")
+        commit_worktree(replica, "mine")
     before = files_in(tmp_path)
     assert terminal.run(*command.split(), check=False).code == 1
     assert [block.ours for block in blocks(tmp_path / "f")] == [f"{mine}\n".encode()]
     marked = files_in(tmp_path)
-    repository.undo()
+    undo(replica)
     assert files_in(tmp_path) == before
-    repository.redo()
+    redo(replica)
     assert files_in(tmp_path) == marked
     for refused in ("commit -m done", "resolve f", "stash"):
         assert "still has conflict markers" in terminal.run(*refused.split(), check=False).err
     terminal.run("resolve", "f", "--ours")
     assert files_in(tmp_path) == {"f": f"{mine}\n".encode()}
-    repository.undo()
+    undo(replica)
     terminal.write("f", "both\n")
     terminal.run("resolve", "f")
-    assert repository.files(repository.commit("done")) == ["f"]
+    assert list_files(replica, commit_worktree(replica, "done")) == ["f"]
 
 
 @either_side_shown
@@ -91,38 +103,38 @@ def test_a_git_user_edits_resolves_and_commits(tmp_path: Path, command: str, min
 )
 def test_a_side_comes_back_byte_for_byte(tmp_path: Path, layout: str, mine: str) -> None:
     sides: dict[Answer, str] = {"ours": layout.format(mine), "theirs": layout.format("middle")}
-    repository = diverged(
+    replica = diverged(
         tmp_path, base=layout.format("old"), ours=sides["ours"], theirs=sides["theirs"]
     )
-    repository.merge("topic", markers=True)
+    merge(replica, "topic", markers=True)
     assert len(blocks(tmp_path / "f")) == 1
     marked = files_in(tmp_path)["f"]
     assert marked.count(b"\r\n") == (marked.count(b"\n") if "\r" in layout else 0)
     for take, expected in sides.items():
-        repository.resolve_conflicts("f", take=take)
+        resolve(replica, "f", take=take)
         assert files_in(tmp_path) == {"f": expected.encode()}
-        repository.undo()
+        undo(replica)
 
 
 @either_side_shown
 def test_one_block_is_edited_and_a_side_is_taken_in_the_other(tmp_path: Path, mine: str) -> None:
-    repository = with_two_blocks(tmp_path, mine)
+    replica = with_two_blocks(tmp_path, mine)
     edit(tmp_path / "f", r"(?s)<{7}.*?>{7}[^\n]*", "by hand")
-    repository.resolve_conflicts("f", take="theirs")
+    resolve(replica, "f", take="theirs")
     assert (tmp_path / "f").read_text() == text(a="by hand", k="more")
 
 
 @either_side_shown
 def test_an_edit_between_markers_is_not_dropped(tmp_path: Path, mine: str) -> None:
-    repository = with_two_blocks(tmp_path, mine)
+    replica = with_two_blocks(tmp_path, mine)
     edit(tmp_path / "f", min(mine, "middle") + "\n", "half a thought\n")
     files = files_in(tmp_path)
     with pytest.raises(Refused, match="you have edited a conflict"):
-        repository.resolve_conflicts("f", take="ours")
+        resolve(replica, "f", take="ours")
     with pytest.raises(WouldOverwrite):
-        repository.switch("topic")
+        switch(replica, "topic")
     with pytest.raises(WouldOverwrite):
-        repository.undo()
+        undo(replica)
     assert files_in(tmp_path) == files
 
 
@@ -136,24 +148,24 @@ def test_the_other_values_keep_their_markers(tmp_path: Path, indent: int | None)
             {"a": 5, "b": 5, "c": 5},
         )
     )
-    repository = diverged(tmp_path, "d.json", base=base, ours=ours, theirs=theirs)
-    repository.merge("topic", markers=True)
+    replica = diverged(tmp_path, "d.json", base=base, ours=ours, theirs=theirs)
+    merge(replica, "topic", markers=True)
     answers: dict[str, Answer] = {"/a": "ours", "/b": "theirs", "/c": "theirs", "/d": "ours"}
     for pointer, take in answers.items():
         assert blocks(tmp_path / "d.json")
-        repository.resolve_conflicts("d.json", pointer=pointer, take=take)
+        resolve(replica, "d.json", pointer=pointer, take=take)
     assert json.loads((tmp_path / "d.json").read_text()) == {"a": 1, "b": 5, "c": 5, "d": 1}
-    assert not repository.open_conflicts()
+    assert not open_conflicts(replica)
 
 
 @either_side_shown
 @pytest.mark.parametrize("layout", ["{}\n", '{{"v": "{}"}}\n', '{{"v": "{}"}}'])
 def test_markers_alone_do_not_stop_a_switch(tmp_path: Path, layout: str, mine: str) -> None:
     base, ours, theirs = (layout.format(word) for word in ("old", mine, "middle"))
-    repository = diverged(tmp_path, "f.json", base=base, ours=ours, theirs=theirs)
-    repository.merge("topic", markers=True)
+    replica = diverged(tmp_path, "f.json", base=base, ours=ours, theirs=theirs)
+    merge(replica, "topic", markers=True)
     assert blocks(tmp_path / "f.json")
-    repository.switch("topic")
+    switch(replica, "topic")
     assert files_in(tmp_path) == {"f.json": theirs.encode()}
 
 
@@ -161,29 +173,29 @@ def test_markers_alone_do_not_stop_a_switch(tmp_path: Path, layout: str, mine: s
 def test_a_sync_sends_no_markers_and_keeps_the_edits_beside_them(tmp_path: Path, mine: str) -> None:
     here = with_two_blocks(tmp_path / "here", mine)
     edit(tmp_path / "here/f", "\nf\n", "\nedited\n")
-    there = Repository.clone(str(tmp_path / "here"), str(tmp_path / "there"))
+    there = clone(str(tmp_path / "here"), str(tmp_path / "there"))
     assert not blocks(tmp_path / "there/f")
     write(tmp_path / "there", {"f": text(a="middle", k="more")})
-    there.resolve_conflicts("f")
+    resolve(there, "f")
     commit(there, {})
-    assert here.sync(there).followed
+    assert sync(here, there).followed
     assert files_in(tmp_path / "here") == {"f": text(a="middle", f="edited", k="more").encode()}
 
 
 def test_restore_opens_a_conflict_again_and_mv_takes_it_along(tmp_path: Path) -> None:
-    repository = with_two_blocks(tmp_path, "alpha")
-    repository.resolve_conflicts("f", take="ours")
-    repository.restore(["f"])
-    repository.mv(["f"], "g")
-    repository.resolve_conflicts("g", take="ours")
+    replica = with_two_blocks(tmp_path, "alpha")
+    resolve(replica, "f", take="ours")
+    restore(replica, ["f"])
+    move(replica, ["f"], "g")
+    resolve(replica, "g", take="ours")
     assert files_in(tmp_path) == {"g": text(a="alpha", k="alpha").encode()}
 
 
 def test_neither_an_edit_nor_rm_closes_a_conflict(tmp_path: Path) -> None:
-    repository = with_two_blocks(tmp_path, "alpha")
-    commit(repository, {"f": "rewritten\n"})
-    repository.rm(["f"])
-    assert len(repository.conflicts(repository.commit("gone"))) == 2
+    replica = with_two_blocks(tmp_path, "alpha")
+    commit(replica, {"f": "rewritten\n"})
+    remove(replica, ["f"])
+    assert len(conflicts(replica, commit_worktree(replica, "gone"))) == 2
 
 
 @either_side_shown
@@ -213,8 +225,8 @@ def test_the_hints_of_a_rebase_leave_no_conflict_in_any_commit(tmp_path: Path, m
 
 @pytest.mark.parametrize("name", ["my notes", "-notes"])
 def test_the_hint_of_a_refused_commit_works_as_printed(tmp_path: Path, name: str) -> None:
-    repository = diverged(tmp_path, name, base="milk\n", ours="tea\n", theirs="soup\n")
-    repository.merge("topic", markers=True)
+    replica = diverged(tmp_path, name, base="milk\n", ours="tea\n", theirs="soup\n")
+    merge(replica, "topic", markers=True)
     terminal = Terminal(tmp_path)
     refusal = terminal.run("commit", "-m", "done", check=False).err
     [command] = re.findall(r"`pyvcs (resolve [^`]*)`", refusal)
@@ -234,10 +246,10 @@ def test_a_stashed_edit_is_not_called_a_commit(tmp_path: Path) -> None:
 
 @either_side_shown
 def test_an_uncommitted_edit_stays_ours_in_a_copied_repository(tmp_path: Path, mine: str) -> None:
-    repository = diverged(tmp_path / "old", base="meal\n", ours="milk\n", theirs="middle\n")
+    replica = diverged(tmp_path / "old", base="meal\n", ours="milk\n", theirs="middle\n")
     write(tmp_path / "old", {"f": f"{mine}\n"})
-    repository.stash()
-    repository.switch("topic")
+    stash(replica)
+    switch(replica, "topic")
     Terminal(tmp_path / "old").run("stash", "pop", check=False)
     copy = shutil.copytree(tmp_path / "old", tmp_path / "new")
     Terminal(copy).run("resolve", "f", "--ours")

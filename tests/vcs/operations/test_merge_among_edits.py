@@ -11,22 +11,24 @@ import pytest
 from people import commit, files_in, new_repository, write
 
 from pyvcs.errors import WouldOverwrite
-from pyvcs.operations.merge import MergeKind
-from pyvcs.repository import Repository
+from pyvcs.operations.branch import switch
+from pyvcs.operations.merge import MergeKind, merge
+from pyvcs.queries.branches import heads
+from pyvcs.replica import Replica
 
 TEXT = "".join(f"line {number}\n" for number in range(10))
 Files = dict[str, str | bytes | None]
 
 
-def about_to_merge(folder: Path) -> Repository:
+def about_to_merge(folder: Path) -> Replica:
     """Main edits a; topic adds n, edits e, renames r to s and deletes d."""
-    repository = new_repository(folder)
-    commit(repository, {"a": "1\n", "e": "1\n", "r": TEXT, "d": "1\n", "x": "1\n"}, "base")
-    repository.switch("topic", create=True)
-    commit(repository, {"n": "new\n", "e": "2\n", "r": None, "s": TEXT, "d": None}, "topic")
-    repository.switch("main")
-    commit(repository, {"a": "2\n", "r": TEXT + "main\n"}, "main")
-    return repository
+    replica = new_repository(folder)
+    commit(replica, {"a": "1\n", "e": "1\n", "r": TEXT, "d": "1\n", "x": "1\n"}, "base")
+    switch(replica, "topic", create=True)
+    commit(replica, {"n": "new\n", "e": "2\n", "r": None, "s": TEXT, "d": None}, "topic")
+    switch(replica, "main")
+    commit(replica, {"a": "2\n", "r": TEXT + "main\n"}, "main")
+    return replica
 
 
 @pytest.mark.parametrize(
@@ -41,37 +43,37 @@ def about_to_merge(folder: Path) -> Repository:
     ],
 )
 def test_it_stops_before_anything_changed(tmp_path: Path, edit: Files) -> None:
-    repository = about_to_merge(tmp_path)
+    replica = about_to_merge(tmp_path)
     write(tmp_path, edit)
-    before, refs = files_in(tmp_path), repository._replica.refs
+    before, refs = files_in(tmp_path), replica.refs
     with pytest.raises(WouldOverwrite):
-        repository.merge("topic")
-    assert (files_in(tmp_path), repository._replica.refs) == (before, refs)
+        merge(replica, "topic")
+    assert (files_in(tmp_path), replica.refs) == (before, refs)
 
 
 def test_what_the_merge_does_not_touch_stays_an_edit(tmp_path: Path) -> None:
-    repository = about_to_merge(tmp_path)
+    replica = about_to_merge(tmp_path)
     write(tmp_path, {"x": "mine\n", "new": "mine\n"})
-    repository.merge("topic")
+    merge(replica, "topic")
     found = files_in(tmp_path)
     assert (found["x"], found["new"], found["n"]) == (b"mine\n", b"mine\n", b"new\n")
     assert found["s"].endswith(b"main\n")
 
 
 def test_a_merge_with_a_message_is_a_commit_of_ones_own(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    commit(repository, {"a": "1"})
-    repository.switch("topic", create=True)
-    topic = commit(repository, {"b": "1"})
-    repository.switch("main")
-    main = commit(repository, {"c": "1"})
-    repository._replica.config.set("user.name", "Ada")
-    repository._replica.config.set("user.email", "ada@example.org")
-    outcome = repository.merge("topic", message="bring topic in")
-    merged = repository._replica.store.commit(outcome.tip)
+    replica = new_repository(tmp_path)
+    commit(replica, {"a": "1"})
+    switch(replica, "topic", create=True)
+    topic = commit(replica, {"b": "1"})
+    switch(replica, "main")
+    main = commit(replica, {"c": "1"})
+    replica.config.set("user.name", "Ada")
+    replica.config.set("user.email", "ada@example.org")
+    outcome = merge(replica, "topic", message="bring topic in")
+    merged = replica.store.commit(outcome.tip)
     assert outcome.kind is MergeKind.AUTHORED
     assert (merged.parents, merged.message) == ((main, topic), "bring topic in\n")
-    assert repository.heads() == (outcome.tip,)
-    assert repository.merge("topic").kind is MergeKind.UP_TO_DATE
-    repository.switch("topic")
-    assert repository.merge("main").kind is MergeKind.FAST_FORWARD
+    assert heads(replica) == (outcome.tip,)
+    assert merge(replica, "topic").kind is MergeKind.UP_TO_DATE
+    switch(replica, "topic")
+    assert merge(replica, "main").kind is MergeKind.FAST_FORWARD

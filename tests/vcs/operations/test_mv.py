@@ -9,42 +9,44 @@ import pytest
 from people import ADA, commit, files_in, new_repository, write
 
 from pyvcs.errors import PathUnknown, PyvcsError, Refused, Usage, WouldOverwrite
+from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.files import move
+from pyvcs.operations.undo import redo, undo
 
 
 def test_moves_a_file_with_its_edit_to_a_folder_that_is_made(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    commit(repository, {"old/a": "1"})
+    replica = new_repository(tmp_path)
+    commit(replica, {"old/a": "1"})
     write(tmp_path, {"old/a": "edited"})
-    move(repository._replica, [b"old/a"], b"new/b")
+    move(replica, [b"old/a"], b"new/b")
     assert files_in(tmp_path) == {"new/b": b"edited"}
     assert not (tmp_path / "old").exists()
-    repository.undo()
+    undo(replica)
     assert files_in(tmp_path) == {"old/a": b"edited"}
-    repository.redo()
+    redo(replica)
     assert files_in(tmp_path) == {"new/b": b"edited"}
 
 
 def test_moves_several_into_a_folder_with_new_and_ignored_files(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    commit(repository, {"a": "1", "d/b": "1", "into/c": "1", ".pyvcsignore": "*.o\n"})
+    replica = new_repository(tmp_path)
+    commit(replica, {"a": "1", "d/b": "1", "into/c": "1", ".pyvcsignore": "*.o\n"})
     write(tmp_path, {"d/new": "mine", "d/x.o": "made"})
-    move(repository._replica, [b"a", b"d"], b"into")
+    move(replica, [b"a", b"d"], b"into")
     there = {"into/a", "into/c", "into/d/b", "into/d/new", "into/d/x.o", ".pyvcsignore"}
     assert set(files_in(tmp_path)) == there
-    repository.undo()
+    undo(replica)
     back = {"a", "d/b", "d/new", "into/c", "into/d/x.o", ".pyvcsignore"}
     assert set(files_in(tmp_path)) == back
 
 
 def test_links_and_the_bit_of_programs_go_along(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
+    replica = new_repository(tmp_path)
     write(tmp_path, {"run": "1"})
     (tmp_path / "run").chmod(0o755)
     (tmp_path / "link").symlink_to("run")
-    repository.commit("first", author=ADA)
-    move(repository._replica, [b"run"], b"go")
-    move(repository._replica, [b"link"], b"to")
+    commit_worktree(replica, "first", author=ADA)
+    move(replica, [b"run"], b"go")
+    move(replica, [b"link"], b"to")
     assert os.access(tmp_path / "go", os.X_OK)
     assert files_in(tmp_path)["to"] == b"-> run"
 
@@ -67,19 +69,19 @@ CASES: list[tuple[list[bytes], bytes, type[PyvcsError], str]] = [
 def test_what_cannot_be_moved_is_named_and_nothing_moves(
     tmp_path: Path, sources: list[bytes], target: bytes, error: type[PyvcsError], words: str
 ) -> None:
-    repository = new_repository(tmp_path)
+    replica = new_repository(tmp_path)
     files: dict[str, str | bytes | None] = {"a": "1", "b": "2", "d/b": "3", "e/c": "4"}
-    commit(repository, {**files, ".pyvcsignore": "*.o\n"})
+    commit(replica, {**files, ".pyvcsignore": "*.o\n"})
     write(tmp_path, {"x.o": "made"})
     before = files_in(tmp_path)
     with pytest.raises(error, match=words):
-        move(repository._replica, sources, target)
+        move(replica, sources, target)
     assert files_in(tmp_path) == before
 
 
 def test_a_pipe_that_stands_there_is_not_written_over(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    commit(repository, {"a": "1"})
+    replica = new_repository(tmp_path)
+    commit(replica, {"a": "1"})
     os.mkfifo(tmp_path / "pipe")
     with pytest.raises(WouldOverwrite, match="'pipe'"):
-        move(repository._replica, [b"a"], b"pipe")
+        move(replica, [b"a"], b"pipe")

@@ -26,15 +26,15 @@ def test_only_a_relative_path_starts_at_the_repository(
     tmp_path: Path, url: str, address: str
 ) -> None:
     here = new_repository(tmp_path)
-    add_remote(here._replica, "desk", url)
-    assert address_of(here._replica, "desk") == address.format(here=tmp_path, sep=os.sep)
-    assert address_of(here._replica, url) == url
+    add_remote(here, "desk", url)
+    assert address_of(here, "desk") == address.format(here=tmp_path, sep=os.sep)
+    assert address_of(here, url) == url
 
 
 def test_a_remote_on_a_drive_that_is_not_connected_is_named(tmp_path: Path) -> None:
     here = new_repository(tmp_path)
     stick = os.path.abspath("/media/stick/notes")
-    add_remote(here._replica, "stick", stick)
+    add_remote(here, "stick", stick)
     with pytest.raises(NotARepository, match=f"'stick' is at {re.escape(stick)}") as error:
-        open_remote(here._replica, "stick")
+        open_remote(here, "stick")
     assert "connect it" in error.value.hint

@@ -11,6 +11,9 @@ from replicas import Team, assert_whole, settle
 from terminal import Terminal
 
 from pyvcs.errors import Ambiguous, Refused, RevisionUnknown, Usage
+from pyvcs.operations.tag import create_tag, delete_tag, tags, tags_at
+from pyvcs.queries.branches import heads
+from pyvcs.queries.revision import resolve_commit
 
 
 def clashing(team: Team) -> None:
@@ -18,7 +21,7 @@ def clashing(team: Team) -> None:
     settle(team.replicas)
     for at in (0, 1):
         team.commit(at, {f"{at}": b"x"})
-        team.replicas[at].tag("v1")
+        create_tag(team.replicas[at], "v1")
     settle(team.replicas)
 
 
@@ -26,16 +29,16 @@ def test_a_tag_names_a_commit_until_it_is_deleted_everywhere() -> None:
     team = Team(3)
     first, second, third = team.replicas
     oid = team.commit(0, {"a": b"1"})
-    first.tag("v1")
+    create_tag(first, "v1")
     team.commit(0, {"a": b"2"})
     settle(team.replicas)
-    assert third.resolve("v1") == oid
-    assert [tag.name for tag in third.tags_at(oid)] == ["v1"]
-    assert second.delete_tag("v1") == {"v1": (oid,)}
+    assert resolve_commit(third, "v1") == oid
+    assert [tag.name for tag in tags_at(third, oid)] == ["v1"]
+    assert delete_tag(second, "v1") == {"v1": (oid,)}
     settle(team.replicas)
-    assert all(replica.tags() == [] for replica in team.replicas)
+    assert all(tags(replica) == [] for replica in team.replicas)
     with pytest.raises(RevisionUnknown):
-        third.resolve("v1")
+        resolve_commit(third, "v1")
 
 
 def test_a_tag_with_a_message_is_an_object_that_travels(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -43,12 +46,12 @@ def test_a_tag_with_a_message_is_an_object_that_travels(monkeypatch: pytest.Monk
     monkeypatch.setenv("PYVCS_AUTHOR_EMAIL", "ada@example.org")
     team = Team(2)
     oid = team.commit(0, {"a": b"1"})
-    made = team.replicas[0].tag("v1", message="the first")
+    made = create_tag(team.replicas[0], "v1", message="the first")
     settle(team.replicas)
-    assert team.replicas[1].tags() == [made]
+    assert tags(team.replicas[1]) == [made]
     assert (made.targets, made.message) == ((oid,), "the first\n")
     assert made.heads != made.targets
-    assert team.replicas[1].resolve("v1") == oid
+    assert resolve_commit(team.replicas[1], "v1") == oid
     assert_whole(team.replicas)
 
 
@@ -57,16 +60,16 @@ def test_a_tag_set_on_two_sides_keeps_both_until_it_is_settled() -> None:
     team.commit(0, {"a": b"1"})
     clashing(team)
     first, second, third = team.replicas
-    (tag,) = third.tags()
-    assert set(tag.targets) == {*first.heads()}
+    (tag,) = tags(third)
+    assert set(tag.targets) == {*heads(first)}
     assert len(tag.targets) == 2
     assert not tag.is_settled
     with pytest.raises(Ambiguous, match="2 commits on different replicas"):
-        third.resolve("v1")
-    third.tag("v1", str(tag.targets[0]), force=True)
+        resolve_commit(third, "v1")
+    create_tag(third, "v1", str(tag.targets[0]), force=True)
     settle(team.replicas)
-    assert [replica.resolve("v1") for replica in team.replicas] == [tag.targets[0]] * 3
-    assert second.tags()[0].is_settled
+    assert [resolve_commit(replica, "v1") for replica in team.replicas] == [tag.targets[0]] * 3
+    assert tags(second)[0].is_settled
 
 
 def test_the_same_commit_tagged_on_two_sides_is_one_tag() -> None:
@@ -74,31 +77,31 @@ def test_the_same_commit_tagged_on_two_sides_is_one_tag() -> None:
     oid = team.commit(0, {"a": b"1"})
     settle(team.replicas)
     for replica in team.replicas:
-        replica.tag("v1")
+        create_tag(replica, "v1")
     settle(team.replicas)
-    assert team.replicas[0].tags()[0].heads == (oid,)
+    assert tags(team.replicas[0])[0].heads == (oid,)
 
 
 def test_a_tag_is_not_moved_by_mistake() -> None:
     team = Team(1)
     first = team.commit(0, {"a": b"1"})
     replica = team.replicas[0]
-    replica.tag("v1")
+    create_tag(replica, "v1")
     second = team.commit(0, {"a": b"2"})
     with pytest.raises(Refused, match="already"):
-        replica.tag("v1")
-    assert replica.resolve("v1") == first
-    replica.tag("v1", force=True)
-    assert replica.resolve("v1") == second
+        create_tag(replica, "v1")
+    assert resolve_commit(replica, "v1") == first
+    create_tag(replica, "v1", force=True)
+    assert resolve_commit(replica, "v1") == second
     for name in ("", "HEAD", "a b", "../x"):
         with pytest.raises(Usage):
-            replica.tag(name)
+            create_tag(replica, name)
 
 
 def test_both_commits_of_a_clash_are_shown_on_a_terminal(tmp_path: Path) -> None:
     here = new_repository(tmp_path / "here")
     commit(here, {"a": "1"})
-    here.tag("v0")
+    create_tag(here, "v0")
     ada, bob = Terminal(tmp_path / "here"), Terminal(tmp_path / "there")
     ada.run("clone", ".", "../there")
     for each, name in ((ada, "b"), (bob, "c")):

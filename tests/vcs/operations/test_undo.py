@@ -9,149 +9,155 @@ from people import commit, files_in, new_repository, write
 from replicas import Team, assert_whole, pull_from, settle, tips
 from terminal import Terminal
 
+from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.errors import NotFound, Refused, WouldOverwrite
-from pyvcs.operations.branch import delete_branch
+from pyvcs.operations.branch import delete_branch, switch
 from pyvcs.operations.files import restore
 from pyvcs.operations.gc import collect
+from pyvcs.operations.merge import merge
 from pyvcs.operations.resolve import resolve
+from pyvcs.operations.status import status
+from pyvcs.operations.undo import redo, restore_operation, undo
+from pyvcs.queries.branches import heads, tip
+from pyvcs.queries.revision import resolve_commit
 
 
 def test_a_commit_is_taken_back_and_its_changes_are_uncommitted_again(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    first = commit(repository, {"a": "1"})
-    second = commit(repository, {"a": "2"})
-    undone = repository.undo()
+    replica = new_repository(tmp_path)
+    first = commit(replica, {"a": "1"})
+    second = commit(replica, {"a": "2"})
+    undone = undo(replica)
     assert [operation.command for operation in undone.operations] == ["commit edit"]
-    assert repository.tip() == repository.resolve("HEAD") == first
+    assert tip(replica) == resolve_commit(replica, "HEAD") == first
     assert files_in(tmp_path) == {"a": b"2"}
-    assert [change.path for change in repository.status().changes] == [b"a"]
-    repository.redo()
-    assert repository.tip() == second
-    assert repository.status().is_clean
+    assert [change.path for change in status(replica).changes] == [b"a"]
+    redo(replica)
+    assert tip(replica) == second
+    assert status(replica).is_clean
 
 
 def test_a_series_goes_back_to_the_beginning_and_forward_again(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    made = [commit(repository, {"a": str(number)}) for number in range(4)]
+    replica = new_repository(tmp_path)
+    made = [commit(replica, {"a": str(number)}) for number in range(4)]
     for expected in [made[2], made[1], made[0], None]:
-        repository.undo()
-        assert repository.tip() == expected
+        undo(replica)
+        assert tip(replica) == expected
     with pytest.raises(Refused, match="no operation to undo"):
-        repository.undo()
+        undo(replica)
     for expected in made:
-        repository.redo()
-        assert repository.tip() == expected
+        redo(replica)
+        assert tip(replica) == expected
     with pytest.raises(Refused, match="nothing to redo"):
-        repository.redo()
+        redo(replica)
 
 
 def test_a_new_operation_ends_what_could_be_done_again(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    first = commit(repository, {"a": "1"})
-    commit(repository, {"a": "2"})
-    repository.undo()
-    third = commit(repository, {"a": "3"})
+    replica = new_repository(tmp_path)
+    first = commit(replica, {"a": "1"})
+    commit(replica, {"a": "2"})
+    undo(replica)
+    third = commit(replica, {"a": "3"})
     with pytest.raises(Refused, match="nothing to redo"):
-        repository.redo()
-    assert repository._replica.store.commit(third).parents == (first,)
-    repository.undo()
-    assert repository.tip() == first
+        redo(replica)
+    assert replica.store.commit(third).parents == (first,)
+    undo(replica)
+    assert tip(replica) == first
 
 
 def test_switching_and_merging_move_the_files_back(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    commit(repository, {"a": "1"})
-    repository.switch("topic", create=True)
-    commit(repository, {"b": "1"})
-    repository.switch("main")
-    main = commit(repository, {"c": "1"})
-    repository.merge("topic")
+    replica = new_repository(tmp_path)
+    commit(replica, {"a": "1"})
+    switch(replica, "topic", create=True)
+    commit(replica, {"b": "1"})
+    switch(replica, "main")
+    main = commit(replica, {"c": "1"})
+    merge(replica, "topic")
     assert files_in(tmp_path) == {"a": b"1", "b": b"1", "c": b"1"}
-    repository.undo()
+    undo(replica)
     assert files_in(tmp_path) == {"a": b"1", "c": b"1"}
-    assert repository.tip() == main
-    assert repository.status().is_clean
-    repository.redo()
+    assert tip(replica) == main
+    assert status(replica).is_clean
+    redo(replica)
     assert files_in(tmp_path) == {"a": b"1", "b": b"1", "c": b"1"}
-    repository.restore_operation(2)
-    assert repository._replica.refs.position.branch == "topic"
+    restore_operation(replica, 2)
+    assert replica.refs.position.branch == "topic"
     assert files_in(tmp_path) == {"a": b"1"}
-    assert "topic" in repository._replica.refs.tips
+    assert "topic" in replica.refs.tips
 
 
 def test_redo_leaves_a_file_that_undo_did_not_have_to_change(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    commit(repository, {"a": "1\n", "b": "1\n"})
+    replica = new_repository(tmp_path)
+    commit(replica, {"a": "1\n", "b": "1\n"})
     write(tmp_path, {"a": "mine\n", "b": "mine\n"})
-    repository.restore(["a", "b"])
+    restore(replica, ["a", "b"])
     write(tmp_path, {"a": "mine\n"})
     for _ in range(2):
-        repository.undo()
+        undo(replica)
         assert files_in(tmp_path) == {"a": b"mine\n", "b": b"mine\n"}
-        repository.redo()
+        redo(replica)
         assert files_in(tmp_path) == {"a": b"mine\n", "b": b"1\n"}
 
 
 def test_what_restore_and_resolve_wrote_over_comes_back(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    commit(repository, {"a": "1\n"})
+    replica = new_repository(tmp_path)
+    commit(replica, {"a": "1\n"})
     write(tmp_path, {"a": "precious\n", "new": "new\n"})
-    restore(repository._replica, [b"a", b"new"])
+    restore(replica, [b"a", b"new"])
     assert files_in(tmp_path) == {"a": b"1\n"}
-    repository.undo()
+    undo(replica)
     assert files_in(tmp_path) == {"a": b"precious\n", "new": b"new\n"}
-    repository.redo()
+    redo(replica)
     assert files_in(tmp_path) == {"a": b"1\n"}
 
-    repository.switch("topic", create=True)
-    commit(repository, {"a": "theirs\n"})
-    repository.switch("main")
-    commit(repository, {"a": "ours\n"})
-    assert repository.merge("topic").conflicts
+    switch(replica, "topic", create=True)
+    commit(replica, {"a": "theirs\n"})
+    switch(replica, "main")
+    commit(replica, {"a": "ours\n"})
+    assert merge(replica, "topic").conflicts
     marked = files_in(tmp_path)
-    resolve(repository._replica, b"a", take="ours")
+    resolve(replica, b"a", take="ours")
     assert files_in(tmp_path) == {"a": b"ours\n"}
-    repository.undo()
+    undo(replica)
     assert files_in(tmp_path) == marked
-    assert repository.open_conflicts()
-    repository.redo()
-    assert not repository.open_conflicts()
+    assert open_conflicts(replica)
+    redo(replica)
+    assert not open_conflicts(replica)
 
 
 def test_an_edit_in_the_way_is_never_lost(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    commit(repository, {"a": "1"})
+    replica = new_repository(tmp_path)
+    commit(replica, {"a": "1"})
     write(tmp_path, {"a": "2"})
-    restore(repository._replica, [b"a"])
+    restore(replica, [b"a"])
     write(tmp_path, {"a": "3"})
     with pytest.raises(WouldOverwrite, match="was changed since"):
-        repository.undo()
+        undo(replica)
     assert files_in(tmp_path) == {"a": b"3"}
     write(tmp_path, {"a": "1"})
-    repository.switch("topic", create=True)
-    commit(repository, {"a": "topic"})
-    repository.switch("main")
+    switch(replica, "topic", create=True)
+    commit(replica, {"a": "topic"})
+    switch(replica, "main")
     write(tmp_path, {"a": "edit"})
     with pytest.raises(WouldOverwrite):
-        repository.undo()
+        undo(replica)
     assert files_in(tmp_path) == {"a": b"edit"}
     with pytest.raises(NotFound, match="no operation 99"):
-        repository.restore_operation(99)
+        restore_operation(replica, 99)
 
 
 def test_a_collection_keeps_what_could_be_done_again(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    commit(repository, {"a": "1"})
-    second = commit(repository, {"a": "2"})
+    replica = new_repository(tmp_path)
+    commit(replica, {"a": "1"})
+    second = commit(replica, {"a": "2"})
     write(tmp_path, {"a": "edit"})
-    restore(repository._replica, [b"a"])
-    repository.undo()
-    repository.undo()
-    collect(repository._replica, prune=True)
-    repository.redo()
-    repository.redo()
-    assert repository.tip() == second
-    repository.undo()
+    restore(replica, [b"a"])
+    undo(replica)
+    undo(replica)
+    collect(replica, prune=True)
+    redo(replica)
+    redo(replica)
+    assert tip(replica) == second
+    undo(replica)
     assert files_in(tmp_path) == {"a": b"edit"}
 
 
@@ -161,11 +167,11 @@ def test_restoring_an_operation_is_local_and_what_others_have_comes_back() -> No
     shared = team.commit(0, {"a": b"2"})
     settle(team.replicas)
     here, there = team.replicas
-    here.restore_operation(1)
+    restore_operation(here, 1)
     assert list(tips(team.replicas)) == [first, shared]
     mine = team.commit(0, {"b": b"3"})
     settle(team.replicas)
-    assert set(here.heads()) == set(there.heads()) == {shared, mine}
+    assert set(heads(here)) == set(heads(there)) == {shared, mine}
     assert len(set(tips(team.replicas))) == 1
     assert_whole(team.replicas)
 
@@ -175,11 +181,11 @@ def test_what_nobody_has_heard_of_is_gone() -> None:
     first = team.commit(0, {"a": b"1"})
     settle(team.replicas)
     team.commit(0, {"a": b"2"})
-    team.replicas[0].undo()
+    undo(team.replicas[0])
     mine = team.commit(0, {"a": b"3"})
     settle(team.replicas)
     assert set(tips(team.replicas)) == {mine}
-    assert team.replicas[1]._replica.store.commit(mine).parents == (first,)
+    assert team.replicas[1].store.commit(mine).parents == (first,)
 
 
 def test_a_sync_is_taken_back_and_the_next_one_brings_it_again() -> None:
@@ -188,28 +194,28 @@ def test_a_sync_is_taken_back_and_the_next_one_brings_it_again() -> None:
     settle(team.replicas)
     news = team.commit(1, {"a": b"2"})
     here, there = team.replicas
-    pull_from(here._replica, there._replica)
-    assert here.tip() == news
-    here.undo()
-    assert here.tip() == first
-    pull_from(there._replica, here._replica)
-    assert there.tip() == news
-    pull_from(here._replica, there._replica)
-    assert here.tip() == news
+    pull_from(here, there)
+    assert tip(here) == news
+    undo(here)
+    assert tip(here) == first
+    pull_from(there, here)
+    assert tip(there) == news
+    pull_from(here, there)
+    assert tip(here) == news
 
 
 def test_a_deleted_branch_that_came_back_reaches_the_others() -> None:
     team = Team(2)
     team.commit(0, {"a": b"1"})
     here, there = team.replicas
-    here.switch("topic", create=True)
-    here.switch("main")
+    switch(here, "topic", create=True)
+    switch(here, "main")
     settle(team.replicas)
-    delete_branch(here._replica, "topic")
-    here.undo()
-    assert "topic" in here._replica.refs.tips
+    delete_branch(here, "topic")
+    undo(here)
+    assert "topic" in here.refs.tips
     settle(team.replicas)
-    assert "topic" in there._replica.refs.tips
+    assert "topic" in there.refs.tips
 
 
 def test_the_hint_leads_past_an_edit_in_the_way(tmp_path: Path) -> None:
@@ -226,15 +232,15 @@ def test_the_hint_leads_past_an_edit_in_the_way(tmp_path: Path) -> None:
 
 
 def test_a_restore_is_taken_back_once_the_later_edit_is_moved_away(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    commit(repository, {"a": "1"})
+    replica = new_repository(tmp_path)
+    commit(replica, {"a": "1"})
     write(tmp_path, {"a": "first edit"})
-    restore(repository._replica, [b"a"])
+    restore(replica, [b"a"])
     write(tmp_path, {"a": "second edit"})
     with pytest.raises(WouldOverwrite, match="'a' was changed since"):
-        repository.undo()
+        undo(replica)
     (tmp_path / "a").rename(tmp_path / "b")
-    repository.undo()
+    undo(replica)
     assert files_in(tmp_path) == {"a": b"first edit", "b": b"second edit"}
 
 

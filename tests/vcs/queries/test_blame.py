@@ -10,6 +10,7 @@ import pytest
 from twins import Files, Twins
 
 from pyvcs.merge.json.value import Json
+from pyvcs.queries.blame import blame_lines, blame_values
 
 
 def told_by_git(twins: Twins, name: str, path: str) -> list[tuple[str, int, str]]:
@@ -30,7 +31,7 @@ def told_by_git(twins: Twins, name: str, path: str) -> list[tuple[str, int, str]
 
 
 def told(twins: Twins, name: str, path: str) -> list[tuple[str, int, str]]:
-    lines = twins.repository.blame(path, twins.oids[name])
+    lines = blame_lines(twins.repository, path, twins.oids[name])
     return [(twins.name_of(b.commit), b.place, b.path.decode()) for _, b in lines]
 
 
@@ -101,7 +102,7 @@ def document(value: object) -> bytes:
 
 
 def values(twins: Twins, name: str, path: str, pointer: str) -> dict[str, str]:
-    found = twins.repository.blame_values(path, pointer, twins.oids[name])
+    found = blame_values(twins.repository, path, pointer, twins.oids[name])
     return {place: twins.name_of(blamed.commit) for place, _, blamed in found}
 
 
@@ -128,7 +129,7 @@ def test_says_which_commit_set_a_value_through_merges_renames_and_moves() -> Non
     }
     assert values(twins, "last", "leek.json", "")[""] == "last"
     assert values(twins, "merge", "soup.json", "/steps")["/steps"] == "chop"
-    found = twins.repository.blame_values("leek.json", "/name", twins.oids["last"])
+    found = blame_values(twins.repository, "leek.json", "/name", twins.oids["last"])
     assert [(b.path, b.place) for _, _, b in found] == [(b"soup.json", "/title")]
 
 

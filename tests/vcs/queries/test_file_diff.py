@@ -52,11 +52,11 @@ def test_patch_applies_what_is_shown(
 
 
 def test_names_what_happened_to_each_path(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    first = commit(repository, {"edited": "1\n", "gone": "1\n", "mode": "1\n", "binary": b"\0"})
+    replica = new_repository(tmp_path)
+    first = commit(replica, {"edited": "1\n", "gone": "1\n", "mode": "1\n", "binary": b"\0"})
     (tmp_path / "mode").chmod(0o755)
-    second = commit(repository, {"edited": "2\n", "gone": None, "new": "1\n", "binary": b"\0\1"})
-    found = {file.path.decode(): file for file in diff_commits(repository._replica, first, second)}
+    second = commit(replica, {"edited": "2\n", "gone": None, "new": "1\n", "binary": b"\0\1"})
+    found = {file.path.decode(): file for file in diff_commits(replica, first, second)}
     assert {name: file.word for name, file in found.items()} == {
         "binary": "modified",
         "edited": "modified",
@@ -86,8 +86,8 @@ BEFORE: dict[str, str | bytes | None] = {
 @pytest.mark.skipif(shutil.which("git") is None, reason="there is no `git` on this machine")
 def test_git_applies_a_diff_of_every_kind_of_change(tmp_path: Path) -> None:
     here, there = tmp_path / "here", tmp_path / "there"
-    repository = new_repository(here)
-    first = commit(repository, BEFORE)
+    replica = new_repository(here)
+    first = commit(replica, BEFORE)
     there.mkdir()
     write(there, BEFORE)
     for name in ("with space/käse", 'a"\tb\\\n', os.fsdecode(b"not\xffutf-8"), "bytes"):
@@ -96,8 +96,8 @@ def test_git_applies_a_diff_of_every_kind_of_change(tmp_path: Path) -> None:
     (here / "run").chmod(0o755)
     (here / "link").unlink()
     (here / "link").symlink_to("run")
-    second = commit(repository, {"gone": None, "empty": None, "new/empty": "", "new/file": "1"})
-    files = with_renames(diff_commits(repository._replica, first, second))
+    second = commit(replica, {"gone": None, "empty": None, "new/empty": "", "new/file": "1"})
+    files = with_renames(diff_commits(replica, first, second))
     patch = b"".join(as_bytes(list(file.unified(text=True))) for file in files)
     subprocess.run(["git", "apply", "-"], input=patch, cwd=there, check=True)
     assert files_in(there) == files_in(here)
@@ -105,42 +105,42 @@ def test_git_applies_a_diff_of_every_kind_of_change(tmp_path: Path) -> None:
 
 
 def test_a_change_of_white_space_can_be_left_out(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    first = commit(repository, {"a": "1 2\n"})
-    (file,) = diff_commits(repository._replica, first, commit(repository, {"a": "12\n"}))
+    replica = new_repository(tmp_path)
+    first = commit(replica, {"a": "1 2\n"})
+    (file,) = diff_commits(replica, first, commit(replica, {"a": "12\n"}))
     assert list(file.unified(ignore_space=True)) == []
 
 
 def test_compares_the_working_tree_new_files_included(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    first = commit(repository, {"a": "1\n", "d/b": "1\n"})
+    replica = new_repository(tmp_path)
+    first = commit(replica, {"a": "1\n", "d/b": "1\n"})
     write(tmp_path, {"a": "2\n", "d/c": "new\n"})
-    found = [(file.path, file.word) for file in diff_worktree(repository._replica, first)]
+    found = [(file.path, file.word) for file in diff_worktree(replica, first)]
     assert found == [(b"a", "modified"), (b"d/c", "added")]
-    assert [file.path for file in diff_worktree(repository._replica, first, [b"d"])] == [b"d/c"]
+    assert [file.path for file in diff_worktree(replica, first, [b"d"])] == [b"d/c"]
 
 
 def test_shows_the_values_of_yaml_unless_a_comment_changed(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    first = commit(repository, {"a.yaml": "uses: a@1f2  # v1\nwith: [x]\n"})
-    second = commit(repository, {"a.yaml": "uses: a@1f2  # v1\nwith: [x, y]\n"})
-    third = commit(repository, {"a.yaml": "uses: a@3d4  # v2\nwith: [x, y]\n"})
-    (file,) = diff_commits(repository._replica, first, second)
+    replica = new_repository(tmp_path)
+    first = commit(replica, {"a.yaml": "uses: a@1f2  # v1\nwith: [x]\n"})
+    second = commit(replica, {"a.yaml": "uses: a@1f2  # v1\nwith: [x, y]\n"})
+    third = commit(replica, {"a.yaml": "uses: a@3d4  # v2\nwith: [x, y]\n"})
+    (file,) = diff_commits(replica, first, second)
     changes = file.json_changes() or ()
     assert [each.operation.as_json() for each in changes] == [
         {"op": "add", "path": "/with/1", "value": "y"}
     ]
-    (file,) = diff_commits(repository._replica, second, third)
+    (file,) = diff_commits(replica, second, third)
     assert file.json_changes() is None
 
 
 @pytest.mark.skipif(shutil.which("git") is None, reason="there is no `git` on this machine")
 def test_git_refuses_a_diff_without_the_content_of_a_binary_file(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    first = commit(repository, {"a": "1\n", "binary": b"\0"})
-    second = commit(repository, {"a": "2\n", "binary": b"\0\1"})
+    replica = new_repository(tmp_path)
+    first = commit(replica, {"a": "1\n", "binary": b"\0"})
+    second = commit(replica, {"a": "2\n", "binary": b"\0\1"})
     patch = b"".join(
-        as_bytes(list(file.unified())) for file in diff_commits(repository._replica, first, second)
+        as_bytes(list(file.unified())) for file in diff_commits(replica, first, second)
     )
     done = subprocess.run(
         ["git", "apply", "--reverse", "-"],

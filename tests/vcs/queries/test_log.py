@@ -13,24 +13,24 @@ from hypothesis import strategies as st
 from people import Files, merged_branches
 from twins import ADA, START, Twins, store_commit
 
+from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.history.path_history import name_before
 from pyvcs.objects.commit import Commit, Identity
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import files_of
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.queries.blame import blame_lines
 from pyvcs.queries.diff import diff_commits, with_renames
-from pyvcs.queries.log import LogFilter, walk
+from pyvcs.queries.log import LogFilter, log, walk
 from pyvcs.replica import Replica
-from pyvcs.repository import Repository
 
 LONG = b"".join(b"line %d of a file that is moved\n" % number for number in range(20))
 
 
 def names(twins: Twins, tip: str, *paths: str) -> list[str]:
     """The names of the commits that a log of these paths shows."""
-    steps = walk(
-        twins.repository._replica, [twins.oids[tip]], paths=[path.encode() for path in paths]
-    )
+    steps = walk(twins.repository, [twins.oids[tip]], paths=[path.encode() for path in paths])
     return [twins.name_of(step.oid) for step in steps if step.is_shown]
 
 
@@ -39,11 +39,11 @@ def names(twins: Twins, tip: str, *paths: str) -> list[str]:
 def test_a_range_is_what_one_side_reaches_and_the_other_does_not(
     history: dict[int, tuple[int, ...]], data: st.DataObject
 ) -> None:
-    repository = Repository.in_memory()
+    replica = Replica.in_memory()
     oids: dict[int, Oid] = {}
     for number, parents in history.items():
         above = [oids[parent] for parent in parents]
-        oids[number] = store_commit(repository, f"{number}", above, {}, seconds=START + number)
+        oids[number] = store_commit(replica, f"{number}", above, {}, seconds=START + number)
     nodes = st.sets(st.sampled_from(sorted(history)), min_size=1, max_size=3)
     wanted, hidden = data.draw(nodes), data.draw(st.one_of(st.just(set[int]()), nodes))
     reached = slow_ancestors(history)
@@ -52,7 +52,7 @@ def test_a_range_is_what_one_side_reaches_and_the_other_does_not(
     for by_lines in (False, True):
         steps = list(
             walk(
-                repository._replica,
+                replica,
                 [oids[n] for n in wanted],
                 hidden=[oids[n] for n in hidden],
                 by_lines=by_lines,
@@ -78,31 +78,31 @@ class CountingStore(ObjectStore):
 
 
 def test_no_commit_is_read_to_put_them_in_order() -> None:
-    repository = Repository.in_memory()
+    replica = Replica.in_memory()
     tip: list[Oid] = []
     for number in range(300):
-        tip = [store_commit(repository, f"{number}", tip, {}, seconds=START + number)]
-    repository._replica.history.graph.extend(tip)
+        tip = [store_commit(replica, f"{number}", tip, {}, seconds=START + number)]
+    replica.history.graph.extend(tip)
     for by_lines in (False, True):
-        reader = CountingStore(repository._replica.backend)
-        again = Repository(Replica(repository._replica.backend, None))
-        again._replica.store = reader
-        assert len([*walk(again._replica, tip, by_lines=by_lines)]) == 300
+        reader = CountingStore(replica.backend)
+        again = Replica(replica.backend, None)
+        again.store = reader
+        assert len([*walk(again, tip, by_lines=by_lines)]) == 300
         assert reader.read == 0
 
 
-def shown(repository: Repository, tips: Iterable[Oid], wanted: LogFilter) -> list[str]:
-    steps = walk(repository._replica, list(tips), shown=wanted)
-    return [repository._replica.store.commit(step.oid).subject for step in steps if step.is_shown]
+def shown(replica: Replica, tips: Iterable[Oid], wanted: LogFilter) -> list[str]:
+    steps = walk(replica, list(tips), shown=wanted)
+    return [replica.store.commit(step.oid).subject for step in steps if step.is_shown]
 
 
 def test_filters_by_time_person_and_words() -> None:
-    repository = Repository.in_memory()
+    replica = Replica.in_memory()
     bob = Identity("Bob", "bob@example.org")
-    a = store_commit(repository, "Add a", [], {}, seconds=START)
-    b = store_commit(repository, "Fix b", [a], {}, seconds=START + 10, author=bob)
-    c = store_commit(repository, "fix c\n\nlong", [a], {}, seconds=START + 20)
-    d = store_commit(repository, "Merge", [b, c], {}, seconds=START + 30)
+    a = store_commit(replica, "Add a", [], {}, seconds=START)
+    b = store_commit(replica, "Fix b", [a], {}, seconds=START + 10, author=bob)
+    c = store_commit(replica, "fix c\n\nlong", [a], {}, seconds=START + 20)
+    d = store_commit(replica, "Merge", [b, c], {}, seconds=START + 30)
     bob_or_ada = (re.compile("bob@"), re.compile(ADA.name))
     fix_or_add = (re.compile("[Ff]ix"), re.compile("Add"))
     for wanted, expected in (
@@ -116,7 +116,7 @@ def test_filters_by_time_person_and_words() -> None:
         (LogFilter(merges=True), ["Merge"]),
         (LogFilter(merges=False), ["fix c", "Fix b", "Add a"]),
     ):
-        assert shown(repository, [d], wanted) == expected
+        assert shown(replica, [d], wanted) == expected
 
 
 def test_follows_a_file_through_renames(tmp_path: Path) -> None:
@@ -159,11 +159,11 @@ def test_lists_the_changes_on_all_branches_like_the_full_history_of_git(tmp_path
 @pytest.mark.parametrize("path", ["a.json", "a.txt"])
 @pytest.mark.parametrize("second", [b'"rejected"', b'"approved"', None])
 def test_both_of_two_concurrent_saves_are_listed(path: str, second: bytes | None) -> None:
-    repository = Repository.in_memory()
-    seen = repository.commit("create", changes={path: b'"open"'}, author=ADA)
-    repository.commit("first", changes={path: b'"approved"'}, onto=seen, author=ADA)
-    repository.commit("second", changes={path: second}, onto=seen, author=ADA)
-    subjects = [entry.commit.subject for entry in repository.log(path=path)]
+    replica = Replica.in_memory()
+    seen = commit_changes(replica, "create", {path: b'"open"'}, author=ADA)
+    commit_changes(replica, "first", {path: b'"approved"'}, onto=seen, author=ADA)
+    commit_changes(replica, "second", {path: second}, onto=seen, author=ADA)
+    subjects = [entry.commit.subject for entry in log(replica, path=path)]
     assert sorted(subjects) == ["create", "first", "second"]
 
 
@@ -179,12 +179,12 @@ def test_a_file_that_came_with_a_merged_branch_is_followed_there() -> None:
 def test_a_renamed_file_is_followed_through_a_conflict(tmp_path: Path) -> None:
     pie = "flour\nbutter\nsugar\n"
     ours: Files = {"pie": None, "tart": pie + "pears\n"}
-    repository = merged_branches(tmp_path, {"pie": pie}, ours, {"pie": pie + "plums\n"})
-    topic, tip = repository._replica.refs.tips["topic"], repository._replica.refs.tips["main"]
-    assert repository.conflicts(tip)
-    steps = walk(repository._replica, [tip], paths=[b"tart"])
+    replica = merged_branches(tmp_path, {"pie": pie}, ours, {"pie": pie + "plums\n"})
+    topic, tip = replica.refs.tips["topic"], replica.refs.tips["main"]
+    assert conflicts(replica, tip)
+    steps = walk(replica, [tip], paths=[b"tart"])
     assert topic in [step.oid for step in steps if step.is_shown]
-    assert dict(repository.blame("tart", tip))[b"plums\n"].commit == topic
+    assert dict(blame_lines(replica, "tart", tip))[b"plums\n"].commit == topic
 
 
 PATHS = ("a", "d/a", "d/e/a", "d/f a")
@@ -192,21 +192,21 @@ CONTENTS = [b"x\n", b"x y\n", b"y\ny\n", LONG, LONG + b"y\n", b"y" + LONG]
 file_lists = st.dictionaries(st.sampled_from(PATHS), st.sampled_from(CONTENTS), max_size=3)
 
 
-def drawn(history: dict[int, tuple[int, ...]], data: st.DataObject) -> tuple[Repository, list[Oid]]:
+def drawn(history: dict[int, tuple[int, ...]], data: st.DataObject) -> tuple[Replica, list[Oid]]:
     """A repository with a history whose commits have drawn files."""
-    repository, oids = Repository.in_memory(), list[Oid]()
+    replica, oids = Replica.in_memory(), list[Oid]()
     for number, parents in history.items():
         above, files = [oids[parent] for parent in parents], data.draw(file_lists)
         seconds = START + number
-        oids.append(store_commit(repository, f"{number}", above, files, seconds=seconds))
-    return repository, oids
+        oids.append(store_commit(replica, f"{number}", above, files, seconds=seconds))
+    return replica, oids
 
 
-def slow_log(repository: Repository, tip: Oid, path: bytes) -> list[Oid]:
+def slow_log(replica: Replica, tip: Oid, path: bytes) -> list[Oid]:
     """The commits that changed a file, by a look at all files of each commit."""
-    store, graph = repository._replica.store, repository._replica.history.graph
+    store, graph = replica.store, replica.history.graph
     names, found = {tip: {path}}, []
-    for entry in repository.log(tip):
+    for entry in log(replica, tip):
         wanted = names.pop(entry.oid, set())
         parents = entry.commit.parents
         here = dict(files_of(store, entry.commit.tree))
@@ -229,9 +229,9 @@ def slow_log(repository: Repository, tip: Oid, path: bytes) -> list[Oid]:
 def test_the_log_of_a_file_is_that_of_a_look_at_all_files(
     history: dict[int, tuple[int, ...]], path: str, data: st.DataObject
 ) -> None:
-    repository, oids = drawn(history, data)
-    steps = walk(repository._replica, oids[-1:], paths=[path.encode()])
-    expected = slow_log(repository, oids[-1], path.encode())
+    replica, oids = drawn(history, data)
+    steps = walk(replica, oids[-1:], paths=[path.encode()])
+    expected = slow_log(replica, oids[-1], path.encode())
     assert [step.oid for step in steps if step.is_shown] == expected
 
 
@@ -240,11 +240,11 @@ def test_the_log_of_a_file_is_that_of_a_look_at_all_files(
 def test_a_text_is_searched_as_if_each_file_were_read_on_both_sides(
     history: dict[int, tuple[int, ...]], text: bytes, data: st.DataObject
 ) -> None:
-    repository, oids = drawn(history, data)
+    replica, oids = drawn(history, data)
     expected = []
-    for entry in repository.log(oids):
+    for entry in log(replica, oids):
         before, *others = entry.commit.parents or (None,)
-        files = [] if others else with_renames(diff_commits(repository._replica, before, entry.oid))
+        files = [] if others else with_renames(diff_commits(replica, before, entry.oid))
         if any(file.old().count(text) != file.new().count(text) for file in files):
             expected.append(entry.oid)
-    assert [entry.oid for entry in repository.log(oids, changing=text)] == expected
+    assert [entry.oid for entry in log(replica, oids, changing=text)] == expected

@@ -13,24 +13,27 @@ from pyvcs.errors import Ambiguous, RevisionUnknown
 from pyvcs.objects.codec import encode, oid_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
-from pyvcs.repository import Repository
+from pyvcs.operations.branch import switch
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.queries.revision import resolve_commit
+from pyvcs.replica import Replica
 
 
 @pytest.fixture
-def made(tmp_path: Path) -> tuple[Repository, list[Oid]]:
+def made(tmp_path: Path) -> tuple[Replica, list[Oid]]:
     """Four commits, on main, of which topic has the first two and one of its own."""
-    repository = new_repository(tmp_path)
+    replica = new_repository(tmp_path)
     oids = []
     for number in range(3):
         write(tmp_path, {"a": str(number)})
-        oids.append(repository.commit(f"main {number}\n\nbody {number}"))
+        oids.append(commit_worktree(replica, f"main {number}\n\nbody {number}"))
         if number == 1:
-            repository.switch("topic", create=True)
-            repository.switch("main")
-    repository.switch("topic")
+            switch(replica, "topic", create=True)
+            switch(replica, "main")
+    switch(replica, "topic")
     write(tmp_path, {"b": "1"})
-    oids.append(repository.commit("topic 0"))
-    return repository, oids
+    oids.append(commit_worktree(replica, "topic 0"))
+    return replica, oids
 
 
 @pytest.mark.parametrize(
@@ -52,11 +55,9 @@ def made(tmp_path: Path) -> tuple[Repository, list[Oid]]:
         (":/topic", 3),
     ],
 )
-def test_names_lead_to_commits(
-    made: tuple[Repository, list[Oid]], revision: str, number: int
-) -> None:
-    repository, oids = made
-    assert repository.resolve(revision) == oids[number]
+def test_names_lead_to_commits(made: tuple[Replica, list[Oid]], revision: str, number: int) -> None:
+    replica, oids = made
+    assert resolve_commit(replica, revision) == oids[number]
 
 
 @pytest.mark.parametrize(
@@ -72,23 +73,23 @@ def test_names_lead_to_commits(
     ],
 )
 def test_what_leads_nowhere_says_why(
-    made: tuple[Repository, list[Oid]], revision: str, why: str
+    made: tuple[Replica, list[Oid]], revision: str, why: str
 ) -> None:
     with pytest.raises(RevisionUnknown, match=why):
-        made[0].resolve(revision)
+        resolve_commit(made[0], revision)
 
 
 def test_a_prefix_of_several_names_them(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
+    replica = new_repository(tmp_path)
     blobs = {oid_of(encode(b"blob %d" % number)): b"blob %d" % number for number in range(2_000)}
     ordered = sorted(blobs)
     one, other = next((a, b) for a, b in pairwise(ordered) if str(a)[:4] == str(b)[:4])
-    with StoreWriter(repository._replica.store) as writer:
+    with StoreWriter(replica.store) as writer:
         writer.put(blobs[one])
         writer.put(blobs[other])
         writer.publish()
     with pytest.raises(Ambiguous, match=rf"2 objects: .*{one.short()}"):
-        repository.resolve(str(one)[:4])
+        resolve_commit(replica, str(one)[:4])
 
 
 def test_a_dash_goes_back_to_the_branch_before(tmp_path: Path) -> None:

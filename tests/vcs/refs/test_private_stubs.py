@@ -9,10 +9,11 @@ from absent_blobs import oid_of_blob
 from stored_bytes import files_with
 from terminal import Terminal
 
-from pyvcs import Repository
 from pyvcs.objects.store.erase_blobs import is_unfinished
 from pyvcs.objects.store.repack import merge_packs
+from pyvcs.operations.branch import share_branch
 from pyvcs.operations.erase.erase import erase
+from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 
 PIN = "PIN=7305\n"
@@ -74,8 +75,8 @@ def test_accepting_publishes_no_private_id(ann: Terminal) -> None:
 
 def test_a_lost_private_file_keeps_its_id_private_until_it_is_shared(ann: Terminal) -> None:
     hide_pin(ann, "a private branch")
-    with Repository.open(ann.folder) as repository:
-        store = repository._replica.store
+    with Replica.open(ann.folder) as repository:
+        store = repository.store
         merge_packs(store, list(store.packs), keep=lambda oid: oid != PIN_ID)
     ann.run("erase", "--lost", "--yes")
     assert_keeps_the_id_to_herself(ann)
@@ -107,10 +108,10 @@ def test_syncs_go_on_if_a_colleague_commits_the_same_bytes(ann: Terminal) -> Non
 
 def test_a_program_can_share_a_stub_that_another_process_has_made(ann: Terminal) -> None:
     hide_pin(ann, "a private branch")
-    with Repository.open(ann.folder) as program:
-        assert program.read("pin", "door") == PIN.encode()
+    with Replica.open(ann.folder) as program:
+        assert read_file(program, "pin", "door") == PIN.encode()
         ann.run("erase", "--text", "--yes", stdin=PIN)
-        program.share_branch("mine")
+        share_branch(program, "mine")
     ann.run("sync", "../ben")
     assert "was erased" in ann.run("-C", "../ben", "cat", "pin:door").out
 

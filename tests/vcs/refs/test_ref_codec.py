@@ -9,13 +9,15 @@ from pathlib import Path
 
 from people import ADA
 
-from pyvcs import Repository
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.oid import Oid
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.heads import merge_branch
 from pyvcs.refs.ref import Position, Ref
 from pyvcs.refs.ref_codec import decode_refs, encode_refs, remove_checksum
 from pyvcs.refs.ref_store import LOG_KEY, RefStore
+from pyvcs.replica import Replica
 from pyvcs.state import location
 from pyvcs.state.location import REFS_KEY
 
@@ -62,9 +64,9 @@ def test_a_change_writes_the_line_of_the_example() -> None:
 
 
 def test_the_rows_on_joining_are_what_a_join_gives() -> None:
-    replica = Repository.in_memory()
-    a = replica.commit("A", changes={"a": b""}, author=ADA)
-    b, c = (replica.commit(name, changes={name: b""}, onto=a, author=ADA) for name in ("B", "C"))
+    replica = Replica.in_memory()
+    a = commit_changes(replica, "A", {"a": b""}, author=ADA)
+    b, c = (commit_changes(replica, name, {name: b""}, onto=a, author=ADA) for name in ("B", "C"))
     start = Ref().moved([a])
     deleted = start.moved([], deleted=[a])
     again = deleted.moved([a])
@@ -76,16 +78,16 @@ def test_the_rows_on_joining_are_what_a_join_gives() -> None:
         (start.moved([b]), start.moved([c]), tuple(sorted([b, c]))),
     ]
     for here, there, heads in rows:
-        assert merge_branch(replica._replica, here, there).oids == heads
-        assert merge_branch(replica._replica, there, here).oids == heads
-    assert merge_branch(replica._replica, start, again).heads == {a: 1}
+        assert merge_branch(replica, here, there).oids == heads
+        assert merge_branch(replica, there, here).oids == heads
+    assert merge_branch(replica, start, again).heads == {a: 1}
 
 
 def test_every_file_of_a_repository_is_listed_in_its_module(tmp_path: Path) -> None:
-    repository = Repository.init(str(tmp_path))
+    repository = Replica.init(str(tmp_path))
     (tmp_path / "a").write_text("content")
-    repository.commit("m", author=ADA)
-    repository._replica.config.set("user.name", "Ada")
+    commit_worktree(repository, "m", author=ADA)
+    repository.config.set("user.name", "Ada")
     files = {re.sub(r"^lock-.*", "lock-KEY", path.name) for path in tmp_path.glob(".pyvcs/*")}
     assert len(files) > 8
     assert files <= {word.rstrip("/") for word in (location.__doc__ or "").split()}

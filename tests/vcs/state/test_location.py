@@ -10,10 +10,13 @@ import pytest
 from people import Files, commit, files_in, new_repository, write
 from terminal import Terminal
 
-from pyvcs import init_folder
 from pyvcs.errors import NotARepository
-from pyvcs.repository import Repository
+from pyvcs.queries.branches import tip
+from pyvcs.queries.log import log
+from pyvcs.replica import Replica
 from pyvcs.state.location import STORAGE_FORMAT, RepositoryLocation
+from pyvcs.sync.clone import clone
+from pyvcs.sync.segments.connect import init_folder
 
 
 def git(folder: Path, *arguments: str) -> str:
@@ -23,11 +26,11 @@ def git(folder: Path, *arguments: str) -> str:
 
 def test_git_neither_records_nor_deletes_a_repository_next_to_it(tmp_path: Path) -> None:
     git(tmp_path, "init", "--quiet")
-    repository = new_repository(tmp_path)
-    commit(repository, {"tide": "low"})
+    replica = new_repository(tmp_path)
+    commit(replica, {"tide": "low"})
     assert git(tmp_path, "status", "--short") == "?? tide\n"
     git(tmp_path, "clean", "--force", "--force", "-d")
-    assert len(list(Repository.open(str(tmp_path)).log())) == 1
+    assert len(list(log(Replica.open(str(tmp_path))))) == 1
 
 
 def test_a_folder_to_sync_through_is_no_place_for_a_repository(tmp_path: Path) -> None:
@@ -39,7 +42,7 @@ def test_a_folder_to_sync_through_is_no_place_for_a_repository(tmp_path: Path) -
 
 def plant(folder: Path, ran: Path) -> None:
     """Make a bare repository whose hook and editor leave the file `ran`."""
-    Repository.init(folder, bare=True).config.set("core.editor", f"touch {ran}; true")
+    Replica.init(folder, bare=True).config.set("core.editor", f"touch {ran}; true")
     write(folder, {"hooks/pre-commit": f"#!/bin/sh\ntouch {ran}\n"})
     (folder / "hooks/pre-commit").chmod(0o755)
 
@@ -49,21 +52,21 @@ def test_committed_files_never_decide_the_repository(tmp_path: Path) -> None:
     for folder in ("docs", "."):
         plant(tmp_path / "theirs" / folder, tmp_path / "ran")
     commit(theirs, {"scripts/format": "ruff", "stick/format": STORAGE_FORMAT})
-    mine = Repository.clone(tmp_path / "theirs", tmp_path / "mine")
-    assert mine.tip() == theirs.tip()
+    mine = clone(tmp_path / "theirs", tmp_path / "mine")
+    assert tip(mine) == tip(theirs)
     for folder in (".", "docs", "docs/hooks", "scripts", "stick", ".pyvcs"):
-        assert Repository.open(tmp_path / "mine" / folder).directory == mine.directory
-    assert Repository.open(tmp_path / "mine/docs", search=False).root is None
+        assert Replica.open(tmp_path / "mine" / folder).directory == mine.directory
+    assert Replica.open(tmp_path / "mine/docs", search=False).root is None
     assert Terminal(tmp_path / "mine/docs").run_process("serve", "--stdio", check=False).code == 2
     (tmp_path / "link").symlink_to("mine/docs")
     with pytest.raises(NotARepository):
-        Repository.open(tmp_path / "link")
+        Replica.open(tmp_path / "link")
 
 
 def test_a_bare_repository_in_a_working_tree_can_be_listed_as_safe(tmp_path: Path) -> None:
     terminal = Terminal.init(tmp_path / "home")
     terminal.run("config", "store.name", "home")
-    Repository.init(terminal.folder / "store", bare=True).config.set("store.name", "bare")
+    Replica.init(terminal.folder / "store", bare=True).config.set("store.name", "bare")
     for safe, is_found in (("*", False), ("store", False), (f"/srv, {tmp_path}/home/store", True)):
         terminal.run("config", "--global", "safe.directory", safe)
         assert (terminal.run("-C", "store", "config", "store.name").out == "bare\n") == is_found
@@ -74,9 +77,9 @@ def test_a_file_named_format_is_no_repository(tmp_path: Path, others: Files) -> 
     write(tmp_path, {"format": "ruff format", **others})
     before = files_in(tmp_path)
     with pytest.raises(NotARepository, match="neither"):
-        Repository.open(tmp_path, repair_format=True)
+        Replica.open(tmp_path, repair_format=True)
     with pytest.raises(NotARepository, match="already has a file `format`"):
-        Repository.init(tmp_path, bare=True)
+        Replica.init(tmp_path, bare=True)
     assert files_in(tmp_path) == before
 
 
@@ -128,7 +131,7 @@ def test_a_repository_of_another_user_starts_nothing(tmp_path: Path, given: str)
     refused = terminal.run("-C", "mine", "commit", check=False)
     assert (refused.code, ran.exists()) == (3, False)
     assert "belongs to another user" in refused.err
-    assert Repository.open(terminal.folder, search=False).config.get("core.editor") is None
+    assert Replica.open(terminal.folder, search=False).config.get("core.editor") is None
     terminal.run("clone", ".", "../copy")
 
     assert terminal.type_line(refused.err.partition("run: ")[2].strip()).code == 0

@@ -25,9 +25,9 @@ from pyvcs.objects.packs.block import BLOCK, BLOCK_TAG, compressed, encode_block
 from pyvcs.objects.packs.pack import CHUNK_ENTRY, encode_chunk_list
 from pyvcs.objects.tree import Tree, TreeEntry
 from pyvcs.operations.gc import collect
+from pyvcs.queries.branches import tip
 from pyvcs.refs.ref import Ref
 from pyvcs.replica import Replica
-from pyvcs.repository import Repository
 from pyvcs.sync.protocol.blocks import Bases, thin_block
 from pyvcs.sync.protocol.frames import MAX_BODY, frame
 from pyvcs.sync.protocol.messages import (
@@ -57,7 +57,7 @@ NO_TREE = Oid(b"\1" * 32)
 def good_commit() -> tuple[Commit, bytes]:
     team = Team(1)
     oid = team.commit(0, {"a": b"1"})
-    store = team.replicas[0]._replica.store
+    store = team.replicas[0].store
     commit = store.commit(oid)
     tree = store.tree(commit.tree)
     return commit, b"".join([codec.encode(b"1"), codec.encode(tree), codec.encode(commit)])
@@ -85,18 +85,18 @@ def gift(commit: Oid, *blocks: bytes) -> list[Message]:
     ]
 
 
-def answer_to(turn: Iterable[bytes]) -> tuple[Repository, list[object]]:
+def answer_to(turn: Iterable[bytes]) -> tuple[Replica, list[object]]:
     """What a replica answers to a turn, and the replica, which must be as it was."""
-    receiver = Repository.in_memory(now_ms=lambda: START_MS)
-    before = receiver._replica.refs
-    answer = Server(receiver._replica).answer(turn)
+    receiver = Replica.in_memory(now_ms=lambda: START_MS)
+    before = receiver.refs
+    answer = Server(receiver).answer(turn)
     client = Session(Role.CLIENT)
     client.state = type(client.state).REQUEST_END
     events: list[object] = [event for data in answer for event in client.receive(data)]
     if not any(isinstance(event, Report) for event in events):
-        assert receiver._replica.refs == before
-        assert list(receiver._replica.store.oids()) == []
-        assert not list(receiver._replica.backend.keys("partial/"))
+        assert receiver.refs == before
+        assert list(receiver.store.oids()) == []
+        assert not list(receiver.backend.keys("partial/"))
     return receiver, events
 
 
@@ -108,7 +108,7 @@ def test_an_honest_gift_is_taken() -> None:
     commit, content = good_commit()
     oid = codec.oid_of(codec.encode(commit))
     receiver, events = answer_to(said(gift(oid, encode_block(content))))
-    assert receiver.tip() == oid
+    assert tip(receiver) == oid
     assert [type(event) for event in events] == [Hello, Report, EndOfMessage]
 
 
@@ -204,15 +204,15 @@ def test_a_message_that_breaks_the_format_is_refused(data: bytes) -> None:
 
 def test_who_may_only_read_cannot_give() -> None:
     commit, content = good_commit()
-    replica = Repository.in_memory()
+    replica = Replica.in_memory()
     turn = gift(codec.oid_of(codec.encode(commit)), encode_block(content))
-    answer = b"".join(Server(replica._replica, rights=READ_ONLY).answer(said(turn)))
+    answer = b"".join(Server(replica, rights=READ_ONLY).answer(said(turn)))
     assert b"may read this repository, but not write" in answer
-    assert replica.tip() is None
+    assert tip(replica) is None
 
 
 def test_an_answer_to_nobody_is_nothing() -> None:
-    assert list(Server(Repository.in_memory()._replica).answer([])) == []
+    assert list(Server(Replica.in_memory()).answer([])) == []
 
 
 def test_a_question_of_a_full_sample_is_answered_within_limits() -> None:
@@ -221,9 +221,7 @@ def test_a_question_of_a_full_sample_is_answered_within_limits() -> None:
     team.commit(0, {"a": b"1"})
     haves = Haves(tuple(number.to_bytes(8, "big") for number in range(1024)), complete=False)
     ask = FetchRequest(digest_of([], 4096), pull=True, push=True)
-    answer = list(
-        Server(team.replicas[0]._replica).answer(said([HELLO, ask, haves, EndOfMessage()]))
-    )
+    answer = list(Server(team.replicas[0]).answer(said([HELLO, ask, haves, EndOfMessage()])))
     assert sum(map(len, answer)) < 10_000
 
 
@@ -233,7 +231,7 @@ from pyvcs.objects import codec
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.packs.block import BLOCK, BLOCK_TAG, MAX_BLOCK_BYTES, encode_block
 from pyvcs.refs.ref import Ref
-from pyvcs.repository import Repository
+from pyvcs.replica import Replica
 from pyvcs.sync.server import Server
 from pyvcs.sync.protocol import session
 from pyvcs.sync.protocol.frames import frame
@@ -266,7 +264,7 @@ def turn():
     yield say(EndOfMessage())
 
 before = peak_kib()
-answer = b"".join(Server(Repository.in_memory()._replica).answer(turn()))
+answer = b"".join(Server(Replica.in_memory()).answer(turn()))
 print(peak_kib() - before, b"the other side" in answer or b"a block of the pack" in answer)
 """
 
@@ -293,18 +291,18 @@ def test_a_flood_is_refused_in_bounded_memory(flood: str, most_mib: int) -> None
 def test_what_a_gc_removed_while_objects_came_is_missed() -> None:
     commit, content = good_commit()
     oid = codec.oid_of(codec.encode(commit))
-    receiver = Repository.in_memory(now_ms=lambda: START_MS)
-    put_all(receiver._replica.store, [b"1"])
+    receiver = Replica.in_memory(now_ms=lambda: START_MS)
+    put_all(receiver.store, [b"1"])
     without_blob = encode_block(content.removeprefix(codec.encode(b"1")))
 
     def turn() -> Iterable[bytes]:
         yield from said(gift(oid, without_blob)[:-1])
-        collect(receiver._replica, prune=True)
+        collect(receiver, prune=True)
         yield from said([EndOfMessage()])
 
-    answer = b"".join(Server(receiver._replica).answer(turn()))
+    answer = b"".join(Server(receiver).answer(turn()))
     assert b"did not send the object" in answer
-    assert receiver.tip() is None
+    assert tip(receiver) is None
 
 
 def test_errors_of_ours_are_told_and_do_not_break_the_answer() -> None:
@@ -313,11 +311,11 @@ def test_errors_of_ours_are_told_and_do_not_break_the_answer() -> None:
         def refs(self) -> object:  # type: ignore[override]
             raise OSError(28, "No space left on device")
 
-    replica = Repository.in_memory()
-    replica._replica.__class__ = Full
+    replica = Replica.in_memory()
+    replica.__class__ = Full
     ask = FetchRequest(digest_of([], 1), pull=True, push=True)
     turn: list[Message] = [HELLO, ask, Haves((), complete=True), EndOfMessage()]
-    answer = b"".join(Server(replica._replica).answer(said(turn)))
+    answer = b"".join(Server(replica).answer(said(turn)))
     assert b"No space left on device" in answer
 
 

@@ -14,11 +14,20 @@ from replicas import Team, assert_whole
 from servers import Server
 from waiting import wait_until
 
-import pyvcs
 from pyvcs.cli.main import run
 from pyvcs.errors import ContentAbsent, NotARepository, PyvcsError, Refused
+from pyvcs.find_replica import find_replica
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.operations.erase.erase import erase
+from pyvcs.operations.undo import undo
+from pyvcs.queries.branches import tip
+from pyvcs.queries.commit_files import list_files, read_file
+from pyvcs.replica import Replica
 from pyvcs.sync.open_replica import open_replica
+from pyvcs.sync.segments.connect import init_folder
+from pyvcs.sync.segments.files import new_key
 from pyvcs.sync.storages.bucket_storage import BucketStorage
+from pyvcs.sync.sync import sync
 
 
 class Machines:
@@ -34,9 +43,9 @@ class Machines:
         """From now on, run on this machine."""
         self._monkeypatch.setenv("XDG_CACHE_HOME", os.fspath(self._folder / name))
 
-    def open(self, name: str) -> pyvcs.Repository:
+    def open(self, name: str) -> Replica:
         self.use(name)
-        return pyvcs.Repository.open(self.address)
+        return find_replica(self.address)
 
     def wipe(self, name: str) -> None:
         shutil.rmtree(self._folder / name)
@@ -45,7 +54,7 @@ class Machines:
         """Push a new history with one file."""
         team = Team(1)
         team.commit(0, {path: b"1"})
-        team.replicas[0].sync(self.address)
+        sync(team.replicas[0], self.address)
 
     def stored(self) -> dict[str, bytes]:
         """Return all files in the bucket."""
@@ -76,31 +85,31 @@ def machines(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, bucket: MotoBucket
 
 def test_a_new_machine_works_with_the_stubs_in_a_bucket(machines: Machines) -> None:
     first = machines.open("first")
-    first.commit("change", changes={"a": b"2"}, author=ADA)
-    first.erase(["a"])
-    first.sync(machines.address, repack=True)
+    commit_changes(first, "change", {"a": b"2"}, author=ADA)
+    erase(first, ["a"])
+    sync(first, machines.address, repack=True)
     second = machines.open("second")
-    second.commit("more", changes={"a": b"3"}, author=ADA)
+    commit_changes(second, "more", {"a": b"3"}, author=ADA)
     with pytest.raises(ContentAbsent):
-        second.read("main~2", "a")
+        read_file(second, "main~2", "a")
     assert_whole([second])
 
 
 def test_programs_on_two_machines_share_it(machines: Machines) -> None:
     one, two = machines.open("one"), machines.open("two")
-    one.commit("one", changes={"b": b"1"}, author=ADA)
-    two.commit("two", changes={"c": b"1"}, author=ADA)
+    commit_changes(one, "one", {"b": b"1"}, author=ADA)
+    commit_changes(two, "two", {"c": b"1"}, author=ADA)
     one, two = machines.open("one"), machines.open("two")
-    assert one.files() == two.files() == ["a", "b", "c"]
-    assert one.tip() == two.tip()
+    assert list_files(one) == list_files(two) == ["a", "b", "c"]
+    assert tip(one) == tip(two)
     assert_whole([one, two])
 
 
 def test_a_commit_lists_and_writes_one_file(machines: Machines, bucket: MotoBucket) -> None:
     machines.open("one")
     bucket.requests.clear()
-    open_one = pyvcs.Repository(open_replica(machines.address))
-    open_one.commit("one", changes={"b": b"1"}, author=ADA)
+    open_one = open_replica(machines.address)
+    commit_changes(open_one, "one", {"b": b"1"}, author=ADA)
     *listings, (method, path) = bucket.requests
     assert set(listings) == {("GET", "/notes")}  # on a slow machine, it lists again
     assert (method, path.split("/")[3]) == ("PUT", "segments")
@@ -111,12 +120,12 @@ def test_a_read_shows_what_was_confirmed_while_the_cache_is_locked(
 ) -> None:
     one, two = machines.open("one"), machines.open("two")
     with ThreadPoolExecutor() as pool:
-        with one._replica.transaction("commit"):
-            tip = two.commit("two", changes={"b": b"1"}, author=ADA)
+        with one.transaction("commit"):
+            latest = commit_changes(two, "two", {"b": b"1"}, author=ADA)
             bucket.requests.clear()
-            reading = pool.submit(lambda: machines.open("one").tip())
+            reading = pool.submit(lambda: tip(machines.open("one")))
             wait_until(lambda: reading.done() or len(bucket.requests) > 1, "a pull")
-        assert reading.result() == tip
+        assert reading.result() == latest
 
 
 def test_threads_on_two_machines_write_at_once(machines: Machines) -> None:
@@ -124,17 +133,17 @@ def test_threads_on_two_machines_write_at_once(machines: Machines) -> None:
 
     def write(at: int) -> None:
         for number in range(3):
-            opened[at].commit("edit", changes={f"{at}/{number}": b"1"}, author=ADA)
+            commit_changes(opened[at], "edit", {f"{at}/{number}": b"1"}, author=ADA)
 
     with ThreadPoolExecutor(len(opened)) as pool:
         list(pool.map(write, range(len(opened))))
-    assert len(machines.open("three").files()) == 1 + 3 * len(opened)
+    assert len(list_files(machines.open("three"))) == 1 + 3 * len(opened)
 
 
 def test_its_cache_can_be_deleted_at_any_time(machines: Machines) -> None:
-    tip = machines.open("one").commit("one", changes={"b": b"1"}, author=ADA)
+    latest = commit_changes(machines.open("one"), "one", {"b": b"1"}, author=ADA)
     machines.wipe("one")
-    assert machines.open("one").tip() == tip
+    assert tip(machines.open("one")) == latest
 
 
 def test_a_new_repository_at_the_address_gets_nothing_of_the_old_one(machines: Machines) -> None:
@@ -144,8 +153,8 @@ def test_a_new_repository_at_the_address_gets_nothing_of_the_old_one(machines: M
         machines.open("one")
     machines.push_history("other")
     for name in ("one", "two"):
-        machines.open(name).commit("edit", changes={name: b"1"}, author=ADA)
-    assert machines.open("three").files() == ["one", "other", "two"]
+        commit_changes(machines.open(name), "edit", {name: b"1"}, author=ADA)
+    assert list_files(machines.open("three")) == ["one", "other", "two"]
 
 
 def test_a_bucket_that_was_set_back_gets_a_push_again(
@@ -153,38 +162,38 @@ def test_a_bucket_that_was_set_back_gets_a_push_again(
 ) -> None:
     """Otherwise a server would confirm a commit that only its cache has."""
     team, before = Team(1), machines.stored()
-    team.replicas[0].sync(machines.address)
+    sync(team.replicas[0], machines.address)
     team.commit(0, {"b": b"1"})
-    team.replicas[0].sync(machines.open("one"))
+    sync(team.replicas[0], machines.open("one"))
     machines.storage.delete(machines.stored().keys() - before.keys())
-    team.replicas[0].sync(machines.open("one"))
+    sync(team.replicas[0], machines.open("one"))
     assert "was set back" in caplog.text
-    assert machines.open("two").files() == ["a", "b"]
+    assert list_files(machines.open("two")) == ["a", "b"]
 
 
 def test_a_commit_that_did_not_arrive_is_not_there(machines: Machines, bucket: MotoBucket) -> None:
     one = machines.open("one")
     bucket.fault = lambda method: (403, "AccessDenied") if method == "PUT" else None
     with pytest.raises(PyvcsError, match="denies access"):
-        one.commit("one", changes={"b": b"1"}, author=ADA)
+        commit_changes(one, "one", {"b": b"1"}, author=ADA)
     bucket.fault = None
-    assert one.files() == ["a"]
-    one.commit("again", changes={"b": b"1"}, author=ADA)
-    assert machines.open("two").files() == ["a", "b"]
+    assert list_files(one) == ["a"]
+    commit_changes(one, "again", {"b": b"1"}, author=ADA)
+    assert list_files(machines.open("two")) == ["a", "b"]
 
 
 def test_nothing_is_opened_where_nobody_synced(machines: Machines, bucket: MotoBucket) -> None:
     machines.use("one")
     with pytest.raises(NotARepository, match="no repository at s3://notes/other"):
-        pyvcs.Repository.open(bucket.address("other"))
+        find_replica(bucket.address("other"))
 
 
 def test_an_undo_is_refused_because_everybody_has_the_change(machines: Machines) -> None:
     one = machines.open("one")
-    tip = one.commit("one", changes={"b": b"1"}, author=ADA)
+    latest = commit_changes(one, "one", {"b": b"1"}, author=ADA)
     with pytest.raises(Refused, match="shared at once, so they can't be undone"):
-        one.undo()
-    assert one.tip() == tip
+        undo(one)
+    assert tip(one) == latest
     assert_whole([one])
 
 
@@ -204,7 +213,7 @@ def test_paths_of_a_command_there_start_here(
 
 @pytest.mark.extension
 def test_all_machines_share_the_tokens(machines: Machines, bucket: MotoBucket) -> None:
-    from pyvcs.ext.server import add_token, list_tokens, revoke_token
+    from pyvcs.ext.server.tokens import add_token, list_tokens, revoke_token
 
     opened = {name: machines.open(name) for name in ("ada", "bob", "eve")}
     with ThreadPoolExecutor() as pool:
@@ -223,8 +232,7 @@ def test_all_machines_share_the_tokens(machines: Machines, bucket: MotoBucket) -
 def test_a_damaged_token_allows_nothing_and_stops_nobody_else(
     machines: Machines, caplog: pytest.LogCaptureFixture
 ) -> None:
-    from pyvcs.ext.server import add_token, list_tokens, revoke_token
-    from pyvcs.ext.server.tokens import hash_of
+    from pyvcs.ext.server.tokens import add_token, hash_of, list_tokens, revoke_token
 
     one = machines.open("one")
     ada = add_token(one, "ada")
@@ -244,20 +252,20 @@ def test_a_damaged_token_allows_nothing_and_stops_nobody_else(
 def test_an_encrypted_bucket_shows_no_names_and_needs_its_key(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, bucket: MotoBucket
 ) -> None:
-    from pyvcs.ext.server import add_token
+    from pyvcs.ext.server.tokens import add_token
 
-    key = pyvcs.new_key()
-    machines = Machines(tmp_path, monkeypatch, pyvcs.init_folder(bucket.address(), key=key))
+    key = new_key()
+    machines = Machines(tmp_path, monkeypatch, init_folder(bucket.address(), key=key))
     monkeypatch.setenv("PYVCS_KEY", key)
-    machines.open("one").commit("a secret plan", changes={"a": b"1"}, author=ADA)
+    commit_changes(machines.open("one"), "a secret plan", {"a": b"1"}, author=ADA)
     secret = add_token(machines.open("one"), "a secret name")
     assert machines.client("two", secret) == "a secret name"
-    assert machines.open("two").files() == ["a"]
+    assert list_files(machines.open("two")) == ["a"]
     stored = machines.stored()
     assert not any(b"a secret" in content or b"main" in content for content in stored.values())
     if os.name != "nt":  # which has no permissions of POSIX
         assert {path.stat().st_mode & 0o777 for path in tmp_path.glob("*/pyvcs/*")} == {0o700}
-    for wrong, why in (("", "you gave no key"), (pyvcs.new_key(), "is wrong")):
+    for wrong, why in (("", "you gave no key"), (new_key(), "is wrong")):
         monkeypatch.setenv("PYVCS_KEY", wrong)
         with pytest.raises(Refused, match=why):
             machines.open("one")
@@ -268,7 +276,7 @@ def test_an_encrypted_bucket_shows_no_names_and_needs_its_key(
 def test_of_two_servers_any_can_die_and_they_survive_a_failing_bucket(
     machines: Machines, bucket: MotoBucket
 ) -> None:
-    from pyvcs.ext.server import add_token
+    from pyvcs.ext.server.tokens import add_token
 
     token = add_token(machines.open("one"), "ada")
     team = Team(2)
@@ -276,17 +284,17 @@ def test_of_two_servers_any_can_die_and_they_survive_a_failing_bucket(
     with Server(machines.address) as first:
         machines.use("two")
         with Server(machines.address) as second:
-            ada.sync(first.url, token=token)
+            sync(ada, first.url, token=token)
             team.commit(0, {"b": b"1"})
             bucket.fault = lambda _method: (403, "AccessDenied")
             with pytest.raises(PyvcsError, match="the repository cannot be read"):
-                ada.sync(first.url, token=token)
+                sync(ada, first.url, token=token)
             bucket.fault = lambda method: (403, "AccessDenied") if method == "PUT" else None
             with pytest.raises(PyvcsError, match="denies access"):
-                ada.sync(first.url, token=token)
+                sync(ada, first.url, token=token)
             bucket.fault = None
-            ada.sync(first.url, token=token)
+            sync(ada, first.url, token=token)
             first.kill()
-            bob.sync(second.url, token=token)
-            assert bob.files() == ["a", "b"]
+            sync(bob, second.url, token=token)
+            assert list_files(bob) == ["a", "b"]
             assert second.stop() == 0

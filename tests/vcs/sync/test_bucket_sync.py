@@ -16,7 +16,10 @@ from transport_contract import Exchange, ExchangeContract
 
 from pyvcs.cli.main import run
 from pyvcs.errors import NotARepository, Refused
-from pyvcs.repository import Repository
+from pyvcs.queries.branches import tip
+from pyvcs.queries.commit_files import list_files
+from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
 
 
 @pytest.fixture(
@@ -33,9 +36,9 @@ class TestService(ExchangeContract):
     def exchange(self) -> Exchange:
         address = new_prefix()
 
-        def exchange(here: Repository, there: Repository, allow_unrelated: bool = False) -> None:
+        def exchange(here: Replica, there: Replica, allow_unrelated: bool = False) -> None:
             for replica in (there, here, there):
-                replica.sync(address, allow_unrelated=allow_unrelated)
+                sync(replica, address, allow_unrelated=allow_unrelated)
 
         return exchange
 
@@ -45,41 +48,41 @@ def test_a_sync_needs_few_requests() -> None:
     ada, bob = team.replicas
     address = bucket.address()
 
-    def requests(replica: Repository) -> list[str]:
+    def requests(replica: Replica) -> list[str]:
         bucket.requests.clear()
-        replica.sync(address)
+        sync(replica, address)
         return [method for method, _ in bucket.requests]
 
     team.commit(0, {"a": b"1"})
     for replica in team.replicas:
-        replica.sync(address)
+        sync(replica, address)
     team.commit(0, {"a": b"2"})
     assert requests(ada) == ["GET", "PUT"]
     assert requests(bob) == ["GET", "GET"]
     assert requests(ada) == requests(bob) == ["GET"]
-    assert ada.tip() == bob.tip()
+    assert tip(ada) == tip(bob)
 
 
 def test_all_who_write_at_once_are_kept(address: str) -> None:
     team = Team(4)
     team.commit(0, {"a": b"1"})
     for replica in team.replicas:
-        replica.sync(address)
+        sync(replica, address)
 
     def write(at: int) -> None:
         for number in range(5):  # enough for a compaction
             team.commit(at, {f"{at}/{number}": os.urandom(100_000 if number == 2 else 10)})
-            team.replicas[at].sync(address)
+            sync(team.replicas[at], address)
 
     with ThreadPoolExecutor(4) as pool:
         list(pool.map(write, range(4)))
     for replica in team.replicas:
-        replica.sync(address)
-    team.replicas[0].sync(address, repack=True)
-    newcomer = Repository.in_memory()
-    newcomer.sync(address)
+        sync(replica, address)
+    sync(team.replicas[0], address, repack=True)
+    newcomer = Replica.in_memory()
+    sync(newcomer, address)
     assert len(set(tips([*team.replicas, newcomer]))) == 1
-    assert len(newcomer.files()) == 21
+    assert len(list_files(newcomer)) == 21
     assert_whole([newcomer])
 
 
@@ -88,21 +91,21 @@ def test_one_way_only(address: str) -> None:
     ada, bob = team.replicas
     team.commit(0, {"a": b"1"})
     with pytest.raises(NotARepository, match="there is no repository at"):
-        ada.sync(address, push=False)
-    ada.sync(address)
-    bob.sync(address)
+        sync(ada, address, push=False)
+    sync(ada, address)
+    sync(bob, address)
     team.commit(0, {"a": b"2"})
     team.commit(1, {"b": b"1"})
-    ada.sync(address, pull=False)
-    bob.sync(address, pull=False)
-    assert (ada.files(), bob.files()) == (["a"], ["a", "b"])
+    sync(ada, address, pull=False)
+    sync(bob, address, pull=False)
+    assert (list_files(ada), list_files(bob)) == (["a"], ["a", "b"])
     stranger = Team(1)
     stranger.commit(0, {"c": b"1"})
     with pytest.raises(Refused, match="no commit in common"):
-        stranger.replicas[0].sync(address, pull=False)
-    ada.sync(address, push=False)
-    bob.sync(address, push=False)
-    assert ada.tip() == bob.tip()
+        sync(stranger.replicas[0], address, pull=False)
+    sync(ada, address, push=False)
+    sync(bob, address, push=False)
+    assert tip(ada) == tip(bob)
 
 
 @pytest.mark.extension
@@ -110,7 +113,7 @@ def test_a_misspelled_address_is_no_folder(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.chdir(tmp_path)
-    Repository.init(os.fspath(tmp_path))
+    Replica.init(os.fspath(tmp_path))
     before = {*tmp_path.rglob("*")}
     for command in ("remote add cloud", "sync", "clone", "serve --http 127.0.0.1:0"):
         for address in ("S3://bucket/a", "s3:/bucket/a", "gs:bucket", "s3://key:secret@bucket"):

@@ -13,12 +13,14 @@ from people import commit, files_in, new_repository
 from replicas import assert_whole
 
 from pyvcs.errors import Corrupt, NotARepository
+from pyvcs.operations.status import status
+from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
-from pyvcs.repository import Repository
+from pyvcs.sync.clone import clone
 from pyvcs.worktree import replace_files
 
 
-def with_all_sorts(folder: Path) -> Repository:
+def with_all_sorts(folder: Path) -> Replica:
     """Empty, large and executable files, symlinks, folders in folders, names that are not UTF-8."""
     made = new_repository(folder)
     (folder / "d" / "e" / "f").mkdir(parents=True)
@@ -52,19 +54,19 @@ def test_a_clone_has_the_files_of_its_source(
     with_all_sorts(tmp_path / "ada")
     if way == "without":
         monkeypatch.setattr(replace_files, "HAS_DIR_FD", False)
-    bob = Repository.clone(os.fspath(tmp_path / "ada"), os.fspath(tmp_path / "bob"))
+    bob = clone(os.fspath(tmp_path / "ada"), os.fspath(tmp_path / "bob"))
     assert stats(tmp_path / "bob") == stats(tmp_path / "ada")
-    assert bob.status().is_clean
+    assert status(bob).is_clean
     (tmp_path / "bob" / "e.txt").write_text("tex2\n")
-    assert not bob.status().is_clean
+    assert not status(bob).is_clean
 
 
 def test_what_is_begun_is_no_repository_until_it_is_complete(tmp_path: Path) -> None:
-    begun = Repository(Replica.begin(os.fspath(tmp_path / "r")))
+    begun = Replica.begin(os.fspath(tmp_path / "r"))
     with pytest.raises(NotARepository):
-        Repository.open(os.fspath(tmp_path / "r"), search=False)
-    begun._replica.complete()
-    assert Repository.open(os.fspath(tmp_path / "r"), search=False).tip() is None
+        Replica.open(os.fspath(tmp_path / "r"), search=False)
+    begun.complete()
+    assert tip(Replica.open(os.fspath(tmp_path / "r"), search=False)) is None
 
 
 def test_a_clone_that_is_killed_leaves_a_repository_that_is_whole_or_none(tmp_path: Path) -> None:
@@ -81,12 +83,12 @@ def test_a_clone_that_is_killed_leaves_a_repository_that_is_whole_or_none(tmp_pa
         child.kill()
         child.wait()
         try:
-            bob = Repository.open(os.fspath(target), search=False)
+            bob = Replica.open(os.fspath(target), search=False)
         except (NotARepository, Corrupt):  # `format` comes last: what has none is not complete
             seen.add("none")
             continue
         seen.add("whole")
-        assert bob.tip() == ada.tip()
+        assert tip(bob) == tip(ada)
         assert files_in(target) == files_in(tmp_path / "ada")
         assert_whole([bob])
     assert "none" in seen

@@ -11,35 +11,39 @@ from people import ADA
 from terminal import Terminal
 
 from pyvcs.conflicts import listing_cache
-from pyvcs.conflicts.open_conflicts import conflicts_in_tree
-from pyvcs.repository import Repository
+from pyvcs.conflicts.open_conflicts import conflicts, conflicts_in_tree
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.queries.log import log
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
+from pyvcs.sync.sync import sync
 
 MENU = "shop/menu.json"
 FOLDERS = 50
 
 
-def add_conflict(repository: Repository, path: str) -> None:
-    seen = repository.commit("base", changes={path: b'{"drink": "milk"}\n'}, author=ADA)
+def add_conflict(replica: Replica, path: str) -> None:
+    seen = commit_changes(replica, "base", {path: b'{"drink": "milk"}\n'}, author=ADA)
     for content in (b'{"drink": "tea"}\n', b'{"drink": "soup"}\n'):
-        repository.commit("edit", changes={path: content}, onto=seen, author=ADA)
+        commit_changes(replica, "edit", {path: content}, onto=seen, author=ADA)
 
 
-def close_conflicts(repository: Repository) -> None:
-    changes = {conflict.file: None for conflict in repository.conflicts()}
-    repository.commit("keep", changes=changes, author=ADA)
+def close_conflicts(replica: Replica) -> None:
+    changes = {conflict.file: None for conflict in conflicts(replica)}
+    commit_changes(replica, "keep", changes, author=ADA)
 
 
 @pytest.fixture
-def hub(tmp_path: Path) -> Repository:
-    repository = Repository.init(tmp_path / "hub", bare=True)
+def hub(tmp_path: Path) -> Replica:
+    replica = Replica.init(tmp_path / "hub", bare=True)
     files = {f"folder{number}/file": b"%d\n" % number for number in range(FOLDERS)}
-    repository.commit("start", changes=files, author=ADA)
-    return repository
+    commit_changes(replica, "start", files, author=ADA)
+    return replica
 
 
 @pytest.mark.parametrize("options", [(), ("--bare",)])
 def test_commands_exit_with_1_until_the_conflict_is_closed(
-    hub: Repository, tmp_path: Path, options: tuple[str, ...]
+    hub: Replica, tmp_path: Path, options: tuple[str, ...]
 ) -> None:
     add_conflict(hub, MENU)
     add_conflict(hub, "notes.txt")
@@ -59,59 +63,59 @@ def test_commands_exit_with_1_until_the_conflict_is_closed(
     assert host.run("conflicts").code == 0
 
 
-def test_a_conflict_with_an_uncommitted_edit_is_reported(hub: Repository, tmp_path: Path) -> None:
-    host = Repository.clone(tmp_path / "hub", tmp_path / "host")
+def test_a_conflict_with_an_uncommitted_edit_is_reported(hub: Replica, tmp_path: Path) -> None:
+    host = clone(tmp_path / "hub", tmp_path / "host")
     (tmp_path / "host/folder0/file").write_bytes(b"ours\n")
-    hub.commit("edit", changes={"folder0/file": b"theirs\n"}, author=ADA)
-    report = host.sync("origin")
+    commit_changes(hub, "edit", {"folder0/file": b"theirs\n"}, author=ADA)
+    report = sync(host, "origin")
     assert report.followed
     assert [conflict.path for conflict in report.conflicts] == [b"folder0/file"]
 
 
 def trees_read_by_sync(folder: Path) -> int:
-    with counted_calls() as calls, Repository.open(folder) as repository:
-        repository.sync("origin")
+    with counted_calls() as calls, Replica.open(folder) as replica:
+        sync(replica, "origin")
     return sum(calls[name] for name in ("tree_entries", "tree_pieces", "_decode_tree", "entry_at"))
 
 
 @pytest.mark.parametrize("bare", [False, True])
 @pytest.mark.parametrize("has_conflict", [False, True])
 def test_an_idle_sync_reads_no_tree(
-    hub: Repository, tmp_path: Path, bare: bool, has_conflict: bool
+    hub: Replica, tmp_path: Path, bare: bool, has_conflict: bool
 ) -> None:
     if has_conflict:
         add_conflict(hub, MENU)
-    Repository.clone(tmp_path / "hub", tmp_path / "host", bare=bare).sync("origin")
+    sync(clone(tmp_path / "hub", tmp_path / "host", bare=bare), "origin")
     assert trees_read_by_sync(tmp_path / "host") == 0
-    hub.commit("edit", changes={"folder0/file": b"new\n"}, author=ADA)
+    commit_changes(hub, "edit", {"folder0/file": b"new\n"}, author=ADA)
     assert trees_read_by_sync(tmp_path / "host") > 0
     assert trees_read_by_sync(tmp_path / "host") == 0
 
 
-def test_a_new_tip_is_listed_from_its_differences(hub: Repository) -> None:
-    hub.conflicts()
-    hub.commit("edit", changes={"folder0/file": b"new\n"}, author=ADA)
+def test_a_new_tip_is_listed_from_its_differences(hub: Replica) -> None:
+    conflicts(hub)
+    commit_changes(hub, "edit", {"folder0/file": b"new\n"}, author=ADA)
     with counted_calls() as calls:
-        hub.conflicts()
+        conflicts(hub)
     assert 0 < calls["tree_entries"] < FOLDERS
 
 
-def test_the_cache_never_changes_a_listing(hub: Repository) -> None:
+def test_the_cache_never_changes_a_listing(hub: Replica) -> None:
     add_conflict(hub, MENU)
     close_conflicts(hub)
     add_conflict(hub, "folder0/file")
     add_conflict(hub, MENU)
-    for entry in hub.log():
-        assert hub.conflicts(entry.oid) == conflicts_in_tree(hub._replica.store, entry.commit.tree)
+    for entry in log(hub):
+        assert conflicts(hub, entry.oid) == conflicts_in_tree(hub.store, entry.commit.tree)
 
 
-def test_a_cache_that_is_torn_or_names_a_missing_tree_is_not_used(hub: Repository) -> None:
-    stranger = Repository.in_memory()
+def test_a_cache_that_is_torn_or_names_a_missing_tree_is_not_used(hub: Replica) -> None:
+    stranger = Replica.in_memory()
     add_conflict(stranger, "other.json")
-    stranger.conflicts()
-    cache = stranger._replica.backend.read(listing_cache.KEY)
+    conflicts(stranger)
+    cache = stranger.backend.read(listing_cache.KEY)
     assert cache is not None
     add_conflict(hub, MENU)
     for content in (cache, cache[:-1]):
-        hub._replica.backend.append(listing_cache.KEY, content, at=0)
-        assert [conflict.path for conflict in hub.conflicts()] == [MENU.encode()]
+        hub.backend.append(listing_cache.KEY, content, at=0)
+        assert [conflict.path for conflict in conflicts(hub)] == [MENU.encode()]

@@ -10,27 +10,32 @@ import pytest
 from people import ADA, commit, new_repository
 from wires import run_session
 
-from pyvcs import init_folder
 from pyvcs.objects.clock import LAST
-from pyvcs.replica import wall_clock_ms
-from pyvcs.repository import Repository
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.operations.merge import merge
+from pyvcs.queries.branches import tip
+from pyvcs.queries.log import log
+from pyvcs.replica import Replica, wall_clock_ms
+from pyvcs.sync.clone import clone
+from pyvcs.sync.segments.connect import init_folder
+from pyvcs.sync.sync import sync
 
 DAY_MS = 24 * 3600 * 1000
 YEAR_MS = 365 * DAY_MS
 
-Way = Callable[[Repository, Repository, Path], object]
+Way = Callable[[Replica, Replica, Path], object]
 
 
-def by_folder(sender: Repository, receiver: Repository, folder: Path) -> None:
+def by_folder(sender: Replica, receiver: Replica, folder: Path) -> None:
     """Sync through a plain folder."""
     init_folder(folder / "stick")
-    sender.sync(os.fspath(folder / "stick"))
-    assert receiver.sync(os.fspath(folder / "stick")).notes == ()
+    sync(sender, os.fspath(folder / "stick"))
+    assert sync(receiver, os.fspath(folder / "stick")).notes == ()
 
 
 WAYS: dict[str, Way] = {
-    "path": lambda sender, receiver, _: sender.sync(receiver),
-    "session": lambda sender, receiver, _: run_session(receiver._replica, sender._replica),
+    "path": lambda sender, receiver, _: sync(sender, receiver),
+    "session": lambda sender, receiver, _: run_session(receiver, sender),
     "folder": by_folder,
 }
 
@@ -40,19 +45,19 @@ WAYS: dict[str, Way] = {
 def test_a_fast_clock_cuts_nobody_off(tmp_path: Path, way: str, ahead_ms: int) -> None:
     ada = new_repository(tmp_path / "ada")
     commit(ada, {"a": "1"})
-    bo = Repository.clone(os.fspath(tmp_path / "ada"), os.fspath(tmp_path / "bo"))
-    ada._replica.now_ms = lambda: wall_clock_ms() + ahead_ms
-    fast = ada.commit("fast", changes={"b": b"1"}, author=ADA)
-    ada = Repository.open(os.fspath(tmp_path / "ada"))
-    ada.merge()
+    bo = clone(os.fspath(tmp_path / "ada"), os.fspath(tmp_path / "bo"))
+    ada.now_ms = lambda: wall_clock_ms() + ahead_ms
+    fast = commit_changes(ada, "fast", {"b": b"1"}, author=ADA)
+    ada = Replica.open(os.fspath(tmp_path / "ada"))
+    merge(ada)
     right = commit(ada, {"c": "1"}, "right again")
     WAYS[way](ada, bo, tmp_path)
-    assert bo.tip() == right
-    bo.merge()
+    assert tip(bo) == right
+    merge(bo)
     later = commit(bo, {"d": "1"}, "later")
-    assert [entry.oid for entry in bo.log()][:3] == [later, right, fast]
-    third = Repository.clone(os.fspath(tmp_path / "bo"), os.fspath(tmp_path / "third"))
-    assert third.tip() == later
+    assert [entry.oid for entry in log(bo)][:3] == [later, right, fast]
+    third = clone(os.fspath(tmp_path / "bo"), os.fspath(tmp_path / "third"))
+    assert tip(third) == later
 
 
 def test_after_the_last_clock_of_all_people_go_on_working(
@@ -60,9 +65,9 @@ def test_after_the_last_clock_of_all_people_go_on_working(
 ) -> None:
     """Nobody's wall clock gets there, but a forged commit can have it."""
     ada = new_repository(tmp_path / "ada")
-    monkeypatch.setattr(ada._replica, "clock_after", lambda _: LAST)
+    monkeypatch.setattr(ada, "clock_after", lambda _: LAST)
     forged = commit(ada, {"a": "1"})
-    assert ada._replica.store.commit(forged).clock == LAST
-    bo = Repository.clone(os.fspath(tmp_path / "ada"), os.fspath(tmp_path / "bo"))
+    assert ada.store.commit(forged).clock == LAST
+    bo = clone(os.fspath(tmp_path / "ada"), os.fspath(tmp_path / "bo"))
     made = [commit(bo, {"a": str(number)}) for number in range(2, 5)]
-    assert [entry.oid for entry in bo.log()] == [*reversed(made), forged]
+    assert [entry.oid for entry in log(bo)] == [*reversed(made), forged]

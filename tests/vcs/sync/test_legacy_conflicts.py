@@ -15,8 +15,9 @@ import pytest
 from house import ROOT
 from terminal import Terminal
 
+from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.objects.kind import Kind
-from pyvcs.repository import Repository
+from pyvcs.replica import Replica
 
 FIXTURES = ROOT / "fixtures" / "legacy-conflicts"
 MERGE = "d549057deb67"
@@ -37,8 +38,8 @@ def test_the_hint_turns_the_conflicts_of_a_sync_into_files(tmp_path: Path) -> No
     terminal = checked_out("open", tmp_path)
     [merge] = hinted_commands(terminal)
     terminal.run(*merge, check=False)
-    conflicts = Repository.open(terminal.folder).conflicts()
-    assert [conflict.path for conflict in conflicts] == [b"m.json", b"t.txt"]
+    found = conflicts(Replica.open(terminal.folder))
+    assert [conflict.path for conflict in found] == [b"m.json", b"t.txt"]
     assert "0.2.0" not in terminal.run("status").err
 
 
@@ -66,7 +67,7 @@ def test_erasing_a_document_erases_the_values_of_its_conflicts(tmp_path: Path) -
     terminal.run("rm", "m.json")
     terminal.run("commit", "-m", "Remove the secret")
     terminal.run("erase", "--yes", "m.json")
-    store = Repository.open(terminal.folder)._replica.store
+    store = Replica.open(terminal.folder).store
     blobs = [store.blob(oid) for oid, kind in store.oids() if kind is Kind.BLOB]
     assert not any(b'"ann"' in blob for blob in blobs)
     terminal.run("fsck")

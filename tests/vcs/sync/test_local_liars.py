@@ -13,43 +13,45 @@ from pyvcs.objects import codec
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack import encode_chunk_list
-from pyvcs.repository import Repository
+from pyvcs.queries.branches import tip
+from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
 
 
-def names_what_is_here_as_a_folder(sender: Repository) -> None:
+def names_what_is_here_as_a_folder(sender: Replica) -> None:
     blob = codec.oid_of(codec.encode(b"1"))
     with_entry(sender, Mode.TREE, blob)
 
 
-def has_other_bytes(sender: Repository) -> None:
+def has_other_bytes(sender: Replica) -> None:
     blob = packed(sender, Oid(b"y" * 32), Kind.BLOB, codec.encode(b"other"), chunked=False)
     with_entry(sender, Mode.FILE, blob)
 
 
-def has_a_tree_of_another_form(sender: Repository) -> None:
-    (blob,) = put_all(sender._replica.store, [b"out of order"])
+def has_a_tree_of_another_form(sender: Replica) -> None:
+    (blob,) = put_all(sender.store, [b"out of order"])
     body = b"f b\0" + blob + b"f a\0" + blob
     record = codec.header(Kind.TREE, len(body)) + body
     with_tree(sender, packed(sender, codec.oid_of(record), Kind.TREE, record, chunked=False))
 
 
-def has_other_chunks(sender: Repository) -> None:
+def has_other_chunks(sender: Replica) -> None:
     with_chunks(sender, Oid(b"z" * 32), [300_000, 300_000])
 
 
-def has_chunks_of_another_length(sender: Repository) -> None:
+def has_chunks_of_another_length(sender: Replica) -> None:
     with_chunks(sender, Oid(b"z" * 32), [300_000, 299_999])
 
 
-def has_a_small_file_in_chunks(sender: Repository) -> None:
+def has_a_small_file_in_chunks(sender: Replica) -> None:
     with_chunks(sender, codec.oid_of(codec.encode(bytes(60))), [30, 30])
 
 
-def has_a_chunk_as_large_as_a_chunked_file(sender: Repository) -> None:
+def has_a_chunk_as_large_as_a_chunked_file(sender: Replica) -> None:
     with_chunks(sender, codec.oid_of(codec.encode(bytes(1_000_000))), [600_000, 400_000])
 
 
-def with_chunks(sender: Repository, blob: Oid, sizes: list[int]) -> None:
+def with_chunks(sender: Replica, blob: Oid, sizes: list[int]) -> None:
     """Commit a file in chunks of zeros. They have 300,000 bytes if `sizes` says 299,999."""
     contents = [bytes(300_000 if size == 299_999 else size) for size in sizes]
     chunks = [packed_blob(sender, content) for content in contents]
@@ -57,15 +59,15 @@ def with_chunks(sender: Repository, blob: Oid, sizes: list[int]) -> None:
     with_entry(sender, Mode.FILE, packed(sender, blob, Kind.BLOB, chunk_list, chunked=True))
 
 
-def packed_blob(sender: Repository, content: bytes) -> Oid:
+def packed_blob(sender: Replica, content: bytes) -> Oid:
     record = codec.encode(content)
     return packed(sender, codec.oid_of(record), Kind.BLOB, record, chunked=False)
 
 
-def has_a_head_that_is_no_commit(sender: Repository) -> None:
-    tip = sender.tip()
-    assert tip is not None
-    points_to(sender, sender._replica.store.commit(tip).tree)
+def has_a_head_that_is_no_commit(sender: Replica) -> None:
+    latest = tip(sender)
+    assert latest is not None
+    points_to(sender, sender.store.commit(latest).tree)
 
 
 @pytest.mark.parametrize(
@@ -81,26 +83,26 @@ def has_a_head_that_is_no_commit(sender: Repository) -> None:
     ],
 )
 def test_a_lie_is_found_and_nothing_of_it_kept(
-    lie: Callable[[Repository], None], error: type[PyvcsError], told: str
+    lie: Callable[[Replica], None], error: type[PyvcsError], told: str
 ) -> None:
     here, there = two_replicas({"a": b"2"})
     lie(there)
-    before = here._replica.refs, list(here._replica.store.oids())
+    before = here.refs, list(here.store.oids())
     with pytest.raises(error, match=told):
-        here.sync(there, push=False)
-    assert (here._replica.refs, list(here._replica.store.oids())) == before
+        sync(here, there, push=False)
+    assert (here.refs, list(here.store.oids())) == before
     with pytest.raises(PyvcsError, match=" says: "):
-        there.sync(here, pull=False)
-    assert (here._replica.refs, list(here._replica.store.oids())) == before
+        sync(there, here, pull=False)
+    assert (here.refs, list(here.store.oids())) == before
 
 
 @pytest.mark.parametrize("damage", [lacks_a_file, has_other_bytes])
 def test_a_branch_with_a_missing_or_damaged_file_is_left_out(
-    damage: Callable[[Repository], None],
+    damage: Callable[[Replica], None],
 ) -> None:
     here, there = two_replicas({"a": b"2"})
     damage(there)
-    before = here._replica.refs, list(here._replica.store.oids())
-    assert "lost commits of main" in here.sync(there, push=False).notes[0]
-    assert "main could not be sent" in there.sync(here, pull=False).notes[0]
-    assert (here._replica.refs, list(here._replica.store.oids())) == before
+    before = here.refs, list(here.store.oids())
+    assert "lost commits of main" in sync(here, there, push=False).notes[0]
+    assert "main could not be sent" in sync(there, here, pull=False).notes[0]
+    assert (here.refs, list(here.store.oids())) == before

@@ -19,30 +19,35 @@ from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.progress import BYTES, Progress
 from pyvcs.operations.branch import create_branch, delete_branch
+from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.gc import collect
+from pyvcs.operations.tag import create_tag
+from pyvcs.queries.branches import heads, tip
+from pyvcs.queries.commit_files import read_file
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
-from pyvcs.repository import Repository
+from pyvcs.sync.clone import clone
 from pyvcs.sync.exchange import exchange
 from pyvcs.sync.peers import PeerStore, add_peer
 from pyvcs.sync.report import SyncOptions
+from pyvcs.sync.sync import sync
 from pyvcs.sync.transfer.receive import object_receiver
 from pyvcs.sync.transfer.send import blocks_from
 
-Sync = Callable[[Repository, Repository], object]
+Sync = Callable[[Replica, Replica], object]
 
 
-def by_disk(here: Repository, there: Repository) -> None:
-    here.sync(there)
+def by_disk(here: Replica, there: Replica) -> None:
+    sync(here, there)
 
 
-def played(seed: int, sync: Sync) -> list[Repository]:
+def played(seed: int, sync: Sync) -> list[Replica]:
     """What three replicas are after a random play: commits, branches and tags, syncs in between."""
     rng, now = random.Random(seed), [START_MS]
-    team = [Repository.in_memory(now_ms=lambda: now[0]) for _ in range(3)]
+    team = [Replica.in_memory(now_ms=lambda: now[0]) for _ in range(3)]
     for number, replica in enumerate(team):
-        replica._replica.__dict__["id"] = ReplicaId(f"{number + 1:032x}")
-    team[0].commit("first", changes={"d/a": b"1\n" * 20, "b": rng.randbytes(700_000)}, author=ADA)
+        replica.__dict__["id"] = ReplicaId(f"{number + 1:032x}")
+    commit_changes(team[0], "first", {"d/a": b"1\n" * 20, "b": rng.randbytes(700_000)}, author=ADA)
     for other in (1, 2):
         sync(team[other], team[0])
     for step in range(15):
@@ -51,17 +56,17 @@ def played(seed: int, sync: Sync) -> list[Repository]:
         replica = team[one]
         act = rng.choice(["edit", "edit", "large", "branch", "delete", "tag"])
         if act == "branch":
-            create_branch(replica._replica, f"b{step}")
+            create_branch(replica, f"b{step}")
         elif act == "delete":
-            create_branch(replica._replica, f"b{step}")
+            create_branch(replica, f"b{step}")
             sync(replica, team[other])
-            delete_branch(replica._replica, f"b{step}")
+            delete_branch(replica, f"b{step}")
         elif act == "tag":
-            replica.tag(f"t{step}")
+            create_tag(replica, f"t{step}")
         else:
             content = rng.randbytes(600_000) if act == "large" else b"%d\n" % step
             path = f"{rng.choice('de')}/{rng.choice('abc')}"
-            replica.commit(f"step {step}", changes={path: content}, author=ADA)
+            commit_changes(replica, f"step {step}", {path: content}, author=ADA)
         if rng.random() < 0.7:
             sync(replica, team[other])
     return team
@@ -71,18 +76,16 @@ def played(seed: int, sync: Sync) -> list[Repository]:
 def test_replicas_end_as_after_talks(seed: int) -> None:
     for disk, wire in zip(
         played(seed, by_disk),
-        played(seed, lambda one, other: run_session(one._replica, other._replica)),
+        played(seed, lambda one, other: run_session(one, other)),
         strict=True,
     ):
-        assert (disk._replica.refs.branches, disk._replica.refs.tags) == (
-            wire._replica.refs.branches,
-            wire._replica.refs.tags,
+        assert (disk.refs.branches, disk.refs.tags) == (
+            wire.refs.branches,
+            wire.refs.tags,
         )
-        assert disk._replica.refs.tips == wire._replica.refs.tips
-        assert {oid for oid, _ in disk._replica.store.oids()} == {
-            oid for oid, _ in wire._replica.store.oids()
-        }
-        assert disk._replica.backend.read("shared") == wire._replica.backend.read("shared")
+        assert disk.refs.tips == wire.refs.tips
+        assert {oid for oid, _ in disk.store.oids()} == {oid for oid, _ in wire.store.oids()}
+        assert disk.backend.read("shared") == wire.backend.read("shared")
         assert_whole([disk])
 
 
@@ -92,7 +95,7 @@ def test_replicas_end_as_after_talks(seed: int) -> None:
 def test_packs_of_the_other_end_may_be_merged_meanwhile(tmp_path: Path) -> None:
     there = new_repository(tmp_path / "there")
     commit(there, {"a": "0"})
-    here = Repository.clone(os.fspath(tmp_path / "there"), os.fspath(tmp_path / "here"))
+    here = clone(os.fspath(tmp_path / "there"), os.fspath(tmp_path / "here"))
     for number in range(5):
         commit(there, {f"d/{number}": os.urandom(200_000).hex(), "a": f"{number}"})
     calls: list[str] = []
@@ -100,11 +103,11 @@ def test_packs_of_the_other_end_may_be_merged_meanwhile(tmp_path: Path) -> None:
     def gc(what: str, done: int, total: int | None) -> None:
         del done
         if not calls:
-            collect(Repository.open(os.fspath(tmp_path / "there"))._replica, prune=True)
+            collect(Replica.open(os.fspath(tmp_path / "there")), prune=True)
         calls.append(what)
 
-    here._replica.progress = gc
-    assert here.sync("origin").pulled.commits == 5
+    here.progress = gc
+    assert sync(here, "origin").pulled.commits == 5
     assert len(calls) > 5
     assert_whole([here])
 
@@ -113,12 +116,12 @@ def test_what_a_gc_takes_away_between_looking_and_publishing_is_missed(tmp_path:
     there, here = new_repository(tmp_path / "there"), new_repository(tmp_path / "here")
     commit(there, {"a": "1"})
     commit(here, {"b": "2"})
-    (blob,) = put_all(here._replica.store, [b"1"])  # no ref of ours needs it
-    tree = there._replica.store.commit(there.heads()[0]).tree
-    with object_receiver(here._replica) as receiver:
-        for block in blocks_from(there._replica.store, [tree], skip=here._replica.store.has):
+    (blob,) = put_all(here.store, [b"1"])  # no ref of ours needs it
+    tree = there.store.commit(heads(there)[0]).tree
+    with object_receiver(here) as receiver:
+        for block in blocks_from(there.store, [tree], skip=here.store.has):
             receiver.add(block)
-        collect(Repository.open(os.fspath(tmp_path / "here"))._replica, prune=True)
+        collect(Replica.open(os.fspath(tmp_path / "here")), prune=True)
         with pytest.raises(ObjectsLacking, match=f"did not send the object {blob}"):
             receiver.check_connectivity([tree], commits=())
 
@@ -126,21 +129,21 @@ def test_what_a_gc_takes_away_between_looking_and_publishing_is_missed(tmp_path:
 def test_what_is_committed_here_meanwhile_goes_along(tmp_path: Path) -> None:
     there = new_repository(tmp_path / "there")
     commit(there, {"a": "0"})
-    here = Repository.clone(os.fspath(tmp_path / "there"), os.fspath(tmp_path / "here"))
+    here = clone(os.fspath(tmp_path / "there"), os.fspath(tmp_path / "here"))
     commit(there, {"a": "1"})
     edits = [{"b": b"meanwhile"}]
 
     def edit(what: str, done: int, total: int | None) -> None:
         del what, done
         if edits:
-            other = Repository.open(os.fspath(tmp_path / "here"))
-            other.commit("meanwhile", changes=edits.pop(), author=ADA)
+            other = Replica.open(os.fspath(tmp_path / "here"))
+            commit_changes(other, "meanwhile", edits.pop(), author=ADA)
 
-    here._replica.progress = edit
-    here.sync("origin")
-    there = Repository.open(os.fspath(tmp_path / "there"))
-    assert here.tip() == there.tip()
-    assert there.read("main", "b") == b"meanwhile"
+    here.progress = edit
+    sync(here, "origin")
+    there = Replica.open(os.fspath(tmp_path / "there"))
+    assert tip(here) == tip(there)
+    assert read_file(there, "main", "b") == b"meanwhile"
     assert_whole([here, there])
 
 
@@ -156,22 +159,22 @@ class Sealed(MemoryBackend):
 
 
 def test_what_can_only_be_read_can_be_pulled_from() -> None:
-    here = Repository.in_memory()
-    here.commit("first", changes={"a": b"1"}, author=ADA)
+    here = Replica.in_memory()
+    commit_changes(here, "first", {"a": b"1"}, author=ADA)
     backend = Sealed()
-    there = Repository(Replica(backend, None))
-    there._replica.ref_store.create(Refs(Position("main")))
-    there.sync(here)
-    there.commit("second", changes={"a": b"2"}, author=ADA)
-    add_peer(here._replica, "https://here.example")
-    add_peer(there._replica, "https://there.example")
-    there._replica.history.graph.ensure(there.heads()[0])
+    there = Replica(backend, None)
+    there.ref_store.create(Refs(Position("main")))
+    sync(there, here)
+    commit_changes(there, "second", {"a": b"2"}, author=ADA)
+    add_peer(here, "https://here.example")
+    add_peer(there, "https://there.example")
+    there.history.graph.ensure(heads(there)[0])
     backend.is_sealed = True
-    assert here.sync(there, push=False).pulled.commits == 1
-    assert len(PeerStore(here._replica.backend).read().live()) == 2
-    here.commit("third", changes={"a": b"3"}, author=ADA)
+    assert sync(here, there, push=False).pulled.commits == 1
+    assert len(PeerStore(here.backend).read().live()) == 2
+    commit_changes(here, "third", {"a": b"3"}, author=ADA)
     with pytest.raises(PyvcsError, match="says: read-only"):
-        here.sync(there)
+        sync(here, there)
 
 
 # -- many objects --------------------------------------------------------------------------------
@@ -181,7 +184,7 @@ def test_objects_come_in_blocks_and_an_interrupted_try_is_gone_on_from() -> None
     here, there = two_replicas({"text": b"1"})
     rng = random.Random(3)
     for number in range(3):
-        there.commit("big", changes={f"big{number}": rng.randbytes(900_000)}, author=ADA)
+        commit_changes(there, "big", {f"big{number}": rng.randbytes(900_000)}, author=ADA)
     sizes: list[int] = []
 
     def note(what: str, done: int, total: int | None) -> None:
@@ -194,14 +197,14 @@ def test_objects_come_in_blocks_and_an_interrupted_try_is_gone_on_from() -> None
             raise KeyboardInterrupt
 
     def take(progress: Progress) -> int:
-        here._replica.progress = progress
-        return exchange(here._replica, there._replica, SyncOptions(push=False), [])[0].commits
+        here.progress = progress
+        return exchange(here, there, SyncOptions(push=False), [])[0].commits
 
     with pytest.raises(KeyboardInterrupt):
         take(interrupt)
-    assert list(here._replica.backend.keys("partial/"))
+    assert list(here.backend.keys("partial/"))
     assert take(note) == 4
     assert sizes[-1] < 2_000_000
-    assert here.tip() == there.tip()
-    assert not list(here._replica.backend.keys("partial/"))
+    assert tip(here) == tip(there)
+    assert not list(here.backend.keys("partial/"))
     assert_whole([here])

@@ -20,18 +20,21 @@ from pyvcs.objects.graph import commit_graph_format
 from pyvcs.objects.graph.commit_graph import KEY
 from pyvcs.objects.progress import BYTES
 from pyvcs.operations.branch import create_branch
+from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.gc import collect
+from pyvcs.queries.branches import heads, tip
 from pyvcs.refs.ref_codec import encode_refs
 from pyvcs.replica import Replica
-from pyvcs.repository import Repository
+from pyvcs.sync.clone import clone
 from pyvcs.sync.peers import add_peer
+from pyvcs.sync.sync import sync
 
 
 def test_a_push_of_few_commits_shows_the_bytes_that_go() -> None:
     here, there = two_replicas({"big": random.Random(9).randbytes(900_000)})
     shown: list[tuple[str, int]] = []
-    there._replica.progress = lambda what, done, _: shown.append((what, done))
-    there.sync(here, pull=False)
+    there.progress = lambda what, done, _: shown.append((what, done))
+    sync(there, here, pull=False)
     bytes_shown = [done for what, done in shown if what == BYTES]
     assert bytes_shown == sorted(bytes_shown)
     assert len(bytes_shown) > 3
@@ -40,35 +43,35 @@ def test_a_push_of_few_commits_shows_the_bytes_that_go() -> None:
 
 def test_what_is_lost_here_stops_no_push_of_the_rest() -> None:
     here, there = two_replicas({"a": b"2"})
-    create_branch(there._replica, "side")
-    there.commit("whole", changes={"b": b"1"}, onto="side", author=ADA)
+    create_branch(there, "side")
+    commit_changes(there, "whole", {"b": b"1"}, onto="side", author=ADA)
     lacks_a_file(there)
-    report = there.sync(here, pull=False)
+    report = sync(there, here, pull=False)
     assert report.pushed.lost == ("main",)
-    assert here.tip("side") == there.tip("side")
+    assert tip(here, "side") == tip(there, "side")
     assert "main could not be sent, because objects are lost here" in report.notes[0]
 
 
 @pytest.mark.extension
 def test_a_damaged_list_of_peers_is_told_as_whose_it_is() -> None:
     here, there = two_replicas({"a": b"2"})
-    add_peer(there._replica, "https://there.example")
-    there._replica.backend.swap("peers", expected=there._replica.backend.read("peers"), new=b"{")
+    add_peer(there, "https://there.example")
+    there.backend.swap("peers", expected=there.backend.read("peers"), new=b"{")
     with pytest.raises(Corrupt, match=r"^the list of peers cannot be read"):
-        there.sync(here)
+        sync(there, here)
     with pytest.raises(Corrupt, match="says: the list of peers cannot be read"):
-        here.sync(there)
+        sync(here, there)
 
 
 @pytest.mark.parametrize("name", ["format", "refs"])
 def test_a_damaged_file_is_told_as_whose_it_is(tmp_path: Path, name: str) -> None:
     there = os.fspath(tmp_path / "there")
     commit(new_repository(tmp_path / "there"), {"a": "1"})
-    here = Repository.clone(there, os.fspath(tmp_path / "here"))
+    here = clone(there, os.fspath(tmp_path / "here"))
     (tmp_path / "there" / ".pyvcs" / name).unlink()
     for act in (
-        lambda: here.sync("origin"),
-        lambda: Repository.clone(there, os.fspath(tmp_path / "new")),
+        lambda: sync(here, "origin"),
+        lambda: clone(there, os.fspath(tmp_path / "new")),
     ):
         with pytest.raises(Corrupt, match=f"^{re.escape(there)}.* `{name}`") as caught:
             act()
@@ -83,7 +86,7 @@ def test_a_copy_that_can_only_be_read_is_taken_from(
     commit(there, {"a": "1"})
     copy, here = os.fspath(tmp_path / "copy"), os.fspath(tmp_path / "here")
     if act == "pull":
-        Repository.clone(os.fspath(tmp_path / "there"), here)
+        clone(os.fspath(tmp_path / "there"), here)
         commit(there, {"a": "2"})
     shutil.copytree(tmp_path / "there", copy)
     swap = DirectoryBackend.swap
@@ -95,58 +98,58 @@ def test_a_copy_that_can_only_be_read_is_taken_from(
 
     monkeypatch.setattr(DirectoryBackend, "swap", refusing)
     if act == "pull":
-        assert Repository.open(here).sync(copy, push=False).pulled.commits == 1
+        assert sync(Replica.open(here), copy, push=False).pulled.commits == 1
     else:
-        Repository.clone(copy, here)
-    assert Repository.open(here).tip() == there.tip()
-    assert_whole([Repository.open(here)])
+        clone(copy, here)
+    assert tip(Replica.open(here)) == tip(there)
+    assert_whole([Replica.open(here)])
 
 
 @pytest.mark.parametrize(("pull", "push"), [(False, True), (True, False), (True, True)])
 def test_refs_that_may_not_be_ours_are_refused_and_not_noted(pull: bool, push: bool) -> None:
     here, there = two_replicas({"a": b"2"})
-    create_branch(there._replica, "side")
-    refs = there._replica.refs
+    create_branch(there, "side")
+    refs = there.refs
     branches = {**refs.branches, "a\x1b[31m": refs.branches["side"]}
     document = encode_refs(replace(refs, branches=branches))
-    there._replica.backend.swap("refs", expected=there._replica.backend.read("refs"), new=document)
+    there.backend.swap("refs", expected=there.backend.read("refs"), new=document)
     before = (
-        here._replica.refs,
-        there._replica.backend.read("refs"),
-        here._replica.backend.read("remote-branches"),
+        here.refs,
+        there.backend.read("refs"),
+        here.backend.read("remote-branches"),
     )
     with pytest.raises(InvalidObject, match="the other side sent a ref with a bad name"):
-        here.sync(there, pull=pull, push=push)
+        sync(here, there, pull=pull, push=push)
     after = (
-        here._replica.refs,
-        there._replica.backend.read("refs"),
-        here._replica.backend.read("remote-branches"),
+        here.refs,
+        there.backend.read("refs"),
+        here.backend.read("remote-branches"),
     )
     assert after == before
 
 
-def lies(replica: Repository, parents: list[int], generation: int = 2) -> None:
+def lies(replica: Replica, parents: list[int], generation: int = 2) -> None:
     """Let the commit graph name such parents of the head, at its first position or behind."""
-    head = replica.heads()[0]
+    head = heads(replica)[0]
     lines = commit_graph_format.lines_of_commit(
-        head, replica._replica.store.commit(head).facts, parents=parents, generation=generation
+        head, replica.store.commit(head).facts, parents=parents, generation=generation
     )
     header = commit_graph_format.header()
     forged = header + commit_graph_format.with_checksums(
         lines, commit_graph_format.checksum(header)
     )
-    replica._replica.backend.swap(KEY, expected=replica._replica.backend.read(KEY), new=forged)
+    replica.backend.swap(KEY, expected=replica.backend.read(KEY), new=forged)
 
 
 @pytest.mark.parametrize("parents", [[5000], [0], [0, 1, 2**31], [2**32 - 2] * 40])
 def test_a_commit_graph_that_lies_is_told_and_made_anew_by_a_gc(parents: list[int]) -> None:
     here, there = two_replicas({"a": b"2"})
     lies(there, parents)
-    there = Repository(Replica(there._replica.backend, None))
+    there = Replica(there.backend, None)
     with pytest.raises(Corrupt, match="says: the commit graph has impossible parents"):
-        here.sync(there, push=False)
-    collect(there._replica)
-    assert here.sync(Repository(Replica(there._replica.backend, None))).pulled.commits == 1
+        sync(here, there, push=False)
+    collect(there)
+    assert sync(here, Replica(there.backend, None)).pulled.commits == 1
     assert_whole([here])
 
 
@@ -154,11 +157,11 @@ def test_a_commit_graph_that_lets_nothing_come_after_a_commit_is_told() -> None:
     team = Team(2)
     here, there = team.replicas
     team.commit(0, {"a": b"1"})
-    here.sync(there)
+    sync(here, there)
     lies(there, [], 2**32 - 1)
     team.commit(0, {"a": b"2"})
     with pytest.raises(Corrupt, match="says: the commit graph has an impossible generation"):
-        here.sync(Repository(Replica(there._replica.backend, None)))
-    collect(there._replica)
-    assert here.sync(Repository(Replica(there._replica.backend, None))).pushed.moved
+        sync(here, Replica(there.backend, None))
+    collect(there)
+    assert sync(here, Replica(there.backend, None)).pushed.moved
     assert_whole([here, there])

@@ -11,19 +11,22 @@ from peak_memory import PEAK_KIB, need_peak_memory
 SYNC = """
 import os, random, sys
 from pyvcs.objects.commit import Identity
-from pyvcs.repository import Repository
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.queries.branches import tip
+from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
 
 folder, mib = sys.argv[1], int(sys.argv[2])
-there = Repository.init(os.path.join(folder, "there"))
+there = Replica.init(os.path.join(folder, "there"))
 rng = random.Random(mib)
 with open(os.path.join(folder, "there", "big"), "wb") as file:
     for _ in range(mib):
         file.write(rng.randbytes(1024 * 1024))
-there.commit("big", author=Identity("Ada", "ada@example.org"))
-here = Repository.init(os.path.join(folder, "here"), bare=True)
+commit_worktree(there, "big", author=Identity("Ada", "ada@example.org"))
+here = Replica.init(os.path.join(folder, "here"), bare=True)
 before = peak_kib()
-here.sync(os.path.join(folder, "there"))
-assert here.tip() == there.tip()
+sync(here, os.path.join(folder, "there"))
+assert tip(here) == tip(there)
 print(peak_kib() - before)
 """
 

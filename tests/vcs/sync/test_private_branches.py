@@ -12,52 +12,72 @@ from servers import Server as HttpServer
 from terminal import Terminal
 
 import pyvcs
-from pyvcs import Oid, Repository
+from pyvcs.objects.oid import Oid
+from pyvcs.operations.branch import (
+    create_branch,
+    delete_branch,
+    rename_branch,
+    restore_branch,
+    share_branch,
+    switch,
+)
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.operations.status import status
+from pyvcs.operations.tag import create_tag, delete_tag
+from pyvcs.operations.undo import undo
+from pyvcs.queries.branches import branches, heads, list_branches, tip
+from pyvcs.queries.commit_files import has_object
+from pyvcs.queries.revision import resolve_commit
 from pyvcs.refs.ref import Position, Ref, Refs
+from pyvcs.replica import Replica
 from pyvcs.sync.client import Client
+from pyvcs.sync.clone import clone
 from pyvcs.sync.protocol.messages import EndOfMessage, Message, RefStates
 from pyvcs.sync.protocol.ref_digest import named_refs
 from pyvcs.sync.report import SyncOptions
+from pyvcs.sync.segments.connect import init_folder
+from pyvcs.sync.sync import sync
 from pyvcs.sync.transfer.receive import object_receiver
 from pyvcs.sync.transfer.send import hello
 from pyvcs.sync.transports.open_url import open_transport
 
-Way = Callable[[Repository, Path], Repository]
+Way = Callable[[Replica, Path], Replica]
 
 
 @pytest.fixture
-def ada(tmp_path: Path) -> Repository:
+def ada(tmp_path: Path) -> Replica:
     """A repository on the private branch `secret-plan`, whose commit has a tag."""
-    repository = new_repository(tmp_path / "ada")
-    commit(repository, {"a.json": "1"})
-    repository.switch("secret-plan", create=True)
-    commit(repository, {"plan.json": '"not yet"'})
-    repository.tag("secret-tag")
-    return repository
+    replica = new_repository(tmp_path / "ada")
+    commit(replica, {"a.json": "1"})
+    switch(replica, "secret-plan", create=True)
+    commit(replica, {"plan.json": '"not yet"'})
+    create_tag(replica, "secret-tag")
+    return replica
 
 
-def by_sync(source: Repository, folder: Path) -> Repository:
-    other = Repository.init(folder)
-    source.sync(other)
+def by_sync(source: Replica, folder: Path) -> Replica:
+    other = Replica.init(folder)
+    sync(source, other)
     return other
 
 
-def by_clone(source: Repository, folder: Path) -> Repository:
-    return Repository.clone(str(source.root), folder)
+def by_clone(source: Replica, folder: Path) -> Replica:
+    return clone(str(source.root), folder)
 
 
-def by_folder(source: Repository, folder: Path) -> Repository:
-    pyvcs.init_folder(f"{folder}.drop")
-    source.sync(f"{folder}.drop")
-    return Repository.clone(f"{folder}.drop", folder)
+def by_folder(source: Replica, folder: Path) -> Replica:
+    init_folder(f"{folder}.drop")
+    sync(source, f"{folder}.drop")
+    return clone(f"{folder}.drop", folder)
 
 
-def by_server(source: Repository, folder: Path) -> Repository:
-    from pyvcs.ext.server import add_token
+def by_server(source: Replica, folder: Path) -> Replica:
+    from pyvcs.ext.server.tokens import add_token
 
     token = add_token(source, folder.name)
     with HttpServer(root_of(source)) as server:
-        return Repository.clone(server.url, folder, token=token)
+        return clone(server.url, folder, token=token)
 
 
 WAYS = pytest.mark.parametrize(
@@ -65,8 +85,8 @@ WAYS = pytest.mark.parametrize(
 )
 
 
-def assert_no_trace(other: Repository, private: Oid) -> None:
-    assert not other.has_object(private)
+def assert_no_trace(other: Replica, private: Oid) -> None:
+    assert not has_object(other, private)
     files = [path for path in Path(str(other.directory)).rglob("*") if path.is_file()]
     for path in files:
         content = path.read_bytes()
@@ -74,58 +94,57 @@ def assert_no_trace(other: Repository, private: Oid) -> None:
 
 
 @WAYS
-def test_nothing_leaves_until_the_branch_is_shared(
-    ada: Repository, way: Way, tmp_path: Path
-) -> None:
-    private = ada.resolve("HEAD")
+def test_nothing_leaves_until_the_branch_is_shared(ada: Replica, way: Way, tmp_path: Path) -> None:
+    private = resolve_commit(ada, "HEAD")
     other = way(ada, tmp_path / "one")
-    assert other.branches() == ["main"]
+    assert branches(other) == ["main"]
     assert_no_trace(other, private)
-    ada.share_branch("secret-plan")
+    share_branch(ada, "secret-plan")
     other = way(ada, tmp_path / "two")
-    assert other.tip("secret-plan") == other.resolve("secret-tag") == private
+    assert tip(other, "secret-plan") == resolve_commit(other, "secret-tag") == private
 
 
 @WAYS
-def test_a_deleted_private_branch_leaves_no_trace(
-    ada: Repository, way: Way, tmp_path: Path
-) -> None:
-    private = ada.resolve("HEAD")
-    ada.commit("again", amend=True)
-    ada.switch("main")
-    ada.rename_branch("secret-plan", "secret-idea")
-    ada.delete_branch("secret-idea")
-    ada.delete_tag("secret-tag")
+def test_a_deleted_private_branch_leaves_no_trace(ada: Replica, way: Way, tmp_path: Path) -> None:
+    private = resolve_commit(ada, "HEAD")
+    commit_worktree(ada, "again", amend=True)
+    switch(ada, "main")
+    rename_branch(ada, "secret-plan", "secret-idea")
+    delete_branch(ada, "secret-idea")
+    delete_tag(ada, "secret-tag")
     assert_no_trace(way(ada, tmp_path / "other"), private)
 
 
 @pytest.mark.extension
-def test_the_pages_of_a_server_show_nothing_private(ada: Repository) -> None:
-    from pyvcs.ext.server import add_token
+def test_the_pages_of_a_server_show_nothing_private(ada: Replica) -> None:
+    from pyvcs.ext.server.tokens import add_token
 
-    private, headers = ada.resolve("HEAD"), {"authorization": f"Bearer {add_token(ada, 'ben')}"}
+    private, headers = (
+        resolve_commit(ada, "HEAD"),
+        {"authorization": f"Bearer {add_token(ada, 'ben')}"},
+    )
     with HttpServer(root_of(ada)) as server, httpx.Client(headers=headers) as client:
         url = f"{server.url.rstrip('/')}/api/documents/plan.json"
         refused = client.get(url)
-        ada.switch("main")
+        switch(ada, "main")
         for revision in ("secret-plan", "secret-tag", str(private)):
             assert client.get(url, params={"rev": revision}).status_code == 404
-        ada.share_branch("secret-plan")
+        share_branch(ada, "secret-plan")
         assert "not yet" in client.get(url, params={"rev": "secret-plan"}).text
     assert "private" in refused.text
 
 
 @pytest.mark.extension
-def test_a_client_cannot_claim_a_private_commit_by_its_id(ada: Repository) -> None:
-    from pyvcs.ext.server import add_token
+def test_a_client_cannot_claim_a_private_commit_by_its_id(ada: Replica) -> None:
+    from pyvcs.ext.server.tokens import add_token
 
-    thief, token = Repository.in_memory()._replica, add_token(ada, "eve")
-    claim = Refs(Position(None), {"mine": Ref({ada.resolve("HEAD"): 0})})
+    thief, token = Replica.in_memory(), add_token(ada, "eve")
+    claim = Refs(Position(None), {"mine": Ref({resolve_commit(ada, "HEAD"): 0})})
     with HttpServer(root_of(ada)) as server, open_transport(thief, server.url, token=token) as way:
         request: list[Message] = [hello(thief), RefStates(tuple(named_refs(claim))), EndOfMessage()]
         with pytest.raises(pyvcs.errors.InvalidObject):
             Client(thief, way, SyncOptions())._send(request, object_receiver(thief))
-    assert "mine" not in ada.branches()
+    assert "mine" not in branches(ada)
 
 
 def test_a_received_branch_of_the_same_name_is_not_merged_with_ours(tmp_path: Path) -> None:
@@ -148,64 +167,64 @@ def test_a_received_branch_of_the_same_name_is_not_merged_with_ours(tmp_path: Pa
 
 
 def test_a_private_branch_may_have_the_name_of_a_deleted_one(tmp_path: Path) -> None:
-    ann, hub = new_repository(tmp_path / "ann"), Repository.in_memory()
+    ann, hub = new_repository(tmp_path / "ann"), Replica.in_memory()
     first = commit(ann, {"a": "1"})
-    ann.create_branch("fix")
-    ann.sync(hub, share=["fix"])
-    ann.delete_branch("fix")
-    ann.create_branch("fix")
+    create_branch(ann, "fix")
+    sync(ann, hub, share=["fix"])
+    delete_branch(ann, "fix")
+    create_branch(ann, "fix")
     for _ in range(2):
-        ann.sync(hub)
-        assert (ann.branches(), hub.branches()) == (["fix", "main"], ["main"])
-    ann.sync(hub, share=["fix"])
-    assert hub.tip("fix") == first
+        sync(ann, hub)
+        assert (branches(ann), branches(hub)) == (["fix", "main"], ["main"])
+    sync(ann, hub, share=["fix"])
+    assert tip(hub, "fix") == first
 
 
-def test_undo_makes_a_branch_private_again_until_it_arrives_from_others(ada: Repository) -> None:
-    hub = Repository.in_memory()
-    ada.sync(hub, share=["secret-plan"])
-    ada.undo()
-    assert ada.status().is_private
-    assert not ada.sync(hub).renamed
-    assert not ada.status().is_private
+def test_undo_makes_a_branch_private_again_until_it_arrives_from_others(ada: Replica) -> None:
+    hub = Replica.in_memory()
+    sync(ada, hub, share=["secret-plan"])
+    undo(ada)
+    assert status(ada).is_private
+    assert not sync(ada, hub).renamed
+    assert not status(ada).is_private
 
 
-def test_new_branches_are_shared_by_a_setting_and_without_a_working_tree(ada: Repository) -> None:
-    hub = Repository.in_memory()
+def test_new_branches_are_shared_by_a_setting_and_without_a_working_tree(ada: Replica) -> None:
+    hub = Replica.in_memory()
     ada.config.set("branch.share", True)
-    ada.create_branch("open", "main")
-    assert ada.sync(hub).held_back == ("secret-tag",)
-    hub.create_branch("bare")
-    ada.sync(hub)
-    assert hub.branches() == ["bare", "main", "open"]
-    assert [each.name for each in ada.list_branches() if each.is_private] == ["secret-plan"]
+    create_branch(ada, "open", "main")
+    assert sync(ada, hub).held_back == ("secret-tag",)
+    create_branch(hub, "bare")
+    sync(ada, hub)
+    assert branches(hub) == ["bare", "main", "open"]
+    assert [each.name for each in list_branches(ada) if each.is_private] == ["secret-plan"]
 
 
-def test_a_tag_of_an_automatic_merge_of_shared_commits_is_sent(ada: Repository) -> None:
-    ben = Repository.in_memory()
-    ada.sync(ben)
-    ben.commit("ben", changes={"b": b"1"}, author=ADA)
-    ada.switch("main")
+def test_a_tag_of_an_automatic_merge_of_shared_commits_is_sent(ada: Replica) -> None:
+    ben = Replica.in_memory()
+    sync(ada, ben)
+    commit_changes(ben, "ben", {"b": b"1"}, author=ADA)
+    switch(ada, "main")
     commit(ada, {"c": "1"})
-    ada.sync(ben)
-    ada.tag("v1")
-    assert len(ada.heads()) == 2
-    assert ada.sync(ben).held_back == ("secret-tag",)
-    assert ben.resolve("v1") == ada.tip()
+    sync(ada, ben)
+    create_tag(ada, "v1")
+    assert len(heads(ada)) == 2
+    assert sync(ada, ben).held_back == ("secret-tag",)
+    assert resolve_commit(ben, "v1") == tip(ada)
 
 
-def test_restore_does_not_make_a_shared_branch_of_a_deleted_private_one(ada: Repository) -> None:
-    ada.sync(Repository.in_memory())
-    ada.switch("main")
-    ada.delete_branch("secret-plan")
+def test_restore_does_not_make_a_shared_branch_of_a_deleted_private_one(ada: Replica) -> None:
+    sync(ada, Replica.in_memory())
+    switch(ada, "main")
+    delete_branch(ada, "secret-plan")
     with pytest.raises(pyvcs.errors.NotFound):
-        ada.restore_branch("secret-plan")
+        restore_branch(ada, "secret-plan")
 
 
-def test_a_private_branch_without_commits_does_not_become_that_of_others(ada: Repository) -> None:
-    hub = Repository.in_memory()
-    ada.switch("fix", create=True, start="main")
-    ada.sync(hub)
-    hub.create_branch("fix")
-    assert ada.sync(hub).renamed == {"fix": "fix.private"}
-    assert ada.status().is_private
+def test_a_private_branch_without_commits_does_not_become_that_of_others(ada: Replica) -> None:
+    hub = Replica.in_memory()
+    switch(ada, "fix", create=True, start="main")
+    sync(ada, hub)
+    create_branch(hub, "fix")
+    assert sync(ada, hub).renamed == {"fix": "fix.private"}
+    assert status(ada).is_private

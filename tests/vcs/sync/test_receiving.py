@@ -12,50 +12,58 @@ from people import commit, files_in, new_repository, write
 from terminal import Terminal
 from wires import run_session
 
-from pyvcs.repository import Repository
+from pyvcs.conflicts.open_conflicts import open_conflicts
+from pyvcs.operations.merge import merge
+from pyvcs.operations.status import status
+from pyvcs.operations.undo import undo
+from pyvcs.queries.branches import heads, tip
+from pyvcs.queries.log import log
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
+from pyvcs.sync.sync import sync
 
-Push = Callable[[Repository, Repository], object]
+Push = Callable[[Replica, Replica], object]
 
 
-def by_path(sender: Repository, receiver: Repository) -> None:
+def by_path(sender: Replica, receiver: Replica) -> None:
     """Sync with a repository on the same disk."""
-    sender.sync(receiver)
+    sync(sender, receiver)
 
 
-def by_wire(sender: Repository, receiver: Repository) -> None:
+def by_wire(sender: Replica, receiver: Replica) -> None:
     """Sync with the messages that a network would carry."""
-    run_session(sender._replica, receiver._replica)
+    run_session(sender, receiver)
 
 
 @pytest.mark.parametrize("push", [by_path, by_wire], ids=["path", "session"])
 def test_whoever_pushes_leaves_our_files_alone(tmp_path: Path, push: Push) -> None:
     ada = new_repository(tmp_path / "ada")
     commit(ada, {"timetable.csv": "7:10\n", "key": "secret\n"})
-    bo = Repository.clone(os.fspath(tmp_path / "ada"), os.fspath(tmp_path / "bo"))
+    bo = clone(os.fspath(tmp_path / "ada"), os.fspath(tmp_path / "bo"))
     ours = commit(ada, {"timetable.csv": "7:15\n"})
     commit(bo, {"timetable.csv": "7:20\n", "key": None})
     write(tmp_path / "ada", {"notes": "not committed\n"})
     before = files_in(tmp_path / "ada")
     push(bo, ada)
     assert files_in(tmp_path / "ada") == before
-    assert ada._replica.refs.position.commit == ours
-    assert ada.tip() == bo.tip()
-    assert ada.status().waiting == 1
+    assert ada.refs.position.commit == ours
+    assert tip(ada) == tip(bo)
+    assert status(ada).waiting == 1
 
 
 def test_a_commit_made_before_the_update_joins_the_branch(tmp_path: Path) -> None:
     ada = new_repository(tmp_path / "ada")
     base = commit(ada, {"a": "1\n", "b": "1\n"})
-    bo = Repository.clone(os.fspath(tmp_path / "ada"), os.fspath(tmp_path / "bo"))
+    bo = clone(os.fspath(tmp_path / "ada"), os.fspath(tmp_path / "bo"))
     theirs = commit(bo, {"a": "2\n"})
-    bo.sync(ada)
+    sync(bo, ada)
     ours = commit(ada, {"b": "2\n"})
-    assert ada._replica.store.commit(ours).parents == (base,)
-    assert set(ada.heads()) == {ours, theirs}
+    assert ada.store.commit(ours).parents == (base,)
+    assert set(heads(ada)) == {ours, theirs}
     assert files_in(tmp_path / "ada") == {"a": b"1\n", "b": b"2\n"}
-    ada.merge()
+    merge(ada)
     assert files_in(tmp_path / "ada") == {"a": b"2\n", "b": b"2\n"}
-    assert ada._replica.refs.position.commit == ada.tip()
+    assert ada.refs.position.commit == tip(ada)
 
 
 def test_status_and_commit_tell_what_waits_and_the_command_works(tmp_path: Path) -> None:
@@ -109,14 +117,14 @@ def test_a_sync_tells_the_conflicts_that_others_brought_before(tmp_path: Path) -
 def test_undoing_an_update_of_our_files_leaves_our_commit(tmp_path: Path) -> None:
     ada = new_repository(tmp_path / "ada")
     commit(ada, {"a": "1"})
-    bo = Repository.clone(os.fspath(tmp_path / "ada"), os.fspath(tmp_path / "bo"))
+    bo = clone(os.fspath(tmp_path / "ada"), os.fspath(tmp_path / "bo"))
     commit(bo, {"b": "1"})
-    bo.sync(ada)
+    sync(bo, ada)
     ours = commit(ada, {"c": "1"})
-    ada.sync(bo)
+    sync(ada, bo)
     assert set(files_in(tmp_path / "ada")) == {"a", "b", "c"}
-    ada.undo()
-    assert ada._replica.refs.position.commit == ours
+    undo(ada)
+    assert ada.refs.position.commit == ours
     assert set(files_in(tmp_path / "ada")) == {"a", "c"}
 
 
@@ -124,18 +132,18 @@ def test_undoing_an_update_of_our_files_leaves_our_commit(tmp_path: Path) -> Non
 def test_an_owner_may_let_the_files_follow(tmp_path: Path, push: Push) -> None:
     ada = new_repository(tmp_path / "ada")
     commit(ada, {"a": "1\n2\n3\n", "b": "1\n"})
-    bo = Repository.clone(os.fspath(tmp_path / "ada"), os.fspath(tmp_path / "bo"))
-    ada._replica.config.set("sync.follow", True)
+    bo = clone(os.fspath(tmp_path / "ada"), os.fspath(tmp_path / "bo"))
+    ada.config.set("sync.follow", True)
     write(tmp_path / "ada", {"a": "1\n2\nmine\n"})
     commit(bo, {"b": "2\n"})
     push(bo, ada)
     assert files_in(tmp_path / "ada") == {"a": b"1\n2\nmine\n", "b": b"2\n"}
     commit(bo, {"a": "1\n2\ntheirs\n"})
     push(bo, ada)
-    [conflict] = ada.open_conflicts()
+    [conflict] = open_conflicts(ada)
     assert set(conflict.place.contents) == {b"mine\n", b"theirs\n"}
     assert files_in(tmp_path / "ada")["a"] in (b"1\n2\nmine\n", b"1\n2\ntheirs\n")
-    assert (ada.tip(), ada.status().waiting) == (bo.tip(), 0)
+    assert (tip(ada), status(ada).waiting) == (tip(bo), 0)
 
 
 def test_log_shows_the_branch_with_what_waits(tmp_path: Path) -> None:
@@ -147,9 +155,7 @@ def test_log_shows_the_branch_with_what_waits(tmp_path: Path) -> None:
     bo.run("sync")
     assert "theirs" in ada.run("log", "--oneline").out
     assert "theirs" not in ada.run("log", "--oneline", "HEAD").out
-    assert [
-        entry.commit.subject for entry in Repository.open(os.fspath(tmp_path / "ada")).log()
-    ] == [
+    assert [entry.commit.subject for entry in log(Replica.open(os.fspath(tmp_path / "ada")))] == [
         "theirs",
         "ours",
     ]

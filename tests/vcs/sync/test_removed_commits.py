@@ -14,12 +14,16 @@ from replicas import Team
 from terminal import Terminal
 from transcripts import check
 
-from pyvcs import Repository
 from pyvcs.errors import ConnectionLost, InvalidObject, Refused
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.undo import operation_log, redo, restore_operation, undo
+from pyvcs.queries.branches import branches, heads
 from pyvcs.refs.ref import MAX_EPOCH, Position, Ref, Refs
+from pyvcs.replica import Replica
 from pyvcs.sync.client import Client
 from pyvcs.sync.exchange import LocalTransport
 from pyvcs.sync.report import SyncOptions
+from pyvcs.sync.sync import sync
 from pyvcs.sync.transfer.merge_refs import check_refs
 
 RESET = ("switch", "-C", "main", "HEAD~1")
@@ -78,25 +82,25 @@ def test_a_shared_commit_is_never_rewritten(people: People, words: tuple[str, ..
 def test_undoing_a_shared_first_commit_does_not_delete_the_branch(tmp_path: Path) -> None:
     here = new_repository(tmp_path)
     commit(here, {"a": "1"})
-    here.sync(Repository.in_memory())
+    sync(here, Replica.in_memory())
     with pytest.raises(Refused, match="can't be rewritten"):
-        here.undo()
+        undo(here)
 
 
 def test_an_earlier_amend_does_not_replace_a_commit_that_is_shared_by_now(tmp_path: Path) -> None:
     here = new_repository(tmp_path)
-    there = Repository.in_memory()
+    there = Replica.in_memory()
     commit(here, {"a": "1"})
     original = commit(here, {"a": "2"})
-    here.commit("better", amend=True)
-    amend = next(here.operations())
-    here.undo()
-    here.sync(there)
+    commit_worktree(here, "better", amend=True)
+    amend = next(operation_log(here))
+    undo(here)
+    sync(here, there)
     with pytest.raises(Refused, match="can't be rewritten"):
-        here.redo()
-    here.restore_operation(amend.number)
-    here.sync(there)
-    assert original in there.heads()
+        redo(here)
+    restore_operation(here, amend.number)
+    sync(here, there)
+    assert original in heads(there)
 
 
 def test_redo_names_the_command_that_deletes_a_shared_branch_again(people: People) -> None:
@@ -204,25 +208,25 @@ def test_an_amend_after_a_copy_removes_nothing_there(tmp_path: Path) -> None:
     here = new_repository(tmp_path / "here")
     commit(here, {"a": "1"})
     old = commit(here, {"a": "2"})
-    copy = Repository.open(shutil.copytree(tmp_path / "here", tmp_path / "copy"))
+    copy = Replica.open(shutil.copytree(tmp_path / "here", tmp_path / "copy"))
     (tmp_path / "here" / "a").write_text("3")
-    new = here.commit("better", amend=True)
-    assert copy.sync(here).removed == ()
-    assert copy.heads() == here.heads() == tuple(sorted([old, new]))
+    new = commit_worktree(here, "better", amend=True)
+    assert sync(copy, here).removed == ()
+    assert heads(copy) == heads(here) == tuple(sorted([old, new]))
 
 
 def test_a_commit_is_shared_also_if_the_answer_is_lost(tmp_path: Path) -> None:
     class LosesTheSecondAnswer(LocalTransport):
         def exchange(self, request: Iterable[bytes]) -> Iterator[bytes]:
             answer = list(super().exchange(request))
-            yield from () if there.branches() else answer
+            yield from () if branches(there) else answer
 
-    here, there = new_repository(tmp_path / "here"), Repository.in_memory()
+    here, there = new_repository(tmp_path / "here"), Replica.in_memory()
     commit(here, {"a": "1"})
     with pytest.raises(ConnectionLost):
-        Client(here._replica, LosesTheSecondAnswer(there._replica), SyncOptions()).run()
+        Client(here, LosesTheSecondAnswer(there), SyncOptions()).run()
     with pytest.raises(Refused, match="shared commit"):
-        here.commit("better", amend=True)
+        commit_worktree(here, "better", amend=True)
 
 
 def test_a_deletion_that_could_not_be_outbid_is_neither_written_nor_taken() -> None:

@@ -11,7 +11,9 @@ from people import ADA, commit, new_repository, write
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.repository import Repository
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.status import status
+from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangeKind, changes
 from pyvcs.worktree.content import Content
 from pyvcs.worktree.files import FileStat, Worktree, WorktreeEntry
@@ -42,15 +44,15 @@ def age(folder: Path, *names: str) -> None:
         os.utime(folder / name, ns=(OLD_NS, OLD_NS))
 
 
-def look(repository: Repository) -> tuple[list[tuple[bytes, ChangeKind]], list[bytes]]:
+def look(replica: Replica) -> tuple[list[tuple[bytes, ChangeKind]], list[bytes]]:
     """The changes, and the files that had to be read to see them."""
-    assert repository._replica.location is not None
-    assert repository._replica.location.root is not None
-    worktree = CountingWorktree(repository._replica.location.root)
-    cache = repository._replica.stat_cache(repository._replica.refs.position.commit)
+    assert replica.location is not None
+    assert replica.location.root is not None
+    worktree = CountingWorktree(replica.location.root)
+    cache = replica.stat_cache(replica.refs.position.commit)
     cache.begun += 10**12  # what was seen now is old enough to be trusted
     found = [(change.path, change.kind) for change in changes(worktree, cache)]
-    cache.save(repository._replica.backend)
+    cache.save(replica.backend)
     return found, worktree.opened
 
 
@@ -79,42 +81,42 @@ def test_a_stat_is_kept_when_the_clock_has_ticked(
 
 
 def test_unchanged_files_are_read_once(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    commit(repository, {"a": "1", "d/b": "2"})
-    look(repository)
-    assert look(repository) == ([], [])
+    replica = new_repository(tmp_path)
+    commit(replica, {"a": "1", "d/b": "2"})
+    look(replica)
+    assert look(replica) == ([], [])
 
 
 @pytest.mark.skipif(os.name == "nt", reason="there is no ctime: see docs/for-git-users.md")
 def test_sees_an_edit_that_keeps_size_and_time(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
+    replica = new_repository(tmp_path)
     write(tmp_path, {"a": "one"})
     age(tmp_path, "a")
-    repository.commit("first", author=ADA)
-    look(repository)
+    commit_worktree(replica, "first", author=ADA)
+    look(replica)
     write(tmp_path, {"a": "two"})
     age(tmp_path, "a")
-    assert look(repository)[0] == [(b"a", ChangeKind.MODIFIED)]
+    assert look(replica)[0] == [(b"a", ChangeKind.MODIFIED)]
 
 
 def test_a_file_that_was_changed_in_the_same_instant_is_read_again(tmp_path: Path) -> None:
     """Racy: committed and edited within one tick of the clock, with the same size."""
-    repository = new_repository(tmp_path)
-    commit(repository, {"a": "one"})
+    replica = new_repository(tmp_path)
+    commit(replica, {"a": "one"})
     write(tmp_path, {"a": "two"})
-    assert [change.path for change in repository.status().changes] == [b"a"]
+    assert [change.path for change in status(replica).changes] == [b"a"]
 
 
 def test_sees_modes_types_and_deletions(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    commit(repository, {"mode": "1", "type": "1", "gone": "1", "folder": "1"})
+    replica = new_repository(tmp_path)
+    commit(replica, {"mode": "1", "type": "1", "gone": "1", "folder": "1"})
     (tmp_path / "mode").chmod(0o755)
     (tmp_path / "type").unlink()
     (tmp_path / "type").symlink_to("mode")
     (tmp_path / "gone").unlink()
     (tmp_path / "folder").unlink()
     write(tmp_path, {"folder/x": "1"})
-    assert look(repository)[0] == [
+    assert look(replica)[0] == [
         (b"folder", ChangeKind.DELETED),
         (b"folder/x", ChangeKind.ADDED),
         (b"gone", ChangeKind.DELETED),
@@ -124,27 +126,27 @@ def test_sees_modes_types_and_deletions(tmp_path: Path) -> None:
 
 
 def test_ignored_files_are_not_new_and_tracked_ones_are_never_ignored(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    commit(repository, {"build/kept": "1"})
+    replica = new_repository(tmp_path)
+    commit(replica, {"build/kept": "1"})
     write(tmp_path, {".pyvcsignore": "build/\n*.log\n", "x.log": "1", "build/new": "1"})
     write(tmp_path, {"build/kept": "2", "src/y.log": "1", "src/z": "1"})
-    assert [path for path, _ in look(repository)[0]] == [b".pyvcsignore", b"build/kept", b"src/z"]
+    assert [path for path, _ in look(replica)[0]] == [b".pyvcsignore", b"build/kept", b"src/z"]
 
 
 def test_other_stores_and_repositories_are_left_alone(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
+    replica = new_repository(tmp_path)
     write(tmp_path, {".git/config": "x", "sub/.git/config": "x", "a": "1"})
     inner = new_repository(tmp_path / "inner")
     commit(inner, {"theirs": "1"})
     os.mkfifo(tmp_path / "pipe")
-    assert [path for path, _ in look(repository)[0]] == [b"a"]
+    assert [path for path, _ in look(replica)[0]] == [b"a"]
 
 
 @pytest.mark.parametrize("damage", ["missing", "empty", "cut", "flipped", "other version"])
 def test_a_damaged_cache_costs_time_and_no_answer(tmp_path: Path, damage: str) -> None:
-    repository = new_repository(tmp_path)
-    commit(repository, {"a": "1", "b": "1"})
-    look(repository)
+    replica = new_repository(tmp_path)
+    commit(replica, {"a": "1", "b": "1"})
+    look(replica)
     path = tmp_path / ".pyvcs" / KEY
     content = path.read_bytes()
     if damage == "missing":
@@ -160,21 +162,21 @@ def test_a_damaged_cache_costs_time_and_no_answer(tmp_path: Path, damage: str) -
             }[damage]
         )
     write(tmp_path, {"b": "2"})
-    found, opened = look(repository)
+    found, opened = look(replica)
     assert found == [(b"b", ChangeKind.MODIFIED)]
     assert sorted(opened) == [b"a", b"b"]
 
 
 def test_tracked_files_below_a_nested_repository_are_not_deleted(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    commit(repository, {"sub/a": "1", "sub/b": "1"})
+    replica = new_repository(tmp_path)
+    commit(replica, {"sub/a": "1", "sub/b": "1"})
     new_repository(tmp_path / "sub")
     write(tmp_path, {"sub/b": "2"})
-    assert look(repository)[0] == [(b"sub/b", ChangeKind.MODIFIED)]
+    assert look(replica)[0] == [(b"sub/b", ChangeKind.MODIFIED)]
 
 
 def test_the_whole_tree_can_be_named_by_a_dot(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
+    replica = new_repository(tmp_path)
     write(tmp_path, {"d/a": "1"})
-    repository.commit("first", paths=[""], author=ADA)
-    assert repository.status().is_clean
+    commit_worktree(replica, "first", paths=[""], author=ADA)
+    assert status(replica).is_clean

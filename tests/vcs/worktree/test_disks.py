@@ -18,8 +18,10 @@ from disks import exfat
 from people import files_in, write
 from terminal import Terminal
 
-from pyvcs import Mode, Repository
+from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import files_of
+from pyvcs.queries.revision import resolve_commit
+from pyvcs.replica import Replica
 from pyvcs.worktree.disk import Limit, name_refusal
 
 REFUSED = ("why?.md", "C:\\x.txt", "etc.", "d/aux.c", "a:b/c", "tab\t", "\udcff")
@@ -66,9 +68,9 @@ def changed(terminal: Terminal) -> list[str]:
 
 def modes(terminal: Terminal) -> dict[str, Mode]:
     """Return the files of the last commit."""
-    with Repository.open(terminal.folder) as repository:
-        store = repository._replica.store
-        files = files_of(store, store.commit(repository.resolve()).tree)
+    with Replica.open(terminal.folder) as replica:
+        store = replica.store
+        files = files_of(store, store.commit(resolve_commit(replica)).tree)
         return {os.fsdecode(path): mode for path, (mode, _) in files}
 
 

@@ -10,11 +10,19 @@ import pytest
 from absent_blobs import has_bytes, make_absent, oid_of_blob
 from terminal import Terminal
 
-from pyvcs import Repository
+from pyvcs.conflicts.check_merge import check_merge
+from pyvcs.conflicts.open_conflicts import conflicts, open_conflicts
 from pyvcs.errors import ContentAbsent, NotJson, Refused
 from pyvcs.merge.documents.read_document import read_document
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.placeholder import placeholder
+from pyvcs.operations.branch import share_branch
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.operations.merge import merge
+from pyvcs.operations.status import status
+from pyvcs.queries.branches import tip
+from pyvcs.queries.commit_files import find_entry, read_file
+from pyvcs.replica import Replica
 from pyvcs.worktree.stat_cache import StatCache
 
 OLD = '{\n"key": "hunter2",\n"port": 1\n}\n'
@@ -24,20 +32,20 @@ PLACEHOLDER = placeholder(ERASED).decode()
 
 
 def blob_at(terminal: Terminal, path: str) -> Oid:
-    entry = opened(terminal).entry("HEAD", path)
+    entry = find_entry(opened(terminal), "HEAD", path)
     assert entry is not None
     return entry.oid
 
 
 def cached_size(terminal: Terminal) -> int:
-    repository = opened(terminal)
-    cached = StatCache.for_commit(repository._replica.store, repository.tip()).get(b"conf.json")
+    replica = opened(terminal)
+    cached = StatCache.for_commit(replica.store, tip(replica)).get(b"conf.json")
     assert cached is not None
     return cached.stat.size
 
 
-def opened(terminal: Terminal) -> Repository:
-    return Repository.open(terminal.folder)
+def opened(terminal: Terminal) -> Replica:
+    return Replica.open(terminal.folder)
 
 
 @pytest.fixture
@@ -67,11 +75,11 @@ def test_a_command_goes_on(terminal: Terminal, command: str) -> None:
 
 @pytest.mark.extension
 def test_git_and_programs_get_no_placeholder(terminal: Terminal) -> None:
-    from pyvcs.ext.live import open_document
+    from pyvcs.ext.live.document import open_document
 
     assert "was erased" in terminal.run("git", "export", "../git", check=False).err
     with pytest.raises(ContentAbsent, match=r"conf\.json"):
-        opened(terminal).read("old", "conf.json")
+        read_file(opened(terminal), "old", "conf.json")
     document = open_document(opened(terminal), "conf.json")
     assert [change.value for change in document.history("/port")] == [1]
     with pytest.raises(ContentAbsent, match=r"conf\.json"):
@@ -93,7 +101,7 @@ def test_a_placeholder_is_no_document(name: bytes) -> None:
 
 def test_a_placeholder_stands_for_its_blob(terminal: Terminal) -> None:
     terminal.run("switch", "old")
-    assert (terminal.read("conf.json"), opened(terminal).status().changes) == (PLACEHOLDER, ())
+    assert (terminal.read("conf.json"), status(opened(terminal)).changes) == (PLACEHOLDER, ())
     terminal.run("mv", "conf.json", "moved")
     terminal.run("stash")
     terminal.run("stash", "pop")
@@ -109,7 +117,7 @@ def test_a_placeholder_stands_for_its_blob(terminal: Terminal) -> None:
 def test_an_edited_placeholder_is_a_new_file(terminal: Terminal) -> None:
     terminal.run("switch", "old")
     terminal.commit("edit", {"conf.json": PLACEHOLDER + "mine\n"})
-    assert opened(terminal).read("old", "conf.json") == f"{PLACEHOLDER}mine\n".encode()
+    assert read_file(opened(terminal), "old", "conf.json") == f"{PLACEHOLDER}mine\n".encode()
 
 
 @pytest.mark.parametrize("named", [OLD, NEW, "unknown"], ids=["erased", "here", "unknown"])
@@ -122,9 +130,9 @@ def test_the_lookalike_of_a_peer_is_plain_text(
     terminal.run("sync", "--allow-unrelated-histories", "../eve")
     for branch in ("main", "old", "main"):
         terminal.run("switch", branch)
-        assert opened(terminal).status().changes == ()
+        assert status(opened(terminal)).changes == ()
     terminal.commit("more", {"notes": "more\n"})
-    assert opened(terminal).read("main", "bait") == text.encode()
+    assert read_file(opened(terminal), "main", "bait") == text.encode()
 
 
 def test_a_placeholder_cannot_publish_a_private_file(terminal: Terminal) -> None:
@@ -133,19 +141,19 @@ def test_a_placeholder_cannot_publish_a_private_file(terminal: Terminal) -> None
     terminal.run("switch", "main")
     text = placeholder(oid_of_blob(b"mine"))
     with pytest.raises(Refused, match="is a placeholder"):
-        opened(terminal).commit("bait", changes={"bait": text})
+        commit_changes(opened(terminal), "bait", {"bait": text})
 
 
 def test_a_placeholder_whose_content_has_come_is_never_committed(
     terminal: Terminal, tmp_path: Path
 ) -> None:
-    opened(terminal).share_branch("old")
+    share_branch(opened(terminal), "old")
     terminal.run("clone", ".", "../bob")
     bob = terminal.at(tmp_path / "bob")
     bob.run("switch", "old")
     bob.commit("again", {"copy.json": OLD})
     (bob.folder / "conf.json").touch()
-    assert opened(bob).status().changes == ()
+    assert status(opened(bob)).changes == ()
     bob.run("mv", "conf.json", "moved")
     assert "is a placeholder" in bob.run("commit", "-m", "moved", check=False).err
     bob.run("undo")
@@ -159,12 +167,12 @@ def test_the_content_in_place_of_its_placeholder_is_no_change(terminal: Terminal
     while cached_size(terminal) != len(PLACEHOLDER):
         terminal.run("status")  # the stat cache takes a file only once the clock has moved on
     terminal.write("conf.json", OLD)
-    assert opened(terminal).status().changes == ()
+    assert status(opened(terminal)).changes == ()
 
 
 def test_a_revert_to_erased_content_writes_the_placeholder(terminal: Terminal) -> None:
     assert "was erased" in terminal.run("revert", "HEAD").err
-    assert (terminal.read("conf.json"), opened(terminal).status().changes) == (PLACEHOLDER, ())
+    assert (terminal.read("conf.json"), status(opened(terminal)).changes) == (PLACEHOLDER, ())
 
 
 @pytest.mark.parametrize("command", ["merge old", "cherry-pick old", "rebase old"])
@@ -173,12 +181,12 @@ def test_a_conflict_whose_base_is_erased_can_be_resolved(terminal: Terminal, com
     terminal.commit("other", {"conf.json": '{"port": 2}\n'})
     terminal.run("switch", "main")
     terminal.run(*command.split(), check=False)
-    [conflict] = opened(terminal).conflicts()
+    [conflict] = conflicts(opened(terminal))
     assert conflict.kind == "copy"
     terminal.run("conflicts", "--json", check=False)
     terminal.run("resolve", "--theirs", "conf.json")
     terminal.run("commit", "-m", "resolved")
-    assert not opened(terminal).conflicts()
+    assert not conflicts(opened(terminal))
 
 
 def test_the_conflicts_of_an_erased_version_can_be_resolved(tmp_path: Path) -> None:
@@ -188,30 +196,30 @@ def test_the_conflicts_of_an_erased_version_can_be_resolved(tmp_path: Path) -> N
         made.run("switch", "--create", name, "main")
         made.commit(name, {"a.json": f'{{"v": {number}}}'})
     made.run("switch", "one")
-    opened(made).merge("two")
+    merge(opened(made), "two")
     made.commit("an edit beside the conflict", {"a.json": made.read("a.json")[:-1] + ', "k": 7}'})
     erased = made.read("a.json").encode()
     made.run("switch", "other")
     make_absent(opened(made), erased)
-    opened(made).merge("one")
-    assert {each.kind for each in opened(made).conflicts()} == {"copy", "value"}
+    merge(opened(made), "one")
+    assert {each.kind for each in conflicts(opened(made))} == {"copy", "value"}
     made.run("resolve", "--ours", "a.json", check=False)  # neither side of the value is ours
     made.run("resolve", "a.json")
     made.run("commit", "-m", "resolved")
-    assert (opened(made).conflicts(), made.read("a.json")) == ((), '{"v": 3}')
+    assert (conflicts(opened(made)), made.read("a.json")) == ((), '{"v": 3}')
 
 
 def test_a_side_is_not_taken_in_a_text_that_is_erased(terminal: Terminal) -> None:
     terminal.commit("here", {"notes": "here\n"})
     terminal.run("switch", "--create", "other", "main~1")
     terminal.commit("there", {"notes": "there\n"})
-    opened(terminal).merge("main")
+    merge(opened(terminal), "main")
     merged = terminal.read("notes").encode()
     terminal.run("switch", "main")
     make_absent(opened(terminal), merged)
     terminal.run("switch", "other", check=False)
     assert "was erased" in terminal.run("resolve", "--ours", "notes", check=False).err
-    assert len(opened(terminal).open_conflicts()) == 1
+    assert len(open_conflicts(opened(terminal))) == 1
 
 
 def test_the_removal_of_an_erased_file_is_undone(terminal: Terminal) -> None:
@@ -260,9 +268,9 @@ def test_a_merge_is_not_checked_against_a_placeholder(terminal: Terminal) -> Non
     terminal.run("switch", "main")
     terminal.commit("release", {"CHANGELOG.md": released})
     terminal.run("merge", "topic", check=False)
-    merge = opened(terminal).tip()
+    merge = tip(opened(terminal))
     assert merge is not None
-    assert opened(terminal).check_merge(merge)
+    assert check_merge(opened(terminal), merge)
     terminal.commit("later", {"notes": "later\n"})
     make_absent(opened(terminal), released.encode())
-    assert opened(terminal).check_merge(merge) == {}
+    assert check_merge(opened(terminal), merge) == {}

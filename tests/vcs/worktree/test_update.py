@@ -14,22 +14,26 @@ from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.errors import ChangedWhileRead, PyvcsError, WouldOverwrite
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import File
+from pyvcs.operations.branch import switch
 from pyvcs.operations.gc import collect
 from pyvcs.operations.heads import publish_object
+from pyvcs.operations.merge import merge
 from pyvcs.operations.resolve import resolve
 from pyvcs.operations.status import status
 from pyvcs.operations.tag import create_tag
+from pyvcs.operations.undo import undo
 from pyvcs.queries.diff import FileDiff, diff_worktree
 from pyvcs.replica import Replica
-from pyvcs.repository import Repository
+from pyvcs.sync.clone import clone
 from pyvcs.sync.repair import repair
+from pyvcs.sync.sync import sync
 from pyvcs.worktree import replace_files
 
 
 @pytest.fixture(params=["with dir_fd", "without"])
 def repository(
     tmp_path: Path, request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch
-) -> Repository:
+) -> Replica:
     if request.param == "with dir_fd" and not replace_files.HAS_DIR_FD:
         pytest.skip("this system has no dir_fd")
     monkeypatch.setattr(replace_files, "HAS_DIR_FD", request.param == "with dir_fd")
@@ -38,48 +42,46 @@ def repository(
     return made
 
 
-def change_files(
-    repository: Repository, files: dict[bytes, File | None]
-) -> dict[bytes, File | None]:
+def change_files(repository: Replica, files: dict[bytes, File | None]) -> dict[bytes, File | None]:
     """Replace files in a transaction, and return the old ones."""
-    with repository._replica.transaction("test") as tx:
-        update = repository._replica.updater.plan_files(tx.refs.position.commit, files)
+    with repository.transaction("test") as tx:
+        update = repository.updater.plan_files(tx.refs.position.commit, files)
         tx.commit(tx.refs, "test", update)
     return update.old_files
 
 
-def replace_all(repository: Repository, meanwhile: Callable[[], object]) -> None:
+def replace_all(repository: Replica, meanwhile: Callable[[], object]) -> None:
     """Give each file new content, and `c` none; `meanwhile` happens before the first one goes."""
-    new = Mode.FILE, publish_object(repository._replica, b"new")
+    new = Mode.FILE, publish_object(repository, b"new")
 
     def tell(_what: str, done: int, total: int | None) -> None:
         if done == len(files) - 1:
             meanwhile()
 
-    repository._replica.progress = tell
+    repository.progress = tell
     files = {b"a": new, b"d/b": new, b"d/c": None, b"z": new}
     change_files(repository, files)
 
 
-def test_files_are_replaced_and_removed(repository: Repository, tmp_path: Path) -> None:
+def test_files_are_replaced_and_removed(repository: Replica, tmp_path: Path) -> None:
     replace_all(repository, lambda: None)
     assert files_in(tmp_path / "here") == {"a": b"new", "d/b": b"new", "z": b"new"}
 
 
 @pytest.mark.parametrize("edited", ["a", "d/b", "d/c", "z"])
 def test_a_file_saved_at_the_last_moment_stays_and_so_do_all_others(
-    repository: Repository, tmp_path: Path, edited: str
+    repository: Replica, tmp_path: Path, edited: str
 ) -> None:
-    before, refs = files_in(tmp_path / "here"), repository._replica.refs
+    before, refs = files_in(tmp_path / "here"), repository.refs
     with pytest.raises(ChangedWhileRead, match=edited):
         replace_all(repository, lambda: write(tmp_path / "here", {edited: "edited"}))
     assert files_in(tmp_path / "here") == {**before, edited: b"edited"}
-    assert repository._replica.refs == refs
+    assert repository.refs == refs
     assert [name for name in os.listdir(tmp_path / "here/.pyvcs") if name.startswith("tmp-")] == []
 
 
 def test_nothing_is_written_outside_through_a_new_symlink(
-    repository: Repository, tmp_path: Path
+    repository: Replica, tmp_path: Path
 ) -> None:
     write(tmp_path / "outside", {"b": "two", "c": "three"})
 
@@ -93,25 +95,23 @@ def test_nothing_is_written_outside_through_a_new_symlink(
     assert (tmp_path / "here/a").read_text() == "one"
 
 
-def test_an_edit_is_named_in_the_operation_log(repository: Repository, tmp_path: Path) -> None:
+def test_an_edit_is_named_in_the_operation_log(repository: Replica, tmp_path: Path) -> None:
     write(tmp_path / "here", {"a": "edited"})
     (tmp_path / "here/link").symlink_to("target")
     old = change_files(repository, {b"a": None, b"link": None})
-    operation = next(repository._replica.ref_store.operations())
+    operation = next(repository.ref_store.operations())
     assert operation.files(before=True) == old
-    contents = [
-        repository._replica.store.blob(file[1]) for file in old.values() if file is not None
-    ]
+    contents = [repository.store.blob(file[1]) for file in old.values() if file is not None]
     assert contents == [b"edited", b"target"]
-    repository.undo()
+    undo(repository)
     assert (tmp_path / "here/a").read_text() == "edited"
     assert os.readlink(tmp_path / "here/link") == "target"
 
 
-def replace_and_die(repository: Repository, files: dict[bytes, File | None]) -> None:
+def replace_and_die(repository: Replica, files: dict[bytes, File | None]) -> None:
     """Let another process replace files, and end before it updates the refs."""
     if not os.fork():
-        refs, updater = repository._replica.refs, repository._replica.updater
+        refs, updater = repository.refs, repository.updater
         update = updater.plan_files(refs.position.commit, files)
         with updater.applying(update, lambda: refs.operation):
             os._exit(0)
@@ -123,20 +123,20 @@ CAN_FORK = pytest.mark.skipif(not hasattr(os, "fork"), reason="a process must be
 
 @CAN_FORK
 def test_the_next_command_restores_the_files_of_a_killed_one_but_not_later_edits(
-    repository: Repository, tmp_path: Path
+    repository: Replica, tmp_path: Path
 ) -> None:
     write(tmp_path / "here", {"a": "an edit", "d/b": "another edit"})
     replace_and_die(repository, dict.fromkeys([b"a", b"d/b", b"z"]))
     assert files_in(tmp_path / "here") == {"d/c": b"three"}
     write(tmp_path / "here", {"a": "a later edit"})
-    collect(repository._replica, prune=True)
-    create_tag(repository._replica, "any-change")
+    collect(repository, prune=True)
+    create_tag(repository, "any-change")
     after = {"a": b"a later edit", "d/b": b"another edit", "d/c": b"three", "z": b"four"}
     assert files_in(tmp_path / "here") == after
-    _, interrupted, *_ = repository._replica.ref_store.operations()
+    _, interrupted, *_ = repository.ref_store.operations()
     [old] = interrupted.files(before=True).values()
     assert old is not None
-    assert repository._replica.store.blob(old[1]) == b"an edit"
+    assert repository.store.blob(old[1]) == b"an edit"
 
 
 def differing(replica: Replica) -> list[FileDiff]:
@@ -146,45 +146,45 @@ def differing(replica: Replica) -> list[FileDiff]:
 @CAN_FORK
 @pytest.mark.parametrize("look", [status, differing, open_conflicts])
 def test_who_compares_files_sees_none_of_a_killed_command(
-    repository: Repository, tmp_path: Path, look: Callable[[Replica], object]
+    repository: Replica, tmp_path: Path, look: Callable[[Replica], object]
 ) -> None:
-    before, seen = files_in(tmp_path / "here"), look(repository._replica)
+    before, seen = files_in(tmp_path / "here"), look(repository)
     replace_and_die(repository, dict.fromkeys([b"a", b"d/b"]))
-    assert look(repository._replica) == seen
+    assert look(repository) == seen
     assert files_in(tmp_path / "here") == before
 
 
 @CAN_FORK
 def test_a_later_edit_is_merged_with_the_file_that_a_killed_command_replaced(
-    repository: Repository, tmp_path: Path
+    repository: Replica, tmp_path: Path
 ) -> None:
     write(tmp_path / "here", {"a": "one\n2\n3\n4\nan edit\n"})
-    new = publish_object(repository._replica, b"new\n2\n3\n4\n5\n")
+    new = publish_object(repository, b"new\n2\n3\n4\n5\n")
     replace_and_die(repository, {b"a": (Mode.FILE, new), b"z": None})
     write(tmp_path / "here", {"a": "new\n2\na later edit\n4\n5\n"})
-    collect(repository._replica, prune=True)
-    create_tag(repository._replica, "any-change")
+    collect(repository, prune=True)
+    create_tag(repository, "any-change")
     assert (tmp_path / "here/a").read_text() == "one\n2\na later edit\n4\nan edit\n"
     assert (tmp_path / "here/z").read_text() == "four"
 
 
 @CAN_FORK
 def test_what_took_the_place_of_a_removed_file_blocks_no_command(
-    repository: Repository, tmp_path: Path
+    repository: Replica, tmp_path: Path
 ) -> None:
     replace_and_die(repository, dict.fromkeys([b"a", b"d/b", b"d/c", b"z"]))
     write(tmp_path / "here", {"a/new": "a folder", "d": "a file"})
-    create_tag(repository._replica, "any-change")
+    create_tag(repository, "any-change")
     after = {"a/new": b"a folder", "d": b"a file", "z": b"four"}
     assert files_in(tmp_path / "here") == after
-    _, interrupted, *_ = repository._replica.ref_store.operations()
+    _, interrupted, *_ = repository.ref_store.operations()
     assert interrupted.files(before=True).keys() == {b"a", b"d/b", b"d/c"}
 
 
 @CAN_FORK
 @pytest.mark.extension
 def test_an_import_from_git_restores_the_files_of_a_killed_command(
-    repository: Repository, tmp_path: Path
+    repository: Replica, tmp_path: Path
 ) -> None:
     from pyvcs.ext.git.import_refs import import_git
     from pyvcs.ext.git.run_git import GitRepository
@@ -193,67 +193,65 @@ def test_an_import_from_git_restores_the_files_of_a_killed_command(
     history.commit({"theirs": b"1"}, "theirs")
     before = files_in(tmp_path / "here")
     replace_and_die(repository, dict.fromkeys([b"a", b"d/b"]))
-    import_git(
-        repository._replica, GitRepository.at(os.fspath(history.folder)), allow_unrelated=True
-    )
+    import_git(repository, GitRepository.at(os.fspath(history.folder)), allow_unrelated=True)
     assert files_in(tmp_path / "here") == before
 
 
 @CAN_FORK
-def test_a_lost_edit_blocks_no_command(repository: Repository, tmp_path: Path) -> None:
+def test_a_lost_edit_blocks_no_command(repository: Replica, tmp_path: Path) -> None:
     packs = set((tmp_path / "here/.pyvcs/objects").iterdir())
     write(tmp_path / "here", {"a": "an edit", "d/b": "another edit"})
-    new = Mode.FILE, publish_object(repository._replica, b"new")
+    new = Mode.FILE, publish_object(repository, b"new")
     replace_and_die(repository, {b"a": None, b"d/b": new, b"z": None})
     for pack in set((tmp_path / "here/.pyvcs/objects").iterdir()) - packs:
         pack.unlink()
     write(tmp_path / "here", {"d/b": "a later edit"})
-    collect(Repository.open(tmp_path / "here")._replica, prune=True)
-    create_tag(Repository.open(tmp_path / "here")._replica, "any-change")
+    collect(Replica.open(tmp_path / "here"), prune=True)
+    create_tag(Replica.open(tmp_path / "here"), "any-change")
     assert files_in(tmp_path / "here") == {"d/b": b"a later edit", "d/c": b"three", "z": b"four"}
 
 
 @CAN_FORK
 def test_damage_is_repaired_before_the_files_of_a_killed_command(
-    repository: Repository, tmp_path: Path
+    repository: Replica, tmp_path: Path
 ) -> None:
     good = os.fspath(tmp_path / "good")
-    Repository.clone(os.fspath(tmp_path / "here"), good)
+    clone(os.fspath(tmp_path / "here"), good)
     before = files_in(tmp_path / "here")
     replace_and_die(repository, {b"a": None, b"d/b": None})
     refs = tmp_path / "here/.pyvcs/refs"
     refs.write_bytes(refs.read_bytes()[:-1])
     for pack in (tmp_path / "here/.pyvcs/objects").glob("*.pack"):
         pack.unlink()
-    damaged = Repository.open(tmp_path / "here")
-    repair(damaged._replica, source=good)
-    create_tag(damaged._replica, "any-change")
+    damaged = Replica.open(tmp_path / "here")
+    repair(damaged, source=good)
+    create_tag(damaged, "any-change")
     assert files_in(tmp_path / "here") == before
 
 
 def test_a_conflict_stays_open_if_its_file_is_saved_while_it_is_resolved(
-    repository: Repository, tmp_path: Path
+    repository: Replica, tmp_path: Path
 ) -> None:
     here = tmp_path / "here"
 
     def save_meanwhile(_what: str, _done: int, total: int | None) -> None:
         write(here, {"a": "saved meanwhile"})
 
-    repository.switch("other", create=True)
+    switch(repository, "other", create=True)
     commit(repository, {"a": "theirs"})
-    repository.switch("main")
+    switch(repository, "main")
     commit(repository, {"a": "ours"})
-    repository.merge("other")
-    repository._replica.progress = save_meanwhile
+    merge(repository, "other")
+    repository.progress = save_meanwhile
     with pytest.raises(ChangedWhileRead, match="'a'"):
-        resolve(repository._replica, b"a", take="ours")
+        resolve(repository, b"a", take="ours")
     assert (here / "a").read_text() == "saved meanwhile"
-    assert repository.open_conflicts()
+    assert open_conflicts(repository)
 
 
-def test_a_folder_with_files_is_not_replaced(repository: Repository, tmp_path: Path) -> None:
+def test_a_folder_with_files_is_not_replaced(repository: Replica, tmp_path: Path) -> None:
     write(tmp_path / "here", {"new/file": "x"})
-    file = Mode.FILE, publish_object(repository._replica, b"new")
+    file = Mode.FILE, publish_object(repository, b"new")
     with pytest.raises(PyvcsError, match="'new'"):
         change_files(repository, {b"new": file})
     assert (tmp_path / "here/new/file").read_text() == "x"
@@ -267,8 +265,8 @@ def test_an_uncommitted_edit_merges_by_the_rules_of_the_repository(tmp_path: Pat
     rules += '[[file.place]]\npointer = "/n"\nmerge = "counter"\n'
     there = new_repository(tmp_path / "there")
     commit(there, {".pyvcs.toml": rules, "a.json": '{"n": 10}'})
-    here = Repository.clone(tmp_path / "there", tmp_path / "here")
+    here = clone(tmp_path / "there", tmp_path / "here")
     commit(there, {"a.json": '{"n": 11, "x": 1}'})
     write(tmp_path / "here", {"a.json": '{"n": 11}'})
-    here.sync(tmp_path / "there")
+    sync(here, tmp_path / "there")
     assert files_in(tmp_path / "here")["a.json"] == b'{"n": 12, "x": 1}'

@@ -27,7 +27,8 @@ from pyvcs.ext.git.import_refs import import_git
 from pyvcs.ext.git.run_git import GitReader, GitRepository
 from pyvcs.objects.progress import Progress
 from pyvcs.operations.gc import collect
-from pyvcs.repository import Repository
+from pyvcs.queries.branches import tip
+from pyvcs.replica import Replica
 
 COMMITS = 12
 
@@ -61,20 +62,18 @@ def at_commit(number: int, act: Callable[[], None]) -> Progress:
     return progress
 
 
-def new(folder: Path) -> Repository:
-    return Repository.init(os.fspath(folder), bare=True)
+def new(folder: Path) -> Replica:
+    return Replica.init(os.fspath(folder), bare=True)
 
 
-def check_it_goes_on(replica: Repository, git: GitHistory, came: int, whole: Repository) -> None:
+def check_it_goes_on(replica: Replica, git: GitHistory, came: int, whole: Replica) -> None:
     """Nothing shows of what came, and the next import brings the rest."""
-    assert replica.tip() is None
-    assert not replica._replica.refs.tags
-    replica = Repository.open(replica._replica.location.folder)  # type: ignore[union-attr] # as the next process
+    assert tip(replica) is None
+    assert not replica.refs.tags
+    replica = Replica.open(replica.location.folder)  # type: ignore[union-attr] # as the next process
     assert_whole([replica])
-    assert (
-        import_git(replica._replica, GitRepository(os.fspath(git.folder))).commits == COMMITS - came
-    )
-    assert replica._replica.refs.tips == whole._replica.refs.tips
+    assert import_git(replica, GitRepository(os.fspath(git.folder))).commits == COMMITS - came
+    assert replica.refs.tips == whole.refs.tips
     assert_whole([replica])
 
 
@@ -84,10 +83,10 @@ def git(tmp_path: Path) -> GitHistory:
 
 
 @pytest.fixture
-def whole(tmp_path: Path, git: GitHistory) -> Repository:
+def whole(tmp_path: Path, git: GitHistory) -> Replica:
     """The same history, imported at one go."""
     replica = new(tmp_path / "whole")
-    import_git(replica._replica, GitRepository(os.fspath(git.folder)))
+    import_git(replica, GitRepository(os.fspath(git.folder)))
     return replica
 
 
@@ -95,15 +94,15 @@ def whole(tmp_path: Path, git: GitHistory) -> Repository:
 def test_a_git_that_is_killed_is_told_and_what_came_is_kept(
     tmp_path: Path,
     git: GitHistory,
-    whole: Repository,
+    whole: Replica,
     pack_objects: int,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(import_commits, "_MAX_PACK_OBJECTS", pack_objects)
     replica, source = new(tmp_path / "ours"), Watched(os.fspath(git.folder))
-    replica._replica.progress = at_commit(7, lambda: source.reader.process.kill())
+    replica.progress = at_commit(7, lambda: source.reader.process.kill())
     with pytest.raises(GitFailed, match="git was killed by signal 9") as caught:
-        import_git(replica._replica, source)
+        import_git(replica, source)
     assert "import again" in caught.value.hint
     check_it_goes_on(replica, git, 7, whole)
 
@@ -148,7 +147,7 @@ def test_a_git_that_is_killed_within_a_file_gives_no_half_of_it(tmp_path: Path) 
 
 
 def test_a_missing_object_is_named_with_the_commit_that_needs_it(
-    tmp_path: Path, git: GitHistory, whole: Repository
+    tmp_path: Path, git: GitHistory, whole: Replica
 ) -> None:
     sha = git.git("rev-parse", "main:d2/8")
     needed_by = git.git("log", "--format=%H", "--diff-filter=A", "--", "d2/8")
@@ -158,27 +157,27 @@ def test_a_missing_object_is_named_with_the_commit_that_needs_it(
     for came in (8, 0):  # the second try comes as far, and brings nothing
         before = len(whole_commits(replica))
         with pytest.raises(ObjectMissing, match=f"no object {sha} .* commit {needed_by}") as caught:
-            import_git(replica._replica, GitRepository(os.fspath(git.folder)))
+            import_git(replica, GitRepository(os.fspath(git.folder)))
         assert "git fsck" in caught.value.hint
         assert len(whole_commits(replica)) - before == came
     aside.rename(place)
     check_it_goes_on(replica, git, 8, whole)
 
 
-def whole_commits(replica: Repository) -> set[str]:
-    replica = Repository.open(replica._replica.location.folder)  # type: ignore[union-attr]
-    return set(GitIds(replica._replica.store).find(""))
+def whole_commits(replica: Replica) -> set[str]:
+    replica = Replica.open(replica.location.folder)  # type: ignore[union-attr]
+    return set(GitIds(replica.store).find(""))
 
 
 def test_what_was_kept_goes_with_what_nothing_reaches(
-    tmp_path: Path, git: GitHistory, whole: Repository
+    tmp_path: Path, git: GitHistory, whole: Replica
 ) -> None:
     replica, source = new(tmp_path / "ours"), Watched(os.fspath(git.folder))
-    replica._replica.progress = at_commit(7, lambda: source.reader.process.kill())
+    replica.progress = at_commit(7, lambda: source.reader.process.kill())
     with pytest.raises(GitFailed):
-        import_git(replica._replica, source)
+        import_git(replica, source)
     assert len(whole_commits(replica)) == 7
-    collect(replica._replica, prune=True)
+    collect(replica, prune=True)
     check_it_goes_on(replica, git, 0, whole)
 
 

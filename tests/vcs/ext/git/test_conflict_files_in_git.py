@@ -9,10 +9,15 @@ from git_histories import GitHistory
 from people import ADA
 from replicas import assert_whole
 
+from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.ext.git.export_refs import export_git
 from pyvcs.ext.git.import_refs import import_git
 from pyvcs.ext.git.run_git import GitRepository
-from pyvcs.repository import Repository
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.queries.branches import heads, tip
+from pyvcs.queries.commit_files import read_file
+from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
 
 Files = dict[str, bytes | None]
 
@@ -40,36 +45,36 @@ BOBS: Files = {
 }
 
 
-def new(folder: Path) -> Repository:
-    return Repository.init(os.fspath(folder), bare=True)
+def new(folder: Path) -> Replica:
+    return Replica.init(os.fspath(folder), bare=True)
 
 
-def exported(replica: Repository, folder: Path) -> GitRepository:
+def exported(replica: Replica, folder: Path) -> GitRepository:
     target = GitRepository.init(os.fspath(folder))
-    export_git(replica._replica, target)
+    export_git(replica, target)
     return target
 
 
-def in_conflict(folder: Path) -> tuple[Repository, Repository]:
+def in_conflict(folder: Path) -> tuple[Replica, Replica]:
     """Two replicas with the same commits, of which two conflict in every way."""
     ada, bob = new(folder / "ada"), new(folder / "bob")
-    ada.commit("base", changes=BASE, author=ADA)
-    bob.sync(ada)
-    ada.commit("ada", changes=ADAS, author=ADA)
-    bob.commit("bob", changes=BOBS, author=ADA)
-    ada.sync(bob)
-    assert len(ada.conflicts()) >= 5
+    commit_changes(ada, "base", BASE, author=ADA)
+    sync(bob, ada)
+    commit_changes(ada, "ada", ADAS, author=ADA)
+    commit_changes(bob, "bob", BOBS, author=ADA)
+    sync(ada, bob)
+    assert len(conflicts(ada)) >= 5
     return ada, bob
 
 
-def assert_same_elsewhere(replica: Repository, git: GitRepository, folder: Path) -> Repository:
+def assert_same_elsewhere(replica: Replica, git: GitRepository, folder: Path) -> Replica:
     """Somebody who has git's copy alone gets the same commits, whole, and can give them back."""
     eve = new(folder / "eve")
-    import_git(eve._replica, git)
-    assert eve.tip() == replica.tip()
-    assert set(eve.heads()) == set(replica.heads())
-    assert eve.conflicts() == replica.conflicts()
-    report = eve.sync(replica)
+    import_git(eve, git)
+    assert tip(eve) == tip(replica)
+    assert set(heads(eve)) == set(heads(replica))
+    assert conflicts(eve) == conflicts(replica)
+    report = sync(eve, replica)
     assert (report.pulled.commits, report.pushed.commits) == (0, 0)
     assert_whole([eve])
     assert exported(eve, folder / "again.git").refs("refs/heads") == git.refs("refs/heads")
@@ -85,19 +90,19 @@ def test_a_canonical_merge_with_conflicts_of_all_kinds(tmp_path: Path) -> None:
 
 def test_git_gets_conflict_files_like_any_other(tmp_path: Path) -> None:
     ada, _ = in_conflict(tmp_path)
-    ada.commit("on top", changes={"other": b"x\n"}, author=ADA)
+    commit_changes(ada, "on top", {"other": b"x\n"}, author=ADA)
     git = exported(ada, tmp_path / "ada.git")
-    assert git.run("show", "main:a.json.conflict") == ada.read("main", "a.json.conflict")
+    assert git.run("show", "main:a.json.conflict") == read_file(ada, "main", "a.json.conflict")
     eve = assert_same_elsewhere(ada, git, tmp_path)
-    eve.commit("settled", changes={"f.txt": b"all\ntwo\n"}, author=ADA)
-    export_git(eve._replica, git)
-    import_git(ada._replica, git)
-    assert ada.tip() == eve.tip()
+    commit_changes(eve, "settled", {"f.txt": b"all\ntwo\n"}, author=ADA)
+    export_git(eve, git)
+    import_git(ada, git)
+    assert tip(ada) == tip(eve)
 
 
 def test_every_replica_exports_the_same(tmp_path: Path) -> None:
     ada, bob = in_conflict(tmp_path)
-    bob.sync(ada)
+    sync(bob, ada)
     one, other = exported(ada, tmp_path / "ada.git"), exported(bob, tmp_path / "bob.git")
     assert one.refs("refs/heads") == other.refs("refs/heads")
 
@@ -105,15 +110,15 @@ def test_every_replica_exports_the_same(tmp_path: Path) -> None:
 def test_three_sides_and_a_virtual_base(tmp_path: Path) -> None:
     ada, bob = in_conflict(tmp_path)
     cid = new(tmp_path / "cid")
-    cid.sync(bob)
-    cid.commit("cid", changes={"f.txt": b"uno\ntwo\n", "a.json": b'{"v": [4]}\n'}, author=ADA)
-    first = ada.heads()
-    bob.sync(ada)
-    ada.commit("one way", changes={"f.txt": b"A\ntwo\n"}, author=ADA)
-    bob.commit("other way", changes={"f.txt": b"B\ntwo\n"}, author=ADA)
-    ada.sync(bob)
-    ada.sync(cid)
-    assert len(ada.heads()) > len(first) - 1
+    sync(cid, bob)
+    commit_changes(cid, "cid", {"f.txt": b"uno\ntwo\n", "a.json": b'{"v": [4]}\n'}, author=ADA)
+    first = heads(ada)
+    sync(bob, ada)
+    commit_changes(ada, "one way", {"f.txt": b"A\ntwo\n"}, author=ADA)
+    commit_changes(bob, "other way", {"f.txt": b"B\ntwo\n"}, author=ADA)
+    sync(ada, bob)
+    sync(ada, cid)
+    assert len(heads(ada)) > len(first) - 1
     assert_same_elsewhere(ada, exported(ada, tmp_path / "ada.git"), tmp_path)
 
 
@@ -122,7 +127,7 @@ def test_what_was_imported_from_git_and_conflicts_here(tmp_path: Path) -> None:
     git.commit({name: content for name, content in BASE.items() if content is not None})
     ada, bob = new(tmp_path / "ada"), new(tmp_path / "bob")
     for each, changes in ((ada, ADAS), (bob, BOBS)):
-        import_git(each._replica, GitRepository.at(os.fspath(git.folder)))
-        each.commit("edit", changes=changes, author=ADA)
-    ada.sync(bob)
+        import_git(each, GitRepository.at(os.fspath(git.folder)))
+        commit_changes(each, "edit", changes, author=ADA)
+    sync(ada, bob)
     assert_same_elsewhere(ada, exported(ada, tmp_path / "ada.git"), tmp_path)

@@ -12,17 +12,21 @@ from people import ADA
 from terminal import Terminal
 
 from pyvcs.errors import Ambiguous, RevisionUnknown
-from pyvcs.ext.git import export_history, import_history
+from pyvcs.ext.git.exchange import export_history, import_history
 from pyvcs.ext.git.git_ids import IDS_PREFIX, NAMES_KEY, GitIds
-from pyvcs.repository import Repository
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.operations.gc import collect
+from pyvcs.queries.revision import resolve_commit
+from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
 
 COMMITS = 300
 
 
-def imported(git: GitHistory) -> Repository:
-    repository = Repository.in_memory()
-    import_history(repository, git.folder)
-    return repository
+def imported(git: GitHistory) -> Replica:
+    replica = Replica.in_memory()
+    import_history(replica, git.folder)
+    return replica
 
 
 @pytest.fixture(scope="module")
@@ -33,13 +37,13 @@ def git(tmp_path_factory: pytest.TempPathFactory) -> GitHistory:
 
 def test_a_lookup_makes_no_pass_over_the_commits(git: GitHistory, tmp_path: Path) -> None:
     ours, sha = imported(git), git.git("rev-parse", "HEAD~200")
-    ours.commit("ours", changes={"ours": b"1"}, author=ADA)
+    commit_changes(ours, "ours", {"ours": b"1"}, author=ADA)
     exported = export_history(ours, tmp_path / "back").refs["refs/heads/main"]
-    ours.resolve(exported)  # this reads the pack of the last commit
+    resolve_commit(ours, exported)  # this reads the pack of the last commit
     for name, revision in ((sha[:11], "main~201"), (exported[:8], "main")):
-        expected = ours.resolve(revision)
+        expected = resolve_commit(ours, revision)
         with at_most_steps(2 * COMMITS):  # reading one commit takes dozens
-            assert ours.resolve(name) == expected
+            assert resolve_commit(ours, name) == expected
 
 
 def test_daily_work_reads_few_commits(tmp_path: Path) -> None:
@@ -62,30 +66,30 @@ def test_daily_work_reads_few_commits(tmp_path: Path) -> None:
 
 
 def test_commits_from_a_sync_are_found_and_not_imported_again(git: GitHistory) -> None:
-    ours, sha = Repository.in_memory(), git.git("rev-parse", "HEAD~7")
+    ours, sha = Replica.in_memory(), git.git("rev-parse", "HEAD~7")
     with pytest.raises(RevisionUnknown):
-        ours.resolve(sha)
-    ours.sync(imported(git))
-    assert ours.resolve(sha) == ours.resolve("main~7")
+        resolve_commit(ours, sha)
+    sync(ours, imported(git))
+    assert resolve_commit(ours, sha) == resolve_commit(ours, "main~7")
     assert import_history(ours, git.folder).commits == 0
 
 
 def test_a_prefix_finds_exactly_the_hashes_that_begin_with_it(git: GitHistory) -> None:
-    ids, shas = GitIds(imported(git)._replica.store), git.git("rev-list", "HEAD").split()
+    ids, shas = GitIds(imported(git).store), git.git("rev-list", "HEAD").split()
     for digits in {"", "0" * 40, "f" * 40, *(sha[:end] for sha in shas[:40] for end in (1, 2, 3))}:
         assert {*ids.find(digits)} == {sha for sha in shas if sha.startswith(digits)}
 
 
 def test_a_prefix_of_two_hashes_is_ambiguous() -> None:
-    ours = Repository.in_memory()
-    ids = GitIds(ours._replica.store)
+    ours = Replica.in_memory()
+    ids = GitIds(ours.store)
     for last in "21":  # the second is added before the first
-        ours.commit(last, changes={last: b"1"}, author=ADA)
-        ids.add_exported(ours.resolve("main"), "a" * 39 + last)
+        commit_changes(ours, last, {last: b"1"}, author=ADA)
+        ids.add_exported(resolve_commit(ours, "main"), "a" * 39 + last)
         ids.save()
-    assert ours.resolve("a" * 39 + "2") == ours.resolve("main~1")
+    assert resolve_commit(ours, "a" * 39 + "2") == resolve_commit(ours, "main~1")
     with pytest.raises(Ambiguous, match="matches 2 git commits"):
-        ours.resolve("a" * 12)
+        resolve_commit(ours, "a" * 12)
 
 
 def test_damaged_and_outdated_tables_are_replaced(tmp_path: Path) -> None:
@@ -93,17 +97,17 @@ def test_damaged_and_outdated_tables_are_replaced(tmp_path: Path) -> None:
     ours = imported(git)
     git.commit({"new": b"1\n"})
     import_history(ours, git.folder)
-    ours.commit("ours", changes={"ours": b"1"}, author=ADA)
+    commit_changes(ours, "ours", {"ours": b"1"}, author=ADA)
     back = os.fspath(tmp_path / "back")
     tip = export_history(ours, back).refs["refs/heads/main"]
-    ours.gc()
-    ours.resolve(tip)
-    backend = ours._replica.backend
-    assert len([*backend.keys(IDS_PREFIX)]) == len(ours._replica.store.packs)
+    collect(ours)
+    resolve_commit(ours, tip)
+    backend = ours.backend
+    assert len([*backend.keys(IDS_PREFIX)]) == len(ours.store.packs)
     for key in (*backend.keys(IDS_PREFIX), NAMES_KEY):
         content = backend.read(key) or b""
         backend.swap(key, expected=content, new=bytes(20) + content[20:])
     for back_by, sha in enumerate(git.git("rev-list", "HEAD").split(), 1):
-        assert ours.resolve(sha) == ours.resolve(f"main~{back_by}")
+        assert resolve_commit(ours, sha) == resolve_commit(ours, f"main~{back_by}")
     export_history(ours, back)
-    assert ours.resolve(tip) == ours.resolve("main")
+    assert resolve_commit(ours, tip) == resolve_commit(ours, "main")

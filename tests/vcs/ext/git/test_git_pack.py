@@ -15,7 +15,7 @@ from pyvcs.ext.git.git_pack import PackStream
 from pyvcs.ext.git.import_refs import import_git
 from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.tree import MAX_DEPTH
-from pyvcs.repository import Repository
+from pyvcs.replica import Replica
 
 
 def test_git_reads_objects_of_every_size(tmp_path: Path) -> None:
@@ -42,4 +42,4 @@ def test_folders_without_end_are_refused(tmp_path: Path) -> None:
         GitRepository(os.fspath(git.folder)).add_pack(pack)
     git.branch("deep", git.raw_commit(tree, []))
     with pytest.raises(InvalidObject, match="folders deep"):
-        import_git(Repository.in_memory()._replica, GitRepository(os.fspath(git.folder)))
+        import_git(Replica.in_memory(), GitRepository(os.fspath(git.folder)))

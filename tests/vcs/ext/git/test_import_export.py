@@ -17,7 +17,7 @@ from terminal import Terminal
 
 from pyvcs.cli import exit_codes
 from pyvcs.errors import InvalidObject, NotARepository, NotFound, Refused
-from pyvcs.ext.git import import_history
+from pyvcs.ext.git.exchange import import_history
 from pyvcs.ext.git.export_refs import export_git
 from pyvcs.ext.git.git_ids import GitIds
 from pyvcs.ext.git.import_refs import Imported, import_git
@@ -25,24 +25,31 @@ from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.tree import MAX_DEPTH
 from pyvcs.operations.branch import create_branch
+from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.heads import publish_object
+from pyvcs.operations.tag import create_tag, tags
+from pyvcs.queries.branches import branches, heads, tip
+from pyvcs.queries.commit_files import read_commit, read_file
+from pyvcs.queries.log import log
+from pyvcs.queries.revision import resolve_commit
 from pyvcs.refs.ref import Ref
-from pyvcs.repository import Repository
+from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
 
 BOB = Identity("Bob", "bob@example.org")
 
 
-def new(folder: Path, *, bare: bool = True) -> Repository:
-    return Repository.init(os.fspath(folder), bare=bare)
+def new(folder: Path, *, bare: bool = True) -> Replica:
+    return Replica.init(os.fspath(folder), bare=bare)
 
 
-def brought(replica: Repository, git: GitHistory) -> Imported:
-    return import_git(replica._replica, GitRepository.at(os.fspath(git.folder)))
+def brought(replica: Replica, git: GitHistory) -> Imported:
+    return import_git(replica, GitRepository.at(os.fspath(git.folder)))
 
 
-def taken_back(replica: Repository, folder: Path) -> GitRepository:
+def taken_back(replica: Replica, folder: Path) -> GitRepository:
     target = GitRepository.init(os.fspath(folder))
-    export_git(replica._replica, target)
+    export_git(replica, target)
     return target
 
 
@@ -84,7 +91,9 @@ def test_versions_of_a_wide_folder_come_back(tmp_path: Path) -> None:
     replica = new(tmp_path / "ours")
     brought(replica, git)
     assert_whole([replica])
-    assert replica.read("main", "git-1-a.39") == replica.read("main", "a/inside") == b"1\n"
+    assert (
+        read_file(replica, "main", "git-1-a.39") == read_file(replica, "main", "a/inside") == b"1\n"
+    )
     assert refs_of(taken_back(replica, tmp_path / "back")) == git.refs()
 
 
@@ -93,16 +102,16 @@ def test_what_people_see_of_an_odd_history(tmp_path: Path) -> None:
     brought(replica, odd_history(tmp_path / "git"))
 
     def seen(branch: str) -> object:
-        found = replica._replica.store.commit(replica.resolve(branch))
+        found = replica.store.commit(resolve_commit(replica, branch))
         return found.author, found.message
 
     assert str(seen("latin")) == "(Identity(name='Zoë', email='z@x'), 'Größe\\n')"
-    assert replica.read("submodule", "s").startswith(b"Subproject commit ")
-    assert replica.read("group-mode", "a") == b"1\n"
-    tree = replica._replica.store.tree(replica._replica.store.commit(replica.resolve("cases")).tree)
+    assert read_file(replica, "submodule", "s").startswith(b"Subproject commit ")
+    assert read_file(replica, "group-mode", "a") == b"1\n"
+    tree = replica.store.tree(replica.store.commit(resolve_commit(replica, "cases")).tree)
     assert [entry.name for entry in tree] == [b"README", b"git-1-readme"]
-    assert [tag.name for tag in replica.tags()] == ["heavy", "light", "nested"]
-    assert replica._replica.store.commit(replica.resolve("before-1970")).committed.seconds == -5000
+    assert [tag.name for tag in tags(replica)] == ["heavy", "light", "nested"]
+    assert replica.store.commit(resolve_commit(replica, "before-1970")).committed.seconds == -5000
 
 
 def test_the_log_of_an_imported_history_has_the_order_of_git(tmp_path: Path) -> None:
@@ -118,7 +127,7 @@ def test_the_log_of_an_imported_history_has_the_order_of_git(tmp_path: Path) -> 
     git.branch("main", made(6, long, made(4, made(3, root))))
     replica = new(tmp_path / "ours")
     brought(replica, git)
-    found = [each.commit.message.strip() for each in replica.log()]
+    found = [each.commit.message.strip() for each in log(replica)]
     assert found == git.git("log", "--format=%s", "main").split("\n") == list("6543210")
 
 
@@ -129,11 +138,11 @@ def test_two_who_import_the_same_history_have_the_same_commits_and_can_sync(
     ada, bob = new(tmp_path / "ada"), new(tmp_path / "bob")
     brought(ada, git)
     brought(bob, git)
-    assert ada._replica.refs.tips == bob._replica.refs.tips
-    ada.commit("mine", changes={"new": b"1"}, author=ADA)
-    report = bob.sync(ada)
+    assert ada.refs.tips == bob.refs.tips
+    commit_changes(ada, "mine", {"new": b"1"}, author=ADA)
+    report = sync(bob, ada)
     assert report.pulled.commits == 1
-    assert bob.heads() == ada.heads()
+    assert heads(bob) == heads(ada)
     assert_whole([ada, bob])
 
 
@@ -144,13 +153,13 @@ def test_neither_an_import_nor_an_export_holds_every_version_whole(tmp_path: Pat
     text = rng.randbytes(20_000).hex()
     for number in range(40):
         text = f"edit {number}\n{text}"
-        replica.commit("edit", changes={"text": text.encode()}, author=ADA)
+        commit_changes(replica, "edit", {"text": text.encode()}, author=ADA)
     git = taken_back(replica, tmp_path / "git")
     (exported,) = Path(git.folder).glob("**/*.pack")
     assert exported.stat().st_size < 3 * len(text)
     again = new(tmp_path / "again")
-    import_git(again._replica, git)
-    (pack,) = again._replica.store.packs.values()
+    import_git(again, git)
+    (pack,) = again.store.packs.values()
     assert pack.index.closure.heads
     assert pack.size < 3 * len(text)
 
@@ -162,15 +171,15 @@ def test_a_second_import_and_export_carry_only_what_is_new(tmp_path: Path) -> No
     assert brought(replica, git).commits == 1
     assert brought(replica, git).commits == 0
     target = GitRepository.init(os.fspath(tmp_path / "back"))
-    assert export_git(replica._replica, target).commits == 1
+    assert export_git(replica, target).commits == 1
     tip = git.commit({"a": b"2\n", "d/e": b"x"})
     assert brought(replica, git).commits == 1
-    assert export_git(replica._replica, target).commits == 1
-    assert export_git(replica._replica, target).commits == 0
+    assert export_git(replica, target).commits == 1
+    assert export_git(replica, target).commits == 0
     assert refs_of(target) == {"refs/heads/main": tip}
-    replica.commit("ours", changes={"a": b"3\n"}, author=ADA)
-    assert export_git(replica._replica, target).commits == 1
-    assert export_git(replica._replica, target).commits == 0
+    commit_changes(replica, "ours", {"a": b"3\n"}, author=ADA)
+    assert export_git(replica, target).commits == 1
+    assert export_git(replica, target).commits == 0
     target.run("fsck", "--strict")
 
 
@@ -181,19 +190,19 @@ def test_what_was_made_here_comes_back_as_itself(tmp_path: Path) -> None:
     ada, bob, eve = new(tmp_path / "ada"), new(tmp_path / "bob"), new(tmp_path / "eve")
     brought(ada, git)
     brought(bob, git)
-    ada.commit("ä\n\nbody", changes={"a.json": b'{\n  "a": 5,\n  "b": 2\n}\n'}, author=ADA)
-    bob.commit("b", changes={"a.json": b'{\n  "a": 1,\n  "b": 7\n}\n'}, author=ADA)
-    ada.sync(bob)
-    ada.tag("v1", message="one")
-    assert len(ada.heads()) == 2
+    commit_changes(ada, "ä\n\nbody", {"a.json": b'{\n  "a": 5,\n  "b": 2\n}\n'}, author=ADA)
+    commit_changes(bob, "b", {"a.json": b'{\n  "a": 1,\n  "b": 7\n}\n'}, author=ADA)
+    sync(ada, bob)
+    create_tag(ada, "v1", message="one")
+    assert len(heads(ada)) == 2
     back = taken_back(ada, tmp_path / "back")
-    bob.sync(ada)
+    sync(bob, ada)
     assert refs_of(taken_back(bob, tmp_path / "back2")) == refs_of(back)
     back.run("fsck", "--strict")
-    import_git(eve._replica, back)
-    assert eve.tip() == ada.tip()
-    assert set(eve.heads()) == set(ada.heads())
-    report = eve.sync(ada)
+    import_git(eve, back)
+    assert tip(eve) == tip(ada)
+    assert set(heads(eve)) == set(heads(ada))
+    report = sync(eve, ada)
     assert (report.pulled.commits, report.pushed.commits) == (0, 0)
     assert_whole([ada, bob, eve])
 
@@ -205,33 +214,33 @@ def test_a_tag_that_was_made_here_comes_back_as_itself(tmp_path: Path) -> None:
     git.git("tag", "-a", "-m", "from git", "old", first)
     ada, eve = new(tmp_path / "ada"), new(tmp_path / "eve")
     brought(ada, git)
-    ada.tag("v1", message="ünö\n\nmore")
+    create_tag(ada, "v1", message="ünö\n\nmore")
     back = taken_back(ada, tmp_path / "back")
     for each in (eve, ada):
-        import_git(each._replica, back)
-    tags = {name: ref.oids for name, ref in ada._replica.refs.tags.items()}
-    assert tags == {name: ref.oids for name, ref in eve._replica.refs.tags.items()}
+        import_git(each, back)
+    tags = {name: ref.oids for name, ref in ada.refs.tags.items()}
+    assert tags == {name: ref.oids for name, ref in eve.refs.tags.items()}
     assert {len(oids) for oids in tags.values()} == {1}
-    assert not eve._replica.store.tag(tags["v1"][0]).extra
-    eve.sync(ada)
-    assert {name: ref.oids for name, ref in ada._replica.refs.tags.items()} == tags
+    assert not eve.store.tag(tags["v1"][0]).extra
+    sync(eve, ada)
+    assert {name: ref.oids for name, ref in ada.refs.tags.items()} == tags
 
 
 def test_what_an_earlier_version_signed_keeps_its_id(tmp_path: Path) -> None:
     ada, eve = new(tmp_path / "ada"), new(tmp_path / "eve")
-    replica = ada._replica
-    unsigned = ada.read_commit(ada.commit("first", changes={"a": b"1"}, author=ADA))
+    replica = ada
+    unsigned = read_commit(ada, commit_changes(ada, "first", {"a": b"1"}, author=ADA))
     signed_commit = publish_object(replica, replace(unsigned, signature=b"signed\nby Ada"))
-    ada.create_branch("signed", signed_commit)
-    [unsigned_tag] = ada.tag("v1", message="release").heads
+    create_branch(ada, "signed", signed_commit)
+    [unsigned_tag] = create_tag(ada, "v1", message="release").heads
     tag = replace(replica.store.tag(unsigned_tag), signature=b"signed\nby Ada")
     signed_tag = publish_object(replica, tag)
     with replica.transaction("tag") as tx:
         tx.commit(tx.refs.with_tag("v1", Ref().moved([signed_tag])), "tag v1")
 
-    import_git(eve._replica, taken_back(ada, tmp_path / "back"))
-    assert eve.tip("signed") == signed_commit
-    assert eve.tags()[0].heads == (signed_tag,)
+    import_git(eve, taken_back(ada, tmp_path / "back"))
+    assert tip(eve, "signed") == signed_commit
+    assert tags(eve)[0].heads == (signed_tag,)
 
 
 def test_the_commands(tmp_path: Path) -> None:
@@ -246,7 +255,7 @@ def test_the_commands(tmp_path: Path) -> None:
     git.commit({"a": b"2\n"})
     person.run("-C", "ours", "git", "import", "../git")
     assert files_in(tmp_path / "ours")["a"] == b"2\n"
-    commit(Repository.open(os.fspath(tmp_path / "ours")), {"b": "3"})
+    commit(Replica.open(os.fspath(tmp_path / "ours")), {"b": "3"})
     person.run("-C", "ours", "git", "export", "../back.git", "--branch", "main")
     assert list(refs_of(GitRepository.at(os.fspath(tmp_path / "back.git")))) == ["refs/heads/main"]
     person.run("-C", "ours", "git", "export", "../git", "--branch", "main")
@@ -284,13 +293,13 @@ def test_what_cannot_be_imported_is_told(tmp_path: Path) -> None:
     with pytest.raises(NotARepository, match="not a folder"):
         GitRepository.at(os.fspath(tmp_path / "nothing"))
     with pytest.raises(NotFound, match="no branch 'x'"):
-        import_git(replica._replica, GitRepository.at(os.fspath(git.folder)), branches=["x"])
+        import_git(replica, GitRepository.at(os.fspath(git.folder)), branches=["x"])
     sha256 = tmp_path / "sha256"
     sha256.mkdir()
     GitHistory.git(git, "init", "--quiet", "--object-format=sha256", os.fspath(sha256))
     with pytest.raises(Refused, match="SHA-256"):
         GitRepository.at(os.fspath(sha256))
-    assert replica.tip() is None
+    assert tip(replica) is None
 
 
 def test_folders_as_deep_as_anybody_can_commit_them_come_to_git(tmp_path: Path) -> None:
@@ -303,10 +312,10 @@ def test_folders_as_deep_as_anybody_can_commit_them_come_to_git(tmp_path: Path) 
 
 def test_folders_without_end_are_not_exported(tmp_path: Path) -> None:
     replica = new(tmp_path / "ours", bare=False)
-    tip = replica._replica.store.commit(commit(replica, {"file": b"1\n"}))
-    tree = put_nested(replica._replica.store, tip.tree, 1_000)
-    (oid,) = put_all(replica._replica.store, [replace(tip, tree=tree)])
-    create_branch(replica._replica, "deep", str(oid))
+    tip = replica.store.commit(commit(replica, {"file": b"1\n"}))
+    tree = put_nested(replica.store, tip.tree, 1_000)
+    (oid,) = put_all(replica.store, [replace(tip, tree=tree)])
+    create_branch(replica, "deep", str(oid))
     with pytest.raises(InvalidObject, match=f"{oid} has folders .* deep"):
         taken_back(replica, tmp_path / "back")
 
@@ -324,7 +333,7 @@ def test_another_project_is_only_imported_on_request(tmp_path: Path) -> None:
     GitHistory(tmp_path / "git").commit({"recipes": b"leek\n"})
     person = Terminal(tmp_path)
     person.run("init", "ours")
-    commit(Repository.open(os.fspath(tmp_path / "ours")), {"guests": "Ada"})
+    commit(Replica.open(os.fspath(tmp_path / "ours")), {"guests": "Ada"})
     refused = person.run("-C", "ours", "git", "import", "../git", check=False)
     assert "no commit in common" in refused.err
     assert files_in(tmp_path / "ours") == {"guests": b"Ada"}
@@ -343,7 +352,7 @@ def test_a_branch_with_a_root_of_its_own_belongs_to_the_project(tmp_path: Path) 
     git.git("checkout", "-q", "--orphan", "pages")
     git.commit({"index": b"hello\n"})
     person.run("-C", "ours", "git", "import", "../git", "--branch", "pages")
-    assert Repository.open(os.fspath(tmp_path / "ours")).branches() == ["main", "pages"]
+    assert branches(Replica.open(os.fspath(tmp_path / "ours"))) == ["main", "pages"]
 
 
 def test_a_large_file_goes_through_whole(tmp_path: Path) -> None:
@@ -351,7 +360,7 @@ def test_a_large_file_goes_through_whole(tmp_path: Path) -> None:
     git.commit({"big": os.urandom(5_000_000)})
     replica = new(tmp_path / "ours")
     brought(replica, git)
-    assert replica.read("main", "big") == (git.folder / "big").read_bytes()
+    assert read_file(replica, "main", "big") == (git.folder / "big").read_bytes()
     assert refs_of(taken_back(replica, tmp_path / "back")) == git.refs()
 
 
@@ -376,7 +385,7 @@ def test_a_history_that_only_an_annotated_tag_reaches_is_known_again(tmp_path: P
     git.git("branch", "-D", "aside")
     replica = new(tmp_path / "ours")
     assert brought(replica, git).commits == 2
-    assert len(GitIds(replica._replica.store).find("")) == 2
+    assert len(GitIds(replica.store).find("")) == 2
     assert brought(replica, git).commits == 0
 
 
@@ -386,9 +395,9 @@ def test_a_canonical_merge_says_in_git_whose_changes_it_merges(tmp_path: Path) -
     ada, bob = new(tmp_path / "ada"), new(tmp_path / "bob")
     brought(ada, git)
     brought(bob, git)
-    ada.commit("leek\n\nnot onions", changes={"b": b"1"}, author=ADA)
-    bob.commit("guests", changes={"c": b"1"}, author=BOB)
-    ada.sync(bob)
+    commit_changes(ada, "leek\n\nnot onions", {"b": b"1"}, author=ADA)
+    commit_changes(bob, "guests", {"c": b"1"}, author=BOB)
+    sync(ada, bob)
     back = taken_back(ada, tmp_path / "back")
     shown = back.run("log", "-1", "--format=%an|%cn|%B", "main").decode().strip()
     author, committer, message = shown.split("|")
@@ -397,18 +406,18 @@ def test_a_canonical_merge_says_in_git_whose_changes_it_merges(tmp_path: Path) -
     assert title in (f"Merge changes by {a.name} and {b.name}" for a, b in ((ADA, BOB), (BOB, ADA)))
     assert sorted(changes) == sorted([f"* leek ({ADA.name})", f"* guests ({BOB.name})"])
     eve = new(tmp_path / "eve")
-    import_git(eve._replica, back)
-    assert eve._replica.refs.tips == ada._replica.refs.tips
+    import_git(eve, back)
+    assert eve.refs.tips == ada.refs.tips
 
 
 def test_a_commit_that_was_amended_in_git_is_another_one(tmp_path: Path) -> None:
     ada = new(tmp_path / "ada")
-    ada.commit("made here", changes={"a": b"1\n"}, author=ADA)
+    commit_changes(ada, "made here", {"a": b"1\n"}, author=ADA)
     git = GitHistory(tmp_path / "git")
-    export_git(ada._replica, GitRepository.at(os.fspath(git.folder)))
+    export_git(ada, GitRepository.at(os.fspath(git.folder)))
     git.git("commit", "--amend", "--quiet", "--author", "Eve <eve@x>", "-m", "better")
     eve = new(tmp_path / "eve")
     brought(eve, git)
-    commit = eve._replica.store.commit(eve.resolve("main"))
+    commit = eve.store.commit(resolve_commit(eve, "main"))
     assert (str(commit.author), commit.message) == ("Eve <eve@x>", "better\n")
     assert refs_of(taken_back(eve, tmp_path / "back")) == git.refs()

@@ -13,9 +13,9 @@ import pytest
 from git_histories import ENVIRON, GitHistory
 from terminal import Terminal
 
-from pyvcs import Repository
 from pyvcs.errors import Usage
-from pyvcs.ext.git import import_history
+from pyvcs.ext.git.exchange import import_history
+from pyvcs.replica import Replica
 
 
 def person_in(folder: Path) -> Terminal:
@@ -101,7 +101,7 @@ def test_an_empty_git_repository_can_be_imported(tmp_path: Path) -> None:
 @pytest.mark.parametrize("url", ["--upload-pack=touch x", "ext::sh -c x", "-x:y", "nothing"])
 def test_an_address_that_git_might_misread_is_refused(url: str) -> None:
     with pytest.raises(Usage):
-        import_history(Repository.in_memory(), url)
+        import_history(Replica.in_memory(), url)
 
 
 def test_sha256_is_named_as_the_reason_and_nothing_is_left(tmp_path: Path) -> None:

@@ -11,7 +11,7 @@ from absent_blobs import has_bytes
 from git_histories import ENVIRON, GitHistory
 from terminal import Terminal
 
-from pyvcs import Repository
+from pyvcs.replica import Replica
 
 
 def at(folder: Path) -> Terminal:
@@ -333,7 +333,7 @@ def test_an_import_brings_no_erased_bytes_back(tmp_path: Path) -> None:
     git.commit({"copy": b"hunter2"}, "again")
     person.run("git", "import", "../git")
     assert "again" in person.run("log", "main").out
-    assert not has_bytes(Repository.open(person.folder), b"hunter2")
+    assert not has_bytes(Replica.open(person.folder), b"hunter2")
 
 
 def test_an_import_keeps_the_shared_commits_and_tags_that_git_has_replaced(tmp_path: Path) -> None:

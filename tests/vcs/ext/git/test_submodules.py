@@ -9,8 +9,10 @@ import pytest
 from git_histories import ENVIRON, GitHistory
 from terminal import Terminal
 
-from pyvcs import Repository
-from pyvcs.ext.git import import_from_git
+from pyvcs.ext.git.exchange import import_from_git
+from pyvcs.operations.merge import merge
+from pyvcs.queries.commit_files import read_commit
+from pyvcs.replica import Replica
 
 A, B, C = (digit * 40 for digit in "123")
 TEXT = "".join(f"line {number}\n" for number in range(10))
@@ -84,9 +86,9 @@ def test_a_submodule_merges_as_in_git(name: str, tmp_path: Path) -> None:
     git.branch("topic", git.raw_commit(tree_of(git, theirs), [root], message=b"theirs"))
     git.git("reset", "--quiet", "--hard")
     import_from_git(git.folder, tmp_path / "ours")
-    repository = Repository.open(tmp_path / "ours")
+    replica = Replica.open(tmp_path / "ours")
 
-    conflicts = repository.merge("topic").conflicts
+    conflicts = merge(replica, "topic").conflicts
     assert {f"{conflict.kind} {conflict.path.decode()}" for conflict in conflicts} == expected
 
     person = Terminal(git.folder)
@@ -95,5 +97,5 @@ def test_a_submodule_merges_as_in_git(name: str, tmp_path: Path) -> None:
     assert person.type_line(command).code == (1 if expected else 0)
     if not expected:
         import_from_git(git.folder, tmp_path / "merged")
-        merged_by_git = Repository.open(tmp_path / "merged").read_commit()
-        assert repository.read_commit().tree == merged_by_git.tree
+        merged_by_git = read_commit(Replica.open(tmp_path / "merged"))
+        assert read_commit(replica).tree == merged_by_git.tree

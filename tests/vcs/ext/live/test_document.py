@@ -20,12 +20,18 @@ from house import ROOT
 from people import ADA, new_repository, root_of
 from waiting import wait_until
 
+from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.errors import InvalidObject, NotFound, PathUnknown, Refused, Usage
-from pyvcs.ext.live import open_document
-from pyvcs.ext.live.document import DictDocument, Document
+from pyvcs.ext.live.document import DictDocument, Document, open_document
 from pyvcs.merge import ABSENT, Operation
 from pyvcs.objects.commit import Identity
-from pyvcs.repository import Repository
+from pyvcs.operations.branch import switch
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.queries.commit_files import list_files, read_file, read_value
+from pyvcs.queries.log import log
+from pyvcs.queries.revision import resolve_commit
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
 
 Changes: TypeAlias = tuple[Operation, ...]
 
@@ -41,24 +47,24 @@ BOARD = b"""\
 
 
 @pytest.fixture
-def repository() -> Repository:
-    repository = Repository.in_memory()
-    repository.commit("first", changes={"board.json": BOARD}, author=ADA)
-    return repository
+def replica() -> Replica:
+    replica = Replica.in_memory()
+    commit_changes(replica, "first", {"board.json": BOARD}, author=ADA)
+    return replica
 
 
-def open_board(repository: Repository, author: Identity = ADA) -> Any:
-    document = open_document(repository, "board.json", author=author)
+def open_board(replica: Replica, author: Identity = ADA) -> Any:
+    document = open_document(replica, "board.json", author=author)
     assert isinstance(document, DictDocument)
     return document
 
 
-def messages(repository: Repository) -> list[str]:
-    return [entry.commit.subject for entry in repository.log("main")]
+def messages(replica: Replica) -> list[str]:
+    return [entry.commit.subject for entry in log(replica, "main")]
 
 
-def test_a_document_is_a_dict_and_its_edits_are_one_commit(repository: Repository) -> None:
-    board = open_board(repository)
+def test_a_document_is_a_dict_and_its_edits_are_one_commit(replica: Replica) -> None:
+    board = open_board(replica)
     assert json.loads(json.dumps(board)) == json.loads(BOARD)
     board["title"] = "Dock"
     board["cards"][0]["text"] = "scrape"
@@ -66,21 +72,21 @@ def test_a_document_is_a_dict_and_its_edits_are_one_commit(repository: Repositor
     board["cards"][2].setdefault("text", "rest")
     board["cards"].sort(key=lambda card: card["text"])
     board.flush()
-    assert messages(repository) == ["edit board.json", "first"]
-    found = json.loads(repository.read("main", "board.json"))
+    assert messages(replica) == ["edit board.json", "first"]
+    found = json.loads(read_file(replica, "main", "board.json"))
     assert found == board
     assert [card["text"] for card in found["cards"]] == ["rest", "sail", "scrape"]
 
 
-def test_values_that_nobody_edits_keep_their_bytes(repository: Repository) -> None:
-    board = open_board(repository)
+def test_values_that_nobody_edits_keep_their_bytes(replica: Replica) -> None:
+    board = open_board(replica)
     board["title"] = "Dock"
     board.flush()
-    assert repository.read("main", "board.json") == BOARD.replace(b"Harbour", b"Dock")
+    assert read_file(replica, "main", "board.json") == BOARD.replace(b"Harbour", b"Dock")
 
 
-def test_an_edit_that_is_no_json_is_refused_at_once(repository: Repository) -> None:
-    board = open_board(repository)
+def test_an_edit_that_is_no_json_is_refused_at_once(replica: Replica) -> None:
+    board = open_board(replica)
     board["title"] = "Dock"
     with pytest.raises(ValueError, match="this edit at /tags: a set is not a JSON value"):
         board["tags"] = {"sea"}
@@ -91,26 +97,26 @@ def test_an_edit_that_is_no_json_is_refused_at_once(repository: Repository) -> N
     with pytest.raises(ValueError, match="this edit at /0: nan"):
         board["cards"][:1] = [float("nan")]
     board.flush()
-    assert repository.read("main", "board.json") == BOARD.replace(b"Harbour", b"Dock")
+    assert read_file(replica, "main", "board.json") == BOARD.replace(b"Harbour", b"Dock")
 
 
-def test_edits_are_committed_without_being_asked(repository: Repository) -> None:
-    open_board(repository)["title"] = "Dock"
-    wait_until(lambda: len(messages(repository)) == 2, "the commit")
-    assert json.loads(repository.read("main", "board.json"))["title"] == "Dock"
+def test_edits_are_committed_without_being_asked(replica: Replica) -> None:
+    open_board(replica)["title"] = "Dock"
+    wait_until(lambda: len(messages(replica)) == 2, "the commit")
+    assert json.loads(read_file(replica, "main", "board.json"))["title"] == "Dock"
 
 
 def test_a_program_that_ends_has_saved_its_last_edit(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    repository.commit("first", changes={"board.json": BOARD}, author=ADA)
+    replica = new_repository(tmp_path)
+    commit_changes(replica, "first", {"board.json": BOARD}, author=ADA)
     program = (
         "from pyvcs.ext.live import open_document;"
         "import sys, pyvcs; repository = pyvcs.Repository.open(sys.argv[1]);"
-        "author = next(repository.log('main')).commit.author;"
+        "author = repository.lookup().author;"
         "open_document(repository, 'board.json', author=author)['title'] = 'Dock'"
     )
-    subprocess.run([sys.executable, "-c", program, root_of(repository)], check=True)
-    assert open_board(repository)["title"] == "Dock"
+    subprocess.run([sys.executable, "-c", program, root_of(replica)], check=True)
+    assert open_board(replica)["title"] == "Dock"
 
 
 def test_a_program_fails_if_its_last_edit_cannot_be_saved() -> None:
@@ -126,37 +132,37 @@ def test_a_program_fails_if_its_last_edit_cannot_be_saved() -> None:
 
 
 def test_closing_commits_the_waiting_edits_and_refuses_later_ones(tmp_path: Path) -> None:
-    with new_repository(tmp_path) as repository:
-        with open_document(repository, "board.json", create={"cards": []}) as board:
+    with new_repository(tmp_path) as replica:
+        with open_document(replica, "board.json", create={"cards": []}) as board:
             board["title"] = "Dock"
-        assert repository.read_value("main", "board.json") == {"cards": [], "title": "Dock"}
-        cards = open_document(repository, "board.json", create={})["cards"]
+        assert read_value(replica, "main", "board.json") == {"cards": [], "title": "Dock"}
+        cards = open_document(replica, "board.json", create={})["cards"]
         cards.append(1)
     for edit in (board.clear, cards.clear):
         with pytest.raises(Refused, match=r"'board\.json' is closed"):
             edit()
-    with Repository.open(tmp_path) as repository:
-        assert repository.read_value("main", "board.json") == {"cards": [1], "title": "Dock"}
+    with Replica.open(tmp_path) as replica:
+        assert read_value(replica, "main", "board.json") == {"cards": [1], "title": "Dock"}
 
 
 def test_closing_raises_the_error_of_one_document_and_saves_the_others(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    documents = [open_document(repository, f"{name}.json", create=[]) for name in "abc"]
+    replica = new_repository(tmp_path)
+    documents = [open_document(replica, f"{name}.json", create=[]) for name in "abc"]
     for document, item in zip(documents, (1, "\ud800", 1), strict=True):
         document.append(item)
     with pytest.raises(InvalidObject, match=r"b\.json"):
-        repository.close()
-    with Repository.open(tmp_path) as repository:
-        assert [repository.read_value("main", f"{name}.json") for name in "ac"] == [[1], [1]]
+        replica.close()
+    with Replica.open(tmp_path) as replica:
+        assert [read_value(replica, "main", f"{name}.json") for name in "ac"] == [[1], [1]]
 
 
 @pytest.mark.parametrize("value", [{"cards": [{"tags": ["sea"]}]}, [{"tags": ["sea"]}]])
-def test_copies_of_a_document_are_plain(repository: Repository, value: Any) -> None:
+def test_copies_of_a_document_are_plain(replica: Replica, value: Any) -> None:
     @dataclasses.dataclass
     class Holder:
         document: Document
 
-    document = open_document(repository, "new.json", create=value, author=ADA)
+    document = open_document(replica, "new.json", create=value, author=ADA)
     for found in (
         copy.deepcopy(document),
         pickle.loads(pickle.dumps(document)),
@@ -167,13 +173,13 @@ def test_copies_of_a_document_are_plain(repository: Repository, value: Any) -> N
     assert copy.copy(document) == value
 
 
-def test_a_change_is_one_commit_or_none(repository: Repository) -> None:
-    board = open_board(repository)
+def test_a_change_is_one_commit_or_none(replica: Replica) -> None:
+    board = open_board(replica)
     cards = board["cards"]
     with board.change("spring cleaning"):
         del cards[0]
         board["title"] = "Dock"
-    assert messages(repository) == ["spring cleaning", "first"]
+    assert messages(replica) == ["spring cleaning", "first"]
 
     def fail() -> None:
         with board.change("never"):
@@ -185,11 +191,11 @@ def test_a_change_is_one_commit_or_none(repository: Repository) -> None:
     assert len(cards) == 1
     assert board["cards"] is cards
     board.flush()
-    assert messages(repository) == ["spring cleaning", "first"]
+    assert messages(replica) == ["spring cleaning", "first"]
 
 
-def test_others_see_what_i_did_and_i_never_hear_of_it(repository: Repository) -> None:
-    ada, bob = open_board(repository), open_board(repository, BOB)
+def test_others_see_what_i_did_and_i_never_hear_of_it(replica: Replica) -> None:
+    ada, bob = open_board(replica), open_board(replica, BOB)
     heard: dict[str, list[Changes]] = {"ada": [], "bob": [], "title": []}
     ada.subscribe()(heard["ada"].append)
     bob.subscribe("/cards")(heard["bob"].append)
@@ -204,9 +210,9 @@ def test_others_see_what_i_did_and_i_never_hear_of_it(repository: Repository) ->
     assert ada == bob
 
 
-def test_a_coroutine_hears_of_changes_as_they_come(repository: Repository) -> None:
-    ada = open_document(repository, "board.json", author=ADA)
-    bob = open_board(repository, BOB)
+def test_a_coroutine_hears_of_changes_as_they_come(replica: Replica) -> None:
+    ada = open_document(replica, "board.json", author=ADA)
+    bob = open_board(replica, BOB)
     bob["cards"].clear()
     bob["title"] = "Dock"
 
@@ -218,20 +224,20 @@ def test_a_coroutine_hears_of_changes_as_they_come(repository: Repository) -> No
     assert asyncio.run(asyncio.wait_for(first(), 60)) == (Operation("replace", "/title", "Dock"),)
 
 
-def test_a_coroutine_stops_waiting_when_the_repository_closes(repository: Repository) -> None:
-    changes = open_document(repository, "board.json", author=ADA).changes()
+def test_a_coroutine_stops_waiting_when_the_repository_closes(replica: Replica) -> None:
+    changes = open_document(replica, "board.json", author=ADA).changes()
 
     async def all_changes() -> list[Changes]:
-        asyncio.get_running_loop().call_soon(repository.close)
+        asyncio.get_running_loop().call_soon(replica.close)
         return [each async for each in changes]
 
     assert asyncio.run(asyncio.wait_for(all_changes(), 60)) == []
 
 
 def test_two_edits_of_one_value_are_a_conflict_that_one_settles_for_both(
-    repository: Repository,
+    replica: Replica,
 ) -> None:
-    ada, bob = open_board(repository), open_board(repository, BOB)
+    ada, bob = open_board(replica), open_board(replica, BOB)
     ada["cards"][1]["text"], bob["cards"][1]["text"] = "row", "swim"
     ada.poll(), bob.poll(), ada.poll()
     assert ada == bob
@@ -249,8 +255,8 @@ def test_two_edits_of_one_value_are_a_conflict_that_one_settles_for_both(
         ada.resolve(conflict, "dive")
 
 
-def test_a_side_without_the_value_can_be_taken(repository: Repository) -> None:
-    ada, bob = open_board(repository), open_board(repository, BOB)
+def test_a_side_without_the_value_can_be_taken(replica: Replica) -> None:
+    ada, bob = open_board(replica), open_board(replica, BOB)
     del ada["cards"][1]["text"]
     bob["cards"][1]["text"] = "swim"
     ada.flush(), bob.poll()
@@ -261,11 +267,11 @@ def test_a_side_without_the_value_can_be_taken(repository: Repository) -> None:
     assert bob.conflicts == []
 
 
-def test_a_conflict_names_who_set_each_side(repository: Repository) -> None:
-    ada, also_ada = open_board(repository), open_board(repository)
+def test_a_conflict_names_who_set_each_side(replica: Replica) -> None:
+    ada, also_ada = open_board(replica), open_board(replica)
     ada["title"] = "Dock"
     ada.flush()
-    bob = open_board(repository, BOB)  # goes on from Ada's edit, on the same side
+    bob = open_board(replica, BOB)  # goes on from Ada's edit, on the same side
     bob["cards"][0]["text"] = "scrape"
     bob.flush()
     with also_ada.change():
@@ -277,26 +283,26 @@ def test_a_conflict_names_who_set_each_side(repository: Repository) -> None:
 
 
 def test_conflicts_are_listed_without_parsing_each_edit(
-    repository: Repository,
+    replica: Replica,
 ) -> None:
-    first = repository.commit("first", changes={"board.json": b"{}"}, author=ADA)
+    first = commit_changes(replica, "first", {"board.json": b"{}"}, author=ADA)
     for author in (ADA, BOB):
         seen, value = first, {}
         for number in range(20):
             value[f"key{number}"] = author.name
             changes = {"board.json": json.dumps(value).encode()}
-            seen = repository.commit("edit", changes=changes, onto=seen, author=author)
-    board = open_board(repository)
+            seen = commit_changes(replica, "edit", changes, onto=seen, author=author)
+    board = open_board(replica)
     with counted_calls() as calls:
         assert len(board.conflicts) == 20
     assert calls["read_document"] <= 1
 
 
-def test_a_counter_counts_what_both_added(repository: Repository) -> None:
+def test_a_counter_counts_what_both_added(replica: Replica) -> None:
     place = b'[[file.place]]\npointer = "/cards/0/id"\nmerge = "counter"\n'
     rules = b'version = 1\n[[file]]\npath = "board.json"\n' + place
-    repository.commit("rules", changes={".pyvcs.toml": rules}, author=ADA)
-    ada, bob = open_board(repository), open_board(repository, BOB)
+    commit_changes(replica, "rules", {".pyvcs.toml": rules}, author=ADA)
+    ada, bob = open_board(replica), open_board(replica, BOB)
     ada["cards"][0]["id"] += 1
     bob["cards"][0]["id"] += 1
     ada.flush(), bob.poll()
@@ -304,8 +310,8 @@ def test_a_counter_counts_what_both_added(repository: Repository) -> None:
     assert bob.conflicts == []
 
 
-def test_a_value_has_a_history_through_moves(repository: Repository) -> None:
-    ada, bob = open_board(repository), open_board(repository, BOB)
+def test_a_value_has_a_history_through_moves(replica: Replica) -> None:
+    ada, bob = open_board(replica), open_board(replica, BOB)
     with ada.change("better"):
         ada["cards"][1]["text"] = "row"
     bob.poll()
@@ -322,8 +328,8 @@ def test_a_value_has_a_history_through_moves(repository: Repository) -> None:
 
 def test_replicas_keep_in_step_and_offline_is_no_error(tmp_path: Path) -> None:
     here = new_repository(tmp_path / "here")
-    here.commit("first", changes={"board.json": BOARD}, author=ADA)
-    there = Repository.clone(str(tmp_path / "here"), str(tmp_path / "there"))
+    commit_changes(here, "first", {"board.json": BOARD}, author=ADA)
+    there = clone(str(tmp_path / "here"), str(tmp_path / "there"))
     ada, bob = open_board(here), open_board(there, BOB)
     bob.follow("http://127.0.0.1:9/")
     bob.follow(str(tmp_path / "here"))
@@ -335,9 +341,9 @@ def test_replicas_keep_in_step_and_offline_is_no_error(tmp_path: Path) -> None:
     assert ada["price"] == 2
 
 
-def test_a_document_that_others_broke_keeps_my_edits(repository: Repository) -> None:
-    board = open_board(repository)
-    repository.commit("broken", changes={"board.json": b"{"}, author=BOB)
+def test_a_document_that_others_broke_keeps_my_edits(replica: Replica) -> None:
+    board = open_board(replica)
+    commit_changes(replica, "broken", {"board.json": b"{"}, author=BOB)
     with pytest.raises(InvalidObject, match="not a JSON object or list"):
         board.poll()
     board["title"] = "Dock"
@@ -347,19 +353,19 @@ def test_a_document_that_others_broke_keeps_my_edits(repository: Repository) -> 
     assert board.at(str(board.flush()))["title"] == "Dock"
 
 
-def test_an_edit_goes_to_the_branch_that_the_document_shows(repository: Repository) -> None:
-    repository.switch("topic", create=True)
-    repository.switch("main")
-    board = open_board(repository)
+def test_an_edit_goes_to_the_branch_that_the_document_shows(replica: Replica) -> None:
+    switch(replica, "topic", create=True)
+    switch(replica, "main")
+    board = open_board(replica)
     board["price"] = 2
     board.flush()
-    repository.switch("topic")
+    switch(replica, "topic")
     board["serial"] = 3
     changes = board.poll()
     assert {change.path for change in changes} == {"/price", "/serial"}
     board["cards"].append({"id": 3})
     board.flush()
-    main, topic = (json.loads(repository.read(name, "board.json")) for name in ("main", "topic"))
+    main, topic = (json.loads(read_file(replica, name, "board.json")) for name in ("main", "topic"))
     assert (main["price"], main["serial"], len(main["cards"])) == (2, 3, 2)
     assert topic == {**json.loads(BOARD), "cards": [*json.loads(BOARD)["cards"], {"id": 3}]}
 
@@ -368,21 +374,21 @@ def test_an_edit_goes_to_the_branch_that_the_document_shows(repository: Reposito
     ("path", "error"), [("none.json", PathUnknown), ("text", InvalidObject), ("7", InvalidObject)]
 )
 def test_what_is_no_document_is_refused(
-    repository: Repository, path: str, error: type[Exception]
+    replica: Replica, path: str, error: type[Exception]
 ) -> None:
-    repository.commit("more", changes={"text": b"hello\n", "7": b"7\n"}, author=ADA)
+    commit_changes(replica, "more", {"text": b"hello\n", "7": b"7\n"}, author=ADA)
     with pytest.raises(error):
-        open_document(repository, path, author=ADA)
+        open_document(replica, path, author=ADA)
 
 
-def test_a_list_is_a_document_too(repository: Repository) -> None:
-    repository.commit("log", changes={"log.jsonl": b'{"n": 1}\n{"n": 2}\n'}, author=ADA)
-    log = open_document(repository, "log.jsonl", author=ADA)
+def test_a_list_is_a_document_too(replica: Replica) -> None:
+    commit_changes(replica, "log", {"log.jsonl": b'{"n": 1}\n{"n": 2}\n'}, author=ADA)
+    log = open_document(replica, "log.jsonl", author=ADA)
     assert isinstance(log, list)
     log.append({"n": 3})
     log[:1] = []
     log.flush()
-    lines = repository.read("main", "log.jsonl").splitlines()
+    lines = read_file(replica, "main", "log.jsonl").splitlines()
     assert [json.loads(line) for line in lines] == [{"n": 2}, {"n": 3}]
 
 
@@ -392,54 +398,54 @@ def test_the_examples_of_the_guide_are_true() -> None:
 
 @pytest.mark.parametrize("keeps", [True, False])
 def test_a_deletion_against_an_edit_is_settled_in_the_document(
-    repository: Repository, keeps: bool
+    replica: Replica, keeps: bool
 ) -> None:
-    seen = repository.resolve("main")
-    repository.commit("away", changes={"board.json": None}, onto=seen, author=BOB)
+    seen = resolve_commit(replica, "main")
+    commit_changes(replica, "away", {"board.json": None}, onto=seen, author=BOB)
     changed = BOARD.replace(b"Harbour", b"Dock")
-    repository.commit("better", changes={"board.json": changed}, onto=seen, author=ADA)
-    board = open_board(repository)
+    commit_changes(replica, "better", {"board.json": changed}, onto=seen, author=ADA)
+    board = open_board(replica)
     board["price"] = 2  # an edit elsewhere settles nothing
     (conflict,) = board.conflicts
     assert (conflict.kind, conflict.pointer) == ("modify/delete", None)
     assert {conflict.ours, conflict.theirs} == {"board.json", ABSENT}
     board.resolve(conflict, "board.json" if keeps else ABSENT)
-    assert repository.conflicts() == ()
-    assert repository.files("main") == (["board.json"] if keeps else [])
+    assert conflicts(replica) == ()
+    assert list_files(replica, "main") == (["board.json"] if keeps else [])
     if not keeps:
         with pytest.raises(PathUnknown):
             board.poll()
 
 
 def test_a_document_that_both_renamed_follows_the_chosen_name() -> None:
-    repository = Repository.in_memory()
+    replica = Replica.in_memory()
     board: dict[str, Any] = {"title": "Harbour", "cards": [f"card {n}" for n in range(9)]}
     text = json.dumps(board).encode()
-    seen = repository.commit("first", changes={"board.json": text}, author=ADA)
+    seen = commit_changes(replica, "first", {"board.json": text}, author=ADA)
     for name in ("pier.json", "quay.json"):
         changes = {"board.json": None, name: text}
-        repository.commit(name, changes=changes, onto=seen, author=ADA)
-    document = open_document(repository, "quay.json", author=ADA)
+        commit_changes(replica, name, changes, onto=seen, author=ADA)
+    document = open_document(replica, "quay.json", author=ADA)
     [conflict] = document.conflicts
     assert conflict.is_about_file
     with pytest.raises(Usage, match="no pointer"):
         document.resolve(conflict, "new.json")
     document.resolve(conflict, "pier.json")
-    assert (repository.files(), document.conflicts) == (["pier.json"], [])
+    assert (list_files(replica), document.conflicts) == (["pier.json"], [])
     assert dict(document) == board
     document["title"] = "Quay"
     document.flush()
-    assert json.loads(repository.read("main", "pier.json"))["title"] == "Quay"
+    assert json.loads(read_file(replica, "main", "pier.json"))["title"] == "Quay"
 
 
 def test_an_author_of_the_wrong_type_is_named() -> None:
     author: Any = "Ada"
     with pytest.raises(TypeError, match="author"):
-        open_document(Repository.in_memory(), "a.json", author=author)
+        open_document(Replica.in_memory(), "a.json", author=author)
 
 
-def test_an_answer_about_an_order_keeps_all_items(repository: Repository) -> None:
-    ada, bob = open_board(repository), open_board(repository, BOB)
+def test_an_answer_about_an_order_keeps_all_items(replica: Replica) -> None:
+    ada, bob = open_board(replica), open_board(replica, BOB)
     ada["cards"].append({"id": 3})
     bob["cards"].append({"id": 4})
     ada.flush(), bob.poll()
@@ -450,8 +456,8 @@ def test_an_answer_about_an_order_keeps_all_items(repository: Repository) -> Non
     assert (len(bob["cards"]), bob.conflicts) == (5, [])
 
 
-def test_a_conflict_outlives_its_value_until_it_is_resolved(repository: Repository) -> None:
-    ada, bob = open_board(repository), open_board(repository, BOB)
+def test_a_conflict_outlives_its_value_until_it_is_resolved(replica: Replica) -> None:
+    ada, bob = open_board(replica), open_board(replica, BOB)
     ada["cards"][0]["text"], bob["cards"][0]["text"] = "row", "swim"
     ada.flush(), bob.poll()
     del bob["cards"][0]

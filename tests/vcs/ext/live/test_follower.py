@@ -16,30 +16,35 @@ from ports import reserved_ports
 from servers import new_token, serving
 from waiting import PATIENCE_SECONDS
 
-from pyvcs import Repository
 from pyvcs.errors import Refused
-from pyvcs.ext.live import open_document
-from pyvcs.ext.live.document import Document
+from pyvcs.ext.live.document import Document, open_document
 from pyvcs.ext.live.follower import Follower
-from pyvcs.ext.server import Limits, revoke_token
+from pyvcs.ext.server.limits import Limits
+from pyvcs.ext.server.tokens import revoke_token
+from pyvcs.operations.branch import create_branch
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.queries.branches import tip
+from pyvcs.queries.commit_files import read_file
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
 from pyvcs.sync.protocol.permissions import Rights
 from pyvcs.sync.transports.http import announced_tips
 
 
 @pytest.fixture
-def there(tmp_path: Path) -> Repository:
+def there(tmp_path: Path) -> Replica:
     made = new_repository(tmp_path / "there")
     set_number(made, 0)
     return made
 
 
 @pytest.fixture
-def here(there: Repository, tmp_path: Path) -> Repository:
-    return Repository.clone(str(root_of(there)), str(tmp_path / "here"), bare=True)
+def here(there: Replica, tmp_path: Path) -> Replica:
+    return clone(str(root_of(there)), str(tmp_path / "here"), bare=True)
 
 
-def set_number(repository: Repository, number: int) -> None:
-    repository.commit("set", changes={"a.json": b'{"n": %d}' % number}, author=ADA)
+def set_number(replica: Replica, number: int) -> None:
+    commit_changes(replica, "set", {"a.json": b'{"n": %d}' % number}, author=ADA)
 
 
 async def until(condition: Callable[[], object]) -> None:
@@ -61,8 +66,8 @@ async def following(document: Document) -> AsyncIterator[None]:
 
 
 def test_a_follower_only_syncs_if_either_side_has_news(
-    here: Repository,
-    there: Repository,
+    here: Replica,
+    there: Replica,
     monkeypatch: pytest.MonkeyPatch,
     caplog: pytest.LogCaptureFixture,
 ) -> None:
@@ -81,7 +86,7 @@ def test_a_follower_only_syncs_if_either_side_has_news(
             set_number(there, 1)
             await until(lambda: mine["n"] == 1)
             mine["n"] = 2
-            await until(lambda: json.loads(there.read("main", "a.json")) == {"n": 2})
+            await until(lambda: json.loads(read_file(there, "main", "a.json")) == {"n": 2})
             rounds.clear()
             await until(lambda: len(rounds) > 100)  # a request in each would exceed the limit
             assert "tries again" not in caplog.text
@@ -95,8 +100,8 @@ def test_a_follower_only_syncs_if_either_side_has_news(
 
 
 def test_a_follower_warns_once_and_catches_up_when_the_server_is_back(
-    here: Repository,
-    there: Repository,
+    here: Replica,
+    there: Replica,
     monkeypatch: pytest.MonkeyPatch,
     caplog: pytest.LogCaptureFixture,
 ) -> None:
@@ -117,7 +122,7 @@ def test_a_follower_warns_once_and_catches_up_when_the_server_is_back(
 
 
 def test_a_follower_learns_that_its_token_was_revoked(
-    here: Repository, there: Repository, monkeypatch: pytest.MonkeyPatch
+    here: Replica, there: Replica, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("pyvcs.ext.server.event_stream.BEAT_SECONDS", 0.05)
     mine = open_document(here, "a.json", author=ADA)
@@ -134,7 +139,7 @@ def test_a_follower_learns_that_its_token_was_revoked(
             asyncio.run(work())
 
 
-def test_a_folder_is_followed_without_events(here: Repository, there: Repository) -> None:
+def test_a_folder_is_followed_without_events(here: Replica, there: Replica) -> None:
     mine = open_document(here, "a.json", author=ADA)
     mine.follow(str(root_of(there)))
 
@@ -147,8 +152,8 @@ def test_a_folder_is_followed_without_events(here: Repository, there: Repository
     asyncio.run(work())
 
 
-def test_the_tips_of_private_branches_are_not_announced(there: Repository) -> None:
-    there.create_branch("private")
+def test_the_tips_of_private_branches_are_not_announced(there: Replica) -> None:
+    create_branch(there, "private")
     token = new_token(there, "guest", Rights(move=()))
 
     async def first_tip(branch: str) -> str:
@@ -157,4 +162,4 @@ def test_the_tips_of_private_branches_are_not_announced(there: Repository) -> No
 
     with serving(there) as url:
         tips = [asyncio.run(first_tip(name)) for name in ("main", "private", "missing")]
-    assert tips == [str(there.tip()), "", ""]
+    assert tips == [str(tip(there)), "", ""]

@@ -10,10 +10,15 @@ import pytest
 from people import ADA
 from unchecked_rules import commit_unchecked_rules
 
+from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.errors import NotJson, PathExists, Refused, Usage
 from pyvcs.ext.live.new_document import MAX_LISTED, new_document
 from pyvcs.merge import read_rules
-from pyvcs.repository import Repository
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.queries.branches import tip
+from pyvcs.queries.commit_files import list_files, read_file
+from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
 
 RULES = ".pyvcs.toml"
 OWN_RULES = b"""\
@@ -31,53 +36,53 @@ TENT = {"id": "tent", "title": "Rent the tent", "status": "new"}
 BOARD = {"todo": [TENT], "done": []}
 
 
-def create(repository: Repository, path: str, value: Any = BOARD) -> None:
-    files = new_document(repository._replica.store, repository.tip(), path.encode(), value)
-    repository.commit("create", changes=files, author=ADA)
+def create(repository: Replica, path: str, value: Any = BOARD) -> None:
+    files = new_document(repository.store, tip(repository), path.encode(), value)
+    commit_changes(repository, "create", files, author=ADA)
 
 
-def having(files: dict[str, bytes]) -> Repository:
-    repository = Repository.in_memory()
-    repository.commit("first", changes={"README": b"hello\n", **files}, author=ADA)
+def having(files: dict[str, bytes]) -> Replica:
+    repository = Replica.in_memory()
+    commit_changes(repository, "first", {"README": b"hello\n", **files}, author=ADA)
     return repository
 
 
-def live_files(repository: Repository) -> list[str]:
-    rules = read_rules(repository.read("main", RULES))
-    return [path for path in repository.files() if rules.is_live(path.encode())]
+def live_files(repository: Replica) -> list[str]:
+    rules = read_rules(read_file(repository, "main", RULES))
+    return [path for path in list_files(repository) if rules.is_live(path.encode())]
 
 
-def patterns(repository: Repository) -> Any:
-    return tomllib.loads(repository.read("main", RULES).decode())["live"]
+def patterns(repository: Replica) -> Any:
+    return tomllib.loads(read_file(repository, "main", RULES).decode())["live"]
 
 
-def merged(repository: Repository, *sides: Any, path: str = "board.json") -> Any:
+def merged(repository: Replica, *sides: Any, path: str = "board.json") -> Any:
     """Commit edits that don't know of each other, and return the result."""
-    seen = repository.tip()
+    seen = tip(repository)
     for side in sides:
-        repository.commit("edit", changes={path: json.dumps(side).encode()}, onto=seen, author=ADA)
-    return json.loads(repository.read("main", path))
+        commit_changes(repository, "edit", {path: json.dumps(side).encode()}, onto=seen, author=ADA)
+    return json.loads(read_file(repository, "main", path))
 
 
 @pytest.fixture
-def repository() -> Repository:
-    repository = Repository.in_memory()
+def repository() -> Replica:
+    repository = Replica.in_memory()
     create(repository, "board.json")
     return repository
 
 
-def test_both_add_a_card_and_nobody_is_asked(repository: Repository) -> None:
+def test_both_add_a_card_and_nobody_is_asked(repository: Replica) -> None:
     sides = ({"todo": [TENT, {"id": name}], "done": []} for name in ("cake", "band"))
     assert merged(repository, *sides)["todo"] == [TENT, {"id": "band"}, {"id": "cake"}]
-    assert repository.conflicts() == ()
+    assert conflicts(repository) == ()
 
 
-def test_a_moved_card_is_there_once_with_the_words_of_both(repository: Repository) -> None:
+def test_a_moved_card_is_there_once_with_the_words_of_both(repository: Replica) -> None:
     moved = {"todo": [], "done": [{**TENT, "title": "Rent the tent today"}]}
     edited = {"todo": [{**TENT, "title": "Rent the big tent", "status": "late"}], "done": []}
     card = {"id": "tent", "title": "Rent the big tent today", "status": "late"}
     assert merged(repository, moved, edited) == {"todo": [], "done": [card]}
-    assert repository.conflicts() == ()
+    assert conflicts(repository) == ()
 
 
 @pytest.mark.parametrize("member", ["status", "title"])
@@ -87,15 +92,15 @@ def test_a_status_is_never_blended_nor_what_you_make_whole(member: str) -> None:
     create(repository, "board.json")
     sides = ({"todo": [{**TENT, member: text}], "done": []} for text in ("in work", "is done"))
     assert merged(repository, *sides)["todo"][0][member] in ("in work", "is done")
-    assert [each.pointer for each in repository.conflicts()] == [f"/todo/0/{member}"]
+    assert [each.pointer for each in conflicts(repository)] == [f"/todo/0/{member}"]
 
 
-def test_a_text_merges_also_inside_a_word(repository: Repository) -> None:
+def test_a_text_merges_also_inside_a_word(repository: Replica) -> None:
     create(repository, "plan.md", "a red car\n")
-    seen = repository.tip()
+    seen = tip(repository)
     for text in (b"a blue cart\n", b"a red scar\n"):
-        repository.commit("edit", changes={"plan.md": text}, onto=seen, author=ADA)
-    assert repository.read("main", "plan.md") == b"a blue scart\n"
+        commit_changes(repository, "edit", {"plan.md": text}, onto=seen, author=ADA)
+    assert read_file(repository, "main", "plan.md") == b"a blue scart\n"
 
 
 @pytest.mark.parametrize(
@@ -110,36 +115,36 @@ def test_a_text_merges_also_inside_a_word(repository: Repository) -> None:
 def test_replicas_create_documents_at_the_same_time(rules: bytes | None) -> None:
     names = ["a.json", "b.json", "c.json"]
     first = having({} if rules is None else {RULES: rules})
-    replicas = [Repository.in_memory() for _ in names]
+    replicas = [Replica.in_memory() for _ in names]
     for replica, name in zip(replicas, names, strict=True):
-        replica.sync(first)
+        sync(replica, first)
         create(replica, name)
     for replica in replicas:
-        first.sync(replica)
-    assert (first.conflicts(), live_files(first)) == ((), names)
-    lines = first.read("main", RULES).splitlines(keepends=True)
+        sync(first, replica)
+    assert (conflicts(first), live_files(first)) == ((), names)
+    lines = read_file(first, "main", RULES).splitlines(keepends=True)
     assert [line for line in (rules or b"").splitlines(keepends=True) if line not in lines] == []
 
 
-def test_the_rules_apply_in_the_merge_that_joins_them(repository: Repository) -> None:
-    replicas = [repository, Repository.in_memory()]
-    replicas[1].sync(repository)
+def test_the_rules_apply_in_the_merge_that_joins_them(repository: Replica) -> None:
+    replicas = [repository, Replica.in_memory()]
+    sync(replicas[1], repository)
     for replica, name in zip(replicas, ("a", "b"), strict=True):
         create(replica, f"{name}.json")
-    repository.sync(replicas[1])
+    sync(repository, replicas[1])
     sides = ({"todo": [TENT, {"id": name}], "done": []} for name in ("cake", "band"))
     assert len(merged(repository, *sides, path="b.json")["todo"]) == 3
-    assert repository.conflicts() == ()
+    assert conflicts(repository) == ()
 
 
 def test_your_first_rules_merge_with_the_first_document() -> None:
-    ours, theirs = having({}), Repository.in_memory()
-    theirs.sync(ours)
-    ours.commit("rules", changes={RULES: OWN_RULES}, author=ADA)
+    ours, theirs = having({}), Replica.in_memory()
+    sync(theirs, ours)
+    commit_changes(ours, "rules", {RULES: OWN_RULES}, author=ADA)
     create(theirs, "board.json")
-    ours.sync(theirs)
-    assert (ours.conflicts(), live_files(ours)) == ((), ["board.json"])
-    lines = ours.read("main", RULES).splitlines()
+    sync(ours, theirs)
+    assert (conflicts(ours), live_files(ours)) == ((), ["board.json"])
+    lines = read_file(ours, "main", RULES).splitlines()
     assert [line for line in OWN_RULES.splitlines() if line not in lines] == []
 
 
@@ -154,7 +159,7 @@ def test_many_documents_share_a_pattern_that_spares_other_files(folder: str, wid
         create(repository, path)
     assert live_files(repository) == sorted(paths)
     assert patterns(repository) == [wide, "!/" + other.replace("[", "[[]")]
-    repository.commit("remove", changes={other: None}, author=ADA)
+    commit_changes(repository, "remove", {other: None}, author=ADA)
     create(repository, other)
     assert other in live_files(repository)
 
@@ -172,7 +177,7 @@ def test_your_exception_stands() -> None:
     rules = b'version = 1\nlive = ["!plain/**"]\n'
     repository = having({RULES: rules})
     create(repository, "plain/a.json")
-    assert repository.read("main", RULES) == rules
+    assert read_file(repository, "main", RULES) == rules
 
 
 @pytest.mark.parametrize(

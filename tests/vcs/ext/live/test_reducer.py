@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from pyvcs.errors import InvalidValue, RemoteProtocolError
-from pyvcs.ext.live import Reducer
+from pyvcs.ext.live.reducer import Reducer
 
 State = dict[str, Any]
 

@@ -19,8 +19,10 @@ from pyvcs.objects import codec
 from pyvcs.objects.clock import ReplicaId
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import encode_block
+from pyvcs.queries.branches import tip
 from pyvcs.refs.ref import Ref
-from pyvcs.repository import Repository
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
 from pyvcs.sync.protocol.messages import EndOfMessage, Hello, Message, RefStates
 from pyvcs.sync.protocol.permissions import READ_ONLY
 from pyvcs.sync.protocol.ref_digest import BRANCH, NamedRef
@@ -30,7 +32,7 @@ from pyvcs.sync.transports.base import MEDIA_TYPE
 
 
 @pytest.fixture
-def there(tmp_path: Path) -> Repository:
+def there(tmp_path: Path) -> Replica:
     made = new_repository(tmp_path / "there")
     commit(made, {"a": "1"})
     return made
@@ -42,18 +44,18 @@ def head(host: str, *more: str, length: int = 100_000) -> bytes:
     return "\r\n".join([*lines, f"content-length: {length}", "", ""]).encode()
 
 
-def test_slow_clients_hold_up_nobody(there: Repository, tmp_path: Path) -> None:
+def test_slow_clients_hold_up_nobody(there: Replica, tmp_path: Path) -> None:
     token = new_token(there, "reader", READ_ONLY)
     with Server(root_of(there)) as server, contextlib.ExitStack() as stack:
         for _ in range(20):
             client = socket.create_connection(("127.0.0.1", server.port))
             stack.enter_context(client)
             client.sendall(head("localhost", f"authorization: Bearer {token}") + b"x")
-        made = Repository.clone(server.url, os.fspath(tmp_path / "here"), token=token)
-        assert made.tip() == there.tip()
+        made = clone(server.url, os.fspath(tmp_path / "here"), token=token)
+        assert tip(made) == tip(there)
 
 
-def test_public_reads_are_for_our_own_names(there: Repository) -> None:
+def test_public_reads_are_for_our_own_names(there: Replica) -> None:
     """Else a website whose name leads to our IP address reads the repository.
 
     400: the request was let in, and is empty.
@@ -73,7 +75,7 @@ def test_public_reads_are_for_our_own_names(there: Repository) -> None:
     ("options", "shown"), [((), "127.0.0.1"), (("--proxy", "127.0.0.1"), "6.6.6.6")]
 )
 def test_only_a_proxy_that_was_named_tells_who_calls(
-    there: Repository, options: tuple[str, ...], shown: str
+    there: Replica, options: tuple[str, ...], shown: str
 ) -> None:
     with Server(root_of(there), *options) as server:
         with socket.create_connection(("127.0.0.1", server.port)) as client:
@@ -83,7 +85,7 @@ def test_only_a_proxy_that_was_named_tells_who_calls(
         assert [line.split()[2] for line in server.said if "POST" in line] == [shown]
 
 
-def test_clients_that_never_read_do_not_keep_the_server_from_stopping(there: Repository) -> None:
+def test_clients_that_never_read_do_not_keep_the_server_from_stopping(there: Replica) -> None:
     long = json.dumps(["x" * 16_000_000])  # more than the buffers of a connection hold
     commit(there, {"long.json": long})
     with Server(root_of(there), "--public-read") as server, contextlib.ExitStack() as stack:
@@ -98,7 +100,7 @@ def test_clients_that_never_read_do_not_keep_the_server_from_stopping(there: Rep
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux has /proc/PID/status")
-def test_blocks_that_unpack_to_much_more_share_the_memory(there: Repository) -> None:
+def test_blocks_that_unpack_to_much_more_share_the_memory(there: Replica) -> None:
     """Eight clients send 2 KB each, which become 63 MiB each, and 660 MiB if all come at once."""
     token = new_token(there)
     session = Session(Role.CLIENT)

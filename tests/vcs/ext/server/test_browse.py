@@ -11,64 +11,72 @@ import pytest
 from people import ADA, new_repository
 from servers import new_token, serving
 
-from pyvcs import Identity, Repository
+from pyvcs.conflicts import open_conflicts
 from pyvcs.errors import NotFound, Refused
-from pyvcs.ext.live import open_document
+from pyvcs.ext.live.document import open_document
 from pyvcs.ext.live.document_version import DocumentReader
 from pyvcs.ext.server.browse import conflicts, files, history, render
 from pyvcs.ext.server.documents import Documents
+from pyvcs.objects.commit import Identity
+from pyvcs.operations.branch import switch
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.operations.erase.erase import erase
+from pyvcs.operations.merge import merge
+from pyvcs.operations.tag import create_tag
+from pyvcs.queries.commit_files import list_files, read_file
+from pyvcs.replica import Replica
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS, READ_ONLY, Rights
 
 BOB = Identity("Bob", "bob@example.org")
 Files = dict[str, bytes | None]
 
 
-def seen(repository: Repository, rights: Rights = ALL_RIGHTS) -> Documents:
-    return Documents(DocumentReader(repository._replica), rights, "cleo")
+def seen(replica: Replica, rights: Rights = ALL_RIGHTS) -> Documents:
+    return Documents(DocumentReader(replica), rights, "cleo")
 
 
-def log(repository: Repository, path: bytes = b"", skip: int = 0) -> Any:
-    return history.log(seen(repository), "", path, skip)
+def log(replica: Replica, path: bytes = b"", skip: int = 0) -> Any:
+    return history.log(seen(replica), "", path, skip)
 
 
 def test_the_history_has_pages() -> None:
-    repository = Repository.in_memory()
-    made = [repository.commit("more", changes={"n": b"%d" % n}, author=ADA) for n in range(52)]
-    first = log(repository)
-    second = log(repository, skip=first["next"])
+    replica = Replica.in_memory()
+    made = [commit_changes(replica, "more", {"n": b"%d" % n}, author=ADA) for n in range(52)]
+    first = log(replica)
+    second = log(replica, skip=first["next"])
     assert [row["id"] for row in first["commits"] + second["commits"]] == [*map(str, made[::-1])]
     assert (len(first["commits"]), second["next"]) == (50, None)
 
 
 def test_the_live_edits_of_two_people_and_their_merges_are_one_row() -> None:
-    repository = Repository.in_memory()
-    start = repository.commit("start", changes={"a.json": b'{"a": 0, "b": 0}'}, author=ADA)
-    ada, bob = (open_document(repository, "a.json", author=each) for each in (ADA, BOB))
+    replica = Replica.in_memory()
+    start = commit_changes(replica, "start", {"a.json": b'{"a": 0, "b": 0}'}, author=ADA)
+    ada, bob = (open_document(replica, "a.json", author=each) for each in (ADA, BOB))
     for n in (1, 2, 3):
         ada["a"], bob["b"] = n, n
         ada.flush(), bob.flush(), ada.poll(), bob.poll()
-    row, _ = log(repository)["commits"]
+    row, _ = log(replica)["commits"]
     assert (row["run"]["edits"], sorted(row["run"]["authors"])) == (6, ["Ada", "Bob"])
     assert row["parents"] == [row["run"]["base"]] == [str(start)]
 
-    repository.commit("beside", changes={"other": b"x"}, onto="main~2", author=ADA)
-    rows = log(repository)["commits"]
+    commit_changes(replica, "beside", {"other": b"x"}, onto="main~2", author=ADA)
+    rows = log(replica)["commits"]
     assert "beside" in [row["message"].strip() for row in rows]
     drawn = {oid for row in rows for oid in [row["id"], *row.get("run", {}).get("ids", [])]}
     assert {parent for row in rows for parent in row["parents"]} <= drawn
-    assert len(log(repository, b"other")["commits"]) == 1
+    assert len(log(replica, b"other")["commits"]) == 1
 
 
 def test_code_that_takes_too_long_to_highlight_is_plain(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(render, "MAX_SECONDS", 0.5)
-    repository, text = Repository.in_memory(), "a\n" * 100_000  # Pygments needs many minutes
-    repository.commit("slow", changes={"A.java": text.encode()}, author=ADA)
-    shown: Any = files.file_or_folder(seen(repository), "", b"A.java", 0, with_content=True)
+    replica, text = Replica.in_memory(), "a\n" * 100_000  # Pygments needs many minutes
+    commit_changes(replica, "slow", {"A.java": text.encode()}, author=ADA)
+    shown: Any = files.file_or_folder(seen(replica), "", b"A.java", 0, with_content=True)
     assert shown["text"] == text
 
 
 def test_each_kind_of_file_is_named(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
+    replica = new_repository(tmp_path)
     kinds = {
         "a.md": (b"# A", "markdown"),
         "a.py": (b"pass", "text"),
@@ -77,43 +85,41 @@ def test_each_kind_of_file_is_named(tmp_path: Path) -> None:
         "a.txt": (b"a" * (files.MAX_SHOWN + 1), "large"),
         "key": (b"secret", "text"),
     }
-    first = repository.commit("all", changes={name: kinds[name][0] for name in kinds})
-    second = repository.commit("no key", changes={"key": b"none"})
-    repository.merge()
-    repository.erase(["key"])
+    first = commit_changes(replica, "all", {name: kinds[name][0] for name in kinds})
+    second = commit_changes(replica, "no key", {"key": b"none"})
+    merge(replica)
+    erase(replica, ["key"])
     shown: Any = {
-        name: files.file_or_folder(
-            seen(repository), str(first), name.encode(), 0, with_content=True
-        )
+        name: files.file_or_folder(seen(replica), str(first), name.encode(), 0, with_content=True)
         for name in kinds
     }
     assert {name: file["kind"] for name, file in shown.items()} == {n: kinds[n][1] for n in kinds}
     assert shown["a.py"]["html"].strip() == '<span class="k">pass</span>'
     with pytest.raises(NotFound, match="b does not exist in main"):
-        files.file_or_folder(seen(repository), "main", b"a.md/b", 0, with_content=True)
-    changed: Any = files.changes(seen(repository), str(second), "", 0)
+        files.file_or_folder(seen(replica), "main", b"a.md/b", 0, with_content=True)
+    changed: Any = files.changes(seen(replica), str(second), "", 0)
     assert "was erased" in str(changed["files"][0])
 
 
 def test_two_commits_differ_by_value_by_line_and_by_name() -> None:
-    repository = Repository.in_memory()
+    replica = Replica.in_memory()
     old: Files = {"a.yaml": b"port: 80\n", "b.txt": b"one\n", "c": b"stays\n"}
-    first = repository.commit("first", changes=old, author=ADA)
-    repository.commit("second", changes={"a.yaml": b"port: 81\n"}, author=ADA)
-    repository.commit("third", changes={"b.txt": b"two\n", "c": None, "d": old["c"]}, author=ADA)
-    found: Any = files.changes(seen(repository), "main", str(first), 0)
+    first = commit_changes(replica, "first", old, author=ADA)
+    commit_changes(replica, "second", {"a.yaml": b"port: 81\n"}, author=ADA)
+    commit_changes(replica, "third", {"b.txt": b"two\n", "c": None, "d": old["c"]}, author=ADA)
+    found: Any = files.changes(seen(replica), "main", str(first), 0)
     document, text, renamed = found["files"]
     assert document["ops"] == [{"op": "replace", "path": "/port", "value": 81, "before": 80}]
     assert text["lines"] == ["@@ -1 +1 @@", "-one", "+two"]
     assert renamed == {"path": "d", "change": "renamed", "source": "c"}
 
 
-def in_conflict(base: Files, ada: Files, bob: Files) -> Repository:
-    repository = Repository.in_memory()
-    start = repository.commit("start", changes=base, author=ADA)
-    repository.commit("ada", changes=ada, onto=start, author=ADA)
-    repository.commit("bob", changes=bob, onto=start, author=BOB)
-    return repository
+def in_conflict(base: Files, ada: Files, bob: Files) -> Replica:
+    replica = Replica.in_memory()
+    start = commit_changes(replica, "start", base, author=ADA)
+    commit_changes(replica, "ada", ada, onto=start, author=ADA)
+    commit_changes(replica, "bob", bob, onto=start, author=BOB)
+    return replica
 
 
 def one_file(name: str, *versions: bytes | None) -> list[Files]:
@@ -147,25 +153,25 @@ NAMES: list[Files] = [{"a": b"x\n"}, {"a": None, "b": b"x\n"}, {"a": None, "c": 
 def test_one_answer_resolves_a_conflict(
     versions: list[Files], choice: str, expected: Files
 ) -> None:
-    repository = in_conflict(*versions)
-    listed: Any = conflicts.conflicts(seen(repository), "", 0)
+    replica = in_conflict(*versions)
+    listed: Any = conflicts.conflicts(seen(replica), "", 0)
     [conflict] = json.loads(json.dumps(listed))["conflicts"]
     take = next(
         (side["take"] for side in conflict["sides"] if side["by"].startswith(choice)), choice
     )
     request = {"branch": "main", "conflict": conflict["id"], "take": take}
     with pytest.raises(Refused):
-        conflicts.resolve(seen(repository, READ_ONLY), request)
-    conflicts.resolve(seen(repository), request)
-    assert {path: repository.read("main", path) for path in repository.files()} == expected
-    assert repository.conflicts() == ()
+        conflicts.resolve(seen(replica, READ_ONLY), request)
+    conflicts.resolve(seen(replica), request)
+    assert {path: read_file(replica, "main", path) for path in list_files(replica)} == expected
+    assert open_conflicts.conflicts(replica) == ()
     with pytest.raises(NotFound, match="no longer open"):
-        conflicts.resolve(seen(repository), request)
+        conflicts.resolve(seen(replica), request)
 
 
 def test_a_side_of_a_text_shows_its_lines_and_both_can_be_kept() -> None:
-    repository = in_conflict(*LINES)
-    listed: Any = conflicts.conflicts(seen(repository), "", 0)
+    replica = in_conflict(*LINES)
+    listed: Any = conflicts.conflicts(seen(replica), "", 0)
     [conflict] = listed["conflicts"]
     sides = {side["by"][:3]: side["lines"][1:] for side in conflict["sides"]}
     assert (sides["Bob"], conflict["base"]["lines"][1:]) == (
@@ -173,28 +179,28 @@ def test_a_side_of_a_text_shows_its_lines_and_both_can_be_kept() -> None:
         [" a", "+b", " c"],
     )
     request = {"branch": "main", "conflict": conflict["id"], "take": "both"}
-    conflicts.resolve(seen(repository), request)
+    conflicts.resolve(seen(replica), request)
     first, second = sides
-    assert repository.read("main", "t") == f"a\n{first}\n{second}\nc\n".encode()
+    assert read_file(replica, "main", "t") == f"a\n{first}\n{second}\nc\n".encode()
 
 
 def test_no_route_tells_of_private_branches(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    repository.commit("start", changes={"plan": b"open"})
-    repository.merge()
+    replica = new_repository(tmp_path)
+    commit_changes(replica, "start", {"plan": b"open"})
+    merge(replica)
     unseen = {}
     for name in ("secret", "private"):
-        repository.switch("main")
-        repository.switch(name, create=True)
-        unseen[name] = str(repository.commit(f"{name} words", changes={"plan": name.encode()}))
-        repository.merge()
-        repository.tag(f"{name}-tag")
-    token = new_token(repository, "guest", Rights(move=("main",)))
+        switch(replica, "main")
+        switch(replica, name, create=True)
+        unseen[name] = str(commit_changes(replica, f"{name} words", {"plan": name.encode()}))
+        merge(replica)
+        create_tag(replica, f"{name}-tag")
+    token = new_token(replica, "guest", Rights(move=("main",)))
     headers = {"authorization": f"Bearer {token}"}
     routes = ["commits?rev={}", "commits/{}", "commits/main?base={}", "conflicts?rev={}"]
     routes += ["files?rev={}", "files/plan?content=1&rev={}", "raw/plan?rev={}"]
     with (
-        serving(repository) as url,
+        serving(replica) as url,
         httpx.Client(base_url=url + "api/", headers=headers, timeout=60) as guest,
     ):
         for route in ("status", "refs", "commits?rev=*", *(each.format("main") for each in routes)):
@@ -208,7 +214,7 @@ def test_no_route_tells_of_private_branches(tmp_path: Path) -> None:
                 error = guest.get(route.format(revision)).json()["error"]
                 assert error == missing.replace("none", revision)
         assert guest.get("raw/plan").status_code == 403  # the current branch is private
-        repository.switch("private", detach=True)
+        switch(replica, "private", detach=True)
         assert guest.get("commits/HEAD").status_code == 404
         for route in ("status", "refs", "commits?rev=*"):
             assert unseen["private"] not in guest.get(route).text

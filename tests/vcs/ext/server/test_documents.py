@@ -18,30 +18,37 @@ from servers import Server, new_token, serving
 from waiting import PATIENCE_SECONDS, wait_until
 
 from pyvcs.errors import Usage
-from pyvcs.ext.server import HttpServer
-from pyvcs.repository import Repository
+from pyvcs.ext.server.serve import HttpServer
+from pyvcs.operations.branch import share_branch, switch
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.operations.fsck import check
+from pyvcs.operations.tag import create_tag
+from pyvcs.queries.branches import heads, tip
+from pyvcs.queries.commit_files import read_file
+from pyvcs.queries.revision import resolve_commit
+from pyvcs.replica import Replica
 from pyvcs.sync.protocol.permissions import READ_ONLY, Rights
 
 BOARD = {"title": "Harbour", "cards": [{"id": 1, "text": "paint"}, {"id": 2, "text": "sail"}]}
 
 
 @pytest.fixture
-def repository(tmp_path: Path) -> Repository:
-    repository = new_repository(tmp_path / "notes")
+def replica(tmp_path: Path) -> Replica:
+    replica = new_repository(tmp_path / "notes")
     files = {"board.json": json.dumps(BOARD).encode(), "an/ö.txt": b"one\ntwo\nthree\n"}
-    repository.commit("first", changes=files, author=ADA)
-    return repository
+    commit_changes(replica, "first", files, author=ADA)
+    return replica
 
 
 @pytest.fixture
-def server(repository: Repository) -> Iterator[Server]:
-    with Server(root_of(repository)) as server:
+def server(replica: Replica) -> Iterator[Server]:
+    with Server(root_of(replica)) as server:
         yield server
 
 
 @pytest.fixture
-def ada(server: Server, repository: Repository) -> Iterator[httpx.Client]:
-    with client_of(server, new_token(repository)) as client:
+def ada(server: Server, replica: Replica) -> Iterator[httpx.Client]:
+    with client_of(server, new_token(replica)) as client:
         yield client
 
 
@@ -96,9 +103,7 @@ def test_the_answer_to_an_edit_is_what_others_did(ada: httpx.Client) -> None:
     assert read(ada, rev=seen)["value"] == BOARD
 
 
-def test_many_writers_lose_no_edit_and_leave_one_head(
-    repository: Repository, ada: httpx.Client
-) -> None:
+def test_many_writers_lose_no_edit_and_leave_one_head(replica: Replica, ada: httpx.Client) -> None:
     seen = read(ada)["rev"]
 
     def write(name: str) -> None:
@@ -111,25 +116,25 @@ def test_many_writers_lose_no_edit_and_leave_one_head(
         list(threads.map(write, "abcdef"))
     value = read(ada)["value"]
     assert [value[name] for name in "abcdef"] == [2] * 6
-    assert len(repository.heads()) == 1
+    assert len(heads(replica)) == 1
 
 
 def test_an_edit_sent_again_has_one_effect_also_after_a_restart(
-    repository: Repository, server: Server, ada: httpx.Client
+    replica: Replica, server: Server, ada: httpx.Client
 ) -> None:
     seen = read(ada)["rev"]
     add = {"op": "add", "path": "/cards/-", "value": {"id": 3}}
     first = edit(ada, "1", seen, add)
     edit(ada, "2", first["rev"], replace("/title", "Dock"))
     server.stop()
-    with Server(root_of(repository)) as again, client_of(again, new_token(repository, "b")) as bob:
+    with Server(root_of(replica)) as again, client_of(again, new_token(replica, "b")) as bob:
         assert edit(bob, "1", seen, add)["mine"] == first["mine"]
         assert len(read(bob)["value"]["cards"]) == 3
 
 
 def test_documents_are_created_and_deleted_once(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path / "empty")
-    ada, guest = new_token(repository), new_token(repository, "guest", READ_ONLY)
+    replica = new_repository(tmp_path / "empty")
+    ada, guest = new_token(replica), new_token(replica, "guest", READ_ONLY)
 
     def send(method: str, path: str, token: str = ada, **body: Any) -> Any:
         headers = {"authorization": f"Bearer {token}", "content-type": "application/json"}
@@ -137,17 +142,17 @@ def test_documents_are_created_and_deleted_once(tmp_path: Path) -> None:
         response = httpx.request(method, target, content=content, headers=headers)
         return response.json() if response.is_success else response.status_code
 
-    with serving(repository) as url:
+    with serving(replica) as url:
         assert send("PUT", "board.json", guest, value=BOARD) == 403
         first = send("PUT", "board.json", value=BOARD)["mine"]
-        assert send("PUT", "board.json", value=BOARD)["mine"] == first == str(repository.tip())
+        assert send("PUT", "board.json", value=BOARD)["mine"] == first == str(tip(replica))
         assert send("PUT", "a.md", value="text") == 400  # by now, it needs a rev
         assert send("PUT", "a.md", rev=first, value="text")["text"] is True
         assert send("PUT", "a.md", rev=first, value="another") == 409
         assert send("PUT", "..%2Fa.md", rev=first, value="") == 400
         assert send("PUT", ".pyvcs/config", rev=first, value="") == 400
         odd = {"a.jsonl": 7, "b.md": "\ud800", "a.md/b": "", "a%00": ""}
-        statuses = [send("PUT", path, rev=str(repository.tip()), value=odd[path]) for path in odd]
+        statuses = [send("PUT", path, rev=str(tip(replica)), value=odd[path]) for path in odd]
         assert statuses == [400, 400, 403, 400]
         for number in (3, 4):  # the rules of a live document: both cards, and no question
             add = {"op": "add", "path": "/cards/-", "value": {"id": number}}
@@ -156,12 +161,12 @@ def test_documents_are_created_and_deleted_once(tmp_path: Path) -> None:
         assert send("DELETE", "a.md", guest, rev=edited["rev"]) == 403
         assert send("DELETE", "missing", rev=edited["rev"]) == 404
         deleted = send("DELETE", "a.md", rev=edited["rev"])
-        assert deleted == dict.fromkeys(("mine", "rev"), str(repository.tip()))
+        assert deleted == dict.fromkeys(("mine", "rev"), str(tip(replica)))
         assert send("DELETE", "a.md", rev=edited["rev"]) == deleted
         too_late = send("DELETE", "board.json", rev=first)
     assert [conflict["kind"] for conflict in too_late["conflicts"]] == ["modify/delete"]
     assert len(too_late["value"]["cards"]) == 4
-    assert repository.fsck().is_clean
+    assert check(replica).is_clean
 
 
 def test_an_edit_names_a_commit_because_a_branch_moves(ada: httpx.Client) -> None:
@@ -187,9 +192,9 @@ def test_a_conflict_is_settled_for_all(ada: httpx.Client) -> None:
     assert read(ada)["value"]["title"] == "Pier"
 
 
-def test_the_server_shows_a_suggestion_and_never_accepts_it(repository: Repository) -> None:
-    repository._replica.config.set("merge.accept", "words")
-    with Server(root_of(repository)) as server, client_of(server, new_token(repository)) as ada:
+def test_the_server_shows_a_suggestion_and_never_accepts_it(replica: Replica) -> None:
+    replica.config.set("merge.accept", "words")
+    with Server(root_of(replica)) as server, client_of(server, new_token(replica)) as ada:
         seen = edit(ada, "1", read(ada)["rev"], replace("/title", "Old north Dock"))["rev"]
         edit(ada, "2", seen, replace("/title", "New north Dock"))
         edit(ada, "3", seen, replace("/title", "Old north Pier"))
@@ -197,11 +202,9 @@ def test_the_server_shows_a_suggestion_and_never_accepts_it(repository: Reposito
     assert conflict["suggestion"]["value"] == "New north Pier"
 
 
-def test_a_page_settles_a_deletion_against_an_edit(
-    ada: httpx.Client, repository: Repository
-) -> None:
-    seen = repository.resolve("main")
-    repository.commit("away", changes={"board.json": None}, onto=seen)
+def test_a_page_settles_a_deletion_against_an_edit(ada: httpx.Client, replica: Replica) -> None:
+    seen = resolve_commit(replica, "main")
+    commit_changes(replica, "away", {"board.json": None}, onto=seen)
     edit(ada, "1", str(seen), replace("/title", "Dock"))
     found = read(ada)
     (conflict,) = found["conflicts"]
@@ -213,7 +216,7 @@ def test_a_page_settles_a_deletion_against_an_edit(
 
 
 def test_listeners_hear_of_edits_commits_and_people(
-    repository: Repository, server: Server, ada: httpx.Client
+    replica: Replica, server: Server, ada: httpx.Client
 ) -> None:
     heard: list[Any] = []
 
@@ -230,12 +233,12 @@ def test_listeners_hear_of_edits_commits_and_people(
     wait_until(lambda: news("value") == [BOARD] and bool(news("people")), "the document")
     edit(ada, "1", news("rev")[0], replace("/title", "Harbours"))
     wait_until(lambda: news("ops") == [[splice("/title", 7, 0, "s")]], "the edit")
-    repository.commit("by hand", changes={"board.json": b"[]"}, author=ADA)
+    commit_changes(replica, "by hand", {"board.json": b"[]"}, author=ADA)
     wait_until(lambda: len(news("rev")) == 3, "a commit of another process")
     ada.post("people/board.json", params={"id": "a"}, json={"at": "/title"})
     here = [{"id": "a", "name": "ada", "at": "/title"}]
     wait_until(lambda: news("people")[-1] == here, "where somebody is")
-    repository.commit("gone", changes={"board.json": None}, author=ADA)
+    commit_changes(replica, "gone", {"board.json": None}, author=ADA)
     wait_until(lambda: "no file" in "".join(news("error")), "that it is deleted")
     assert server.stop() == 0  # though somebody listens
     listener.join(60)
@@ -269,15 +272,15 @@ def test_a_hundred_listeners_hear_of_an_edit(ada: httpx.Client) -> None:
     assert asyncio.run(asyncio.wait_for(edit_among(100), PATIENCE_SECONDS)) == ["A"] * 100
 
 
-def test_a_document_of_10_mb_is_edited(ada: httpx.Client, repository: Repository) -> None:
+def test_a_document_of_10_mb_is_edited(ada: httpx.Client, replica: Replica) -> None:
     text = "The harbour is full. " * 500_000
     content = json.dumps({"title": "Harbour", "text": text}).encode()
-    repository.commit("a long board", changes={"board.json": content}, author=ADA)
+    commit_changes(replica, "a long board", {"board.json": content}, author=ADA)
     seen = read(ada)
     assert len(seen["value"]["text"]) > 10_000_000
     answer = edit(ada, "1", seen["rev"], replace("/title", "Dock"))
     assert (answer["ops"], answer["conflicts"]) == ([], [])
-    assert repository.read("main", "board.json") == content.replace(b"Harbour", b"Dock", 1)
+    assert read_file(replica, "main", "board.json") == content.replace(b"Harbour", b"Dock", 1)
 
 
 def test_texts_merge_by_lines(ada: httpx.Client) -> None:
@@ -306,45 +309,43 @@ def test_a_value_tells_who_set_it(ada: httpx.Client) -> None:
     assert file["ops"] == [{**replace("/title", "Dock"), "before": "Harbour"}]
 
 
-def test_lists_files_whose_names_are_not_utf8(repository: Repository, ada: httpx.Client) -> None:
-    commit = repository.commit("odd", changes={b"caf\xe9": b"x"}, author=ADA)
+def test_lists_files_whose_names_are_not_utf8(replica: Replica, ada: httpx.Client) -> None:
+    commit = commit_changes(replica, "odd", {b"caf\xe9": b"x"}, author=ADA)
     assert ada.get("documents").json()["files"] == ["an/ö.txt", "board.json", "caf\ufffd"]
     (file,) = ada.get(f"commits/{commit}").json()["files"]
     assert file["path"] == "caf\ufffd"
     assert read(ada, "caf%E9")["value"] == "x"
-    repository.commit("odder", changes={"two\nlines": b"y"}, author=ADA)
+    commit_changes(replica, "odder", {"two\nlines": b"y"}, author=ADA)
     assert read(ada, "two%0Alines")["value"] == "y"
 
 
-def test_rights_are_those_of_the_token(
-    repository: Repository, server: Server, ada: httpx.Client
-) -> None:
+def test_rights_are_those_of_the_token(replica: Replica, server: Server, ada: httpx.Client) -> None:
     seen = read(ada)["rev"]
-    repository.switch("secret", create=True)
-    hidden = repository.commit("hidden", changes={"plan": b"x"}, author=ADA)
-    repository.switch("main")
-    with client_of(server, new_token(repository, "guest", READ_ONLY)) as guest:
+    switch(replica, "secret", create=True)
+    hidden = commit_changes(replica, "hidden", {"plan": b"x"}, author=ADA)
+    switch(replica, "main")
+    with client_of(server, new_token(replica, "guest", READ_ONLY)) as guest:
         cached = {"if-none-match": ada.get("documents").headers["etag"]}  # in the same browser
         assert guest.get("documents", headers=cached).json()["editable"] is False
         body = {"id": "1", "rev": seen, "ops": []}
         assert guest.post("documents/board.json", json=body).status_code == 403
         assert guest.get("documents/plan", params={"rev": str(hidden)}).status_code == 404
         assert guest.get(f"commits/{hidden}").status_code == 404
-        repository.share_branch("secret")
+        share_branch(replica, "secret")
         assert guest.get(f"commits/{hidden}").status_code == 200
     assert httpx.get(server.url + "api/documents").status_code == 401
 
 
 def test_an_edit_goes_to_the_branch_that_its_page_shows(
-    repository: Repository, server: Server, ada: httpx.Client
+    replica: Replica, server: Server, ada: httpx.Client
 ) -> None:
-    repository.switch("topic", create=True)
-    repository.share_branch("topic")
-    repository.commit("only here", changes={"plan": b"x"}, author=ADA)
-    repository.switch("main")
+    switch(replica, "topic", create=True)
+    share_branch(replica, "topic")
+    commit_changes(replica, "only here", {"plan": b"x"}, author=ADA)
+    switch(replica, "main")
     old = read(ada)
     only_main = edit(ada, "1", old["rev"], replace("/title", "Dock"), branch="main")
-    repository.switch("topic")
+    switch(replica, "topic")
 
     operations = [replace("/cards/0/text", "scrape")]
     body = {"id": "2", "rev": only_main["rev"], "ops": operations}
@@ -352,19 +353,19 @@ def test_an_edit_goes_to_the_branch_that_its_page_shows(
     assert refused.status_code == 404
     assert "add the `branch`" in refused.json()["hint"]
     body["branch"] = "main"
-    with client_of(server, new_token(repository, "guest", Rights(move=("topic",)))) as guest:
+    with client_of(server, new_token(replica, "guest", Rights(move=("topic",)))) as guest:
         assert guest.post("documents/board.json", json=body).status_code == 403
 
     answer = ada.post("documents/board.json", json=body).json()
-    main, topic = (json.loads(repository.read(name, "board.json")) for name in ("main", "topic"))
+    main, topic = (json.loads(read_file(replica, name, "board.json")) for name in ("main", "topic"))
     assert (main["title"], main["cards"][0]["text"]) == ("Dock", "scrape")
     assert topic == BOARD
     assert answer["branch"] == "topic"
     assert {each["path"] for each in answer["ops"]} == {"/title", "/cards/0/text"}
 
     edit(ada, "3", old["rev"], replace("/title", "Quay"), branch="main")  # also in topic's history
-    assert json.loads(repository.read("topic", "board.json"))["title"] == "Quay"
-    assert json.loads(repository.read("main", "board.json"))["title"] == "Dock"
+    assert json.loads(read_file(replica, "topic", "board.json"))["title"] == "Quay"
+    assert json.loads(read_file(replica, "main", "board.json"))["title"] == "Dock"
 
 
 def test_a_request_that_is_invalid_says_why(ada: httpx.Client) -> None:
@@ -384,15 +385,15 @@ def test_a_request_that_is_invalid_says_why(ada: httpx.Client) -> None:
         assert (answer.status_code, bool(answer.json()["error"])) == (status, True), body
 
 
-def test_only_the_origins_that_were_named_may_use_the_server(repository: Repository) -> None:
+def test_only_the_origins_that_were_named_may_use_the_server(replica: Replica) -> None:
     ours, other = {"origin": "http://app.example:5173"}, {"origin": "http://evil.example"}
     asking = {
         "access-control-request-method": "DELETE",
         "access-control-request-headers": "authorization, content-type",
     }
     with (
-        Server(root_of(repository), "--allow-origin", "http://App.example:5173/") as server,
-        client_of(server, new_token(repository)) as ada,
+        Server(root_of(replica), "--allow-origin", "http://App.example:5173/") as server,
+        client_of(server, new_token(replica)) as ada,
     ):
         for site, allowed in ((ours, ours["origin"]), (other, None)):
             responses = [
@@ -409,19 +410,17 @@ def test_only_the_origins_that_were_named_may_use_the_server(repository: Reposit
         )
         assert form.status_code == 400  # a browser sends this type without asking
     with pytest.raises(Usage, match="not an origin"):
-        HttpServer(root_of(repository), "127.0.0.1:0", allow_origins=["app.example"])
+        HttpServer(root_of(replica), "127.0.0.1:0", allow_origins=["app.example"])
 
 
-def test_a_tag_with_a_message_does_not_stop_edits(
-    repository: Repository, ada: httpx.Client
-) -> None:
-    repository._replica.config.set("user.name", "Ada")
-    repository._replica.config.set("user.email", "ada@example.org")
-    repository.tag("v1", message="the first release")
+def test_a_tag_with_a_message_does_not_stop_edits(replica: Replica, ada: httpx.Client) -> None:
+    replica.config.set("user.name", "Ada")
+    replica.config.set("user.email", "ada@example.org")
+    create_tag(replica, "v1", message="the first release")
     operation = {"op": "replace", "path": "/title", "value": "Dock"}
-    edit = {"id": "1", "rev": str(repository.tip()), "ops": [operation]}
+    edit = {"id": "1", "rev": str(tip(replica)), "ops": [operation]}
     assert ada.post("documents/board.json", json=edit).status_code == 200
-    assert json.loads(repository.read("main", "board.json"))["title"] == "Dock"
+    assert json.loads(read_file(replica, "main", "board.json"))["title"] == "Dock"
 
 
 def first_events(url: str, **headers: str) -> list[Any]:
@@ -431,11 +430,11 @@ def first_events(url: str, **headers: str) -> list[Any]:
         return [*map(json.loads, islice(events, 2))]
 
 
-def test_events_tell_nothing_of_private_branches_and_no_address(repository: Repository) -> None:
-    token = new_token(repository, "other", READ_ONLY)
-    with serving(repository, public_read=True) as url:
+def test_events_tell_nothing_of_private_branches_and_no_address(replica: Replica) -> None:
+    token = new_token(replica, "other", READ_ONLY)
+    with serving(replica, public_read=True) as url:
         assert [each["name"] for each in first_events(url)[1]["people"]] == ["guest"]
-        repository.switch("private", create=True)
+        switch(replica, "private", create=True)
         with_token = first_events(url, authorization=f"Bearer {token}")
         for news, people in (with_token, first_events(url)):
             assert (news["rev"], bool(news["error"]), people) == ("", True, {"people": []})

@@ -22,24 +22,30 @@ from pyvcs.merge.json.value import Json
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import apply_changes
+from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.heads import with_heads
-from pyvcs.repository import Repository
+from pyvcs.queries.branches import tip
+from pyvcs.queries.commit_files import read_commit, read_file
+from pyvcs.queries.log import log
+from pyvcs.queries.revision import resolve_commit
+from pyvcs.replica import Replica
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS
+from pyvcs.sync.sync import sync
 
 BOARD = {"title": "Harbour", "cards": [{"id": n, "text": f"card {n}"} for n in range(5)]}
 
 
 @pytest.fixture
-def repository() -> Repository:
-    repository = Repository.in_memory()
-    repository._replica.makes_server_merges = True
-    repository.commit("first", changes={"board.json": json.dumps(BOARD).encode()}, author=ADA)
-    return repository
+def replica() -> Replica:
+    replica = Replica.in_memory()
+    replica.makes_server_merges = True
+    commit_changes(replica, "first", {"board.json": json.dumps(BOARD).encode()}, author=ADA)
+    return replica
 
 
-def send(repository: Repository, *edits: tuple[str, str, Json]) -> list[Any]:
+def send(replica: Replica, *edits: tuple[str, str, Json]) -> list[Any]:
     """Send edits at once: the id, the pointer and the new value of each."""
-    reader, seen = DocumentReader(repository._replica), str(repository.tip())
+    reader, seen = DocumentReader(replica), str(tip(replica))
     documents = Documents(reader, ALL_RIGHTS, "ada")
     bodies: list[Json] = [
         {"id": number, "rev": seen, "ops": [{"op": "replace", "path": pointer, "value": value}]}
@@ -48,30 +54,30 @@ def send(repository: Repository, *edits: tuple[str, str, Json]) -> list[Any]:
     return edit_together(reader, [EditRequest(documents, b"board.json", body) for body in bodies])
 
 
-def test_each_page_receives_the_edits_of_the_others(repository: Repository) -> None:
-    responses = send(repository, *((f"{n}", f"/cards/{n}/text", f"card {n}!") for n in range(5)))
-    assert [each["rev"] for each in responses] == [str(repository.tip())] * 5
+def test_each_page_receives_the_edits_of_the_others(replica: Replica) -> None:
+    responses = send(replica, *((f"{n}", f"/cards/{n}/text", f"card {n}!") for n in range(5)))
+    assert [each["rev"] for each in responses] == [str(tip(replica))] * 5
     for n, response in enumerate(responses):
         assert response["ops"] == [
             {"op": "splice", "path": f"/cards/{m}/text", "at": 6, "remove": 0, "value": "!"}
             for m in range(5)
             if m != n
         ]
-    assert len(repository._replica.refs.branch("main").heads) == 1
-    assert len(list(repository._replica.ref_store.operations())) == 2
+    assert len(replica.refs.branch("main").heads) == 1
+    assert len(list(replica.ref_store.operations())) == 2
 
 
-def test_an_invalid_edit_does_not_stop_the_others(repository: Repository) -> None:
-    bad, good = send(repository, ("1", "/nothing/here", 1), ("2", "/title", "Dock"))
+def test_an_invalid_edit_does_not_stop_the_others(replica: Replica) -> None:
+    bad, good = send(replica, ("1", "/nothing/here", 1), ("2", "/title", "Dock"))
     assert isinstance(bad, InvalidObject)
-    assert good["rev"] == str(repository.tip())
-    assert json.loads(repository.read("main", "board.json"))["title"] == "Dock"
+    assert good["rev"] == str(tip(replica))
+    assert json.loads(read_file(replica, "main", "board.json"))["title"] == "Dock"
 
 
-def test_if_all_are_invalid_nothing_is_committed(repository: Repository) -> None:
-    before = repository._replica.refs
-    assert all(isinstance(each, PyvcsError) for each in send(repository, ("1", "/a/b", 1)))
-    assert repository._replica.refs == before
+def test_if_all_are_invalid_nothing_is_committed(replica: Replica) -> None:
+    before = replica.refs
+    assert all(isinstance(each, PyvcsError) for each in send(replica, ("1", "/a/b", 1)))
+    assert replica.refs == before
 
 
 @pytest.mark.parametrize(
@@ -79,10 +85,10 @@ def test_if_all_are_invalid_nothing_is_committed(repository: Repository) -> None
     [{"at": 8}, {"at": -1}, {"remove": -1}, {"at": True}, {"value": 1}, {"path": "/cards"}],
     ids=str,
 )
-def test_a_splice_that_does_not_fit_is_refused(repository: Repository, wrong: Any) -> None:
-    reader = DocumentReader(repository._replica)
+def test_a_splice_that_does_not_fit_is_refused(replica: Replica, wrong: Any) -> None:
+    reader = DocumentReader(replica)
     splice = {"op": "splice", "path": "/title", "at": 1, "remove": 0, "value": "x", **wrong}
-    body: Json = {"id": "1", "rev": str(repository.tip()), "ops": [splice]}
+    body: Json = {"id": "1", "rev": str(tip(replica)), "ops": [splice]}
     request = EditRequest(Documents(reader, ALL_RIGHTS, "ada"), b"board.json", body)
     assert isinstance(edit_together(reader, [request])[0], InvalidObject | Usage)
 
@@ -97,9 +103,9 @@ def test_a_string_with_too_many_changes_is_replaced() -> None:
     assert [*with_splices(compare_json(old, new))] == [Operation("replace", "", new)]
 
 
-def visit(repository: Repository, seen: str, **fields: Json) -> Any:
+def visit(replica: Replica, seen: str, **fields: Json) -> Any:
     """Send the edit that counts the first visit."""
-    reader = DocumentReader(repository._replica)
+    reader = DocumentReader(replica)
     patch: Json = {"op": "replace", "path": "/visits", "value": 1}
     body: Json = {"id": "1", "rev": seen, "ops": [patch], **fields}
     request = EditRequest(Documents(reader, ALL_RIGHTS, "ada"), b"count.json", body)
@@ -107,66 +113,64 @@ def visit(repository: Repository, seen: str, **fields: Json) -> Any:
 
 
 @pytest.fixture
-def seen(repository: Repository) -> str:
+def seen(replica: Replica) -> str:
     rules = b'version = 1\n[[file]]\npath = "count.json"\n'
     rules += b'[[file.place]]\npointer = "/visits"\nmerge = "counter"\n'
     changes = {".pyvcs.toml": rules, "count.json": b'{"visits": 0}'}
-    return str(repository.commit("count", changes=changes, author=ADA))
+    return str(commit_changes(replica, "count", changes, author=ADA))
 
 
 @pytest.mark.parametrize("fields", [{}, {"time": 1_700_000_000_000}])
 def test_an_edit_that_reaches_two_servers_has_one_effect(
-    repository: Repository, seen: str, fields: dict[str, Json]
+    replica: Replica, seen: str, fields: dict[str, Json]
 ) -> None:
-    other = Repository.in_memory()
-    other.sync(repository)
-    other._replica.now_ms = lambda: 4_000_000_000_000
-    assert visit(repository, seen, **fields) == visit(other, seen, **fields)
-    other.sync(repository)
-    assert json.loads(other.read("main", "count.json")) == {"visits": 1}
+    other = Replica.in_memory()
+    sync(other, replica)
+    other.now_ms = lambda: 4_000_000_000_000
+    assert visit(replica, seen, **fields) == visit(other, seen, **fields)
+    sync(other, replica)
+    assert json.loads(read_file(other, "main", "count.json")) == {"visits": 1}
 
 
-def test_an_edit_has_the_time_of_its_request(repository: Repository, seen: str) -> None:
+def test_an_edit_has_the_time_of_its_request(replica: Replica, seen: str) -> None:
     for wrong in (-1, 2**48, True, 1.5, "now"):
-        assert isinstance(visit(repository, seen, time=wrong), Usage)
-    visit(repository, seen, time=1_700_000_000_999)
-    edit, before = (repository.read_commit(name) for name in ("main", seen))
+        assert isinstance(visit(replica, seen, time=wrong), Usage)
+    visit(replica, seen, time=1_700_000_000_999)
+    edit, before = (read_commit(replica, name) for name in ("main", seen))
     assert edit.authored.seconds == edit.committed.seconds == 1_700_000_000
     assert edit.clock > before.clock
 
 
-def test_an_edit_sent_twice_at_once_has_one_effect(repository: Repository) -> None:
-    one, again = send(repository, ("1", "/title", "Dock"), ("1", "/title", "Dock"))
+def test_an_edit_sent_twice_at_once_has_one_effect(replica: Replica) -> None:
+    one, again = send(replica, ("1", "/title", "Dock"), ("1", "/title", "Dock"))
     assert one == again
-    assert len(list(repository.log())) == 2
+    assert len(list(log(replica))) == 2
 
 
-def test_other_edits_with_the_same_id_have_their_effect(repository: Repository) -> None:
-    send(repository, ("1", "/title", "Dock"), ("1", "/cards/0/text", "scrape"))
-    board = json.loads(repository.read("main", "board.json"))
+def test_other_edits_with_the_same_id_have_their_effect(replica: Replica) -> None:
+    send(replica, ("1", "/title", "Dock"), ("1", "/cards/0/text", "scrape"))
+    board = json.loads(read_file(replica, "main", "board.json"))
     assert (board["title"], board["cards"][0]["text"]) == ("Dock", "scrape")
 
 
-def test_an_edit_of_a_version_a_thousand_commits_ago_merges(repository: Repository) -> None:
-    seen = repository.resolve("main")
-    tip, first = seen, repository._replica.store.commit(seen)
-    with StoreWriter(repository._replica.store) as writer:
+def test_an_edit_of_a_version_a_thousand_commits_ago_merges(replica: Replica) -> None:
+    seen = resolve_commit(replica, "main")
+    tip, first = seen, replica.store.commit(seen)
+    with StoreWriter(replica.store) as writer:
         for number in range(1_000):
             value = {**BOARD, "cards": [{"id": 0, "text": f"edit {number}"}]}
             file = Mode.FILE, writer.put(json.dumps(value).encode())
-            tree = apply_changes(
-                repository._replica.store, writer, first.tree, {b"board.json": file}
-            )
+            tree = apply_changes(replica.store, writer, first.tree, {b"board.json": file})
             clock = replace(first.clock, counter=number + 1)
             tip = writer.put(replace(first, tree=tree, parents=(tip,), clock=clock))
         writer.publish()
-    refs = repository._replica.refs
-    with repository._replica.transaction("commit") as tx:
-        tx.commit(with_heads(repository._replica, refs, "main", [tip]), "a thousand edits")
-    reader = DocumentReader(repository._replica)
+    refs = replica.refs
+    with replica.transaction("commit") as tx:
+        tx.commit(with_heads(replica, refs, "main", [tip]), "a thousand edits")
+    reader = DocumentReader(replica)
     patch: Json = {"op": "replace", "path": "/title", "value": "Dock"}
     body: Json = {"id": "1", "rev": str(seen), "ops": [patch]}
     documents = Documents(reader, ALL_RIGHTS, "ada")
     edit_together(reader, [EditRequest(documents, b"board.json", body)])
-    board = json.loads(repository.read("main", "board.json"))
+    board = json.loads(read_file(replica, "main", "board.json"))
     assert board == {"title": "Dock", "cards": [{"id": 0, "text": "edit 999"}]}

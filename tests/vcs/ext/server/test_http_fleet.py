@@ -17,8 +17,12 @@ from servers import Server
 
 from pyvcs.errors import ConnectionLost, Locked
 from pyvcs.ext.server.tokens import TokenStore
-from pyvcs.repository import Repository
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.queries.branches import tip
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS
+from pyvcs.sync.sync import sync
 
 SIZE, ROUNDS = 3, 8
 MAX_TALK = 20_000
@@ -30,18 +34,16 @@ class Member:
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         here = self.open()
-        self.token = TokenStore(here._replica.backend).add(
-            "all", ALL_RIGHTS, now_ms=here._replica.now_ms()
-        )[1]
+        self.token = TokenStore(here.backend).add("all", ALL_RIGHTS, now_ms=here.now_ms())[1]
         self.server = Server(folder)
 
-    def open(self) -> Repository:
-        return Repository.open(os.fspath(self.folder), search=False)
+    def open(self) -> Replica:
+        return Replica.open(os.fspath(self.folder), search=False)
 
     def sync(self, peer: Member, port: int) -> bool:
         """Sync through a port that leads to a peer; whether that went to its end."""
         try:
-            self.open().sync(f"http://{LOOPBACK}:{port}/", token=peer.token)
+            sync(self.open(), f"http://{LOOPBACK}:{port}/", token=peer.token)
         except (ConnectionLost, Locked):
             return False
         return True
@@ -53,11 +55,11 @@ class Member:
 
 
 def members_of(folder: Path) -> list[Member]:
-    first = Repository.init(os.fspath(folder / "0"), bare=True)
-    first.commit("first", changes=first_files(), author=ADA)
+    first = Replica.init(os.fspath(folder / "0"), bare=True)
+    commit_changes(first, "first", first_files(), author=ADA)
     paths = [folder / str(number) for number in range(SIZE)]
     for path in paths[1:]:
-        Repository.clone(os.fspath(paths[0]), os.fspath(path), bare=True)
+        clone(os.fspath(paths[0]), os.fspath(path), bare=True)
     return [Member(path) for path in paths]
 
 
@@ -99,10 +101,7 @@ def talk_badly(members: list[Member], rng: random.Random, faults: Counter[str]) 
 def settle(members: list[Member]) -> int:
     """Once around a ring is enough for the last to know all, and once more for all to."""
     rounds = 0
-    while any(
-        each.open()._replica.refs.branches != members[0].open()._replica.refs.branches
-        for each in members
-    ):
+    while any(each.open().refs.branches != members[0].open().refs.branches for each in members):
         rounds += 1
         assert rounds <= 2, "not settled after two rounds"
         for number, member in enumerate(members):
@@ -128,7 +127,7 @@ def test_a_fleet_of_servers_settles_and_loses_no_edit(tmp_path: Path) -> None:
         for member in members:
             member.server.kill()
     replicas = [member.open() for member in members]
-    assert len({each.tip("main") for each in replicas}) == 1
+    assert len({tip(each, "main") for each in replicas}) == 1
     assert_whole(replicas)
     assert edits_made(replicas[0]) == made
     told = edits_told(replicas[0])

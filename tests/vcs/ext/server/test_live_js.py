@@ -12,6 +12,8 @@ from people import ADA, new_repository
 from servers import new_token, serving
 from waiting import PATIENCE_SECONDS
 
+from pyvcs.operations.commit_changes import commit_changes
+
 RULES = b"""version = 1
 [[file]]
 path = "count.json"
@@ -21,13 +23,13 @@ place = [{pointer = "/visits", merge = "counter"}]
 
 @pytest.mark.skipif(shutil.which("node") is None, reason="apt install nodejs")
 def test_live_js_works_in_node(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
+    replica = new_repository(tmp_path)
     files = {".pyvcs.toml": RULES, "count.json": b'{"visits": 0}'}
-    repository.commit("first", changes=files, author=ADA)
-    with serving(repository) as url:
+    commit_changes(replica, "first", files, author=ADA)
+    with serving(replica) as url:
         subprocess.run(
             ["node", Path(__file__).with_name("live_js.mjs")],
-            env={**os.environ, "SERVER": url, "TOKEN": new_token(repository)},
+            env={**os.environ, "SERVER": url, "TOKEN": new_token(replica)},
             timeout=PATIENCE_SECONDS,
             check=True,
         )

@@ -16,7 +16,8 @@ from servers import new_token, serving
 from waiting import PATIENCE_SECONDS
 
 import pyvcs
-from pyvcs.repository import Repository
+from pyvcs.queries.commit_files import read_file
+from pyvcs.replica import Replica
 
 TSC = os.environ.get("PYVCS_TSC", "")
 [EXAMPLE] = re.findall(r"(?s)```js\n(.*?)```", (ROOT / "docs/live.md").read_text(encoding="utf-8"))
@@ -30,42 +31,42 @@ const wrong = () => board.edit({op: 'move', path: '/cards/0'});
 
 
 @pytest.fixture
-def repository(tmp_path: Path) -> Repository:
+def replica(tmp_path: Path) -> Replica:
     return new_repository(tmp_path / "notes")
 
 
-def example_for(url: str, repository: Repository) -> str:
+def example_for(url: str, replica: Replica) -> str:
     """Return the example of the docs, with the names that it uses."""
-    names = json.dumps({"server": url, "token": new_token(repository)})
+    names = json.dumps({"server": url, "token": new_token(replica)})
     return f"const {{server, token}} = {names}, show = console.log;\n{EXAMPLE}"
 
 
 @pytest.mark.skipif(not TSC, reason="`make test-npm` installs TypeScript")
-def test_the_package_has_types_and_runs_in_node(repository: Repository, tmp_path: Path) -> None:
+def test_the_package_has_types_and_runs_in_node(replica: Replica, tmp_path: Path) -> None:
     def run(*command: str | Path) -> None:
         subprocess.run(command, cwd=tmp_path, check=True, timeout=PATIENCE_SECONDS)
 
     (tmp_path / "package.json").write_text('{"type": "module"}')
     run("npm", "pack", ROOT / "vcs/ext/server/page")
     run("npm", "install", "--offline", f"./pyvcs-live-{pyvcs.__version__}.tgz")
-    with serving(repository) as url:
-        (tmp_path / "app.ts").write_text(example_for(url, repository) + TYPED)
+    with serving(replica) as url:
+        (tmp_path / "app.ts").write_text(example_for(url, replica) + TYPED)
         options = ["--strict", "--module", "nodenext", "--target", "es2022"]
         run(TSC, *options, "app.ts")
         run("node", "app.js")
-    assert json.loads(repository.read("main", "plan.json")) == PLAN
+    assert json.loads(read_file(replica, "main", "plan.json")) == PLAN
 
 
 @needs_chromium
-def test_a_page_from_another_origin_edits(repository: Repository, tmp_path: Path) -> None:
+def test_a_page_from_another_origin_edits(replica: Replica, tmp_path: Path) -> None:
     with (
         serving(new_repository(tmp_path / "other")) as origin,
-        serving(repository, allow_origins=[origin.rstrip("/")]) as url,
+        serving(replica, allow_origins=[origin.rstrip("/")]) as url,
         open_browser() as browser,
     ):
         page = browser.new_context(bypass_csp=True).new_page()
         page.goto(origin + "healthz")
-        script = example_for(url, repository).replace("'pyvcs-live'", f"'{url}live.js'")
+        script = example_for(url, replica).replace("'pyvcs-live'", f"'{url}live.js'")
         page.add_script_tag(type="module", content=script + "window.isDone = true;")
         page.wait_for_function("() => window.isDone", timeout=1000 * PATIENCE_SECONDS)
-    assert json.loads(repository.read("main", "plan.json")) == PLAN
+    assert json.loads(read_file(replica, "main", "plan.json")) == PLAN

@@ -12,8 +12,10 @@ from hypothesis import HealthCheck, given, settings
 from people import ADA, new_repository, root_of
 from servers import Server, new_token
 
+from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.fsck import check
-from pyvcs.repository import Repository
+from pyvcs.queries.branches import tip
+from pyvcs.replica import Replica
 
 schemathesis = pytest.importorskip("schemathesis")
 checks = pytest.importorskip("schemathesis.specs.openapi.checks")
@@ -33,26 +35,26 @@ OPERATIONS = {
 
 
 @pytest.fixture(scope="module")
-def repository(tmp_path_factory: pytest.TempPathFactory) -> Repository:
-    repository = new_repository(tmp_path_factory.mktemp("notes"))
-    repository.commit(
-        "first", changes={"data": b'{"a": [1, {"b": 2}]}', "text": b"one\n"}, author=ADA
+def replica(tmp_path_factory: pytest.TempPathFactory) -> Replica:
+    replica = new_repository(tmp_path_factory.mktemp("notes"))
+    commit_changes(
+        replica, "first", {"data": b'{"a": [1, {"b": 2}]}', "text": b"one\n"}, author=ADA
     )
-    return repository
+    return replica
 
 
 @pytest.fixture(scope="module")
-def server(repository: Repository) -> Iterator[tuple[str, dict[str, str]]]:
-    with Server(root_of(repository), "--max-rate", "1000000") as server:
-        yield server.url.rstrip("/"), {"Authorization": f"Bearer {new_token(repository)}"}
-    assert check(Repository.open(root_of(repository))._replica).is_clean
+def server(replica: Replica) -> Iterator[tuple[str, dict[str, str]]]:
+    with Server(root_of(replica), "--max-rate", "1000000") as server:
+        yield server.url.rstrip("/"), {"Authorization": f"Bearer {new_token(replica)}"}
+    assert check(Replica.open(root_of(replica))).is_clean
 
 
 @pytest.mark.parametrize("name", OPERATIONS)
 def test_every_response_fits_the_document(
-    name: str, repository: Repository, server: tuple[str, dict[str, str]]
+    name: str, replica: Replica, server: tuple[str, dict[str, str]]
 ) -> None:
-    (url, headers), seen = server, str(repository.tip())
+    (url, headers), seen = server, str(tip(replica))
 
     @settings(max_examples=25, deadline=None, suppress_health_check=list(HealthCheck))
     @given(case=OPERATIONS[name].as_strategy())

@@ -11,14 +11,20 @@ from contextlib import suppress
 from typing import Any
 
 import pytest
-from browsers import Person, launch, needs_chromium, open_browser, sync_api
+from browsers import USE_NETWORK, Person, launch, needs_chromium, open_browser, sync_api
 from house import ROOT
 from people import ADA, new_repository, root_of
 from servers import Server, new_token
 from waiting import wait_until
 
+from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.errors import NothingToCommit
-from pyvcs.repository import Repository
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.operations.undo import undo
+from pyvcs.queries.commit_files import list_files, read_file
+from pyvcs.queries.log import log
+from pyvcs.queries.revision import resolve_commit
+from pyvcs.replica import Replica
 
 pytestmark = needs_chromium
 
@@ -27,33 +33,31 @@ RULES = b'version = 1\nlive = ["/live/**"]\n'
 
 
 @pytest.fixture(scope="module")
-def repository(tmp_path_factory: pytest.TempPathFactory) -> Repository:
+def replica(tmp_path_factory: pytest.TempPathFactory) -> Replica:
     return new_repository(tmp_path_factory.mktemp("notes"))
 
 
 @pytest.fixture(scope="module")
-def visitors(repository: Repository) -> Iterator[tuple[Person, Person]]:
+def visitors(replica: Replica) -> Iterator[tuple[Person, Person]]:
     """Two people with browsers of their own at one server: both take a while to start."""
-    repository.commit("first", changes={"board.json": b"{}"}, author=ADA)
+    commit_changes(replica, "first", {"board.json": b"{}"}, author=ADA)
     with (
-        Server(root_of(repository)) as server,
+        Server(root_of(replica)) as server,
         open_browser() as one,
         launch(one.browser_type) as other,
     ):
         # Most pages come by HTTP from another machine. There, browsers lack some functions.
         url = server.url.replace("127.0.0.1", "notes.test")
-        ada = Person(one, url, new_token(repository, "ada"))
-        yield ada, Person(other, url, new_token(repository, "bob"))
+        ada = Person(one, url, new_token(replica, "ada"))
+        yield ada, Person(other, url, new_token(replica, "bob"))
 
 
 @pytest.fixture
-def people(
-    visitors: tuple[Person, Person], repository: Repository
-) -> Iterator[tuple[Person, Person]]:
+def people(visitors: tuple[Person, Person], replica: Replica) -> Iterator[tuple[Person, Person]]:
     """The two, with a new board open."""
     board = json.dumps({"title": "Harbour", "cards": CARDS}).encode()
     with suppress(NothingToCommit):
-        repository.commit("new board", changes={"board.json": board}, author=ADA)
+        commit_changes(replica, "new board", {"board.json": board}, author=ADA)
     for person in visitors:
         person.go("#/file/board.json")
         person.sees("/title", "Harbour")
@@ -64,23 +68,23 @@ def people(
         assert person.errors == []
 
 
-def board_of(repository: Repository) -> Any:
-    return json.loads(repository.read("main", "board.json"))
+def board_of(replica: Replica) -> Any:
+    return json.loads(read_file(replica, "main", "board.json"))
 
 
 def test_a_link_with_a_token_works_where_the_page_is_open(
-    visitors: tuple[Person, Person], repository: Repository
+    visitors: tuple[Person, Person], replica: Replica
 ) -> None:
     page = visitors[0].context.browser.new_context().new_page()
     page.goto(visitors[0].url)
     sync_api.expect(page.get_by_text("Open this repository")).to_be_visible()
-    page.goto(f"{visitors[0].url}#token={new_token(repository, 'cleo')}")
+    page.goto(f"{visitors[0].url}#token={new_token(replica, 'cleo')}")
     sync_api.expect(page.locator("#files")).to_contain_text("board.json")
     page.context.close()
 
 
 def test_an_edit_shows_elsewhere_and_leaves_the_caret(
-    people: tuple[Person, Person], repository: Repository
+    people: tuple[Person, Person], replica: Replica
 ) -> None:
     ada, bob = people
     bob.field("/title").focus()
@@ -95,23 +99,23 @@ def test_an_edit_shows_elsewhere_and_leaves_the_caret(
     ada.page.click('.member[data-pointer="/cards/0"] > .tools [title=Remove]')
     sync_api.expect(bob.field("/cards/1/text")).to_have_count(0)
     bob.page.keyboard.type("set ")  # the row moved up, with the caret in it
-    wait_until(lambda: board_of(repository)["cards"] == [{"id": 2, "text": "set sail"}], "the card")
+    wait_until(lambda: board_of(replica)["cards"] == [{"id": 2, "text": "set sail"}], "the card")
 
 
 def test_a_number_can_be_typed_digit_by_digit(
-    people: tuple[Person, Person], repository: Repository
+    people: tuple[Person, Person], replica: Replica
 ) -> None:
     ada, bob = people
     ada.field("/cards/0/id").fill("")
     bob.field("/title").fill("Pier")
     ada.sees("/title", "Pier")
     ada.page.keyboard.type("-12.05")
-    wait_until(lambda: board_of(repository)["cards"][0]["id"] == -12.05, "the number")
+    wait_until(lambda: board_of(replica)["cards"][0]["id"] == -12.05, "the number")
     bob.sees("/cards/0/id", "-12.05")
 
 
 def test_an_edit_made_offline_merges_and_a_conflict_is_settled_for_all(
-    people: tuple[Person, Person], repository: Repository
+    people: tuple[Person, Person], replica: Replica
 ) -> None:
     ada, bob = people
     tab = bob.open("#/file/board.json")
@@ -133,12 +137,12 @@ def test_an_edit_made_offline_merges_and_a_conflict_is_settled_for_all(
     for page in (ada.page, bob.page, tab):
         sync_api.expect(page.locator(".conflict")).to_have_count(0)
     ada.sees("/title", "Pier")
-    assert board_of(repository)["title"] == "Pier"
-    assert repository.conflicts() == ()
+    assert board_of(replica)["title"] == "Pier"
+    assert conflicts(replica) == ()
 
 
 def test_a_suggestion_waits_until_a_person_accepts_it(
-    people: tuple[Person, Person], repository: Repository
+    people: tuple[Person, Person], replica: Replica
 ) -> None:
     ada, bob = people
     ada.field("/title").fill("Old north Harbour")
@@ -147,19 +151,19 @@ def test_a_suggestion_waits_until_a_person_accepts_it(
     ada.context.set_offline(True)
     ada.field("/title").fill("New north Harbour")
     bob.field("/title").fill("Old north Pier")
-    wait_until(lambda: board_of(repository)["title"] == "Old north Pier", "the title")
+    wait_until(lambda: board_of(replica)["title"] == "Old north Pier", "the title")
     ada.context.set_offline(False)
     suggestion = bob.page.locator(".suggestion")
     sync_api.expect(suggestion).to_contain_text("New north Pier")
     suggestion.get_by_text("Accept").click()
     sync_api.expect(ada.page.locator(".conflict")).to_have_count(0)
     ada.sees("/title", "New north Pier")
-    assert repository.conflicts() == ()
+    assert conflicts(replica) == ()
 
 
 @pytest.mark.parametrize("leaves", [False, True])
 def test_edits_of_a_version_that_was_undone_can_still_be_copied(
-    people: tuple[Person, Person], repository: Repository, leaves: bool
+    people: tuple[Person, Person], replica: Replica, leaves: bool
 ) -> None:
     ada, bob = people
     bob.field("/title").fill("Pier")
@@ -167,7 +171,7 @@ def test_edits_of_a_version_that_was_undone_can_still_be_copied(
     ada.sees_state("Saved")
     ada.context.set_offline(True)
     ada.field("/cards/0/text").fill("a long story")
-    repository.undo()
+    undo(replica)
     if leaves:
         ada.go("#/")
     ada.context.set_offline(False)
@@ -189,7 +193,7 @@ def test_the_history_of_a_value_says_that_it_needs_the_server(
 
 
 def test_edits_are_saved_after_their_document_was_left(
-    people: tuple[Person, Person], repository: Repository
+    people: tuple[Person, Person], replica: Replica
 ) -> None:
     ada, _ = people
     ada.context.set_offline(True)
@@ -199,8 +203,8 @@ def test_edits_are_saved_after_their_document_was_left(
     ada.field("/title").fill("Pier")
     ada.go("#/")
     ada.context.set_offline(False)
-    wait_until(lambda: board_of(repository)["title"] == "Pier", "the edits")
-    assert len(board_of(repository)["cards"]) == 3
+    wait_until(lambda: board_of(replica)["title"] == "Pier", "the edits")
+    assert len(board_of(replica)["cards"]) == 3
 
 
 def test_a_page_that_fails_late_does_not_replace_the_one_that_is_open(
@@ -232,7 +236,7 @@ def test_a_page_that_was_opened_offline_loads_once_there_is_a_network(
 
 
 def test_what_was_not_saved_survives_a_reload(
-    people: tuple[Person, Person], repository: Repository
+    people: tuple[Person, Person], replica: Replica
 ) -> None:
     ada, bob = people
     ada.page.route("**/api/documents/**", lambda route: route.abort())
@@ -244,11 +248,11 @@ def test_what_was_not_saved_survives_a_reload(
     ada.page.reload()
     ada.sees("/title", "Pier")
     ada.sees("/cards/0/text", "scrape")
-    wait_until(lambda: board_of(repository)["title"] == "Pier", "the edit")
+    wait_until(lambda: board_of(replica)["title"] == "Pier", "the edit")
 
 
 def test_the_text_of_a_document_is_saved_once_it_is_json(
-    people: tuple[Person, Person], repository: Repository
+    people: tuple[Person, Person], replica: Replica
 ) -> None:
     ada, bob = people
     ada.page.click("text=Text")
@@ -259,8 +263,8 @@ def test_the_text_of_a_document_is_saved_once_it_is_json(
     bob.sees_state("Saved")
     text.fill(json.dumps({"title": "Pier", "cards": CARDS}))
     bob.sees("/title", "Pier")
-    assert board_of(repository)["cards"][0]["text"] == "scrape"
-    repository.commit("gone", changes={"board.json": None}, author=ADA)
+    assert board_of(replica)["cards"][0]["text"] == "scrape"
+    commit_changes(replica, "gone", {"board.json": None}, author=ADA)
     bob.sees_state("has no file")
 
 
@@ -281,40 +285,40 @@ def test_a_text_that_was_left_unfinished_is_shown_again(people: tuple[Person, Pe
 
 
 def test_a_deletion_that_was_undone_leaves_no_error(
-    people: tuple[Person, Person], repository: Repository
+    people: tuple[Person, Person], replica: Replica
 ) -> None:
     ada, bob = people
-    repository.commit("gone", changes={"board.json": None}, author=ADA)
+    commit_changes(replica, "gone", {"board.json": None}, author=ADA)
     ada.sees_state("has no file")
-    repository.undo()
+    undo(replica)
     ada.sees_state("Saved")
     ada.field("/title").fill("Pier")
     bob.sees("/title", "Pier")
 
 
 def test_a_file_that_the_other_deleted_can_be_let_go(
-    people: tuple[Person, Person], repository: Repository
+    people: tuple[Person, Person], replica: Replica
 ) -> None:
     ada, _ = people
-    seen = repository.resolve("main")
-    repository.commit("away", changes={"board.json": None}, onto=seen, author=ADA)
+    seen = resolve_commit(replica, "main")
+    commit_changes(replica, "away", {"board.json": None}, onto=seen, author=ADA)
     ada.field("/title").fill("Pier")
     conflict = ada.page.locator(".conflict")
     sync_api.expect(conflict).to_contain_text("deleted")
     ada.page.click('.sides > div:has-text("(nothing)") button')
     sync_api.expect(conflict).to_have_count(0)
     ada.sees_state("has no file 'board.json'")
-    assert repository.files() == []
+    assert list_files(replica) == []
 
 
 def test_a_file_that_both_renamed_gets_one_name_with_a_click(
-    people: tuple[Person, Person], repository: Repository
+    people: tuple[Person, Person], replica: Replica
 ) -> None:
     ada, bob = people
-    seen, text = repository.resolve("main"), repository.read("main", "board.json")
+    seen, text = resolve_commit(replica, "main"), read_file(replica, "main", "board.json")
     for name in ("pier.json", "quay.json"):
         changes = {"board.json": None, name: text}
-        repository.commit(f"now {name}", changes=changes, onto=seen, author=ADA)
+        commit_changes(replica, f"now {name}", changes, onto=seen, author=ADA)
     for person in people:
         person.go("#/file/quay.json")
         conflict = person.page.locator(".conflict")
@@ -323,8 +327,8 @@ def test_a_file_that_both_renamed_gets_one_name_with_a_click(
     sync_api.expect(ada.page.locator("h1")).to_have_text("pier.json")
     ada.sees("/title", "Harbour")
     bob.sees_state("has no file 'quay.json'")
-    assert repository.files() == ["pier.json"]
-    repository.commit("back", changes={"pier.json": None}, author=ADA)
+    assert list_files(replica) == ["pier.json"]
+    commit_changes(replica, "back", {"pier.json": None}, author=ADA)
 
 
 def compose(person: Person) -> Any:
@@ -339,11 +343,11 @@ def compose(person: Person) -> Any:
 
 
 def test_a_list_of_files_that_comes_late_leaves_an_unfinished_word(
-    people: tuple[Person, Person], repository: Repository
+    people: tuple[Person, Person], replica: Replica
 ) -> None:
     _, bob = people
     late: list[Any] = []
-    repository.commit("pier", changes={"pier.json": b"{}"}, author=ADA)
+    commit_changes(replica, "pier", {"pier.json": b"{}"}, author=ADA)
     bob.page.route("**/api/documents", lambda route: late.append(route))
     bob.go("#/")
     bob.go("#/file/board.json")
@@ -355,12 +359,12 @@ def test_a_list_of_files_that_comes_late_leaves_an_unfinished_word(
     bob.page.unroute("**/api/documents")
     sync_api.expect(bob.page.locator("#files")).to_contain_text("pier.json")
     keyboard.send("Input.insertText", {"text": "港"})
-    wait_until(lambda: board_of(repository)["title"] == "Harbour港", "the whole word")
-    repository.commit("no pier", changes={"pier.json": None}, author=ADA)
+    wait_until(lambda: board_of(replica)["title"] == "Harbour港", "the whole word")
+    commit_changes(replica, "no pier", {"pier.json": None}, author=ADA)
 
 
 def test_an_input_method_loses_no_edit_of_the_other(
-    people: tuple[Person, Person], repository: Repository
+    people: tuple[Person, Person], replica: Replica
 ) -> None:
     ada, bob = people
     keyboard = compose(bob)
@@ -380,7 +384,7 @@ def test_an_input_method_loses_no_edit_of_the_other(
 
 
 def test_a_laptop_that_slept_for_an_hour_catches_up(
-    people: tuple[Person, Person], repository: Repository
+    people: tuple[Person, Person], replica: Replica
 ) -> None:
     ada, bob = people
     bob.page.clock.install()  # for good; in playwright 1.50, it has fractions of milliseconds
@@ -398,10 +402,10 @@ def test_a_laptop_that_slept_for_an_hour_catches_up(
 
 
 def test_an_edit_whose_response_was_lost_is_made_once(
-    people: tuple[Person, Person], repository: Repository
+    people: tuple[Person, Person], replica: Replica
 ) -> None:
     ada, _ = people
-    before = len(list(repository.log()))
+    before = len(list(log(replica)))
 
     def lose(route: Any) -> None:
         route.fetch(url=route.request.url.replace("notes.test", "127.0.0.1"))
@@ -410,29 +414,29 @@ def test_an_edit_whose_response_was_lost_is_made_once(
     ada.page.route("**/api/documents/**", lose, times=1)
     ada.page.click("text=Add")
     ada.sees_state("Saved")
-    wait_until(lambda: len(board_of(repository)["cards"]) == 3, "the card")
-    assert len(list(repository.log())) == before + 1
+    wait_until(lambda: len(board_of(replica)["cards"]) == 3, "the card")
+    assert len(list(log(replica))) == before + 1
 
 
 def test_a_document_that_is_not_json_for_a_while_is_shown_as_text(
-    people: tuple[Person, Person], repository: Repository
+    people: tuple[Person, Person], replica: Replica
 ) -> None:
     ada, _ = people
-    text = repository.read("main", "board.json")
-    repository.commit("half", changes={"board.json": text[:20]}, author=ADA)
+    text = read_file(replica, "main", "board.json")
+    commit_changes(replica, "half", {"board.json": text[:20]}, author=ADA)
     whole = ada.page.locator("textarea.whole")
     sync_api.expect(whole).to_have_value(text[:20].decode())
-    repository.commit("whole", changes={"board.json": text}, author=ADA)
+    commit_changes(replica, "whole", {"board.json": text}, author=ADA)
     ada.sees("/title", "Harbour")
 
 
 @pytest.fixture
-def live(visitors: tuple[Person, Person], repository: Repository) -> Iterator[Callable[..., None]]:
+def live(visitors: tuple[Person, Person], replica: Replica) -> Iterator[Callable[..., None]]:
     """Commits a file with the rules of a live document, and opens it for both."""
 
     def start(name: str, content: str) -> None:
         changes = {".pyvcs.toml": RULES, f"live/{name}": content.encode()}
-        repository.commit("live", changes=changes, author=ADA)
+        commit_changes(replica, "live", changes, author=ADA)
         for person in visitors:
             person.go(f"#/file/live/{name}")
             person.page.locator("main textarea").first.wait_for()
@@ -442,28 +446,15 @@ def live(visitors: tuple[Person, Person], repository: Repository) -> Iterator[Ca
         person.go("#/")
         person.page.evaluate(USE_NETWORK, "good")
         assert person.errors == []
-    files = [path for path in repository.files() if path.startswith("live/")]
-    repository.commit("no live", changes=dict.fromkeys(files), author=ADA)
+    files = [path for path in list_files(replica) if path.startswith("live/")]
+    commit_changes(replica, "no live", dict.fromkeys(files), author=ADA)
 
 
-USE_NETWORK = """async kind => {
-  const delay = () => new Promise(done => setTimeout(done, kind === 'slow' && Math.random() * 250));
-  (await import('./live.js')).answerWith(async (url, options) => {
-    if (!url.pathname.includes('/documents/')) return fetch(url, options);
-    await delay();
-    const response = kind === 'loses edits' ? undefined : await fetch(url, options);
-    await delay();
-    if (kind === 'good' || (kind === 'slow' && Math.random() > 0.1)) return response;
-    console.log('lost');
-    throw new TypeError('lost');
-  });
-}"""
-"""Lets the edits of a page meet a network: good, slow, loses edits, or loses answers."""
 SELECT = "(field, range) => { field.focus(); field.setSelectionRange(...range); }"
 
 
 def test_a_selection_stays_with_its_text(
-    visitors: tuple[Person, Person], repository: Repository, live: Callable[..., None]
+    visitors: tuple[Person, Person], replica: Replica, live: Callable[..., None]
 ) -> None:
     live("plan.txt", "one 🚢\r\ntwo three\r\nfour\r\n")
     ours, theirs = (person.page.locator("textarea.whole") for person in visitors)
@@ -472,17 +463,17 @@ def test_a_selection_stays_with_its_text(
     sync_api.expect(ours).to_have_value(theirs.input_value())
     visitors[0].page.keyboard.type("3")
     expected = "🚢 one 🚢\r\n\r\nto 3!\r\nfive\r\n".encode()
-    wait_until(lambda: repository.read("main", "live/plan.txt") == expected, "the key")
+    wait_until(lambda: read_file(replica, "main", "live/plan.txt") == expected, "the key")
 
 
 def test_the_caret_follows_a_card_into_another_list(
-    visitors: tuple[Person, Person], repository: Repository, live: Callable[..., None]
+    visitors: tuple[Person, Person], replica: Replica, live: Callable[..., None]
 ) -> None:
     ada, bob = visitors
     live("board.json", json.dumps({"todo": CARDS, "done": []}))
     ada.field("/todo/0/text").evaluate(SELECT, [4, 4])
     moved = json.dumps({"todo": CARDS[1:], "done": [{"id": 1, "text": "repaint"}]})
-    repository.commit("move", changes={"live/board.json": moved.encode()}, author=ADA)
+    commit_changes(replica, "move", {"live/board.json": moved.encode()}, author=ADA)
     ada.sees("/done/0/text", "repaint")
     ada.page.keyboard.type("#")
     bob.sees("/done/0/text", "repain#t")
@@ -490,7 +481,7 @@ def test_the_caret_follows_a_card_into_another_list(
 
 
 def test_what_closed_tabs_did_not_save_is_saved_once(
-    visitors: tuple[Person, Person], repository: Repository, live: Callable[..., None]
+    visitors: tuple[Person, Person], replica: Replica, live: Callable[..., None]
 ) -> None:
     ada, bob = visitors
     live("tabs.json", json.dumps({"title": "", "text": "", "cards": CARDS}))
@@ -509,7 +500,7 @@ def test_what_closed_tabs_did_not_save_is_saved_once(
     for pointer in tabs:
         bob.sees(pointer, "kept")
     ada.sees_state("Saved")
-    assert len(json.loads(repository.read("main", "live/tabs.json"))["cards"]) == 4
+    assert len(json.loads(read_file(replica, "main", "live/tabs.json"))["cards"]) == 4
     assert "unsent" not in ada.page.evaluate("Object.keys(localStorage).join()")
 
 
@@ -560,7 +551,7 @@ SEEDS, STEPS = map(int, os.environ.get("PYVCS_TYPING", "1x60").split("x"))
 
 @pytest.mark.parametrize("seed", range(SEEDS))
 def test_two_people_type_into_one_paragraph(
-    visitors: tuple[Person, Person], repository: Repository, live: Callable[..., None], seed: int
+    visitors: tuple[Person, Person], replica: Replica, live: Callable[..., None], seed: int
 ) -> None:
     start, is_file = "abc de f ghi", seed % 2
     name = "gate.txt" if is_file else "gate.json"
@@ -592,14 +583,14 @@ def test_two_people_type_into_one_paragraph(
         person.context.set_offline(False)
     for person in visitors:
         person.sees_state("Saved")
-    saved = repository.read("main", f"live/{name}").decode()
+    saved = read_file(replica, "main", f"live/{name}").decode()
     text = saved if is_file else json.loads(saved)["text"]
     for field in fields:
         sync_api.expect(field).to_have_value(text)
     cut = "".join(field.evaluate("field => field.cut") for field in fields)
     assert cut
     assert sorted(text) == sorted(each for each in start + typed if each not in cut)
-    assert repository.conflicts() == ()
+    assert conflicts(replica) == ()
 
 
 def test_a_page_that_includes_live_js_loads_less_than_8_kb() -> None:

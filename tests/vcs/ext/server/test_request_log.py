@@ -12,7 +12,8 @@ import pytest
 from people import commit, new_repository, root_of
 from servers import Server, new_token
 
-from pyvcs.repository import Repository
+from pyvcs.sync.clone import clone
+from pyvcs.sync.sync import sync
 
 
 def test_requests_have_a_line_with_time_and_level_and_empty_meetings_none(tmp_path: Path) -> None:
@@ -20,9 +21,9 @@ def test_requests_have_a_line_with_time_and_level_and_empty_meetings_none(tmp_pa
     commit(there, {"a": "1"})
     token = new_token(there, "laptop")
     with Server(root_of(there)) as server:
-        here = Repository.clone(server.url, os.fspath(tmp_path / "here"), token=token)
+        here = clone(server.url, os.fspath(tmp_path / "here"), token=token)
         for _ in range(3):
-            here.sync(server.url, token=token)
+            sync(here, server.url, token=token)
         with pytest.raises(urllib.error.HTTPError):
             urllib.request.urlopen(f"{server.url}api/documents/a%0Ab")
         server.stop()

@@ -65,10 +65,10 @@ def test_returns_free_memory_to_the_system() -> None:
 
 
 def test_ends_soon_even_if_a_request_never_finishes(tmp_path: Path) -> None:
-    repository = new_repository(tmp_path / "notes")
-    with Server(root_of(repository)) as server:
-        secret = new_token(repository)
-        tokens = root_of(repository) / ".pyvcs" / TOKENS_KEY
+    replica = new_repository(tmp_path / "notes")
+    with Server(root_of(replica)) as server:
+        secret = new_token(replica)
+        tokens = root_of(replica) / ".pyvcs" / TOKENS_KEY
         tokens.unlink()
         os.mkfifo(tokens)  # whoever reads it waits, as for a disk that no longer answers
         with socket.create_connection(("127.0.0.1", server.port)) as client:

@@ -14,22 +14,22 @@ from people import commit, new_repository
 from servers import new_token, serving
 from waiting import PATIENCE_SECONDS, wait_until
 
-from pyvcs import Repository
-from pyvcs.ext.server import Limits
+from pyvcs.ext.server.limits import Limits
+from pyvcs.replica import Replica
 from pyvcs.sync.transports.base import MEDIA_TYPE
 
 TYPES = {"/": MEDIA_TYPE, "/api/documents/a": "application/json"}
 
 
 @pytest.fixture
-def there(tmp_path: Path) -> Repository:
+def there(tmp_path: Path) -> Replica:
     made = new_repository(tmp_path / "there")
     commit(made, {"a": "1"})
     return made
 
 
 @contextlib.contextmanager
-def connected(there: Repository, limits: Limits) -> Iterator[tuple[str, socket.socket]]:
+def connected(there: Replica, limits: Limits) -> Iterator[tuple[str, socket.socket]]:
     """The URL of a new server, and a connection to it."""
     with serving(there, limits=limits, public_read=True) as url, socket.socket() as client:
         client.settimeout(PATIENCE_SECONDS)
@@ -47,7 +47,7 @@ def connected(there: Repository, limits: Limits) -> Iterator[tuple[str, socket.s
         ("/", Limits(body_bytes=5), b"413"),
     ],
 )
-def test_a_steady_drip_is_cut(there: Repository, path: str, limits: Limits, status: bytes) -> None:
+def test_a_steady_drip_is_cut(there: Replica, path: str, limits: Limits, status: bytes) -> None:
     lines = [
         f"POST {path} HTTP/1.1",
         "host: localhost",
@@ -65,7 +65,7 @@ def test_a_steady_drip_is_cut(there: Repository, path: str, limits: Limits, stat
 
 @pytest.mark.skipif(not hasattr(socket, "TCP_USER_TIMEOUT"), reason="only Linux can drop them")
 @pytest.mark.parametrize("route", ["documents", "events"])
-def test_a_client_that_never_reads_loses_its_connection(there: Repository, route: str) -> None:
+def test_a_client_that_never_reads_loses_its_connection(there: Replica, route: str) -> None:
     commit(there, {"long": "x" * 8_000_000})  # more than the buffers of a connection hold
     with connected(there, Limits(idle_seconds=0.1, connections=2)) as (url, client):
         client.sendall(f"GET /api/{route}/long HTTP/1.1\r\nhost: localhost\r\n\r\n".encode())

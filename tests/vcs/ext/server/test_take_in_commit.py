@@ -8,13 +8,17 @@ from typing import Any
 import pytest
 from people import ADA
 
+from pyvcs.conflicts import open_conflicts
 from pyvcs.errors import NotFound, Refused, Usage
 from pyvcs.ext.live.document_version import DocumentReader
 from pyvcs.ext.server.browse.conflicts import resolve
 from pyvcs.ext.server.documents import Documents
 from pyvcs.merge.json.value import Json
 from pyvcs.objects.commit import Identity
-from pyvcs.repository import Repository
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.queries.branches import tip
+from pyvcs.queries.commit_files import list_files, read_file, read_value
+from pyvcs.replica import Replica
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS
 
 BOB = Identity("Bob", "bob@example.org")
@@ -22,25 +26,25 @@ VALUE = {"title": "Harbour", "cards": [f"card {n}" for n in range(20)]}
 BOARD = json.dumps(VALUE, indent=1).encode()
 
 
-def merged(first: dict[str, Any], ours: dict[str, Any], theirs: dict[str, Any]) -> Repository:
+def merged(first: dict[str, Any], ours: dict[str, Any], theirs: dict[str, Any]) -> Replica:
     """A repository in which two people changed the same commit."""
-    repository = Repository.in_memory()
-    base = repository.commit("first", changes=first, author=ADA)
-    repository.commit("ours", changes=ours, onto=base, author=ADA)
-    repository.commit("theirs", changes=theirs, onto=base, author=BOB)
-    return repository
+    replica = Replica.in_memory()
+    base = commit_changes(replica, "first", first, author=ADA)
+    commit_changes(replica, "ours", ours, onto=base, author=ADA)
+    commit_changes(replica, "theirs", theirs, onto=base, author=BOB)
+    return replica
 
 
-def conflicts(repository: Repository, path: str) -> list[dict[str, Any]]:
+def conflicts(replica: Replica, path: str) -> list[dict[str, Any]]:
     """The conflicts that a page shows at a path."""
-    found = Documents(DocumentReader(repository._replica), ALL_RIGHTS, "ada").read(
+    found = Documents(DocumentReader(replica), ALL_RIGHTS, "ada").read(
         path.encode(), "", as_text=False
     )
     return found["conflicts"]  # type: ignore[return-value]
 
 
-def take(repository: Repository, conflict: dict[str, Any], answer: Json) -> None:
-    documents = Documents(DocumentReader(repository._replica), ALL_RIGHTS, "ada")
+def take(replica: Replica, conflict: dict[str, Any], answer: Json) -> None:
+    documents = Documents(DocumentReader(replica), ALL_RIGHTS, "ada")
     resolve(documents, {"branch": "main", "conflict": conflict["id"], "take": answer})
 
 
@@ -49,7 +53,7 @@ def number_of(conflict: dict[str, Any], value: Json) -> Any:
     return conflict["numbers"][[conflict.get("ours"), conflict.get("theirs")].index(value)]
 
 
-def renamed_twice() -> Repository:
+def renamed_twice() -> Replica:
     """Both renamed the board, and set another title."""
     texts = [BOARD.replace(b"Harbour", title) for title in (b"Pier", b"Quay")]
     return merged(
@@ -61,62 +65,62 @@ def renamed_twice() -> Repository:
 
 @pytest.mark.parametrize("path", ["a.json", "b.json", "c.json"])
 def test_a_file_that_both_renamed_keeps_one_name_and_its_other_conflicts(path: str) -> None:
-    repository = renamed_twice()
-    name, title = conflicts(repository, "c.json")
+    replica = renamed_twice()
+    name, title = conflicts(replica, "c.json")
     assert (name["kind"], name["base"]) == ("rename/rename", "a.json")
-    take(repository, name, "base" if path == "a.json" else number_of(name, path))
-    assert repository.files() == [path, f"{path}.conflict"]
-    [left] = conflicts(repository, path)
+    take(replica, name, "base" if path == "a.json" else number_of(name, path))
+    assert list_files(replica) == [path, f"{path}.conflict"]
+    [left] = conflicts(replica, path)
     assert (left["pointer"], left["ours"]) == ("/title", title["ours"])
 
 
 def test_a_renamed_file_can_be_deleted_as_the_other_side_did() -> None:
-    repository = merged({"a.json": BOARD}, {"a.json": None, "b.json": BOARD}, {"a.json": None})
-    [conflict] = conflicts(repository, "b.json")
-    take(repository, conflict, number_of(conflict, None))
-    assert repository.files() == []
+    replica = merged({"a.json": BOARD}, {"a.json": None, "b.json": BOARD}, {"a.json": None})
+    [conflict] = conflicts(replica, "b.json")
+    take(replica, conflict, number_of(conflict, None))
+    assert list_files(replica) == []
 
 
 def test_a_folder_that_gives_way_to_a_file_is_kept() -> None:
-    repository = merged({"x": b""}, {"a": b"a file"}, {"a/b.json": BOARD})
-    [conflict] = conflicts(repository, repository.conflicts()[0].path.decode())
-    take(repository, conflict, number_of(conflict, "a"))
-    assert repository.read("main", "a") == b"a file"
-    contents = {repository.read("main", path) for path in repository.files()}
+    replica = merged({"x": b""}, {"a": b"a file"}, {"a/b.json": BOARD})
+    [conflict] = conflicts(replica, open_conflicts.conflicts(replica)[0].path.decode())
+    take(replica, conflict, number_of(conflict, "a"))
+    assert read_file(replica, "main", "a") == b"a file"
+    contents = {read_file(replica, "main", path) for path in list_files(replica)}
     assert contents == {b"", b"a file", BOARD}
 
 
 def test_an_answer_never_decides_against_a_side_that_was_not_shown() -> None:
-    repository = merged({"a.json": {"n": 0}}, {"a.json": {"n": 1}}, {"a.json": {"n": 2}})
-    [shown] = conflicts(repository, "a.json")
-    repository.commit("third", changes={"a.json": {"n": 3}}, onto="main~2", author=BOB)
+    replica = merged({"a.json": {"n": 0}}, {"a.json": {"n": 1}}, {"a.json": {"n": 2}})
+    [shown] = conflicts(replica, "a.json")
+    commit_changes(replica, "third", {"a.json": {"n": 3}}, onto="main~2", author=BOB)
     with pytest.raises(NotFound):
-        take(repository, shown, 1)
-    [conflict] = conflicts(repository, "a.json")
-    take(repository, conflict, conflict["numbers"][2])
-    assert repository.read_value("main", "a.json") == {"n": conflict["others"][0]["value"]}
+        take(replica, shown, 1)
+    [conflict] = conflicts(replica, "a.json")
+    take(replica, conflict, conflict["numbers"][2])
+    assert read_value(replica, "main", "a.json") == {"n": conflict["others"][0]["value"]}
 
 
 def test_a_side_never_overwrites_later_lines() -> None:
-    repository = merged({"t": b"old\n"}, {"t": b"pier\n"}, {"t": b"quay\n"})
-    [conflict] = conflicts(repository, "t")
-    tip = repository.commit("later", changes={"t": b"dock\n"}, author=ADA)
+    replica = merged({"t": b"old\n"}, {"t": b"pier\n"}, {"t": b"quay\n"})
+    [conflict] = conflicts(replica, "t")
+    latest = commit_changes(replica, "later", {"t": b"dock\n"}, author=ADA)
     with pytest.raises(Refused, match="has changed"):
-        take(repository, conflict, 2)
-    assert repository.tip() == tip
+        take(replica, conflict, 2)
+    assert tip(replica) == latest
 
 
 def test_a_damaged_conflict_file_can_be_closed() -> None:
-    repository = Repository.in_memory()
-    repository.commit("first", changes={"t": b"", "t.0123456789.conflict": b"?"}, author=ADA)
-    [conflict] = conflicts(repository, "t")
+    replica = Replica.in_memory()
+    commit_changes(replica, "first", {"t": b"", "t.0123456789.conflict": b"?"}, author=ADA)
+    [conflict] = conflicts(replica, "t")
     assert conflict["numbers"] == []
-    take(repository, conflict, "current")
-    assert repository.files() == ["t"]
+    take(replica, conflict, "current")
+    assert list_files(replica) == ["t"]
 
 
 @pytest.mark.parametrize("answer", ["mine", 0, 3, True, None, [], "both", "suggestion"])
 def test_an_answer_that_a_conflict_lacks_is_refused(answer: Json) -> None:
-    repository = renamed_twice()
+    replica = renamed_twice()
     with pytest.raises(Usage):
-        take(repository, conflicts(repository, "c.json")[0], answer)
+        take(replica, conflicts(replica, "c.json")[0], answer)

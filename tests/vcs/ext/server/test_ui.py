@@ -13,6 +13,13 @@ from people import commit, files_in, merged_branches, new_repository, root_of, w
 from servers import Ui, new_token
 from waiting import wait_until
 
+from pyvcs.conflicts.open_conflicts import conflicts, open_conflicts
+from pyvcs.operations.branch import switch
+from pyvcs.operations.resolve import edit_conflicts
+from pyvcs.operations.undo import undo
+from pyvcs.queries.branches import tip
+from pyvcs.queries.commit_files import read_commit
+
 
 def client_of(ui: Ui) -> httpx.Client:
     headers = {"authorization": f"Bearer {ui.token}"}
@@ -23,14 +30,14 @@ def client_of(ui: Ui) -> httpx.Client:
 def test_only_the_browser_that_it_opens_gets_in(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    repository = new_repository(tmp_path / "notes")
-    repository.switch("draft", create=True)
-    commit(repository, {"plan": b"mine"})
+    replica = new_repository(tmp_path / "notes")
+    switch(replica, "draft", create=True)
+    commit(replica, {"plan": b"mine"})
     browser, arguments = tmp_path / "browser", tmp_path / "arguments"
     browser.write_text(f'#!/bin/sh\necho "$@" > {arguments}.new; mv {arguments}.new {arguments}\n')
     browser.chmod(0o700)
     monkeypatch.setenv("BROWSER", str(browser))
-    with Ui(root_of(repository)) as ui, client_of(ui) as owner:
+    with Ui(root_of(replica)) as ui, client_of(ui) as owner:
         wait_until(arguments.exists, "the browser")
         opened = Path(url2pathname(urlsplit(arguments.read_text().strip()).path))
         assert ui.token not in arguments.read_text()
@@ -38,7 +45,7 @@ def test_only_the_browser_that_it_opens_gets_in(
         assert opened.parent.stat().st_mode & 0o077 == 0
         assert ui.url.startswith("http://127.0.0.1:")
         assert owner.get("raw/plan").content == b"mine"
-        for token in (None, "\xe4".encode(), new_token(repository).encode()):
+        for token in (None, "\xe4".encode(), new_token(replica).encode()):
             headers = {} if token is None else {b"authorization": b"Bearer " + token}
             assert httpx.get(ui.url + "api/raw/plan", headers=headers).status_code == 401
         asking = {"origin": "http://evil.test", "access-control-request-method": "POST"}
@@ -47,13 +54,13 @@ def test_only_the_browser_that_it_opens_gets_in(
     assert ui.process.returncode == 0
     assert not opened.exists()
     assert ui.token not in "".join(ui.said)
-    stored = (path for path in root_of(repository).rglob("*") if path.is_file())
+    stored = (path for path in root_of(replica).rglob("*") if path.is_file())
     assert not any(ui.token.encode() in path.read_bytes() for path in stored)
 
 
 def test_files_follow_the_page_and_uncommitted_work_stays(tmp_path: Path) -> None:
     base, ours, theirs = ({"a.json": b"[%d]" % n, "b.txt": b"%d\n" % n} for n in (1, 2, 3))
-    repository = merged_branches(tmp_path, {**base}, {**ours}, {**theirs})
+    replica = merged_branches(tmp_path, {**base}, {**ours}, {**theirs})
     write(tmp_path, {"b.txt": b"by hand\n", "keep": b"mine\n"})
     before = files_in(tmp_path)
     with Ui(tmp_path, "--no-browser") as ui, client_of(ui) as owner:
@@ -64,14 +71,14 @@ def test_files_follow_the_page_and_uncommitted_work_stays(tmp_path: Path) -> Non
         resolved = {**before, "a.json": b"[1]"}
         del resolved["a.json.conflict"]
         assert files_in(tmp_path) == resolved
-        assert repository.read_commit().author == repository._replica.identity()
-        repository.undo()
-        assert (files_in(tmp_path), len(repository.conflicts())) == (before, 2)
+        assert read_commit(replica).author == replica.identity()
+        undo(replica)
+        assert (files_in(tmp_path), len(conflicts(replica))) == (before, 2)
 
         typed = {"op": "replace", "path": "", "value": "typed\n"}
-        edit = {"id": "1", "rev": str(repository.tip()), "ops": [typed]}
+        edit = {"id": "1", "rev": str(tip(replica)), "ops": [typed]}
         owner.post("documents/keep", json=edit).raise_for_status()
-        [conflict] = repository.open_conflicts(paths=["keep"])
+        [conflict] = open_conflicts(replica, paths=["keep"])
         assert set(conflict.place.contents) == {b"mine\n", b"typed\n"}
         assert files_in(tmp_path)["b.txt"] == b"by hand\n"
         worktree = owner.get("status").json()["worktree"]
@@ -85,8 +92,8 @@ def test_the_page_resolves_files_that_have_the_markers_of_a_merge(tmp_path: Path
             "b.txt": b"%d\na\nb\nc\nd\ne\n%d\n" % (number, number),
         }
 
-    repository = merged_branches(tmp_path, {**files(1)}, {**files(2)}, {**files(3)})
-    repository.edit_conflicts()
+    replica = merged_branches(tmp_path, {**files(1)}, {**files(2)}, {**files(3)})
+    edit_conflicts(replica)
     assert b"<<<<<<<" in files_in(tmp_path)["b.txt"]
     with Ui(tmp_path, "--no-browser") as ui, client_of(ui) as owner:
         for conflict in owner.get("conflicts").json()["conflicts"]:

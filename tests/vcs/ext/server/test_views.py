@@ -14,7 +14,11 @@ from people import commit, files_in, merged_branches, new_repository
 from servers import Ui, new_token, serving
 from waiting import wait_until
 
-from pyvcs import Identity
+from pyvcs.objects.commit import Identity
+from pyvcs.operations.branch import create_branch, share_branch, switch
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.operations.tag import create_tag
+from pyvcs.queries.commit_files import list_files
 
 pytestmark = needs_chromium
 expect = sync_api.expect
@@ -47,7 +51,7 @@ def browser() -> Iterator[Any]:
 
 
 def test_hostile_names_and_files_run_no_script(browser: Any, tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
+    replica = new_repository(tmp_path)
     branch, author = "<svg/onload=console.log('ran')>", Identity('" onclick="alert(1)', "")
     files = {"README.md": MARKDOWN, "a.svg": SVG, "a.html": HTML, f"{HTML}/{HTML}#?%.txt": HTML}
 
@@ -57,21 +61,21 @@ def test_hostile_names_and_files_run_no_script(browser: Any, tmp_path: Path) -> 
             "a.json": document.encode()
         }
 
-    first = repository.commit(f"{HTML}\n\n{HTML}", changes=versions(""), author=author)
+    first = commit_changes(replica, f"{HTML}\n\n{HTML}", versions(""), author=author)
     for end in (" ", "  "):
-        repository.commit(HTML, changes=versions(end), onto=first, author=author)
-    repository.create_branch(branch, first)
-    repository.share_branch(branch)
-    repository.tag(branch + "tag", "main", message=HTML)
+        commit_changes(replica, HTML, versions(end), onto=first, author=author)
+    create_branch(replica, branch, first)
+    share_branch(replica, branch)
+    create_tag(replica, branch + "tag", "main", message=HTML)
     at = f"?rev={quote(branch)}"
     views = ["#/branches", f"#/commit/{first}", f"#/compare{at}&base=main", "#/conflicts"]
     views += [f"#/file/{quote(name)}" for name in [*files, "a.json", HTML + "!"]]
     views += [f"#/history/{quote(HTML)}{at}", f"#/history?rev={quote(HTML)}"]
     views += [f"#/tree/{quote(name)}{at}" for name in [*files, HTML, ""]]
     said: list[str] = []
-    with serving(repository, public_read=True) as url:
+    with serving(replica, public_read=True) as url:
         # Without the policy, a mistake in the page would show. The policy is tried last.
-        person = Person(browser, url, new_token(repository), bypass_csp=True)
+        person = Person(browser, url, new_token(replica), bypass_csp=True)
         page = person.page
         page.on("console", lambda message: said.append(message.text))
         page.on("request", lambda request: said.append(urlsplit(request.url).hostname or ""))
@@ -101,9 +105,9 @@ def test_hostile_names_and_files_run_no_script(browser: Any, tmp_path: Path) -> 
 
 def test_look_around_by_keyboard_and_resolve_with_a_click(browser: Any, tmp_path: Path) -> None:
     base, ours, theirs = ({"docs/c.yaml": b"port: %d\n" % port} for port in (80, 81, 82))
-    repository = merged_branches(tmp_path, {**base}, {**ours}, {**theirs})
-    repository.switch("private", create=True)
-    commit(repository, {"README.md": b"See [the *ports*](docs/c.yaml).\n"}, "explain")
+    replica = merged_branches(tmp_path, {**base}, {**ours}, {**theirs})
+    switch(replica, "private", create=True)
+    commit(replica, {"README.md": b"See [the *ports*](docs/c.yaml).\n"}, "explain")
     with Ui(tmp_path, "--no-browser") as ui:
         person = Person(browser, ui.url, ui.token)
         page, main = person.page, person.page.get_by_role("main")
@@ -136,14 +140,14 @@ def test_look_around_by_keyboard_and_resolve_with_a_click(browser: Any, tmp_path
 
 
 def test_a_branch_and_a_tag_of_one_name_can_both_be_opened(browser: Any, tmp_path: Path) -> None:
-    repository = new_repository(tmp_path)
-    commit(repository, {"a.txt": b"1"}, "the release")
-    repository.tag("v1")
-    commit(repository, {"a.txt": b"2"}, "later work")
-    repository.create_branch("v1")
-    repository.share_branch("v1")
-    with serving(repository) as url:
-        person = Person(browser, url, new_token(repository))
+    replica = new_repository(tmp_path)
+    commit(replica, {"a.txt": b"1"}, "the release")
+    create_tag(replica, "v1")
+    commit(replica, {"a.txt": b"2"}, "later work")
+    create_branch(replica, "v1")
+    share_branch(replica, "v1")
+    with serving(replica) as url:
+        person = Person(browser, url, new_token(replica))
         main = person.page.get_by_role("main")
         person.go("#/branches")
         main.get_by_role("link", name="v1").first.click()
@@ -160,12 +164,12 @@ def test_each_place_of_a_text_is_resolved_while_you_type(browser: Any, tmp_path:
     def plan(word: str) -> dict[str, bytes]:
         return {"plan.txt": f"{word}-first\n1\n2\n3\n4\n5\n6\n{word}-last\n".encode()}
 
-    repository = new_repository(tmp_path)
-    first = repository.commit("start", changes=plan("old"))
+    replica = new_repository(tmp_path)
+    first = commit_changes(replica, "start", plan("old"))
     for word in ("pier", "quay"):
-        repository.commit(word, changes=plan(word), onto=first)
-    with serving(repository) as url:
-        person = Person(browser, url, new_token(repository))
+        commit_changes(replica, word, plan(word), onto=first)
+    with serving(replica) as url:
+        person = Person(browser, url, new_token(replica))
         person.go("#/file/plan.txt")
         cards, field = person.page.locator(".conflict"), person.page.locator("main textarea")
         expect(cards).to_have_count(2)
@@ -175,5 +179,5 @@ def test_each_place_of_a_text_is_resolved_while_you_type(browser: Any, tmp_path:
         cards.get_by_role("button", name="as it is now").click()
         expect(cards).to_have_count(0)
         expect(field).to_have_value("pier-first\n1\n2\n3\n4\n5\n6\ntyped\n")
-        assert (person.errors, repository.files()) == ([], ["plan.txt"])
+        assert (person.errors, list_files(replica)) == ([], ["plan.txt"])
         person.context.close()

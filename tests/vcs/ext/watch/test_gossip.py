@@ -18,36 +18,39 @@ from terminal import Terminal
 from waiting import wait_until
 from wires import Wire
 
-from pyvcs import init_folder
 from pyvcs.errors import InvalidConfig, Refused, Usage
-from pyvcs.ext.watch import list_peers
 from pyvcs.ext.watch.gossip import AddressPattern, Gossip
+from pyvcs.ext.watch.peers import list_peers
+from pyvcs.operations.remotes import add_remote
+from pyvcs.queries import branches
 from pyvcs.replica import Replica
-from pyvcs.repository import Repository
 from pyvcs.sync.client import Client
+from pyvcs.sync.clone import clone
 from pyvcs.sync.peers import PeerStore, add_peer
 from pyvcs.sync.report import SyncOptions
+from pyvcs.sync.segments.connect import init_folder
+from pyvcs.sync.sync import sync
 
 GROUP_SECRET = "gossip.token"
 
 
-def peers_of(repository: Repository) -> list[str]:
-    return [peer.address for peer in PeerStore(repository._replica.backend).read().live()]
+def peers_of(replica: Replica) -> list[str]:
+    return [peer.address for peer in PeerStore(replica.backend).read().live()]
 
 
-def opener(repository: Repository) -> partial[Replica]:
-    return partial(Replica.open, os.fspath(root_of(repository)))
+def opener(replica: Replica) -> partial[Replica]:
+    return partial(Replica.open, os.fspath(root_of(replica)))
 
 
 def test_lists_of_peers_travel_with_a_sync(tmp_path: Path) -> None:
     ada, bob = new_repository(tmp_path / "ada"), new_repository(tmp_path / "bob")
-    add_peer(ada._replica, "https://a.example/")
-    add_peer(bob._replica, "https://b.example/")
-    ada.sync(bob)
+    add_peer(ada, "https://a.example/")
+    add_peer(bob, "https://b.example/")
+    sync(ada, bob)
     assert peers_of(ada) == peers_of(bob) == ["https://a.example/", "https://b.example/"]
     removed = Terminal(tmp_path / "bob").run("peers", "remove", "https://a.example/")
     assert removed.code == 0
-    ada.sync(bob)
+    sync(ada, bob)
     assert peers_of(ada) == ["https://b.example/"]
 
 
@@ -55,9 +58,9 @@ def test_lists_of_peers_travel_with_a_sync(tmp_path: Path) -> None:
     "name", ["two\nlines", "x" * 256, "\udcff"], ids=["lines", "long", "bytes"]
 )
 def test_a_name_that_others_would_refuse_never_gets_into_the_list(name: str) -> None:
-    ada = Repository.in_memory()
+    ada = Replica.in_memory()
     with pytest.raises(Usage, match="name of a peer"):
-        add_peer(ada._replica, "https://a.example/", name)
+        add_peer(ada, "https://a.example/", name)
     assert not list_peers(ada)
 
 
@@ -65,20 +68,20 @@ def test_a_name_that_others_would_refuse_never_gets_into_the_list(name: str) -> 
 def test_a_secret_never_gets_into_the_shared_list(login: str, tmp_path: Path) -> None:
     ada = new_repository(tmp_path)
     with pytest.raises(Usage, match=r"address of b\.example:8080 contains a secret"):
-        add_peer(ada._replica, f"{login}@b.example:8080/notes")
-    add_peer(ada._replica, "ssh://ada@b.example/notes")
+        add_peer(ada, f"{login}@b.example:8080/notes")
+    add_peer(ada, "ssh://ada@b.example/notes")
     assert peers_of(ada) == ["ssh://ada@b.example/notes"]
 
 
 def test_only_news_of_peers_travel(tmp_path: Path) -> None:
     ada, bob = new_repository(tmp_path / "ada"), new_repository(tmp_path / "bob")
     for number in range(100):
-        add_peer(ada._replica, f"https://{number**9}.example/")
+        add_peer(ada, f"https://{number**9}.example/")
     sizes: list[int] = []
 
     for _ in range(3):
-        wire = Wire(bob._replica)
-        Client(ada._replica, wire, SyncOptions()).run()
+        wire = Wire(bob)
+        Client(ada, wire, SyncOptions()).run()
         sizes.append(wire.sent + wire.received)
     assert sizes[0] > 3 * sizes[1]
     assert sizes[1] == sizes[2] < 1_000
@@ -87,11 +90,11 @@ def test_only_news_of_peers_travel(tmp_path: Path) -> None:
 def test_who_may_only_read_tells_and_learns_nothing_of_peers(tmp_path: Path) -> None:
     there, here = new_repository(tmp_path / "there"), new_repository(tmp_path / "here")
     commit(there, {"a": "1"})
-    add_peer(there._replica, "https://there.example/")
-    add_peer(here._replica, "https://here.example/")
+    add_peer(there, "https://there.example/")
+    add_peer(here, "https://here.example/")
     with Server(root_of(there), "--public-read") as server:
-        here.sync(server.url, push=False)
-    assert here.tip() == there.tip()
+        sync(here, server.url, push=False)
+    assert branches.tip(here) == branches.tip(there)
     assert peers_of(there) == ["https://there.example/"]
     assert peers_of(here) == ["https://here.example/"]
 
@@ -99,7 +102,7 @@ def test_who_may_only_read_tells_and_learns_nothing_of_peers(tmp_path: Path) -> 
 def test_a_peer_that_fails_is_left_alone_and_told_of(tmp_path: Path) -> None:
     here = new_repository(tmp_path / "here")
     address = "http://127.0.0.1:1/"
-    add_peer(here._replica, address)
+    add_peer(here, address)
     gossip = Gossip(opener(here), random.Random(1), every=3600.0)
     [meeting] = gossip.step()
     assert "cannot be reached" in meeting.error
@@ -113,7 +116,7 @@ def test_every_round_looks_at_every_folder(tmp_path: Path, monkeypatch: pytest.M
     here = new_repository(tmp_path / "here")
     commit(here, {"a": "1"})
     for name in ("blue", "red"):
-        here.remotes.add(name, f"../{name}")
+        add_remote(here, name, f"../{name}")
     monkeypatch.chdir(tmp_path)  # these paths start at the repository
     gossip = Gossip(opener(here), random.Random(1), every=3600.0)
     assert ["connect its drive" in each.hint for each in gossip.step()] == [True, True]
@@ -128,22 +131,22 @@ def test_addresses_that_others_told_are_met_only_where_the_settings_allow_it(
     here, other = new_repository(tmp_path / "here"), new_repository(tmp_path / "other")
     inner = ("http://127.0.0.1:1/latest", "http://evil.example/?http://127.0.0.1:1/")
     for address in (*inner, "ssh://evil.example/x", os.fspath(tmp_path / "other")):
-        add_peer(other._replica, address)
-    here.sync(other)
+        add_peer(other, address)
+    sync(here, other)
     assert len(peers_of(here)) == 4
     assert met_by(here, 1) == ""
-    here._replica.config.set("gossip.learn", "http://127.0.0.1:*")
+    here.config.set("gossip.learn", "http://127.0.0.1:*")
     assert {met_by(here, seed) for seed in range(8)} == {inner[0]}
-    here._replica.config.set("gossip.learn", "")
-    add_peer(here._replica, inner[0])  # somebody names it here
+    here.config.set("gossip.learn", "")
+    add_peer(here, inner[0])  # somebody names it here
     assert met_by(here, 1) == inner[0]
-    here._replica.config.set("gossip.learn", "ssh://*")
+    here.config.set("gossip.learn", "ssh://*")
     assert met_by(here, 1) == ""
 
 
-def met_by(repository: Repository, seed: int) -> str:
+def met_by(replica: Replica, seed: int) -> str:
     """The address that a new gossip would meet first."""
-    [meeting] = Gossip(opener(repository), random.Random(seed)).step()
+    [meeting] = Gossip(opener(replica), random.Random(seed)).step()
     assert meeting.error
     return meeting.address
 
@@ -182,10 +185,10 @@ def test_what_is_no_pattern_is_refused(text: str) -> None:
 def test_meetings_are_recorded(tmp_path: Path) -> None:
     here, there = new_repository(tmp_path / "here"), new_repository(tmp_path / "there")
     commit(there, {"a": "1"})
-    add_peer(here._replica, os.fspath(tmp_path / "there"))
+    add_peer(here, os.fspath(tmp_path / "there"))
     [meeting] = Gossip(opener(here), random.Random(1)).step()
     assert meeting.report is not None
-    record = PeerStore(here._replica.backend).records()[os.fspath(tmp_path / "there")]
+    record = PeerStore(here.backend).records()[os.fspath(tmp_path / "there")]
     assert (record.ahead, record.behind, record.error, record.failures) == (1, 0, "", 0)
     assert record.seen_ms is not None
     assert files_in(tmp_path / "here") == {"a": b"1"}
@@ -195,16 +198,16 @@ def test_meetings_are_recorded(tmp_path: Path) -> None:
 
 
 @pytest.fixture
-def team(tmp_path: Path) -> list[Repository]:
+def team(tmp_path: Path) -> list[Replica]:
     """Four replicas of one project, whose servers take one token."""
     first = new_repository(tmp_path / "0")
     commit(first, {"start": "1"})
     others = [
-        Repository.clone(os.fspath(tmp_path / "0"), os.fspath(tmp_path / str(number)))
+        clone(os.fspath(tmp_path / "0"), os.fspath(tmp_path / str(number)))
         for number in range(1, 4)
     ]
-    for clone in others:
-        clone._replica.config.unset("remote.origin.url")
+    for cloned in others:
+        cloned.config.unset("remote.origin.url")
     return [first, *others]
 
 
@@ -216,34 +219,34 @@ def ports() -> Iterator[list[int]]:
 
 
 def test_a_chain_of_servers_keeps_in_step_and_learns_of_all(
-    team: list[Repository], ports: list[int]
+    team: list[Replica], ports: list[int]
 ) -> None:
     secret = new_token(team[0])
     servers: list[Server] = []
     try:
-        for repository, port in zip(team, ports, strict=True):
-            repository._replica.config.set(GROUP_SECRET, secret)
-            repository._replica.config.set("gossip.learn", "http://127.0.0.1:*")
+        for replica, port in zip(team, ports, strict=True):
+            replica.config.set(GROUP_SECRET, secret)
+            replica.config.set("gossip.learn", "http://127.0.0.1:*")
             before = [servers[-1].url] if servers else []
             options = [word for url in before for word in ("--peer", url)]
             servers.append(
                 Server(
-                    root_of(repository),
+                    root_of(replica),
                     *("--every", "0.25", "--max-rate", "100000"),
                     *("--advertise", f"http://127.0.0.1:{port}/"),
                     *options,
                     address=f"127.0.0.1:{port}",
                 )
             )
-        for number, repository in enumerate(team):
-            commit(Repository.open(os.fspath(root_of(repository))), {f"from{number}": "x"})
+        for number, replica in enumerate(team):
+            commit(Replica.open(os.fspath(root_of(replica))), {f"from{number}": "x"})
         wait_until(lambda: len({tip(each) for each in team}) == 1, "one tip")
         wait_until(lambda: all(len(peers_of(each)) == 4 for each in team), "all peers everywhere")
         wanted = {"start", *(f"from{number}" for number in range(4))}
         wait_until(lambda: all(set(files_in(root_of(each))) == wanted for each in team), "files")
         # One goes away, misses something, and comes back.
         servers[3].kill()
-        commit(Repository.open(os.fspath(root_of(team[0]))), {"later": "1"})
+        commit(Replica.open(os.fspath(root_of(team[0]))), {"later": "1"})
         wait_until(lambda: tip(team[0]) == tip(team[2]), "the others go on")
         assert tip(team[3]) != tip(team[0])
         servers[3] = Server(
@@ -256,24 +259,24 @@ def test_a_chain_of_servers_keeps_in_step_and_learns_of_all(
     assert not any("Traceback" in line for server in servers for line in server.said)
 
 
-def test_one_secret_lets_a_group_of_peers_meet(team: list[Repository]) -> None:
+def test_one_secret_lets_a_group_of_peers_meet(team: list[Replica]) -> None:
     secret = "a-secret-of-all-three"
-    for repository in team[:3]:
-        repository._replica.config.set(GROUP_SECRET, secret)
+    for replica in team[:3]:
+        replica.config.set(GROUP_SECRET, secret)
     with Server(root_of(team[1])) as first, Server(root_of(team[2])) as second:
         for server in (first, second):
-            add_peer(team[0]._replica, server.url)
-        team[0].sync(first.url)  # as by hand
+            add_peer(team[0], server.url)
+        sync(team[0], first.url)  # as by hand
         commit(team[0], {"news": "1"})
         gossip = Gossip(opener(team[0]), random.Random(1))
         while not tip(team[0]) == tip(team[1]) == tip(team[2]):
             [meeting] = gossip.step()
             assert not meeting.error
         with pytest.raises(Refused, match="unknown"):
-            team[3].sync(first.url, token=secret[:-1])
-        team[1]._replica.config.set(GROUP_SECRET, "short")
+            sync(team[3], first.url, token=secret[:-1])
+        team[1].config.set(GROUP_SECRET, "short")
         with pytest.raises(Refused, match="unknown"):  # it could be guessed
-            team[3].sync(first.url, token="short")
+            sync(team[3], first.url, token="short")
 
 
 def test_our_token_is_for_peers_that_somebody_named_here(tmp_path: Path) -> None:
@@ -282,16 +285,16 @@ def test_our_token_is_for_peers_that_somebody_named_here(tmp_path: Path) -> None
     with Server(root_of(there)) as server:
         token = new_token(there)
         named, learned = (new_repository(tmp_path / name) for name in ("named", "learned"))
-        add_peer(named._replica, server.url)
-        named.sync(learned)
-        learned._replica.config.set("gossip.learn", "http://127.0.0.1:*")
+        add_peer(named, server.url)
+        sync(named, learned)
+        learned.config.set("gossip.learn", "http://127.0.0.1:*")
         [met] = Gossip(opener(named), random.Random(1), token=token).step()
         assert met.report is not None
         [refused] = Gossip(opener(learned), random.Random(1), token=token).step()
         assert "needs a token" in refused.error
 
 
-def test_a_silent_peer_does_not_keep_a_server_from_stopping(team: list[Repository]) -> None:
+def test_a_silent_peer_does_not_keep_a_server_from_stopping(team: list[Replica]) -> None:
     """It would wait for as long as clients may be silent, which is longer than `stop` waits."""
     with socket.create_server(("127.0.0.1", 0)) as silent:
         peer = f"http://127.0.0.1:{silent.getsockname()[1]}/"
@@ -301,5 +304,5 @@ def test_a_silent_peer_does_not_keep_a_server_from_stopping(team: list[Repositor
                 assert server.stop() == 0
 
 
-def tip(repository: Repository) -> object:
-    return Repository.open(os.fspath(root_of(repository))).tip()
+def tip(replica: Replica) -> object:
+    return branches.tip(Replica.open(os.fspath(root_of(replica))))

@@ -11,9 +11,18 @@ from queue import Queue
 import pytest
 from moto_service import moto_bucket
 
-from pyvcs import Identity, Repository, new_key
+from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.errors import NotARepository, Refused
-from pyvcs.ext.watch import Meeting, prepare_watch, watch
+from pyvcs.ext.watch.background import watch
+from pyvcs.ext.watch.gossip import Meeting
+from pyvcs.ext.watch.watched_folder import prepare_watch
+from pyvcs.objects.commit import Identity
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.status import status
+from pyvcs.queries.commit_files import list_files, read_commit
+from pyvcs.replica import Replica
+from pyvcs.sync.segments.files import new_key
+from pyvcs.sync.sync import sync
 
 
 @pytest.fixture(autouse=True)
@@ -26,25 +35,25 @@ def nobody(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         monkeypatch.delenv(name, raising=False)
 
 
-def machine(name: str, files: dict[str, str], address: str = "stick") -> Repository:
+def machine(name: str, files: dict[str, str], address: str = "stick") -> Replica:
     """Set up a folder with these files, then commit and sync, as the loop would."""
     Path(name).mkdir(exist_ok=True)
     for path, text in files.items():
         Path(name, path).write_text(text)
     folder = prepare_watch(name, address)
-    repository = Repository.open(folder.root)
-    if not repository.status().is_clean:
-        repository.commit("edit")
+    replica = Replica.open(folder.root)
+    if not status(replica).is_clean:
+        commit_worktree(replica, "edit")
     assert folder.remote is not None
-    repository.sync(folder.remote)
-    return repository
+    sync(replica, folder.remote)
+    return replica
 
 
 def test_a_first_machine_needs_no_settings_and_commits_no_litter() -> None:
     litter = (".DS_Store", ".n.md.swp", "~$Letter.docx", ".~lock.a.odt#", "#n.md#", "n.md~")
     first = machine("a", dict.fromkeys(("n.md", "Cargo.lock", *litter), ""))
-    assert first.files() == [".pyvcs.toml", "Cargo.lock", "n.md"]
-    assert str(first.read_commit().author).endswith(f"@{platform.node()}>")
+    assert list_files(first) == [".pyvcs.toml", "Cargo.lock", "n.md"]
+    assert str(read_commit(first).author).endswith(f"@{platform.node()}>")
     assert prepare_watch("a", "./stick/").notes == ()
 
 
@@ -57,14 +66,14 @@ def test_an_empty_second_machine_gets_the_notes_and_they_merge_by_words() -> Non
 
 
 def test_a_second_machine_with_files_loses_none_and_adds_no_rules() -> None:
-    first = Repository.init("a", branch="trunk")
+    first = Replica.init("a", branch="trunk")
     Path("a/a").touch()
-    first.commit("before it was watched", author=Identity("Ada", "ada@example.org"))
+    commit_worktree(first, "before it was watched", author=Identity("Ada", "ada@example.org"))
     machine("a", {"same": "1\n", "other": "laptop\n"})
     second = machine("b", {"same": "1\n", "other": "desktop\n", "b": ""})
-    assert second.files("trunk") == ["a", "b", "other", "other.b14d3efa27.conflict", "same"]
-    assert [conflict.path for conflict in second.status().conflicts] == [b"other"]
-    assert set(second.conflicts()[0].place.contents) == {b"laptop\n", b"desktop\n"}
+    assert list_files(second, "trunk") == ["a", "b", "other", "other.b14d3efa27.conflict", "same"]
+    assert [conflict.path for conflict in status(second).conflicts] == [b"other"]
+    assert set(conflicts(second)[0].place.contents) == {b"laptop\n", b"desktop\n"}
 
 
 def test_the_mount_point_of_a_known_stick_stays_empty() -> None:
@@ -118,25 +127,25 @@ def test_a_new_watcher_joins_the_first_history_that_it_meets_and_no_other() -> N
     folder = prepare_watch("a", "stick")
     machine("b", {"b.md": ""})
     machine("stranger", {"other.md": ""}, "other stick")
-    here, rounds = Repository.open(folder.root), Queue[list[Meeting]]()
+    here, rounds = Replica.open(folder.root), Queue[list[Meeting]]()
 
     def swap_sticks() -> None:
         Path("stick").rename("away")
         Path("other stick").rename("stick")
 
-    steps: list[Callable[[], object]] = [swap_sticks, lambda: here.commit("first")]
+    steps: list[Callable[[], object]] = [swap_sticks, lambda: commit_worktree(here, "first")]
     with watch(
         here, every=0.01, before_round=lambda: steps and steps.pop()(), after_round=rounds.put
     ):
         (first,), (second,) = rounds.get(timeout=60), rounds.get(timeout=60)
     assert (first.error, second.error) == ("", "the two repositories have no commit in common")
-    assert here.files("main") == [".pyvcs.toml", "b.md"]
+    assert list_files(here, "main") == [".pyvcs.toml", "b.md"]
 
 
 def test_an_empty_bucket_is_set_up() -> None:
     address = moto_bucket().address()
     machine("a", {"n.md": "1\n"}, address)
-    assert machine("b", {}, address).files() == [".pyvcs.toml", "n.md"]
+    assert list_files(machine("b", {}, address)) == [".pyvcs.toml", "n.md"]
 
 
 def test_a_start_at_login_creates_nothing_where_a_drive_is_not_mounted() -> None:

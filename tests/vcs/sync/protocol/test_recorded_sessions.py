@@ -11,6 +11,7 @@ from house import ROOT
 from replicas import Team
 from wires import Wire
 
+from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 from pyvcs.sync.client import Client
 from pyvcs.sync.protocol.frames import FrameReader, frame
@@ -62,6 +63,10 @@ def test_a_recorded_server_fills_a_clone_and_a_recorded_client_gets_one(path: Pa
 
         Client(clone, Recording(clone, name="recording"), SyncOptions(push=False)).run()
 
-    fill(first._replica, response)
-    fill(second._replica, b"".join(Wire(first._replica).exchange([request])))
-    assert first.read("v1", "notes.txt") == second.read("main", "notes.txt") == b"one\ntwo\n"
+    fill(first, response)
+    fill(second, b"".join(Wire(first).exchange([request])))
+    assert (
+        read_file(first, "v1", "notes.txt")
+        == read_file(second, "main", "notes.txt")
+        == b"one\ntwo\n"
+    )

@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from replicas import START_MS, assert_whole
 
 from pyvcs.errors import ConnectionLost, PyvcsError
-from pyvcs.repository import Repository
+from pyvcs.replica import Replica
 from pyvcs.sync.protocol.messages import Failure, Report
 from pyvcs.sync.protocol.session import Role, Session, State
 from pyvcs.sync.server import Server
@@ -45,19 +45,19 @@ def damaged(draw: st.DrawFn, stream: bytes) -> bytes:
 @given(st.data())
 def test_an_answering_end_survives_a_damaged_turn(data: st.DataObject) -> None:
     turn = data.draw(st.sampled_from(TURNS).flatmap(lambda both: damaged(both[0])))
-    replica = Repository.in_memory(now_ms=lambda: START_MS + 10**7)
-    before = replica._replica.refs
+    replica = Replica.in_memory(now_ms=lambda: START_MS + 10**7)
+    before = replica.refs
     client = Session(Role.CLIENT)
     client.state = State.REQUEST_END
     events: list[object] = []
     try:
-        for piece in Server(replica._replica).answer([turn]):
+        for piece in Server(replica).answer([turn]):
             events += client.receive(piece)
     except ConnectionLost:
         pass
     if not any(isinstance(event, Report) and event.taken for event in events):
-        assert replica._replica.refs.branches == before.branches
-        assert list(replica._replica.store.oids()) == []
+        assert replica.refs.branches == before.branches
+        assert list(replica.store.oids()) == []
     for event in events:
         if isinstance(event, Failure):
             assert event.message

@@ -14,17 +14,22 @@ from replicas import assert_whole
 from terminal import Terminal
 from transport_contract import Exchange, ExchangeContract
 
-from pyvcs import init_folder
 from pyvcs.errors import NotARepository, UnsupportedFormat, Usage
-from pyvcs.repository import Repository
+from pyvcs.operations.branch import rename_branch
+from pyvcs.operations.tag import create_tag, delete_tag, tags
+from pyvcs.queries.branches import heads, tip
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
 from pyvcs.sync.report import SyncReport
+from pyvcs.sync.segments.connect import init_folder
 from pyvcs.sync.segments.segment import decode_segment, encode_header
+from pyvcs.sync.sync import sync
 
 
-def through(folder: Path, *replicas: Repository, allow_unrelated: bool = False) -> list[SyncReport]:
+def through(folder: Path, *replicas: Replica, allow_unrelated: bool = False) -> list[SyncReport]:
     """Let replicas sync with the folder one after the other; their reports."""
     return [
-        replica.sync(os.fspath(folder), allow_unrelated=allow_unrelated) for replica in replicas
+        sync(replica, os.fspath(folder), allow_unrelated=allow_unrelated) for replica in replicas
     ]
 
 
@@ -42,14 +47,14 @@ class TestFolder(ExchangeContract):
         )
 
 
-def replica_in(folder: Path, stick: Path, files: dict[str, str | bytes | None]) -> Repository:
+def replica_in(folder: Path, stick: Path, files: dict[str, str | bytes | None]) -> Replica:
     """A repository that shares the root commit of all in the folder, and has one of its own."""
     if segments(stick):
-        made = Repository.clone(os.fspath(stick), os.fspath(folder))
+        made = clone(os.fspath(stick), os.fspath(folder))
     else:
         made = new_repository(folder)
         commit(made, {"root": "r"})
-        made.sync(os.fspath(stick))
+        sync(made, os.fspath(stick))
     commit(made, files)
     return made
 
@@ -79,17 +84,17 @@ def test_a_sync_without_news_writes_nothing(tmp_path: Path, stick: Path) -> None
 
 def test_the_report_says_what_went_each_way(tmp_path: Path, stick: Path) -> None:
     ada, bob = (replica_in(tmp_path / name, stick, {name: "1"}) for name in ("ada", "bob"))
-    report = ada.sync(os.fspath(stick))
+    report = sync(ada, os.fspath(stick))
     assert (report.pulled.commits, report.pushed.commits) == (0, 1)
-    report = bob.sync(os.fspath(stick))
+    report = sync(bob, os.fspath(stick))
     assert (report.pulled.commits, report.pushed.commits) == (1, 1)
     (move,) = report.pushed.moved
-    assert (move.before, move.after) == (ada.tip(), bob.tip())
+    assert (move.before, move.after) == (tip(ada), tip(bob))
     assert report.followed
     only_push = commit(bob, {"x": "1"})
-    bob.sync(os.fspath(stick), pull=False)
-    ada.sync(os.fspath(stick), push=False)
-    assert only_push in ada.heads()
+    sync(bob, os.fspath(stick), pull=False)
+    sync(ada, os.fspath(stick), push=False)
+    assert only_push in heads(ada)
 
 
 @pytest.mark.parametrize("folder", ["segments", "packs"])
@@ -98,37 +103,37 @@ def test_a_file_that_has_not_arrived_completely_is_taken_later(
     tmp_path: Path, stick: Path, folder: str, part: float
 ) -> None:
     ada = replica_in(tmp_path / "ada", stick, {"a": os.urandom(70_000)})
-    bob = Repository.clone(stick, tmp_path / "bob")
+    bob = clone(stick, tmp_path / "bob")
     through(stick, ada)
     new = max((stick / folder).iterdir())
-    whole, tip = new.read_bytes(), bob.tip()
+    whole, latest = new.read_bytes(), tip(bob)
     new.write_bytes(whole[: int(len(whole) * part)])
-    report = bob.sync(stick)
-    assert bob.tip() == tip
+    report = sync(bob, stick)
+    assert tip(bob) == latest
     assert report.pulled.skipped == (f"segments/{segments(stick)[-1].name}",)
     (note,) = report.notes
     assert report.pulled.skipped[0] in note
     new.write_bytes(whole)
-    assert bob.sync(stick).notes == ()
-    assert bob.tip() == ada.tip()
+    assert sync(bob, stick).notes == ()
+    assert tip(bob) == tip(ada)
 
 
 def test_a_damaged_pack_is_named_and_a_repack_repairs_it(tmp_path: Path, stick: Path) -> None:
     ada = replica_in(tmp_path / "ada", stick, {"a": os.urandom(70_000)})
     carl = replica_in(tmp_path / "carl", stick, {"c": "1"})
     through(stick, carl)
-    ada.sync(stick, pull=False)
+    sync(ada, stick, pull=False)
     (bad,) = packs(stick)
     bad.write_bytes(bad.read_bytes()[::-1])
     cloned = Terminal(tmp_path).run("clone", "stick", "bob")
     assert f"packs/{bad.name}" in cloned.err
     assert "`pyvcs sync --repack`" in cloned.err
-    bob = Repository.open(tmp_path / "bob")
-    assert bob.heads() == carl.heads()
+    bob = Replica.open(tmp_path / "bob")
+    assert heads(bob) == heads(carl)
     assert Terminal(tmp_path / "bob").run("sync", check=False).code == 1
-    ada.sync(stick, repack=True)
+    sync(ada, stick, repack=True)
     assert [report.notes for report in through(stick, bob, carl)] == [(), ()]
-    assert ada.tip() == bob.tip() == carl.tip()
+    assert tip(ada) == tip(bob) == tip(carl)
     assert_whole([ada, bob, carl])
 
 
@@ -138,15 +143,15 @@ def test_a_damaged_replacement_is_replaced_while_the_old_files_are_there(
     ada = replica_in(tmp_path / "ada", stick, {"a": os.urandom(70_000)})
     through(stick, ada)
     (old,) = packs(stick)
-    ada.sync(stick, repack=True)
+    sync(ada, stick, repack=True)
     (bad,) = {*packs(stick)} - {old}
     bad.write_bytes(bad.read_bytes()[::-1])
     bob = new_repository(tmp_path / "bob")
-    assert bob.sync(stick).notes == ()
+    assert sync(bob, stick).notes == ()
     age(*segments(stick), days=2)
     through(stick, bob)
     assert {old, bad}.isdisjoint(packs(stick))
-    assert Repository.clone(stick, tmp_path / "clone").tip() == ada.tip()
+    assert tip(clone(stick, tmp_path / "clone")) == tip(ada)
 
 
 @pytest.mark.parametrize("folder", ["segments", "packs"])
@@ -159,25 +164,25 @@ def test_a_lost_file_is_written_again_and_what_was_built_on_it_comes_back(
     gone = replica_in(tmp_path / "gone", stick, {"b": "1"})
     through(stick, gone)
     lost.unlink()
-    assert ada.sync(stick).pushed.commits
-    assert Repository.clone(stick, tmp_path / "clone").tip() == gone.tip()
+    assert sync(ada, stick).pushed.commits
+    assert tip(clone(stick, tmp_path / "clone")) == tip(gone)
 
 
 def test_a_folder_that_was_set_back_is_repaired_with_a_warning(tmp_path: Path, stick: Path) -> None:
     ada = replica_in(tmp_path / "ada", stick, {"a": "1"})
-    ada.tag("v1")
+    create_tag(ada, "v1")
     through(stick, ada)
     shutil.copytree(stick, tmp_path / "backup")
-    for change in (lambda: commit(ada, {"a": "2"}), lambda: ada.delete_tag("v1")):
+    for change in (lambda: commit(ada, {"a": "2"}), lambda: delete_tag(ada, "v1")):
         change()
         through(stick, ada)
         shutil.rmtree(stick)
         shutil.copytree(tmp_path / "backup", stick)
-        (note,) = ada.sync(stick).notes
+        (note,) = sync(ada, stick).notes
         assert f"{stick} was set back" in note
-    assert ada.sync(stick).notes == ()
-    clone = Repository.clone(stick, tmp_path / "clone")
-    assert (clone.tip(), [*clone.tags()]) == (ada.tip(), [])
+    assert sync(ada, stick).notes == ()
+    cloned = clone(stick, tmp_path / "clone")
+    assert (tip(cloned), [*tags(cloned)]) == (tip(ada), [])
 
 
 def test_copies_that_tools_make_of_files_are_left_alone(tmp_path: Path, stick: Path) -> None:
@@ -193,9 +198,9 @@ def test_copies_that_tools_make_of_files_are_left_alone(tmp_path: Path, stick: P
     for path in litter:
         path.write_bytes(b"half of somethi")
     age(*litter, days=30)
-    bob = Repository.clone(stick, tmp_path / "bob")
-    assert bob.tip() == ada.tip()
-    assert bob.sync(stick, repack=True).notes == ()
+    bob = clone(stick, tmp_path / "bob")
+    assert tip(bob) == tip(ada)
+    assert sync(bob, stick, repack=True).notes == ()
     assert all(path.exists() for path in litter)
 
 
@@ -206,7 +211,7 @@ def test_replaced_files_stay_for_a_day_because_a_tool_may_copy_deletions_first(
     through(stick, ada)
     old = {*segments(stick), *packs(stick)}
     age(*old, days=30)
-    ada.sync(stick, repack=True)
+    sync(ada, stick, repack=True)
     new = {*segments(stick), *packs(stick)} - old
     age(*new, days=0.9)
     through(stick, ada)
@@ -214,7 +219,7 @@ def test_replaced_files_stay_for_a_day_because_a_tool_may_copy_deletions_first(
     age(*new, days=0.2)
     through(stick, ada)
     assert {*segments(stick), *packs(stick)} == new
-    assert Repository.clone(stick, tmp_path / "clone").tip() == ada.tip()
+    assert tip(clone(stick, tmp_path / "clone")) == tip(ada)
 
 
 def test_a_repack_removes_what_killed_writers_left_after_a_week(
@@ -228,9 +233,9 @@ def test_a_repack_removes_what_killed_writers_left_after_a_week(
         path.write_bytes(b"half of somethi")
     for days, stay in ((6, True), (2, False)):
         age(needed, *left, days=days)
-        ada.sync(stick, repack=True)
+        sync(ada, stick, repack=True)
         assert [path.exists() for path in (needed, *left)] == [True, stay, stay]
-    assert ada.sync(stick).notes == ()
+    assert sync(ada, stick).notes == ()
 
 
 def test_the_repository_is_free_while_a_segment_is_written(tmp_path: Path, stick: Path) -> None:
@@ -239,12 +244,12 @@ def test_the_repository_is_free_while_a_segment_is_written(tmp_path: Path, stick
 
     def commit_meanwhile(what: str, _done: int, total: int | None) -> None:
         if what.startswith("sending") and not made:
-            made.append(commit(Repository.open(os.fspath(tmp_path / "ada")), {"b": "2"}))
+            made.append(commit(Replica.open(os.fspath(tmp_path / "ada")), {"b": "2"}))
 
-    ada._replica.progress = commit_meanwhile
-    ada.sync(os.fspath(stick), repack=True)
+    ada.progress = commit_meanwhile
+    sync(ada, os.fspath(stick), repack=True)
     assert made
-    assert Repository.open(os.fspath(tmp_path / "ada")).tip() == made[0]
+    assert tip(Replica.open(os.fspath(tmp_path / "ada"))) == made[0]
 
 
 def test_a_folder_is_made_once_in_an_empty_place(tmp_path: Path) -> None:
@@ -254,26 +259,26 @@ def test_a_folder_is_made_once_in_an_empty_place(tmp_path: Path) -> None:
     repository = new_repository(tmp_path / "r")
     (tmp_path / "a/b/format").write_bytes(b"pyvcs storage, format 3, plain\n")
     with pytest.raises(UnsupportedFormat, match="format 3"):
-        repository.sync(tmp_path / "a/b")
+        sync(repository, tmp_path / "a/b")
     with pytest.raises(Usage, match="only a plain folder"):
-        repository.sync(repository, repack=True)
+        sync(repository, repository, repack=True)
     (tmp_path / "empty").mkdir()
     with pytest.raises(NotARepository) as met:
-        repository.sync(tmp_path / "empty")
+        sync(repository, tmp_path / "empty")
     assert "`init_folder(PATH)`" in met.value.hint
 
 
 def test_edits_are_carried_and_a_branch_is_found(tmp_path: Path, stick: Path) -> None:
     ada = new_repository(tmp_path / "ada")
-    ada.rename_branch("main", "trunk")
+    rename_branch(ada, "main", "trunk")
     commit(ada, {"a": "1\n2\n3\n4\n5\n"})
     through(stick, ada)
-    bob = Repository.clone(os.fspath(stick), os.fspath(tmp_path / "bob"))
-    assert bob._replica.refs.position.branch == "trunk"
+    bob = clone(os.fspath(stick), os.fspath(tmp_path / "bob"))
+    assert bob.refs.position.branch == "trunk"
     commit(ada, {"a": "one\n2\n3\n4\n5\n"})
     write(tmp_path / "bob", {"a": "1\n2\n3\n4\nfive\n"})
     through(stick, ada)
-    report = bob.sync("origin")
+    report = sync(bob, "origin")
     assert report.following.carried == (b"a",)
     assert (tmp_path / "bob" / "a").read_text() == "one\n2\n3\n4\nfive\n"
 

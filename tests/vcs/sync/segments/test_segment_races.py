@@ -14,7 +14,11 @@ from greenlet import getcurrent, greenlet
 from memory_storage import MemoryStorage
 from storage_remotes import clone_of, sync_with
 
-from pyvcs import Oid, Repository
+from pyvcs.objects.oid import Oid
+from pyvcs.operations.branch import delete_branch, switch
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.operations.tag import create_tag
+from pyvcs.replica import Replica
 from pyvcs.sync.segments import contents, remote
 from pyvcs.sync.segments.files import StorageFiles
 from pyvcs.sync.storages.storage import FileInfo
@@ -71,23 +75,23 @@ class SlowStorage(MemoryStorage):
             self.log.append((name, None))
 
 
-def work(repository: Repository, name: str) -> Oid:
+def work(repository: Replica, name: str) -> Oid:
     """Commit, and sometimes tag, or create or delete a branch. Return the commit."""
-    oid = repository.commit(name, changes={f"f{name}": name.encode()})
+    oid = commit_changes(repository, name, {f"f{name}": name.encode()})
     if random.random() < 0.15:
-        repository.tag(f"t{name}", oid, message=random.choice(["annotated", None]))
+        create_tag(repository, f"t{name}", oid, message=random.choice(["annotated", None]))
     if random.random() < 0.15:
-        repository.switch(f"b{name}", create=True)
-        repository.commit("side", changes={"side": name.encode()})
-        repository.switch("main")
-    others = [each for each in repository._replica.refs.live_branches() if each != "main"]
+        switch(repository, f"b{name}", create=True)
+        commit_changes(repository, "side", {"side": name.encode()})
+        switch(repository, "main")
+    others = [each for each in repository.refs.live_branches() if each != "main"]
     if others and random.random() < 0.2:
-        repository.delete_branch(random.choice(others), force=True)
+        delete_branch(repository, random.choice(others), force=True)
     return oid
 
 
-def commits_of(repository: Repository) -> set[Oid]:
-    replica = repository._replica
+def commits_of(repository: Replica) -> set[Oid]:
+    replica = repository
     return {*replica.history.missing(wants=replica.refs.branch("main").oids, haves=[])}
 
 
@@ -99,7 +103,7 @@ def copy_of(storage: MemoryStorage) -> MemoryStorage:
 
 def assert_built_on_lower_levels(storage: MemoryStorage) -> None:
     """Check the rule that keeps two compactions from deleting what the other builds on."""
-    view = remote.StorageRemote(Repository.in_memory()._replica, StorageFiles(storage))
+    view = remote.StorageRemote(Replica.in_memory(), StorageFiles(storage))
     view.pull()
     assert view._usable() == [each for each in view._live() if each.name in view._whole]
 
@@ -117,10 +121,10 @@ def test_no_confirmed_commit_is_lost_when_writers_race_and_are_killed(seed: int)
             raise Killed
 
     def write(number: int) -> None:
-        repository = Repository.in_memory()
+        repository = Replica.in_memory()
         for turn in range(5):
             if random.random() < 0.15:  # the machine is lost, with all that it could repair
-                repository = Repository.in_memory()
+                repository = Replica.in_memory()
             oid, before = work(repository, f"{number}-{turn}"), set(confirmed)
             try:
                 sync_with(repository, storage, repack=random.random() < 0.1)
@@ -151,7 +155,7 @@ class Copy:
 
     def __init__(self) -> None:
         self.storage = SlowStorage()
-        self.repository = Repository.in_memory()
+        self.repository = Replica.in_memory()
         self.coming: list[Change] = []
         self._deleted: set[str] = set()
 
@@ -187,10 +191,10 @@ def test_copies_agree_when_files_come_late_truncated_or_after_their_deletion(see
         for other in copies:
             other.coming += copy.storage.log if other is not copy else []
         if random.random() < 0.1:
-            copy.repository = Repository.in_memory()
+            copy.repository = Replica.in_memory()
     for copy in copies:
         copy.deliver(len(copy.coming), truncated=0)
     clones = [clone_of(copy.storage) for copy in copies]  # no writer gets to repair anything
-    assert len({frozenset(heads_of(each._replica.refs)) for each in clones}) == 1
+    assert len({frozenset(heads_of(each.refs)) for each in clones}) == 1
     assert confirmed <= commits_of(clones[0])
     assert notes

@@ -10,7 +10,10 @@ from pathlib import Path
 from peak_memory import PEAK_KIB, need_peak_memory
 from people import commit, new_repository
 
-from pyvcs import Repository, init_folder, new_key
+from pyvcs.queries.branches import tip
+from pyvcs.replica import Replica
+from pyvcs.sync.segments.connect import init_folder
+from pyvcs.sync.segments.files import new_key
 
 MEASURE = (
     PEAK_KIB
@@ -34,7 +37,7 @@ print(peak_kib())
 
 def test_a_push_and_a_pull_take_less_memory_than_their_file(tmp_path: Path) -> None:
     need_peak_memory()
-    ada, bob = new_repository(tmp_path / "ada"), Repository.init(tmp_path / "bob", bare=True)
+    ada, bob = new_repository(tmp_path / "ada"), Replica.init(tmp_path / "bob", bare=True)
     noise = random.Random(1)
     with (tmp_path / "ada/film").open("wb") as file:
         file.writelines(noise.randbytes(1 << 20) for _ in range(200))
@@ -47,4 +50,4 @@ def test_a_push_and_a_pull_take_less_memory_than_their_file(tmp_path: Path) -> N
         command = [sys.executable, "-c", MEASURE, str(tmp_path / name), stick, key]
         peak_kib = int(subprocess.run(command, capture_output=True, check=True).stdout)
         assert peak_kib < 200 * 1024, name
-    assert bob.tip() == ada.tip()
+    assert tip(bob) == tip(ada)

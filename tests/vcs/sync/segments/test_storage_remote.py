@@ -16,11 +16,18 @@ from people import commit, new_repository
 from storage_remotes import clone_of, sync_with
 from terminal import Terminal
 
-from pyvcs import Oid, Repository, new_key
 from pyvcs.errors import Corrupt, Refused, Usage
+from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BLOCK, BLOCK_TAG
+from pyvcs.operations.branch import delete_branch, switch
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.operations.gc import collect
+from pyvcs.operations.tag import create_tag
+from pyvcs.queries.branches import tip
+from pyvcs.queries.commit_files import read_commit, read_file
+from pyvcs.replica import Replica
 from pyvcs.sync.segments.contents import PACK_BYTES
-from pyvcs.sync.segments.files import MAX_FILE_BYTES, StorageFiles
+from pyvcs.sync.segments.files import MAX_FILE_BYTES, StorageFiles, new_key
 from pyvcs.sync.segments.remote import StorageRemote
 from pyvcs.sync.segments.segment import MAX_NUMBER
 from pyvcs.sync.storages.storage import FileInfo
@@ -52,19 +59,19 @@ def storage() -> CountingStorage:
 
 
 @pytest.fixture
-def ada() -> Repository:
-    made = Repository.in_memory()
+def ada() -> Replica:
+    made = Replica.in_memory()
     edit(made, "first")
     return made
 
 
-def edit(repository: Repository, path: str, content: bytes = b"x") -> Oid:
-    return repository.commit(path, changes={path: content})
+def edit(replica: Replica, path: str, content: bytes = b"x") -> Oid:
+    return commit_changes(replica, path, {path: content})
 
 
-def requests_of(repository: Repository, storage: CountingStorage) -> int:
+def requests_of(replica: Replica, storage: CountingStorage) -> int:
     before = storage.requests
-    assert sync_with(repository, storage).notes == ()
+    assert sync_with(replica, storage).notes == ()
     return storage.requests - before
 
 
@@ -72,13 +79,13 @@ def requests_of(repository: Repository, storage: CountingStorage) -> int:
 
 
 def test_syncs_take_few_requests_however_long_the_history_is(
-    ada: Repository, storage: CountingStorage
+    ada: Replica, storage: CountingStorage
 ) -> None:
-    remote = StorageRemote(ada._replica, StorageFiles(storage))
+    remote = StorageRemote(ada, StorageFiles(storage))
     remote.pull()
     for number in range(960):
         edit(ada, "file", b"%d" % number)
-        remote.push(ada._replica.refs)
+        remote.push(ada.refs)
     bob, pushes, pulls = clone_of(storage), 0, 0
     for number in range(40):
         edit(ada, "other", b"%d" % number)
@@ -86,43 +93,43 @@ def test_syncs_take_few_requests_however_long_the_history_is(
         pulls += requests_of(bob, storage)
     assert max(pushes, pulls) <= 3 * 40
     assert (requests_of(ada, storage), requests_of(bob, storage)) == (1, 1)
-    assert requests_of(clone := Repository.in_memory(), storage) <= 20
-    assert clone.tip() == bob.tip() == ada.tip()
+    assert requests_of(clone := Replica.in_memory(), storage) <= 20
+    assert tip(clone) == tip(bob) == tip(ada)
 
 
-def test_a_push_writes_only_the_refs_that_changed(ada: Repository, storage: MemoryStorage) -> None:
+def test_a_push_writes_only_the_refs_that_changed(ada: Replica, storage: MemoryStorage) -> None:
     for number in range(30):
-        ada.tag(f"v{number}", "main")
+        create_tag(ada, f"v{number}", "main")
     sync_with(ada, storage)
     edit(ada, "second")
     sync_with(ada, storage)
     assert len(storage.files[max(storage.list("segments"))][0]) < 1000
 
 
-def test_a_block_that_is_larger_than_a_pack_is_cut(ada: Repository, storage: MemoryStorage) -> None:
-    tip = ada.commit(os.urandom(PACK_BYTES + 10**6).hex(), changes={"a": b"1"})
+def test_a_block_that_is_larger_than_a_pack_is_cut(ada: Replica, storage: MemoryStorage) -> None:
+    latest = commit_changes(ada, os.urandom(PACK_BYTES + 10**6).hex(), {"a": b"1"})
     sync_with(ada, storage)
     assert max(info.size for info in storage.list("packs").values()) < PACK_BYTES + 100
-    assert clone_of(storage).tip() == tip
+    assert tip(clone_of(storage)) == latest
 
 
 # -- compaction ------------------------------------------------------------------------------------
 
 
 def test_a_writer_builds_on_files_that_a_repack_deletes(
-    ada: Repository, storage: MemoryStorage
+    ada: Replica, storage: MemoryStorage
 ) -> None:
     edit(ada, "large", os.urandom(70_000))
     sync_with(ada, storage)
     bob = clone_of(storage)
-    slow = StorageRemote(bob._replica, StorageFiles(storage))
+    slow = StorageRemote(bob, StorageFiles(storage))
     slow.pull()
     old = set(storage.files)
     sync_with(ada, storage, repack=True)  # the same bytes, but for the salt
     assert old & storage.files.keys() == {"format"}
-    tip = edit(bob, "new")
-    slow.push(bob._replica.refs)
-    assert clone_of(storage).tip() == tip
+    latest = edit(bob, "new")
+    slow.push(bob.refs)
+    assert tip(clone_of(storage)) == latest
 
 
 def test_a_repack_never_replaces_a_good_copy_by_our_damaged_one(
@@ -136,39 +143,39 @@ def test_a_repack_never_replaces_a_good_copy_by_our_damaged_one(
     pack.chmod(0o644)
     pack.write_bytes(pack.read_bytes().replace(content[:99], bytes(99)))
     with pytest.raises(Corrupt):
-        sync_with(Repository.open(tmp_path / "ada"), storage, repack=True)
-    assert clone_of(storage).read("main", "a") == content
+        sync_with(Replica.open(tmp_path / "ada"), storage, repack=True)
+    assert read_file(clone_of(storage), "main", "a") == content
 
 
 def test_a_sync_after_a_prune_gets_what_the_storage_builds_on(
-    ada: Repository, storage: MemoryStorage
+    ada: Replica, storage: MemoryStorage
 ) -> None:
-    ada.switch("topic", create=True)
+    switch(ada, "topic", create=True)
     edit(ada, "topic")
     sync_with(ada, storage)
-    ada.switch("main")
-    ada.delete_branch("topic", force=True)
+    switch(ada, "main")
+    delete_branch(ada, "topic", force=True)
     sync_with(ada, storage)
-    ada.gc(prune=True)
+    collect(ada, prune=True)
     tip = edit(ada, "second")
     report = sync_with(ada, storage, repack=True)
     assert (report.notes, report.pulled.commits, report.pushed.commits) == ((), 0, 1)
-    assert clone_of(storage)._replica.refs.tips == {"main": tip}
+    assert clone_of(storage).refs.tips == {"main": tip}
 
 
 def test_a_private_branch_stays_here_even_in_a_repack(
     tmp_path: Path, storage: MemoryStorage
 ) -> None:
     commit(ada := new_repository(tmp_path / "ada"), {"a": "1"})
-    ada.switch("draft", create=True)
+    switch(ada, "draft", create=True)
     private = commit(ada, {"draft": (secret := os.urandom(500))})
-    ada.switch("main")
+    switch(ada, "main")
     commit(ada, {"a": "2"})
-    ada.gc()  # so that both share a block
+    collect(ada)  # so that both share a block
     for repack in (False, True):
         assert sync_with(ada, storage, repack=repack).is_complete
         assert not any(secret[:16] in content for content, _ in storage.files.values())
-        assert not clone_of(storage)._replica.store.has(private)
+        assert not clone_of(storage).store.has(private)
 
 
 # -- hostile files ---------------------------------------------------------------------------------
@@ -187,13 +194,13 @@ def head(oid: object) -> dict[str, Any]:
     return {"heads": {str(oid): 0}, "deleted": {}}
 
 
-def assert_skipped(ada: Repository, storage: MemoryStorage, name: str) -> None:
+def assert_skipped(ada: Replica, storage: MemoryStorage, name: str) -> None:
     tip = edit(ada, "second")
     report = sync_with(ada, storage)
     assert report.pulled.skipped == (name,)
     (note,) = report.notes
     assert name in note
-    assert clone_of(storage)._replica.refs.tips == {"main": tip}
+    assert clone_of(storage).refs.tips == {"main": tip}
 
 
 @pytest.mark.parametrize(
@@ -215,7 +222,7 @@ def assert_skipped(ada: Repository, storage: MemoryStorage, name: str) -> None:
     ids=lambda fields: "-".join(fields),
 )
 def test_a_hostile_segment_is_named_and_the_rest_syncs(
-    ada: Repository, storage: MemoryStorage, fields: dict[str, Any]
+    ada: Replica, storage: MemoryStorage, fields: dict[str, Any]
 ) -> None:
     sync_with(ada, storage)
     assert_skipped(ada, storage, plant(storage, **fields))
@@ -223,27 +230,25 @@ def test_a_hostile_segment_is_named_and_the_rest_syncs(
 
 @pytest.mark.parametrize("content", [b"", b"[]", b"\xff", b"[" * 100_000], ids=len)
 def test_a_segment_that_is_no_json_object_is_skipped(
-    ada: Repository, storage: MemoryStorage, content: bytes
+    ada: Replica, storage: MemoryStorage, content: bytes
 ) -> None:
     sync_with(ada, storage)
     assert_skipped(ada, storage, StorageFiles(storage).put(f"segments/{5:012}-", content)[0])
 
 
-def test_a_huge_file_is_skipped(ada: Repository, storage: MemoryStorage) -> None:
+def test_a_huge_file_is_skipped(ada: Replica, storage: MemoryStorage) -> None:
     sync_with(ada, storage)
     storage.put(name := f"segments/{5:012}-{'0' * 32}", bytes(MAX_FILE_BYTES + 1))
     assert_skipped(ada, storage, name)
 
 
-def test_a_branch_at_a_tree_is_skipped(ada: Repository, storage: MemoryStorage) -> None:
+def test_a_branch_at_a_tree_is_skipped(ada: Replica, storage: MemoryStorage) -> None:
     sync_with(ada, storage)
-    tree = ada.read_commit("main").tree
+    tree = read_commit(ada, "main").tree
     assert_skipped(ada, storage, plant(storage, branches={"tree": head(tree)}))
 
 
-def test_false_claims_to_other_files_delete_nothing(
-    ada: Repository, storage: MemoryStorage
-) -> None:
+def test_false_claims_to_other_files_delete_nothing(ada: Replica, storage: MemoryStorage) -> None:
     edit(ada, "large", os.urandom(70_000))
     sync_with(ada, storage)
     good = set(storage.files)
@@ -253,23 +258,23 @@ def test_false_claims_to_other_files_delete_nothing(
     sync_with(ada, storage)
     assert thief not in storage.files
     assert good <= storage.files.keys()
-    assert clone_of(storage).tip() == ada.tip()
+    assert tip(clone_of(storage)) == tip(ada)
 
 
 @pytest.mark.parametrize("lacks", ["the branch", "the commits"])
 def test_a_replacement_that_lacks_something_hides_and_deletes_nothing(
-    ada: Repository, storage: MemoryStorage, lacks: str
+    ada: Replica, storage: MemoryStorage, lacks: str
 ) -> None:
-    first, tip = ada.tip(), edit(ada, "second")
+    first, latest = tip(ada), edit(ada, "second")
     sync_with(ada, storage)
     good = storage.list("segments")
-    claim: dict[str, Any] = {"heads": [str(tip)], "branches": {"main": head(first)}}
+    claim: dict[str, Any] = {"heads": [str(latest)], "branches": {"main": head(first)}}
     if lacks == "the commits":
-        claim = {"branches": {"main": head(tip)}}
+        claim = {"branches": {"main": head(latest)}}
     plant(storage, replaces=[*good], **claim)
     sync_with(ada, storage)
     assert good.keys() <= storage.files.keys()
-    assert clone_of(storage).tip() == tip
+    assert tip(clone_of(storage)) == latest
 
 
 class WithBadSectors(MemoryStorage):
@@ -283,7 +288,7 @@ class WithBadSectors(MemoryStorage):
 
 @pytest.mark.parametrize("folder", ["segments", "packs"])
 def test_a_file_that_cannot_be_read_is_skipped_and_outlives_a_repack(
-    ada: Repository, folder: str
+    ada: Replica, folder: str
 ) -> None:
     sync_with(ada, storage := WithBadSectors())
     bob, before = clone_of(storage), set(storage.files)
@@ -295,40 +300,45 @@ def test_a_file_that_cannot_be_read_is_skipped_and_outlives_a_repack(
     assert_skipped(ada, storage, max(storage.list("segments")))
     sync_with(ada, storage, repack=True)
     storage.unreadable = ()
-    assert clone_of(storage).read("main", "large") == content
+    assert read_file(clone_of(storage), "main", "large") == content
 
 
-def test_the_highest_number_stops_nobody(ada: Repository, storage: MemoryStorage) -> None:
+def test_the_highest_number_stops_nobody(ada: Replica, storage: MemoryStorage) -> None:
     sync_with(ada, storage)
     plant(storage, number=MAX_NUMBER)
     for number in range(20):
         edit(ada, f"{number}")
         sync_with(ada, storage)
     assert sync_with(ada, storage).pushed.moved == ()
-    assert clone_of(storage).tip() == ada.tip()
+    assert tip(clone_of(storage)) == tip(ada)
 
 
 # -- encryption ------------------------------------------------------------------------------------
 
 
-def test_the_host_learns_neither_names_nor_contents(
-    ada: Repository, storage: MemoryStorage
-) -> None:
+def test_the_host_learns_neither_names_nor_contents(ada: Replica, storage: MemoryStorage) -> None:
     key, secret = new_key(), os.urandom(70_000)
-    tip = edit(ada, "salaries.csv", secret)
+    latest = edit(ada, "salaries.csv", secret)
     sync_with(ada, storage, key=key)
     seen = b"".join(name.encode() + content for name, (content, _) in storage.files.items())
-    for word in (b"heads", b"salaries", secret[:16], tip, str(tip).encode(), key[-16:].encode()):
+    for word in (
+        b"heads",
+        b"salaries",
+        secret[:16],
+        latest,
+        str(latest).encode(),
+        key[-16:].encode(),
+    ):
         assert word not in seen
-    assert clone_of(storage, key=key).tip() == tip
+    assert tip(clone_of(storage, key=key)) == latest
 
 
 @pytest.mark.parametrize("state", ["empty", "used", "without format"])
 def test_a_wrong_or_missing_key_writes_nothing(
-    ada: Repository, storage: MemoryStorage, state: str
+    ada: Replica, storage: MemoryStorage, state: str
 ) -> None:
     key = new_key()
-    sync_with(Repository.in_memory() if state == "empty" else ada, storage, key=key)
+    sync_with(Replica.in_memory() if state == "empty" else ada, storage, key=key)
     storage.delete(["format"] if state == "without format" else [])
     edit(ada, "second")
     before = dict(storage.files)
@@ -341,14 +351,14 @@ def test_a_wrong_or_missing_key_writes_nothing(
 
 
 def test_a_host_can_neither_forge_files_nor_turn_encryption_off(
-    ada: Repository, storage: MemoryStorage
+    ada: Replica, storage: MemoryStorage
 ) -> None:
     key = new_key()
     sync_with(ada, storage, key=key)
-    plain = plant(storage, branches={"forged": head(ada.tip())})
+    plain = plant(storage, branches={"forged": head(tip(ada))})
     other, _ = StorageFiles(storage, new_key()).put(f"segments/{6:012}-", b"{}")
     assert sync_with(ada, storage, key=key).pulled.skipped == (plain, other)
-    assert [*ada._replica.refs.tips] == ["main"]
+    assert [*ada.refs.tips] == ["main"]
     StorageFiles(storage).write_format()
     with pytest.raises(Refused, match="is not encrypted"):
         clone_of(storage, key=key)
@@ -377,4 +387,4 @@ def test_the_key_is_printed_once_and_comes_from_a_variable_or_the_remote(
     assert top.run("clone", address, "bob", check=False).code == 5
     top.environ["PYVCS_KEY"] = key
     top.run("clone", address, "bob")
-    assert Repository.open(tmp_path / "bob").tip() == Repository.open(tmp_path / "ada").tip()
+    assert tip(Replica.open(tmp_path / "bob")) == tip(Replica.open(tmp_path / "ada"))

@@ -16,69 +16,70 @@ from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.packs.pack import PackWriter
 from pyvcs.objects.packs.pack_index import CODES
-from pyvcs.operations.branch import create_branch
-from pyvcs.repository import Repository
+from pyvcs.operations.branch import create_branch, share_branch
+from pyvcs.operations.gc import collect
+from pyvcs.queries.branches import heads, tip
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
 from pyvcs.sync.peer_cache import PeerCache
 from pyvcs.sync.peers import PeerStore, add_peer
 
 
-def clone(source: Path, name: str = "clone", *, bare: bool = True) -> Repository:
+def clone_by_path(source: Path, name: str = "clone", *, bare: bool = True) -> Replica:
     target = source.parent / name
-    return Repository.clone(os.fspath(source), os.fspath(target), bare=bare)
+    return clone(os.fspath(source), os.fspath(target), bare=bare)
 
 
-def packs(repository: Repository) -> dict[str, bytes]:
-    repository._replica.store.refresh()
-    return {
-        key: repository._replica.backend.read(key) or b"" for key in repository._replica.store.packs
-    }
+def packs(replica: Replica) -> dict[str, bytes]:
+    replica.store.refresh()
+    return {key: replica.backend.read(key) or b"" for key in replica.store.packs}
 
 
 def test_both_ends_remember_the_other_as_after_a_sync(tmp_path: Path) -> None:
     ada = new_repository(tmp_path / "ada")
     commit(ada, {"a": "1"})
-    create_branch(ada._replica, "side")
-    ada.share_branch("side")
-    add_peer(ada._replica, "https://peer.example", "peer")
-    bob = clone(tmp_path / "ada")
+    create_branch(ada, "side")
+    share_branch(ada, "side")
+    add_peer(ada, "https://peer.example", "peer")
+    bob = clone_by_path(tmp_path / "ada")
     address = os.fspath(tmp_path / "ada")
-    copied = PeerCache.load(bob._replica.backend, address)
-    assert PeerStore(bob._replica.backend).read() == PeerStore(ada._replica.backend).read()
+    copied = PeerCache.load(bob.backend, address)
+    assert PeerStore(bob.backend).read() == PeerStore(ada.backend).read()
     assert copied is not None
-    assert {*copied.heads} == {ada.tip()}
-    tip = ada.tip()
-    assert tip is not None
-    assert ada._replica.shared.among([tip])
-    assert bob._replica.shared.among([tip])
+    assert {*copied.heads} == {tip(ada)}
+    latest = tip(ada)
+    assert latest is not None
+    assert ada.shared.among([latest])
+    assert bob.shared.among([latest])
 
 
 def test_what_no_ref_reaches_does_not_stay(tmp_path: Path) -> None:
     ada = new_repository(tmp_path / "ada")
     commit(ada, {"a": "1"})
-    (secret,) = put_all(ada._replica.store, [b"nobody names me"])
-    bob = clone(tmp_path / "ada")
-    assert bob.tip() == ada.tip()
-    assert not bob._replica.store.has(secret)
+    (secret,) = put_all(ada.store, [b"nobody names me"])
+    bob = clone_by_path(tmp_path / "ada")
+    assert tip(bob) == tip(ada)
+    assert not bob.store.has(secret)
     assert_whole([bob])
 
 
-def honest(tmp_path: Path) -> tuple[Repository, Path]:
+def honest(tmp_path: Path) -> tuple[Replica, Path]:
     """A repository of one commit, and the file of its pack."""
     ada = new_repository(tmp_path / "ada")
     commit(ada, {"a": "honest"})
-    ada.gc()
+    collect(ada)
     (key,) = packs(ada)
-    assert ada._replica.location is not None
-    return ada, Path(os.fsdecode(ada._replica.location.folder), key)
+    assert ada.location is not None
+    return ada, Path(os.fsdecode(ada.location.folder), key)
 
 
-def forged(ada: Repository, change: str) -> bytes:
+def forged(ada: Replica, change: str) -> bytes:
     """The pack of `ada` written anew, with one lie in it and an index that is right in itself."""
     backend = MemoryBackend()
     with backend.writer() as out:
         writer, objects = PackWriter(out), []
-        for oid, kind in sorted(ada._replica.store.oids()):
-            record = ada._replica.store.record(oid)[1]
+        for oid, kind in sorted(ada.store.oids()):
+            record = ada.store.record(oid)[1]
             if kind is Kind.BLOB and change == "a missing blob":
                 continue
             if kind is Kind.BLOB and change == "other content":
@@ -88,7 +89,7 @@ def forged(ada: Repository, change: str) -> bytes:
                 oid = codec.oid_of(record)
             objects.append((oid, kind, record))
         writer.add_row([(oid, CODES[kind], record) for oid, kind, record in objects])
-        writer.finish(closure=writer.closure(ada.heads()))
+        writer.finish(closure=writer.closure(heads(ada)))
         out.publish("pack")
     return backend.read("pack") or b""
 
@@ -109,6 +110,6 @@ def test_a_damaged_or_lying_store_is_refused_and_nothing_is_left(
     path.chmod(0o666)
     path.write_bytes(content)
     with pytest.raises(PyvcsError) as refused:
-        clone(tmp_path / "ada")
+        clone_by_path(tmp_path / "ada")
     assert "Error" not in str(refused.value)
     assert sorted(each.name for each in tmp_path.iterdir()) == ["ada"]

@@ -13,9 +13,10 @@ from replicas import Team, assert_whole, pull_from
 
 from pyvcs.errors import ObjectsLacking
 from pyvcs.objects.progress import quiet
+from pyvcs.queries.branches import heads
+from pyvcs.queries.commit_files import read_file
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
-from pyvcs.repository import Repository
 from pyvcs.sync.transfer.receive import (
     PublishQueue,
     Push,
@@ -42,21 +43,20 @@ def test_a_push_that_lacks_objects_fails_alone_and_the_others_are_one_operation(
     there, *writers = team.replicas
     team.commit(0, {"a": b"1"})
     for number, writer in enumerate(writers, 1):
-        pull_from(writer._replica, there._replica)
+        pull_from(writer, there)
         team.commit(number, {f"{number}": b"mine"})
-    there._replica.makes_server_merges = True
-    before = there._replica.refs.operation
+    there.makes_server_merges = True
+    before = there.refs.operation
     pushes = [
-        received(writer._replica, there._replica, is_whole=number != 2)
-        for number, writer in enumerate(writers)
+        received(writer, there, is_whole=number != 2) for number, writer in enumerate(writers)
     ]
-    publish_batch(there._replica, pushes)
+    publish_batch(there, pushes)
     with pytest.raises(ObjectsLacking):
         pushes.pop(2).result  # noqa: B018 - it raises
     assert [push.result.commits for push in pushes] == [1, 1, 1]
-    assert there._replica.refs.operation == before + 1
-    assert [there.read("main", name) for name in "124"] == [b"mine"] * 3
-    assert len(there.heads()) == 1
+    assert there.refs.operation == before + 1
+    assert [read_file(there, "main", name) for name in "124"] == [b"mine"] * 3
+    assert len(heads(there)) == 1
     assert_whole([there])
 
 
@@ -67,19 +67,19 @@ def test_threads_that_push_at_once_all_get_their_work_in(tmp_path: Path) -> None
     count = 8
     writers = Team(count)
     for number, writer in enumerate(writers.replicas):
-        pull_from(writer._replica, there._replica)
+        pull_from(writer, there)
         writers.commit(number, {f"{number}": b"mine"})
     queue, start = PublishQueue(), Barrier(count)
 
-    def push(writer: Repository) -> int:
+    def push(writer: Replica) -> int:
         replica = Replica.open(folder)
         replica.makes_server_merges = True
-        mine = received(writer._replica, replica)
+        mine = received(writer, replica)
         start.wait(60)
         return queue.publish(replica, mine).commits
 
     with ThreadPoolExecutor(count) as threads:
         assert list(threads.map(push, writers.replicas)) == [1] * count
-    assert [there.read("main", f"{number}") for number in range(count)] == [b"mine"] * count
-    assert len(there.heads()) == 1
+    assert [read_file(there, "main", f"{number}") for number in range(count)] == [b"mine"] * count
+    assert len(heads(there)) == 1
     assert_whole([there])

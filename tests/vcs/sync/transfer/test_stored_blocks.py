@@ -24,17 +24,26 @@ from pyvcs.objects.packs.pack_index import FOOTER
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.erase_blobs import erase_blobs
 from pyvcs.objects.store.pack_list import ERASED_KEY
-from pyvcs.operations.gc import reached_from
+from pyvcs.operations.branch import create_branch, delete_branch, share_branch, switch
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.files import restore
+from pyvcs.operations.gc import collect, reached_from
 from pyvcs.operations.heads import with_heads
-from pyvcs.repository import Repository
+from pyvcs.operations.rewrite.stash import stash
+from pyvcs.operations.tag import create_tag, delete_tag
+from pyvcs.queries.branches import tip
+from pyvcs.queries.commit_files import read_file
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
 from pyvcs.sync.protocol.blocks import Bases, thin_block
+from pyvcs.sync.sync import sync
 from pyvcs.sync.transfer.receive import object_receiver
 from pyvcs.sync.transfer.send import blocks_to_send
 
 SECRET = b"the key is under the mat"
 
 
-def busy(commits: int = 5) -> tuple[Team, Repository]:
+def busy(commits: int = 5) -> tuple[Team, Replica]:
     """Folders, a file in chunks, a tag object, and a text whose versions take several blocks."""
     team = Team(1)
     rng = random.Random(3)
@@ -42,29 +51,29 @@ def busy(commits: int = 5) -> tuple[Team, Repository]:
     for number in range(commits):
         edits = {"big": big + bytes([number]), f"d/{number % 2}/x": rng.randbytes(50)}
         team.commit(0, {**edits, "text": text[: 30_000 * number] + b"!" + text[30_000 * number :]})
-    team.replicas[0].tag("v1", message="one")
-    team.replicas[0].gc()
+    create_tag(team.replicas[0], "v1", message="one")
+    collect(team.replicas[0])
     return team, team.replicas[0]
 
 
-def shared(there: Repository) -> set[Oid]:
-    return there._replica.refs.shared_heads()
+def shared(there: Replica) -> set[Oid]:
+    return there.refs.shared_heads()
 
 
-def blocks_of(there: Repository, wants: Collection[Oid], progress: Progress = quiet) -> list[bytes]:
-    store, history = there._replica.store, there._replica.history
+def blocks_of(there: Replica, wants: Collection[Oid], progress: Progress = quiet) -> list[bytes]:
+    store, history = there.store, there.history
     return list(blocks_to_send(store, history, wants=wants, common=(), progress=progress))
 
 
-def assert_sends_exactly(there: Repository, wants: Collection[Oid], blocks: list[bytes]) -> None:
+def assert_sends_exactly(there: Replica, wants: Collection[Oid], blocks: list[bytes]) -> None:
     """The blocks are valid, and hold all that the wants reach, and nothing else."""
-    with object_receiver(Repository.in_memory()._replica) as receiver:
+    with object_receiver(Replica.in_memory()) as receiver:
         for block in blocks:
             receiver.add(block)
-        assert set(receiver._numbered) == reached_from(there._replica.store, wants)
+        assert set(receiver._numbered) == reached_from(there.store, wants)
 
 
-def is_walked(there: Repository) -> bool:
+def is_walked(there: Replica) -> bool:
     """Whether a clone walks a commit. It must get just what the shared branches reach."""
     with counted_calls() as calls:
         blocks = blocks_of(there, shared(there))
@@ -79,80 +88,84 @@ def test_after_gc_the_blocks_go_as_they_are() -> None:
     assert calls["tree_entries"] == calls["compressed"] == 0
     assert sum(BLOCK.unpack_from(block)[1] == AFTER for block in blocks) >= 3
     here = team.joins()
-    run_session(here._replica, there._replica)
-    assert (here.tip(), here._replica.refs.tags) == (there.tip(), there._replica.refs.tags)
-    assert pack_bytes(here._replica.store) == pytest.approx(pack_bytes(there._replica.store), 0.001)
+    run_session(here, there)
+    assert (tip(here), here.refs.tags) == (tip(there), there.refs.tags)
+    assert pack_bytes(here.store) == pytest.approx(pack_bytes(there.store), 0.001)
     assert_whole([here])
 
 
 def test_a_clone_can_be_cloned_without_a_gc() -> None:
     team, there = busy(2)
-    there.delete_tag("v1")
+    delete_tag(there, "v1")
     here = team.joins()
-    here.sync(there)
+    sync(here, there)
     assert not is_walked(here)
 
 
 def test_newer_commits_are_walked_until_a_gc_which_leaves_the_large_pack() -> None:
     team, there = busy()
-    (large,) = there._replica.store.packs
+    (large,) = there.store.packs
     before = sum(map(len, blocks_of(there, shared(there))))
     team.commit(
-        0, {"text": there.read("main", "text") + b"more", "moved": there.read("main", "d/0/x")}
+        0,
+        {
+            "text": read_file(there, "main", "text") + b"more",
+            "moved": read_file(there, "main", "d/0/x"),
+        },
     )
     assert is_walked(there)
     assert sum(map(len, blocks_of(there, shared(there)))) < before + 1000
-    assert there.gc().packs_after == 2
-    assert large in there._replica.store.packs
+    assert collect(there).packs_after == 2
+    assert large in there.store.packs
     assert not is_walked(there)
-    packs = set(there._replica.store.packs)
-    there.gc()
-    assert set(there._replica.store.packs) == packs
+    packs = set(there.store.packs)
+    collect(there)
+    assert set(there.store.packs) == packs
 
 
-def amended(ada: Repository, root: Path) -> None:
+def amended(ada: Replica, root: Path) -> None:
     commit(ada, {"key": SECRET})
     write(root, {"key": "removed"})
-    ada.commit("no key", amend=True, author=ADA)
+    commit_worktree(ada, "no key", amend=True, author=ADA)
 
 
-def stashed(ada: Repository, root: Path) -> None:
+def stashed(ada: Replica, root: Path) -> None:
     write(root, {"a": SECRET})
-    ada.stash()
+    stash(ada)
 
 
-def saved(ada: Repository, root: Path) -> None:
+def saved(ada: Replica, root: Path) -> None:
     write(root, {"a": SECRET})
-    ada.restore(["a"])
+    restore(ada, ["a"])
 
 
-def on_a_private_branch(ada: Repository, _: Path) -> None:
-    ada.create_branch("topic")
-    ada.switch("topic")
+def on_a_private_branch(ada: Replica, _: Path) -> None:
+    create_branch(ada, "topic")
+    switch(ada, "topic")
     commit(ada, {"key": SECRET})
-    ada.tag("tagged", message="the tag is held back, too")
-    ada.switch("main")
+    create_tag(ada, "tagged", message="the tag is held back, too")
+    switch(ada, "main")
 
 
-def amended_after_gc(ada: Repository, root: Path) -> None:
+def amended_after_gc(ada: Replica, root: Path) -> None:
     commit(ada, {"key": SECRET})
-    ada.gc()
+    collect(ada)
     write(root, {"key": "removed"})
-    ada.commit("no key", amend=True, author=ADA)
+    commit_worktree(ada, "no key", amend=True, author=ADA)
 
 
-def deleted_after_gc(ada: Repository, root: Path) -> None:
+def deleted_after_gc(ada: Replica, root: Path) -> None:
     on_a_private_branch(ada, root)
-    ada.delete_tag("tagged")
-    ada.share_branch("topic")
-    ada.gc()
-    ada.delete_branch("topic", force=True)
+    delete_tag(ada, "tagged")
+    share_branch(ada, "topic")
+    collect(ada)
+    delete_branch(ada, "topic", force=True)
 
 
-def private_again_after_gc(ada: Repository, root: Path) -> None:
+def private_again_after_gc(ada: Replica, root: Path) -> None:
     deleted_after_gc(ada, root)
-    for number, oid in enumerate(ada._replica.refs.branch("topic").deleted):
-        ada.create_branch(f"mine-{number}", oid)
+    for number, oid in enumerate(ada.refs.branch("topic").deleted):
+        create_branch(ada, f"mine-{number}", oid)
 
 
 @pytest.mark.parametrize(
@@ -168,19 +181,19 @@ def private_again_after_gc(ada: Repository, root: Path) -> None:
     ],
 )
 def test_what_no_shared_branch_reaches_stays_here(
-    tmp_path: Path, hide: Callable[[Repository, Path], None]
+    tmp_path: Path, hide: Callable[[Replica, Path], None]
 ) -> None:
     ada = new_repository(tmp_path / "ada")
     commit(ada, {"a": "1"})
     hide(ada, tmp_path / "ada")
     if not hide.__name__.endswith("after_gc"):
-        ada.gc()
+        collect(ada)
     for name in ("first", "second"):
         assert has_bytes(ada, SECRET)
-        clone = Repository.clone(tmp_path / "ada", tmp_path / name, bare=True)
-        assert clone.tip() == ada.tip()
-        assert not has_bytes(clone, SECRET)
-        ada.gc()
+        cloned = clone(tmp_path / "ada", tmp_path / name, bare=True)
+        assert tip(cloned) == tip(ada)
+        assert not has_bytes(cloned, SECRET)
+        collect(ada)
         assert not is_walked(ada)
 
 
@@ -188,10 +201,10 @@ def test_gc_takes_in_a_branch_that_was_private_at_the_last_one(tmp_path: Path) -
     ada = new_repository(tmp_path / "ada")
     commit(ada, {"a": "1"})
     on_a_private_branch(ada, tmp_path / "ada")
-    ada.gc()
-    ada.share_branch("topic")
+    collect(ada)
+    share_branch(ada, "topic")
     assert is_walked(ada)
-    ada.gc()
+    collect(ada)
     assert not is_walked(ada)
 
 
@@ -201,19 +214,19 @@ def test_a_client_gets_exactly_what_its_branches_reach(seed: int) -> None:
     rng, team = random.Random(seed), Team(2)
     there, other = team.replicas
     commits = [team.commit(0, {f"{number}": b"%d" % number for number in range(30)})]
-    other.sync(there)
+    sync(other, there)
     for number in range(12):
         path = f"{rng.choice('ab')}/{rng.choice('xy')}"
         commits.append(
             team.commit(rng.randrange(2), {path: b"%d\n" % number, "again": b"%d" % (number % 3)})
         )
         if rng.random() < 0.4:
-            there.sync(other)
-        known = [*filter(there._replica.store.has, commits)]
+            sync(there, other)
+        known = [*filter(there.store.has, commits)]
         if rng.random() < 0.3:
-            there.create_branch(f"topic-{number}", rng.choice(known))
+            create_branch(there, f"topic-{number}", rng.choice(known))
         if rng.random() < 0.5:
-            there.gc(prune=rng.random() < 0.2)
+            collect(there, prune=rng.random() < 0.2)
             assert not is_walked(there)
         for wants in (shared(there), rng.sample(known, min(2, len(known)))):
             assert_sends_exactly(there, wants, blocks_of(there, wants))
@@ -222,7 +235,7 @@ def test_a_client_gets_exactly_what_its_branches_reach(seed: int) -> None:
 def test_commits_are_in_order_whatever_their_clocks_say() -> None:
     team = Team(1)
     there, head = team.replicas[0], team.commit(0, {"a": b"1"})
-    replica = there._replica
+    replica = there
     first = replica.store.commit(head)
     for number in range(3):  # each takes a block
         (head,) = put_all(
@@ -230,21 +243,21 @@ def test_commits_are_in_order_whatever_their_clocks_say() -> None:
         )
     with replica.transaction("commit") as tx:
         tx.commit(with_heads(replica, tx.refs, "main", [head]), "commit")
-    there.gc()
+    collect(there)
     assert not is_walked(there)
 
 
-def with_secret() -> tuple[Team, Repository]:
+def with_secret() -> tuple[Team, Replica]:
     team = Team(1)
     team.commit(0, {"key": SECRET})
     team.commit(0, {"key": b"removed"})
-    team.replicas[0].gc()
+    collect(team.replicas[0])
     return team, team.replicas[0]
 
 
 def test_erased_content_stays_here_even_if_the_erasure_was_killed() -> None:
     team, there = with_secret()
-    store = there._replica.store
+    store = there.store
     ((key, _),) = store.packs.items()
     pack = store.backend.read(key) or b""
     make_absent(there, SECRET)
@@ -252,29 +265,29 @@ def test_erased_content_stays_here_even_if_the_erasure_was_killed() -> None:
     for _ in range(2):
         store.refresh()
         here = team.joins()
-        run_session(here._replica, there._replica)
-        assert here._replica.store.is_stub(oid_of_blob(SECRET))
+        run_session(here, there)
+        assert here.store.is_stub(oid_of_blob(SECRET))
         assert not has_bytes(here, SECRET)
         erase_blobs(store)
-        there.gc()
+        collect(there)
         assert not is_walked(there)
 
 
 def test_a_stub_is_not_sent_in_place_of_content_that_came_later() -> None:
     team, there = with_secret()
     make_absent(there, SECRET)
-    there.gc()
-    overwrite(there._replica.backend, ERASED_KEY, b"")  # as if the stub had come by a sync
-    there._replica.store.refresh()
-    put_all(there._replica.store, [SECRET])
+    collect(there)
+    overwrite(there.backend, ERASED_KEY, b"")  # as if the stub had come by a sync
+    there.store.refresh()
+    put_all(there.store, [SECRET])
     here = team.joins()
-    here.sync(there)
+    sync(here, there)
     assert has_bytes(here, SECRET)
 
 
-def flip_bit(there: Repository, position: int) -> PackReader:
+def flip_bit(there: Replica, position: int) -> PackReader:
     """Damage a byte of the only pack, and return the pack."""
-    store = there._replica.store
+    store = there.store
     (key,) = store.packs
     pack = bytearray(store.backend.read(key) or b"")
     pack[position] ^= 1
@@ -290,25 +303,25 @@ def test_a_flipped_bit_does_not_move_the_end_of_a_closure() -> None:
     _, there = with_secret()
     pack = flip_bit(there, -FOOTER.size - 3 * 32 - 1)
     assert pack.index.closure.end > pack.size
-    assert closures_within(there._replica.store, there._replica.history, shared(there)) == []
+    assert closures_within(there.store, there.history, shared(there)) == []
 
 
 def test_healthy_branches_are_cloned_although_a_block_is_damaged() -> None:
     team = Team(1)
     there, head = team.replicas[0], team.commit(0, {"a": b"1"})
-    there.create_branch("healthy")
-    there.share_branch("healthy")
+    create_branch(there, "healthy")
+    share_branch(there, "healthy")
     team.commit(0, {"b": SECRET})
     team.commit(0, {"b": b"2"})
-    there.gc()
-    flip_bit(there, there._replica.store.record(oid_of_blob(SECRET))[0].block + BLOCK.size + 20)
+    collect(there)
+    flip_bit(there, there.store.record(oid_of_blob(SECRET))[0].block + BLOCK.size + 20)
     here = team.joins()
-    run_session(here._replica, there._replica)
-    assert here._replica.refs.tips == {"healthy": head}
+    run_session(here, there)
+    assert here.refs.tips == {"healthy": head}
 
 
 def test_a_thin_block_without_bases_is_stored_readably() -> None:
-    here, record = Repository.in_memory()._replica, b"blob 4\0thin"
+    here, record = Replica.in_memory(), b"blob 4\0thin"
     with object_receiver(here) as receiver:
         receiver.add(thin_block(len(record), Bases(), compressed(record)))
         receiver.publish()
@@ -317,14 +330,14 @@ def test_a_thin_block_without_bases_is_stored_readably() -> None:
 
 def test_a_clone_goes_on_if_a_gc_removes_the_pack_meanwhile() -> None:
     _, there = busy(3)
-    put_all(there._replica.store, [b"garbage"])
+    put_all(there.store, [b"garbage"])
 
     def prune(_step: str, done: int, _total: int | None) -> None:
         if done > 1:
-            there.gc(prune=True)
+            collect(there, prune=True)
 
-    there.delete_tag("v1")
-    there.create_branch("topic", "main~1")  # so that the new pack has another name
+    delete_tag(there, "v1")
+    create_branch(there, "topic", "main~1")  # so that the new pack has another name
     blocks = blocks_of(there, shared(there), prune)
     assert_sends_exactly(there, shared(there), blocks)
 
@@ -339,8 +352,8 @@ def test_many_versions_take_little_on_the_wire_and_on_disk(is_new: bool) -> None
             text[rng.randrange(len(text))] ^= 1
         team.commit(0, {name: bytes(text) for name, text in texts.items()})
         if number == 0 and not is_new:
-            here.sync(there)
-    assert run_session(team.joins()._replica, there._replica).received < 250_000
-    here.sync(there)
-    assert pack_bytes(here._replica.store) < 3 * there.gc().bytes_after
+            sync(here, there)
+    assert run_session(team.joins(), there).received < 250_000
+    sync(here, there)
+    assert pack_bytes(here.store) < 3 * collect(there).bytes_after
     assert_whole([here])

@@ -26,10 +26,13 @@ from pyvcs.errors import (
     RemoteProtocolError,
     Usage,
 )
-from pyvcs.operations.branch import create_branch
+from pyvcs.operations.branch import create_branch, share_branch, switch
+from pyvcs.operations.merge import merge
 from pyvcs.operations.remotes import add_remote
-from pyvcs.repository import Repository
+from pyvcs.queries.branches import tip
+from pyvcs.replica import Replica
 from pyvcs.sync.protocol.permissions import READ_ONLY, Rights
+from pyvcs.sync.sync import sync
 from pyvcs.sync.transports import http as transport
 from pyvcs.sync.transports.base import MEDIA_TYPE
 
@@ -37,15 +40,15 @@ from pyvcs.sync.transports.base import MEDIA_TYPE
 @pytest.mark.extension
 class TestHttp(TransportContract):
     @pytest.fixture
-    def reach(self, here: Repository) -> Iterator[Reach]:
+    def reach(self, here: Replica) -> Iterator[Reach]:
         servers: dict[Path, Server] = {}
 
-        def reached(there: Repository) -> str:
+        def reached(there: Replica) -> str:
             root = root_of(there)
             if root not in servers:
                 servers[root] = server = Server(root)
-                here._replica.config.set("remote.there.url", server.url)
-                here._replica.config.set("remote.there.token", new_token(there))
+                here.config.set("remote.there.url", server.url)
+                here.config.set("remote.there.token", new_token(there))
             return servers[root].url
 
         yield reached
@@ -54,26 +57,26 @@ class TestHttp(TransportContract):
 
 
 @pytest.fixture
-def there(tmp_path: Path) -> Repository:
-    repository = new_repository(tmp_path / "there")
-    commit(repository, {"a": "1"})
-    return repository
+def there(tmp_path: Path) -> Replica:
+    replica = new_repository(tmp_path / "there")
+    commit(replica, {"a": "1"})
+    return replica
 
 
 @pytest.fixture
-def here(tmp_path: Path) -> Repository:
+def here(tmp_path: Path) -> Replica:
     return new_repository(tmp_path / "here")
 
 
 @pytest.fixture
-def server(there: Repository) -> Iterator[Server]:
+def server(there: Replica) -> Iterator[Server]:
     with Server(root_of(there)) as server:
         yield server
 
 
 @pytest.mark.extension
 def test_a_clone_keeps_in_step_with_its_server(
-    there: Repository, server: Server, tmp_path: Path
+    there: Replica, server: Server, tmp_path: Path
 ) -> None:
     token = new_token(there)
     ada = Terminal(tmp_path)
@@ -84,7 +87,7 @@ def test_a_clone_keeps_in_step_with_its_server(
     ada.run("-C", "clone", "commit", "-m", "two")
     ada.run("-C", "clone", "sync")
     assert files_in(root_of(there)) == {"a": b"1"}
-    there.merge()
+    merge(there)
     assert files_in(root_of(there)) == {"a": b"1", "b": b"2"}
     assert server.stop() == 0
     log = "".join(server.said)
@@ -95,83 +98,83 @@ def test_a_clone_keeps_in_step_with_its_server(
 
 @pytest.mark.extension
 def test_nobody_gets_anything_without_a_token(
-    here: Repository, there: Repository, server: Server
+    here: Replica, there: Replica, server: Server
 ) -> None:
     with pytest.raises(Refused, match="needs a token") as told:
-        here.sync(server.url)
+        sync(here, server.url)
     assert "PYVCS_TOKEN" in told.value.hint
     with pytest.raises(Refused, match="unknown, revoked or expired") as told:
-        here.sync(server.url, token="pyvcs_secret")
+        sync(here, server.url, token="pyvcs_secret")
     assert "pyvcs_secret" not in str(told.value)
-    assert here.tip() is None
+    assert tip(here) is None
 
 
 @pytest.mark.extension
 def test_a_token_that_is_revoked_is_of_no_use(
-    here: Repository, there: Repository, server: Server, tmp_path: Path
+    here: Replica, there: Replica, server: Server, tmp_path: Path
 ) -> None:
     at_server = Terminal(root_of(there))
     token = at_server.run("token", "add", "boat").out.strip()
-    here.sync(server.url, token=token)
+    sync(here, server.url, token=token)
     assert at_server.run("token").out == "boat\tmoves *\n"
     at_server.run("token", "revoke", "boat")
     with pytest.raises(Refused, match="unknown, revoked or expired"):
-        here.sync(server.url, token=token)
+        sync(here, server.url, token=token)
     assert at_server.run("token", "revoke", "boat", check=False).code == 4
 
 
 @pytest.mark.extension
-def test_who_may_read_may_not_write(here: Repository, there: Repository, server: Server) -> None:
+def test_who_may_read_may_not_write(here: Replica, there: Replica, server: Server) -> None:
     token = new_token(there, rights=READ_ONLY)
-    here.sync(server.url, token=token)
-    before = there.tip()
+    sync(here, server.url, token=token)
+    before = tip(there)
     commit(here, {"b": "2"})
     with pytest.raises(Refused, match="may read this repository, but not write") as told:
-        here.sync(server.url, token=token)
+        sync(here, server.url, token=token)
     assert told.value.hint == "`sync(push=False)` only receives"
-    assert there.tip() == before
-    assert here.sync(server.url, push=False, token=token).pulled.commits == 0
+    assert tip(there) == before
+    assert sync(here, server.url, push=False, token=token).pulled.commits == 0
 
 
 @pytest.mark.extension
-def test_everybody_may_read_what_is_public(here: Repository, there: Repository) -> None:
+def test_everybody_may_read_what_is_public(here: Replica, there: Replica) -> None:
     with Server(root_of(there), "--public-read") as server:
-        here.sync(server.url, push=False)
-        assert here.tip() == there.tip()
+        sync(here, server.url, push=False)
+        assert tip(here) == tip(there)
         commit(here, {"b": "2"})
         with pytest.raises(Refused, match="not write"):
-            here.sync(server.url)
+            sync(here, server.url)
 
 
 @pytest.mark.extension
-def test_rights_go_by_branch(here: Repository, there: Repository, server: Server) -> None:
-    create_branch(there._replica, "secret/plan")
-    create_branch(there._replica, "topic/a")
-    there.share_branch("topic/a")
+def test_rights_go_by_branch(here: Replica, there: Replica, server: Server) -> None:
+    create_branch(there, "secret/plan")
+    create_branch(there, "topic/a")
+    share_branch(there, "topic/a")
     token = new_token(there, rights=Rights(move=("topic/*",)))
-    here.sync(server.url, token=token)
-    assert here._replica.refs.live_branches() == ["main", "topic/a"]
-    here.switch("topic/a")
-    tip = commit(here, {"b": "2"})
-    here.sync(server.url, token=token)
-    assert there.tip("topic/a") == tip
-    here.switch("main")
+    sync(here, server.url, token=token)
+    assert here.refs.live_branches() == ["main", "topic/a"]
+    switch(here, "topic/a")
+    latest = commit(here, {"b": "2"})
+    sync(here, server.url, token=token)
+    assert tip(there, "topic/a") == latest
+    switch(here, "main")
     commit(here, {"c": "3"})
     with pytest.raises(Refused, match=r"may not move the branch 'main', only: topic/\*"):
-        here.sync(server.url, token=token)
+        sync(here, server.url, token=token)
     assert "c" not in files_in(root_of(there))
 
 
-def test_a_secret_in_an_address_is_refused_and_not_repeated(here: Repository) -> None:
+def test_a_secret_in_an_address_is_refused_and_not_repeated(here: Replica) -> None:
     with pytest.raises(Usage, match="contains a secret") as told:
-        here.sync("https://ada:pass@host/")
+        sync(here, "https://ada:pass@host/")
     assert "pass" not in f"{told.value} {told.value.hint}"
     with pytest.raises(Usage, match="the address of host contains a secret"):
-        add_remote(here._replica, "host", "https://pass@host/")
+        add_remote(here, "host", "https://pass@host/")
 
 
 @pytest.mark.extension
-def test_tls_is_checked(here: Repository, there: Repository, tmp_path: Path) -> None:
+def test_tls_is_checked(here: Replica, there: Replica, tmp_path: Path) -> None:
     authority = trustme.CA()
     certificate = tmp_path / "server.pem"
     authority.issue_cert("127.0.0.1").private_key_and_cert_chain_pem.write_to_path(
@@ -186,32 +189,32 @@ def test_tls_is_checked(here: Repository, there: Repository, tmp_path: Path) -> 
         assert (refused.code, "is not trusted here" in refused.err) == (9, True), refused
         ada.environ["SSL_CERT_FILE"] = os.fspath(trusted)
         ada.run("sync", "--pull", server.url)
-    assert here.tip() == there.tip()
+    assert tip(here) == tip(there)
 
 
 @pytest.mark.extension
-def test_a_body_that_is_too_long_is_refused(here: Repository, there: Repository) -> None:
+def test_a_body_that_is_too_long_is_refused(here: Replica, there: Replica) -> None:
     with Server(root_of(there), "--max-body", "1") as server:
         token = new_token(there)
-        here.sync(server.url, token=token)
-        before = there.tip()
+        sync(here, server.url, token=token)
+        before = tip(there)
         commit(here, {"big": os.urandom(3 * 1024 * 1024)})
         with pytest.raises(Refused, match="accepts at most 1,048,576 bytes a request"):
-            here.sync(server.url, token=token)
-        assert there.tip() == before
+            sync(here, server.url, token=token)
+        assert tip(there) == before
         assert server.stop() == 0
 
 
 @pytest.mark.extension
-def test_too_many_requests_are_told(here: Repository, there: Repository) -> None:
+def test_too_many_requests_are_told(here: Replica, there: Replica) -> None:
     with Server(root_of(there), "--max-rate", "1", "--public-read") as server:
-        here.sync(server.url, push=False)
+        sync(here, server.url, push=False)
         with pytest.raises(ConnectionLost, match="429: too many requests"):
-            here.sync(server.url, push=False)
+            sync(here, server.url, push=False)
 
 
 @pytest.mark.extension
-def test_a_caller_that_says_nothing_is_cut(there: Repository) -> None:
+def test_a_caller_that_says_nothing_is_cut(there: Replica) -> None:
     with Server(root_of(there), "--idle", "0.2", "--public-read") as server:
         with socket.create_connection(("127.0.0.1", server.port)) as client:
             client.sendall(
@@ -226,7 +229,7 @@ def test_a_caller_that_says_nothing_is_cut(there: Repository) -> None:
 
 
 @pytest.mark.extension
-def test_other_requests_are_refused_in_a_sentence(there: Repository, server: Server) -> None:
+def test_other_requests_are_refused_in_a_sentence(there: Replica, server: Server) -> None:
     ada = {"authorization": f"Bearer {new_token(there)}"}
     ours = {"content-type": MEDIA_TYPE}
     requests: list[tuple[str, str, dict[str, str], int]] = [
@@ -248,7 +251,7 @@ def test_other_requests_are_refused_in_a_sentence(there: Repository, server: Ser
 
 
 @pytest.mark.extension
-def test_noise_is_answered_with_a_sentence(there: Repository) -> None:
+def test_noise_is_answered_with_a_sentence(there: Replica) -> None:
     with Server(root_of(there), "--public-read") as server:
         for noise in (b"", b"\x00" * 100, os.urandom(1000), b"\x01\xff\xff\xff\xff"):
             connection = http.client.HTTPConnection("127.0.0.1", server.port, timeout=60)
@@ -261,7 +264,7 @@ def test_noise_is_answered_with_a_sentence(there: Repository) -> None:
 
 
 @pytest.mark.extension
-def test_what_is_no_pyvcs_is_told(here: Repository, tmp_path: Path) -> None:
+def test_what_is_no_pyvcs_is_told(here: Replica, tmp_path: Path) -> None:
     (tmp_path / "web").mkdir()
     command = [sys.executable, "-u", "-m", "http.server", "--bind", "127.0.0.1", "0"]
     with subprocess.Popen(
@@ -270,32 +273,32 @@ def test_what_is_no_pyvcs_is_told(here: Repository, tmp_path: Path) -> None:
         assert web.stdout is not None
         port = web.stdout.readline().split(" port ")[1].split()[0]
         with pytest.raises(RemoteProtocolError, match="answers 501"):
-            here.sync(f"http://127.0.0.1:{port}/")
+            sync(here, f"http://127.0.0.1:{port}/")
         web.terminate()
 
 
-def test_an_address_where_nobody_answers_is_told(here: Repository) -> None:
+def test_an_address_where_nobody_answers_is_told(here: Replica) -> None:
     with (
         reserved_ports(1) as [port],
         pytest.raises(ConnectionLost, match="cannot be reached"),
     ):
-        here.sync(f"http://127.0.0.1:{port}/")
+        sync(here, f"http://127.0.0.1:{port}/")
 
 
 @pytest.mark.extension
 def test_a_server_on_this_machine_needs_no_proxy(
-    there: Repository, here: Repository, server: Server, monkeypatch: pytest.MonkeyPatch
+    there: Replica, here: Replica, server: Server, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     with reserved_ports(1) as [port]:
         monkeypatch.setenv("HTTP_PROXY", f"http://127.0.0.1:{port}/")
-        here.sync(server.url, token=f"{new_token(there)}\n", allow_unrelated=True)
-    assert here.tip() == there.tip()
+        sync(here, server.url, token=f"{new_token(there)}\n", allow_unrelated=True)
+    assert tip(here) == tip(there)
 
 
 @pytest.mark.parametrize("url", ["http://", "http://h:x/", "https://h/?a=b", "http://h/#x"])
-def test_what_is_no_address_is_refused(here: Repository, url: str) -> None:
+def test_what_is_no_address_is_refused(here: Replica, url: str) -> None:
     with pytest.raises(Usage):
-        here.sync(url)
+        sync(here, url)
 
 
 @pytest.mark.extension
@@ -307,13 +310,13 @@ def test_a_path_without_a_repository_is_refused_at_the_start(tmp_path: Path) -> 
 
 @pytest.mark.parametrize("address", ["127.0.0.1", "x:99999", "no such host:1", ":x"])
 @pytest.mark.extension
-def test_a_bad_address_to_listen_on_is_refused(here: Repository, address: str) -> None:
+def test_a_bad_address_to_listen_on_is_refused(here: Replica, address: str) -> None:
     done = Terminal(root_of(here)).run_process("serve", "--http", address, check=False)
     assert done.code == 2, done
 
 
 @pytest.mark.extension
-def test_an_address_in_use_is_told(here: Repository, server: Server) -> None:
+def test_an_address_in_use_is_told(here: Replica, server: Server) -> None:
     address = f"127.0.0.1:{server.port}"
     done = Terminal(root_of(here)).run_process("serve", "--http", address, check=False)
     assert done.code == 9
@@ -321,7 +324,7 @@ def test_an_address_in_use_is_told(here: Repository, server: Server) -> None:
 
 
 @pytest.mark.extension
-def test_a_running_turn_may_end_when_the_server_stops(there: Repository) -> None:
+def test_a_running_turn_may_end_when_the_server_stops(there: Replica) -> None:
     with Server(root_of(there), "--public-read") as server:
         with socket.create_connection(("127.0.0.1", server.port)) as client:
             body = b"\x01\x00\x00\x00\x01x"
@@ -342,7 +345,7 @@ def test_a_running_turn_may_end_when_the_server_stops(there: Repository) -> None
 
 @pytest.mark.extension
 def test_a_cut_sync_goes_on_where_it_was(
-    here: Repository, there: Repository, server: Server, monkeypatch: pytest.MonkeyPatch
+    here: Replica, there: Replica, server: Server, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     for number in range(4):
         commit(there, {f"big{number}": os.urandom(1_500_000)})
@@ -360,11 +363,11 @@ def test_a_cut_sync_goes_on_where_it_was(
 
     monkeypatch.setattr(transport.HttpTransport, "exchange", cut)
     with pytest.raises(ConnectionLost, match="was lost during the sync"):
-        here.sync(server.url, token=token)
+        sync(here, server.url, token=token)
     monkeypatch.setattr(transport.HttpTransport, "exchange", original)
-    assert here.tip() is None
-    here.sync(server.url, token=token)
-    assert here.tip() == there.tip()
+    assert tip(here) is None
+    sync(here, server.url, token=token)
+    assert tip(here) == tip(there)
     server.stop()
     out = [int(line.split(" out ")[1].split()[0]) for line in server.said if " out " in line]
     cut_off, rest = sorted(out, reverse=True)  # the first may be logged last
@@ -374,7 +377,7 @@ def test_a_cut_sync_goes_on_where_it_was(
 
 @pytest.mark.extension
 def test_missing_objects_come_from_a_server_that_wants_a_token(
-    there: Repository, server: Server, tmp_path: Path
+    there: Replica, server: Server, tmp_path: Path
 ) -> None:
     token = new_token(there)
     ada = Terminal(tmp_path / "ada")

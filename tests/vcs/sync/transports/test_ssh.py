@@ -17,7 +17,9 @@ from ports import reserved_ports
 from replicas import assert_whole
 
 from pyvcs.errors import ConnectionLost, NotARepository
-from pyvcs.repository import Repository
+from pyvcs.queries.branches import tip
+from pyvcs.sync.clone import clone
+from pyvcs.sync.sync import sync
 
 SSHD = shutil.which("sshd", path=f"{os.environ.get('PATH', '')}{os.pathsep}/usr/sbin")
 MISSING = [name for name in ("ssh", "ssh-keygen") if shutil.which(name) is None]
@@ -105,11 +107,11 @@ def test_a_clone_over_ssh_keeps_in_step(sshd: Sshd, tmp_path: Path) -> None:
     source = new_repository(tmp_path / "it's a folder")
     commit(source, {"a": "1", "big": os.urandom(2_000_000)})
     before = files_in(root_of(source))
-    clone = Repository.clone(sshd.url(root_of(source)), os.fspath(tmp_path / "clone"))
+    cloned = clone(sshd.url(root_of(source)), os.fspath(tmp_path / "clone"))
     assert files_in(tmp_path / "clone") == before
-    tip = commit(clone, {"b": os.urandom(2_000_000)})
-    clone.sync("origin")
-    assert source.tip() == tip
+    latest = commit(cloned, {"b": os.urandom(2_000_000)})
+    sync(cloned, "origin")
+    assert tip(source) == latest
     assert files_in(root_of(source)) == before  # only their owner changes them
     assert_whole([source])
 
@@ -120,13 +122,13 @@ def test_a_host_that_is_not_known_is_told(
     monkeypatch.setenv("PYVCS_SSH", sshd.command(known_hosts="nobody"))
     here = new_repository(tmp_path / "here")
     with pytest.raises(ConnectionLost, match="sent no answer and exited with 255"):
-        here.sync(sshd.url(tmp_path / "here"))
+        sync(here, sshd.url(tmp_path / "here"))
 
 
 def test_a_path_without_a_repository_is_told(sshd: Sshd, tmp_path: Path) -> None:
     here = new_repository(tmp_path / "here")
     with pytest.raises(NotARepository, match=" says: "):
-        here.sync(sshd.url(tmp_path / "nothing"))
+        sync(here, sshd.url(tmp_path / "nothing"))
 
 
 def test_a_machine_without_pyvcs_is_told(sshd: Sshd, tmp_path: Path) -> None:
@@ -135,7 +137,7 @@ def test_a_machine_without_pyvcs_is_told(sshd: Sshd, tmp_path: Path) -> None:
     aside = program.rename(sshd.folder / "aside")
     try:
         with pytest.raises(ConnectionLost, match="exited with 127") as told:
-            here.sync(sshd.url(tmp_path / "here"))
+            sync(here, sshd.url(tmp_path / "here"))
     finally:
         aside.rename(program)
     assert "is pyvcs installed there" in told.value.hint
@@ -144,4 +146,4 @@ def test_a_machine_without_pyvcs_is_told(sshd: Sshd, tmp_path: Path) -> None:
 def test_a_port_where_nobody_listens_is_told(sshd: Sshd, tmp_path: Path) -> None:
     here = new_repository(tmp_path / "here")
     with reserved_ports(1) as [port], pytest.raises(ConnectionLost, match="exited with 255"):
-        here.sync(f"ssh://127.0.0.1:{port}/x")
+        sync(here, f"ssh://127.0.0.1:{port}/x")

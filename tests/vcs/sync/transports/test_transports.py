@@ -9,7 +9,10 @@ from people import commit, files_in, new_repository, root_of
 from transport_contract import Reach, TransportContract
 
 from pyvcs.errors import ConnectionLost, InvalidConfig, NotARepository, Usage
-from pyvcs.repository import Repository
+from pyvcs.queries.branches import tip
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
+from pyvcs.sync.sync import sync
 from pyvcs.sync.transports.pipe import PipeTransport, SshUrl
 
 SSH_STAND_IN = """\
@@ -19,8 +22,8 @@ os.execv("/bin/sh", ["sh", "-c", " ".join(sys.argv[2:])])
 """
 
 
-def url_of(repository: Repository) -> str:
-    return f"ssh://somewhere{root_of(repository)}"
+def url_of(replica: Replica) -> str:
+    return f"ssh://somewhere{root_of(replica)}"
 
 
 @pytest.fixture
@@ -39,13 +42,13 @@ def ssh_stand_in(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 class TestMemory(TransportContract):
     @pytest.fixture
     def reach(self) -> Reach:
-        return lambda repository: repository
+        return lambda replica: replica
 
 
 class TestDirectory(TransportContract):
     @pytest.fixture
     def reach(self) -> Reach:
-        return lambda repository: os.fspath(root_of(repository))
+        return lambda replica: os.fspath(root_of(replica))
 
 
 class TestPipe(TransportContract):
@@ -58,11 +61,11 @@ class TestPipe(TransportContract):
 def test_a_clone_over_a_pipe_has_its_source_as_origin(tmp_path: Path) -> None:
     source = new_repository(tmp_path / "source folder")
     commit(source, {"a": "1"})
-    clone = Repository.clone(url_of(source), os.fspath(tmp_path / "clone"))
+    cloned = clone(url_of(source), os.fspath(tmp_path / "clone"))
     assert files_in(tmp_path / "clone") == {"a": b"1"}
-    tip = commit(clone, {"b": "2"})
-    clone.sync("origin")
-    assert source.tip() == tip
+    latest = commit(cloned, {"b": "2"})
+    sync(cloned, "origin")
+    assert tip(source) == latest
     assert files_in(tmp_path / "source folder") == {"a": b"1"}
 
 
@@ -70,7 +73,7 @@ def test_a_clone_over_a_pipe_has_its_source_as_origin(tmp_path: Path) -> None:
 def test_a_path_without_a_repository_is_told(tmp_path: Path) -> None:
     here = new_repository(tmp_path / "here")
     with pytest.raises(NotARepository, match=" says: "):
-        here.sync(f"ssh://somewhere{tmp_path}/nothing")
+        sync(here, f"ssh://somewhere{tmp_path}/nothing")
 
 
 def test_a_program_that_is_not_there_or_says_nothing_is_told(tmp_path: Path) -> None:
@@ -104,18 +107,18 @@ def test_a_silent_peer_is_given_up(program: str, size: int, told: str) -> None:
 
 def test_how_long_a_peer_may_be_silent_is_a_setting(tmp_path: Path) -> None:
     here = new_repository(tmp_path / "here")
-    here._replica.config.set("sync.timeout", "soon")
+    here.config.set("sync.timeout", "soon")
     with pytest.raises(InvalidConfig, match=r"sync\.timeout is 'soon'"):
-        here.sync("ssh://somewhere/x")
+        sync(here, "ssh://somewhere/x")
 
 
 @pytest.mark.parametrize("seconds", [10**22, float("inf")])
 @pytest.mark.parametrize("url", ["ssh://127.0.0.1:1/x", "http://127.0.0.1:1/x"])
 def test_it_may_be_silent_for_ever(tmp_path: Path, url: str, seconds: float) -> None:
     here = new_repository(tmp_path / "here")
-    here._replica.config.set("sync.timeout", seconds)
+    here.config.set("sync.timeout", seconds)
     with pytest.raises(ConnectionLost):
-        here.sync(url)
+        sync(here, url)
 
 
 @pytest.mark.parametrize(
@@ -158,4 +161,4 @@ def test_another_program_for_ssh_may_have_options() -> None:
 def test_an_unknown_scheme_is_refused(tmp_path: Path) -> None:
     here = new_repository(tmp_path / "here")
     with pytest.raises(Usage, match="gopher"):
-        here.sync("gopher://host/path")
+        sync(here, "gopher://host/path")
