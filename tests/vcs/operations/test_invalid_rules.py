@@ -9,6 +9,7 @@ import pytest
 from pyvcs.errors import InvalidRules
 from pyvcs.objects.commit import Identity
 from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.queries.commit_files import list_files
 from pyvcs.replica import Replica
 
@@ -18,10 +19,10 @@ TYPO = b'version = 1\n[[file]]\npath = "*"\n[[file.place]]\npointer = "/tags"\nm
 
 def test_a_program_cannot_commit_invalid_rules(tmp_path: Path) -> None:
     with Replica.init(tmp_path / "store", bare=True) as store:
-        store.commit("first", changes={"a": b"a"}, author=ANN)
+        commit_changes(store, "first", {"a": b"a"}, author=ANN)
         with pytest.raises(InvalidRules, match=r"\.pyvcs\.toml.*sett"):
-            store.commit("rules", changes={".pyvcs.toml": TYPO, "b": b"b"}, author=ANN)
-        assert store.files("main") == ["a"]
+            commit_changes(store, "rules", {".pyvcs.toml": TYPO, "b": b"b"}, author=ANN)
+        assert list_files(store, "main") == ["a"]
 
 
 def test_rules_in_the_working_tree_are_refused_until_they_are_valid(tmp_path: Path) -> None:

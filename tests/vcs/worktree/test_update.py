@@ -268,5 +268,5 @@ def test_an_uncommitted_edit_merges_by_the_rules_of_the_repository(tmp_path: Pat
     here = clone(tmp_path / "there", tmp_path / "here")
     commit(there, {"a.json": '{"n": 11, "x": 1}'})
     write(tmp_path / "here", {"a.json": '{"n": 11}'})
-    sync(here, tmp_path / "there")
+    sync(here, os.fspath(tmp_path / "there"))
     assert files_in(tmp_path / "here")["a.json"] == b'{"n": 12, "x": 1}'

@@ -108,13 +108,13 @@ def test_a_file_that_has_not_arrived_completely_is_taken_later(
     new = max((stick / folder).iterdir())
     whole, latest = new.read_bytes(), tip(bob)
     new.write_bytes(whole[: int(len(whole) * part)])
-    report = sync(bob, stick)
+    report = sync(bob, os.fspath(stick))
     assert tip(bob) == latest
     assert report.pulled.skipped == (f"segments/{segments(stick)[-1].name}",)
     (note,) = report.notes
     assert report.pulled.skipped[0] in note
     new.write_bytes(whole)
-    assert sync(bob, stick).notes == ()
+    assert sync(bob, os.fspath(stick)).notes == ()
     assert tip(bob) == tip(ada)
 
 
@@ -122,7 +122,7 @@ def test_a_damaged_pack_is_named_and_a_repack_repairs_it(tmp_path: Path, stick: 
     ada = replica_in(tmp_path / "ada", stick, {"a": os.urandom(70_000)})
     carl = replica_in(tmp_path / "carl", stick, {"c": "1"})
     through(stick, carl)
-    sync(ada, stick, pull=False)
+    sync(ada, os.fspath(stick), pull=False)
     (bad,) = packs(stick)
     bad.write_bytes(bad.read_bytes()[::-1])
     cloned = Terminal(tmp_path).run("clone", "stick", "bob")
@@ -131,7 +131,7 @@ def test_a_damaged_pack_is_named_and_a_repack_repairs_it(tmp_path: Path, stick: 
     bob = Replica.open(tmp_path / "bob")
     assert heads(bob) == heads(carl)
     assert Terminal(tmp_path / "bob").run("sync", check=False).code == 1
-    sync(ada, stick, repack=True)
+    sync(ada, os.fspath(stick), repack=True)
     assert [report.notes for report in through(stick, bob, carl)] == [(), ()]
     assert tip(ada) == tip(bob) == tip(carl)
     assert_whole([ada, bob, carl])
@@ -143,11 +143,11 @@ def test_a_damaged_replacement_is_replaced_while_the_old_files_are_there(
     ada = replica_in(tmp_path / "ada", stick, {"a": os.urandom(70_000)})
     through(stick, ada)
     (old,) = packs(stick)
-    sync(ada, stick, repack=True)
+    sync(ada, os.fspath(stick), repack=True)
     (bad,) = {*packs(stick)} - {old}
     bad.write_bytes(bad.read_bytes()[::-1])
     bob = new_repository(tmp_path / "bob")
-    assert sync(bob, stick).notes == ()
+    assert sync(bob, os.fspath(stick)).notes == ()
     age(*segments(stick), days=2)
     through(stick, bob)
     assert {old, bad}.isdisjoint(packs(stick))
@@ -164,7 +164,7 @@ def test_a_lost_file_is_written_again_and_what_was_built_on_it_comes_back(
     gone = replica_in(tmp_path / "gone", stick, {"b": "1"})
     through(stick, gone)
     lost.unlink()
-    assert sync(ada, stick).pushed.commits
+    assert sync(ada, os.fspath(stick)).pushed.commits
     assert tip(clone(stick, tmp_path / "clone")) == tip(gone)
 
 
@@ -178,9 +178,9 @@ def test_a_folder_that_was_set_back_is_repaired_with_a_warning(tmp_path: Path, s
         through(stick, ada)
         shutil.rmtree(stick)
         shutil.copytree(tmp_path / "backup", stick)
-        (note,) = sync(ada, stick).notes
+        (note,) = sync(ada, os.fspath(stick)).notes
         assert f"{stick} was set back" in note
-    assert sync(ada, stick).notes == ()
+    assert sync(ada, os.fspath(stick)).notes == ()
     cloned = clone(stick, tmp_path / "clone")
     assert (tip(cloned), [*tags(cloned)]) == (tip(ada), [])
 
@@ -200,7 +200,7 @@ def test_copies_that_tools_make_of_files_are_left_alone(tmp_path: Path, stick: P
     age(*litter, days=30)
     bob = clone(stick, tmp_path / "bob")
     assert tip(bob) == tip(ada)
-    assert sync(bob, stick, repack=True).notes == ()
+    assert sync(bob, os.fspath(stick), repack=True).notes == ()
     assert all(path.exists() for path in litter)
 
 
@@ -211,7 +211,7 @@ def test_replaced_files_stay_for_a_day_because_a_tool_may_copy_deletions_first(
     through(stick, ada)
     old = {*segments(stick), *packs(stick)}
     age(*old, days=30)
-    sync(ada, stick, repack=True)
+    sync(ada, os.fspath(stick), repack=True)
     new = {*segments(stick), *packs(stick)} - old
     age(*new, days=0.9)
     through(stick, ada)
@@ -233,9 +233,9 @@ def test_a_repack_removes_what_killed_writers_left_after_a_week(
         path.write_bytes(b"half of somethi")
     for days, stay in ((6, True), (2, False)):
         age(needed, *left, days=days)
-        sync(ada, stick, repack=True)
+        sync(ada, os.fspath(stick), repack=True)
         assert [path.exists() for path in (needed, *left)] == [True, stay, stay]
-    assert sync(ada, stick).notes == ()
+    assert sync(ada, os.fspath(stick)).notes == ()
 
 
 def test_the_repository_is_free_while_a_segment_is_written(tmp_path: Path, stick: Path) -> None:
@@ -259,12 +259,12 @@ def test_a_folder_is_made_once_in_an_empty_place(tmp_path: Path) -> None:
     repository = new_repository(tmp_path / "r")
     (tmp_path / "a/b/format").write_bytes(b"pyvcs storage, format 3, plain\n")
     with pytest.raises(UnsupportedFormat, match="format 3"):
-        sync(repository, tmp_path / "a/b")
+        sync(repository, os.fspath(tmp_path / "a/b"))
     with pytest.raises(Usage, match="only a plain folder"):
         sync(repository, repository, repack=True)
     (tmp_path / "empty").mkdir()
     with pytest.raises(NotARepository) as met:
-        sync(repository, tmp_path / "empty")
+        sync(repository, os.fspath(tmp_path / "empty"))
     assert "`init_folder(PATH)`" in met.value.hint
 
 
