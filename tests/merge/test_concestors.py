@@ -9,7 +9,7 @@ from graphs import History, Numbered, T, drawn, grid, histories, line, slow_merg
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from pyvcs.merge.merge_bases import merge_bases, merge_bases_of_commits
+from pyvcs.merge.concestors import merge_bases, merge_bases_of_commits
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.commit import CommitFacts
 from pyvcs.objects.graph.commit_graph import CommitGraph
