@@ -19,7 +19,9 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from pyvcs.merge import ABSENT, NotJson, merge_json, parse_json
+from pyvcs.errors import NotJson
+from pyvcs.merge import ABSENT, merge_json
+from pyvcs.merge.json.value import parse_json
 
 RECORDER = """
 const Module = require('module'), load = Module._load, cases = [];

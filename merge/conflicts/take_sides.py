@@ -20,7 +20,7 @@ from pyvcs.merge.json.address import Addresses, IndexedList, locate
 from pyvcs.merge.json.equality import equal_values, identical_values
 from pyvcs.merge.json.marks import Choice, Mark, take
 from pyvcs.merge.json.merge_json import merge_values
-from pyvcs.merge.json.value import ABSENT, SideValue
+from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.sequence.myers import common_prefix, common_suffix
 from pyvcs.merge.text.lines import LF, line_ending
@@ -114,14 +114,19 @@ def _take_values(
     result = take(document.value, choices)
     if result is ABSENT:
         return None
-    if identical_values(result, document.value):
+    return content_with_value(document, result, like)
+
+
+def content_with_value(document: Document, value: Json, like: Iterable[bytes]) -> bytes:
+    """Return the text of a document with a new value. Raises CannotWrite if it can't hold it."""
+    if identical_values(value, document.value):
         return document.content
     try:
-        return replace_value(document, result, like).content
+        return replace_value(document, value, like).content
     except CannotWrite:
         # A block of YAML that becomes the last value needs the final newline that the file lacks.
         newline = line_ending(document.content) or LF
-        return replace_value(document.read_like(document.content + newline), result).content
+        return replace_value(document.read_like(document.content + newline), value).content
 
 
 def choice_at(

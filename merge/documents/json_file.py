@@ -13,7 +13,16 @@ from pyvcs.merge.file_format import format_of
 from pyvcs.merge.json.check_value import check_argument
 from pyvcs.merge.json.json_diff import compare_json
 from pyvcs.merge.json.json_patch import patched
-from pyvcs.merge.json.value import USUAL, Json, JsonStyle, dump_document, dump_json, parse_value
+from pyvcs.merge.json.value import (
+    ABSENT,
+    USUAL,
+    Json,
+    JsonStyle,
+    SideValue,
+    dump_document,
+    dump_json,
+    parse_value,
+)
 from pyvcs.objects.tree import display
 
 _INDENTED = JsonStyle(indent="  ", item_separator=",", ending="\n")
@@ -22,6 +31,16 @@ _INDENTED = JsonStyle(indent="  ", item_separator=",", ending="\n")
 def with_plain_numbers(value: Json) -> Any:
     """Return a value with int and float for its numbers, in new dicts and lists."""
     return json.loads(dump_json(value))
+
+
+def plain_value(value: SideValue) -> Any:
+    """Return a side or a change with plain numbers, unless Python refuses one for its length."""
+    if value is ABSENT:
+        return ABSENT
+    try:
+        return with_plain_numbers(value)
+    except ValueError:
+        return value
 
 
 def json_value(path: bytes, content: bytes) -> Any:

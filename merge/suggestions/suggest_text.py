@@ -11,7 +11,7 @@ from pyvcs.merge.result import Suggestion
 from pyvcs.merge.suggestions.changelog import suggest_changelog
 from pyvcs.merge.suggestions.names import is_changelog
 from pyvcs.merge.text.join_insertions import Lines, contains, filled
-from pyvcs.merge.text.merge_text import LineConflict, Resolve, merge_text
+from pyvcs.merge.text.merge_text import Resolve, merge_text
 from pyvcs.merge.text.merge_words import resolve_by_words
 
 BY_WORDS = "the sides changed different words"
@@ -39,15 +39,6 @@ def suggest_text(
             _is_valid(path, merged.content) or not _is_valid(path, ours, theirs)
         ):
             return Suggestion(name, why, merged.content)
-    return None
-
-
-def suggest_lines(conflict: LineConflict) -> Suggestion | None:
-    """Return the bytes to put in the place of one conflict between lines, or None."""
-    for name, why, resolve in _WAYS:
-        lines = resolve([*conflict.base], [*conflict.ours], [*conflict.theirs])
-        if lines is not None:
-            return Suggestion(name, why, b"".join(lines))
     return None
 
 

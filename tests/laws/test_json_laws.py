@@ -6,16 +6,17 @@ from random import Random
 
 import pytest
 from drawn_json import drawn_merge
+from file_merges import merge_json_text
 from hypothesis import given
 from hypothesis import strategies as st
 from lost_edits import lost_edits, lost_moves
 
-from pyvcs.merge.documents.merge_document import merge_json_text
 from pyvcs.merge.json.equality import equal_values, identical_values
 from pyvcs.merge.json.merge_json import merge_json
 from pyvcs.merge.json.pointer import resolve_pointer
 from pyvcs.merge.json.value import Json, JsonStyle, dump_json, parse_json
 from pyvcs.merge.json.value_merge import JsonConflict
+from pyvcs.merge.merged_file import value_conflict
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.text.merge_text import merge_text
 
@@ -111,7 +112,8 @@ def test_a_merged_text_is_json_of_the_merged_value_or_a_line_merge_that_keeps_al
     old, one, other = (parse_json(text).value for text in (base, ours, theirs))
     expected = merge_json(base=old, ours=one, theirs=other)
     result = parse_json(merged.content).value
-    if merged.conflicts != expected.conflicts or not equal_values(result, expected.value):
+    expected_conflicts = tuple(map(value_conflict, expected.conflicts))
+    if merged.conflicts != expected_conflicts or not equal_values(result, expected.value):
         assert merged.is_clean
         assert merged.content == merge_text(base=base, ours=ours, theirs=theirs).content
         assert {conflict.kind for conflict in expected.conflicts} == {ConflictKind.ORDER}

@@ -12,13 +12,13 @@ from collections.abc import Iterator
 from typing import TypedDict
 
 import pytest
+from file_merges import merge_json_text
 from house import ROOT
 from lost_edits import lost_edits, lost_lines
 
 from pyvcs.errors import NotJson
 from pyvcs.merge.documents.document import replace_value
 from pyvcs.merge.documents.json_text import JSON
-from pyvcs.merge.documents.merge_document import merge_json_text
 from pyvcs.merge.json.value import dump_json, parse_json
 from pyvcs.merge.rules.rules import BUILTIN, rules_for_path
 from pyvcs.merge.text.lines import split_lines

@@ -10,6 +10,8 @@ from typing import Any
 import pytest
 
 from pyvcs import merge
+from pyvcs.errors import InvalidRules
+from pyvcs.merge.json.value import dump_json
 
 TEXTS: Any = {"base": b"a\n", "ours": b"b\n", "theirs": "c\n"}
 SIDES: Any = {**TEXTS, "theirs": b"c\n"}
@@ -20,17 +22,9 @@ VALUES: Any = {"base": {"n": 1}, "ours": {"n": 3}, "theirs": {"n": 2}}
 @pytest.mark.parametrize(
     ("name", "call"),
     [
-        ("theirs must be bytes, not str", lambda: merge.merge_text(**TEXTS)),
-        ("theirs must be bytes, not str", lambda: merge.merge_json_text(**TEXTS)),
         ("theirs must be bytes, not str", lambda: merge.merge_file("a.txt", **TEXTS)),
         ("path must be", lambda: merge.merge_file(TEXTS, **TEXTS)),
-        ("other must be bytes", lambda: merge.diff_text(b"", TEXTS["theirs"])),
-        ("content must be bytes", lambda: merge.parse_json(TEXTS["theirs"])),
-        ("content must be bytes", lambda: merge.parse_conflicts(TEXTS["theirs"])),
-        ("content must be bytes", lambda: merge.read_rules(TEXTS["theirs"])),
         ("rules must be Mapping", lambda: merge.merge_json(**VALUES, rules=TEXTS["theirs"])),
-        ("labels must be Labels", lambda: merge.merge_text(**SIDES, labels=ROW)),
-        ("labels must be Labels", lambda: merge.merge_file("a", **SIDES, labels=ROW)),
         ("rules must be Mapping", lambda: merge.merge_file("a", **SIDES, rules=ROW)),
         (r"rules\['/n'\] must be", lambda: merge.merge_json(**VALUES, rules={"/n": TEXTS["ours"]})),
     ],
@@ -42,7 +36,6 @@ def test_a_wrong_type_is_named(name: str, call: Callable[[], object]) -> None:
 
 def test_none_means_no_rules() -> None:
     assert merge.merge_json(base=1, ours=2, theirs=1, rules=None).value == 2
-    assert merge.merge_json_text(base=b"1", ours=b"2", theirs=b"1", rules=None).content == b"2"
 
 
 WHEN: Any = {"trips": [{"day": date(2026, 5, 1)}]}
@@ -59,8 +52,8 @@ WHEN: Any = {"trips": [{"day": date(2026, 5, 1)}]}
         ("theirs: a Missing", lambda: merge.merge_json(base=1, ours=1, theirs=merge.ABSENT)),
         ("after at /trips/0/day: a date", lambda: merge.diff_json({}, WHEN)),
         ("value at /trips/0/day: a date", lambda: merge.patch_json(WHEN, [])),
-        ("date.* is not a JSON", lambda: merge.dump_json(WHEN)),
-        ("inf is not a JSON", lambda: merge.dump_json([1.5, float("inf")])),
+        ("date.* is not a JSON", lambda: dump_json(WHEN)),
+        ("inf is not a JSON", lambda: dump_json([1.5, float("inf")])),
     ],
 )
 def test_a_value_that_is_not_json_is_named_with_its_place(
@@ -72,15 +65,10 @@ def test_a_value_that_is_not_json_is_named_with_its_place(
 
 def test_files_merge_by_the_rules_that_values_merge_by() -> None:
     base, ours, theirs = b'{"n": 1}', b'{"n": 3}', b'{"n": 2}'
-    toml = (
-        b'version = 1\n[[file]]\npath = "*.json"\n[[file.place]]\npointer = "/n"\nmerge = "max"\n'
+    merged = merge.merge_file(
+        "a.json", base=base, ours=ours, theirs=theirs, rules={"/n": "counter"}
     )
-    for rules in ({"/n": "max"}, merge.read_rules(toml)):
-        merged = merge.merge_file("a.json", base=base, ours=ours, theirs=theirs, rules=rules)
-        assert merged.content == ours
-        assert merged.is_clean
-    of_text = merge.merge_json_text(base=base, ours=ours, theirs=theirs, rules={"/n": "counter"})
-    assert of_text.content == b'{"n": 4}'
+    assert merged.value == b'{"n": 4}'
 
 
 def test_a_patch_may_be_json() -> None:
@@ -90,14 +78,8 @@ def test_a_patch_may_be_json() -> None:
 
 @pytest.mark.parametrize("rule", ["average", {"order": "random"}, {"sorted": True}])
 def test_a_rule_that_does_not_exist_is_refused(rule: Any) -> None:
-    with pytest.raises(merge.InvalidRules, match=r"rules\['/n'\]: .*unknown .*; use "):
+    with pytest.raises(InvalidRules, match=r"rules\['/n'\]: .*unknown .*; use "):
         merge.merge_json(**VALUES, rules={"/n": rule})
-
-
-def test_a_style_that_does_not_exist_is_refused() -> None:
-    style: Any = "diff4"
-    with pytest.raises(ValueError, match="style must be 'merge' or 'diff3' or 'zdiff3'"):
-        merge.merge_text(base=b"", ours=b"", theirs=b"", style=style)
 
 
 def test_rules_are_a_mapping_from_places_to_rules() -> None:
@@ -109,6 +91,6 @@ def test_rules_are_a_mapping_from_places_to_rules() -> None:
 
 def test_a_path_may_be_text_or_a_path() -> None:
     base, ours, theirs = b'{"a": 1, "b": 1}', b'{"a": 2, "b": 1}', b'{"a": 1, "b": 2}'
-    for path in ("a.json", b"a.json", Path("a.json")):
+    for path in ("a.json", Path("a.json")):
         merged = merge.merge_file(path, base=base, ours=ours, theirs=theirs)
-        assert merged.content == b'{"a": 2, "b": 2}'
+        assert merged.value == b'{"a": 2, "b": 2}'

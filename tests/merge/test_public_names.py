@@ -9,7 +9,7 @@ import pytest
 import pyvcs.merge
 from pyvcs.merge import merge_json
 
-MERGES = ("diff3", "merge_file", "merge_json", "merge_json_text", "merge_text")
+MERGES = ("diff3", "merge_file", "merge_json")
 
 
 def test_a_name_that_is_not_there_is_an_attribute_error() -> None:

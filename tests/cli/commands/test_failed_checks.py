@@ -60,8 +60,8 @@ def test_merge_file_stops(tmp_path: Path, name: str) -> None:
 @pytest.mark.parametrize("name", FILES)
 def test_the_library_reports_a_conflict(name: str) -> None:
     base, ours, theirs = (each.encode() for each in FILES[name])
-    [conflict] = merge_file(name, base=base, ours=ours, theirs=theirs).conflicts
-    assert REASONS[name] in conflict.reason
+    [warning] = merge_file(name, base=base, ours=ours, theirs=theirs).warnings
+    assert REASONS[name] in warning
 
 
 @pytest.mark.extension

@@ -8,11 +8,11 @@ from typing import SupportsIndex
 
 import pytest
 from drawn_json import drawn_merge
+from file_merges import merge_json_text
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from pyvcs.merge.documents.json_text import json_node
-from pyvcs.merge.documents.merge_document import merge_json_text
 from pyvcs.merge.documents.write_document import write_document
 from pyvcs.merge.json.equality import identical_values
 from pyvcs.merge.json.merge_json import merge_values

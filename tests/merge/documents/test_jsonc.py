@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import pytest
+from file_merges import merge_json_text
 
 from pyvcs.errors import NotJson
 from pyvcs.merge.documents.json_text import JSONC
-from pyvcs.merge.documents.merge_document import merge_json_text
 from pyvcs.merge.driver import merge_file
 from pyvcs.merge.text.conflict_markers import Labels
 
@@ -119,7 +119,7 @@ def test_a_conflict_has_its_pointer_and_every_comment_stays() -> None:
 def test_a_value_and_the_comment_on_its_line_are_one_decision() -> None:
     one, other = edited(('"es2020", //', '"es2022", //')), edited(("oldest", "slowest"))
     with pytest.raises(NotJson, match="the comment on its line"):
-        merge_json_text(base=SETTINGS.encode(), ours=one, theirs=other, syntax="jsonc")
+        merge_json_text(base=SETTINGS.encode(), ours=one, theirs=other)
 
 
 def test_both_add_the_same_member_and_one_describes_it() -> None:
@@ -135,7 +135,7 @@ def test_both_add_the_same_member_and_one_describes_it() -> None:
 def test_a_comment_that_both_changed_is_never_lost_in_silence() -> None:
     one, other = edited(("oldest", "slowest")), edited(("oldest", "smallest"))
     with pytest.raises(NotJson, match="the comment on its line"):
-        merge_json_text(base=SETTINGS.encode(), ours=one, theirs=other, syntax="jsonc")
+        merge_json_text(base=SETTINGS.encode(), ours=one, theirs=other)
     merged = merge_file(
         b"tsconfig.json", base=SETTINGS.encode(), ours=one, theirs=other, labels=LABELS
     )

@@ -8,13 +8,13 @@ from pathlib import Path
 from random import Random
 
 import pytest
+from file_merges import merge_json_text
 from hypothesis import given
 from hypothesis import strategies as st
 from people import commit, files_in, new_repository
 
 from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.errors import NotJson
-from pyvcs.merge.documents.merge_document import merge_json_text
 from pyvcs.merge.driver import merge_file
 from pyvcs.merge.json.merge_json import merge_json
 from pyvcs.merge.json.value_rules import FileRules, PointerPattern, ValueRule

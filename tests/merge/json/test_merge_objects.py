@@ -5,9 +5,9 @@ from __future__ import annotations
 import json
 
 import pytest
+from file_merges import merge_json_text
 from mirrored import merged_both_ways
 
-from pyvcs.merge.documents.merge_document import merge_json_text
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.result import ConflictKind
 

@@ -16,8 +16,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 
 import pytest
-
-from pyvcs.merge import merge_file
+from file_merges import merge_and_suggest
 
 NEEDS = {"app": ["log"], "log": [], "mid": [], "oak": [], "web": ["log"], "zip": []}
 
@@ -101,6 +100,6 @@ def test_a_merge_is_clean_if_the_tool_accepts_it(tool: str, tmp_path: Path) -> N
     base, ours = (run(update, names)[1] for names in (["app", "mid", "oak"], ["mid", "oak"]))
     for added, is_right in (("zip", True), ("web", False)):
         _, theirs = run(update, ["app", "mid", "oak", added])
-        merged = merge_file(lock, base=base, ours=ours, theirs=theirs)
+        merged = merge_and_suggest(lock, base=base, ours=ours, theirs=theirs)
         assert [each.kind for each in merged.conflicts] == ([] if is_right else ["check"])
         assert run(judge, ["mid", "oak", added], merged.content)[0] == is_right

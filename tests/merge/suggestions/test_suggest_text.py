@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import pytest
+from file_merges import merge_and_suggest
 
-from pyvcs.merge import merge_file, merge_text
+from pyvcs.merge import merge_file, suggest
 
 
 def suggested(path: str, base: bytes | None, ours: bytes, theirs: bytes) -> object:
     [one], [other] = (
-        merge_file(path, base=base, ours=a, theirs=b).conflicts
+        merge_and_suggest(path, base=base, ours=a, theirs=b).conflicts
         for a, b in ((ours, theirs), (theirs, ours))
     )
     assert one.suggestion == other.suggestion
@@ -53,8 +54,8 @@ def test_the_lines_of_a_lock_entry_are_never_mixed() -> None:
 
 
 def test_each_conflict_of_a_text_has_its_own_suggestion() -> None:
-    merged = merge_text(base=b"a 1\n-\nb\n", ours=b"A 1\n-\nB\n", theirs=b"a 2\n-\nC\n")
-    assert [each.suggestion and each.suggestion.value for each in merged.conflicts] == [
+    merged = merge_file("a.txt", base=b"a 1\n-\nb\n", ours=b"A 1\n-\nB\n", theirs=b"a 2\n-\nC\n")
+    assert [guess and guess.value for guess in map(suggest, merged.conflicts)] == [
         b"A 2\n",
         None,
     ]

@@ -6,8 +6,9 @@ import json
 from typing import Any
 
 import pytest
+from file_merges import merge_and_suggest
 
-from pyvcs.merge import ABSENT, Suggestion, merge_file, merge_json, merge_json_text
+from pyvcs.merge import ABSENT, Suggestion, merge_json, suggest
 from pyvcs.merge.suggestions.suggest_file import accept_suggestions
 
 NPM = "package.json", '{"dependencies": {"tide": "@"}}'
@@ -24,7 +25,9 @@ def suggested(path: str, base: str, ours: str, theirs: str) -> str | None:
     """Return the content with all suggestions accepted, which is the same for swapped sides."""
     found = set()
     for one, other in ((ours, theirs), (theirs, ours)):
-        merged = merge_file(path, base=base.encode(), ours=one.encode(), theirs=other.encode())
+        merged = merge_and_suggest(
+            path, base=base.encode(), ours=one.encode(), theirs=other.encode()
+        )
         assert not merged.is_clean
         rest, accepted = accept_suggestions(
             path.encode(), merged, like=(one.encode(), other.encode())
@@ -39,8 +42,8 @@ def suggestion(base: Any, ours: Any, theirs: Any) -> Suggestion | None:
         merge_json(base=base, ours=a, theirs=b).conflicts
         for a, b in ((ours, theirs), (theirs, ours))
     )
-    assert one.suggestion == other.suggestion
-    return one.suggestion
+    assert suggest(one) == suggest(other)
+    return suggest(one)
 
 
 @pytest.mark.parametrize(
@@ -143,7 +146,7 @@ def test_open_conflicts_follow_their_items_when_one_is_removed() -> None:
         entries = [{"name": name, "version": version} for name, version in versions.items()]
         return json.dumps({"packages": entries}).encode()
 
-    merged = merge_file(
+    merged = merge_and_suggest(
         "composer.lock", base=lock(a="1", b="1"), ours=lock(b="x"), theirs=lock(a="2", b="y")
     )
     rest, [accepted] = accept_suggestions(b"composer.lock", merged)
@@ -173,7 +176,9 @@ def test_the_later_time_is_suggested_for_times_that_programs_write(
 
 
 def test_both_new_items_are_suggested() -> None:
-    [conflict] = merge_json_text(base=b'["a"]', ours=b'["a", "c"]', theirs=b'["a", "b"]').conflicts
+    [conflict] = merge_and_suggest(
+        "a.json", base=b'["a"]', ours=b'["a", "c"]', theirs=b'["a", "b"]'
+    ).conflicts
     assert conflict.suggestion is not None
     assert (conflict.suggestion.name, conflict.suggestion.value) == ("keep-both", ["a", "b", "c"])
 
@@ -184,7 +189,8 @@ def test_new_objects_are_united_unless_they_disagree(port: int, united: object) 
     [conflict] = merge_json(
         base=ABSENT, ours=ours, theirs=theirs, rules={"": {"whole": True}}
     ).conflicts
-    assert (conflict.suggestion and conflict.suggestion.value) == united
+    guess = suggest(conflict)
+    assert (guess and guess.value) == united
 
 
 def test_a_string_merges_by_words_but_no_word_is_invented() -> None:

@@ -26,7 +26,8 @@ from git_histories import ENVIRON
 from pinned_writers import write_json, write_toml, write_yaml
 from true_merges import Contradiction, Node, fits, true_merge
 
-from pyvcs.merge import merge_file, merge_json
+from pyvcs.merge import merge_json
+from pyvcs.merge.driver import merge_file
 from pyvcs.merge.json.read_value_rule import rules_of_mapping
 
 Verdict: TypeAlias = Literal["right", "conflict", "wrong"]

@@ -15,7 +15,7 @@ from terminal import Terminal
 from pyvcs.conflicts.answers import Answer
 from pyvcs.conflicts.open_conflicts import conflicts, open_conflicts
 from pyvcs.errors import Refused, WouldOverwrite
-from pyvcs.merge import ConflictText, parse_conflicts
+from pyvcs.merge.text.conflict_markers import ConflictText, parse_conflicts
 from pyvcs.operations.branch import switch
 from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.files import move, remove, restore

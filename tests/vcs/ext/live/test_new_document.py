@@ -13,7 +13,7 @@ from unchecked_rules import commit_unchecked_rules
 from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.errors import NotJson, PathExists, Refused, Usage
 from pyvcs.ext.live.new_document import MAX_LISTED, new_document
-from pyvcs.merge import read_rules
+from pyvcs.merge.rules.rules_file import read_rules
 from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.queries.branches import tip
 from pyvcs.queries.commit_files import list_files, read_file

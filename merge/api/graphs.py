@@ -1,0 +1,35 @@
+"""Find merge bases in a plain dict of parents."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterable, Mapping
+from graphlib import TopologicalSorter
+from typing import TypeVar
+
+from pyvcs.merge import concestors
+
+Node = TypeVar("Node", bound=Hashable)
+
+
+def merge_bases(parents: Mapping[Node, Iterable[Node]], ours: Node, theirs: Node) -> set[Node]:
+    """Return the latest common ancestors (concestors) of the nodes `ours` and `theirs`.
+
+    `parents` maps each node to its parents. Nodes are any hashable values, and a root need not be
+    a key. A node counts as its own ancestor. There is usually one merge base, but there are several
+    after a criss-cross merge, and none for unrelated nodes. Each call sorts the whole graph.
+
+    Raises KeyError for a node that is not in the graph, and ValueError if the graph has a cycle.
+
+    >>> parents = {"b": ["a"], "c": ["a"], "d": ["b", "c"], "e": ["c", "b"]}
+    >>> merge_bases(parents, "b", "c"), sorted(merge_bases(parents, "d", "e"))
+    ({'a'}, ['b', 'c'])
+    """
+    graph = {node: list(its_parents) for node, its_parents in parents.items()}
+    nodes = list(TopologicalSorter(graph).static_order())
+    positions = {node: position for position, node in enumerate(nodes)}
+
+    def parents_at(position: int) -> list[int]:
+        return [positions[parent] for parent in graph.get(nodes[position], ())]
+
+    found = concestors.merge_bases(parents_at, [positions[ours]], [positions[theirs]])
+    return {nodes[position] for position in found}
