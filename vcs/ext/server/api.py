@@ -40,7 +40,7 @@ from pyvcs.ext.server.edit_together import EditRequest, edit_together
 from pyvcs.ext.server.event_stream import EventStreams
 from pyvcs.ext.server.listeners import LOOK_SECONDS
 from pyvcs.ext.server.page_files import HEADERS
-from pyvcs.ext.server.request import file_path, read_json, wants_text
+from pyvcs.ext.server.request import file_path, read_json, route_path, wants_text
 from pyvcs.merge.json.value import Json, dump_json
 
 AT_ONCE = 4
@@ -215,7 +215,7 @@ def _with_etag(request: Request, content: Json) -> Response:
 
 
 async def _refused(request: Request, error: HTTPException) -> Response:
-    if request.scope["path"].startswith("/api/"):
+    if route_path(request).startswith(b"/api/"):
         return json_response(problem(PyvcsError(error.detail)), error.status_code, error.headers)
     return PlainTextResponse(error.detail, error.status_code, error.headers)
 

@@ -26,9 +26,15 @@ class _FileConvertor(PathConvertor):
 register_url_convertor("file", _FileConvertor())
 
 
+def route_path(request: Request) -> bytes:
+    """Return the path of a request, without the prefix under which the application is mounted."""
+    prefix = request.scope.get("root_path", "").encode()
+    return unquote_to_bytes(request.scope["raw_path"]).removeprefix(prefix)
+
+
 def file_path(request: Request) -> bytes:
     """Return what follows /api/ROUTE/, or b"". Unlike `path_params`, it need not be UTF-8."""
-    return b"".join(unquote_to_bytes(request.scope["raw_path"]).split(b"/", 3)[3:])
+    return b"".join(route_path(request).split(b"/", 3)[3:])
 
 
 def wants_text(request: Request) -> bool:
