@@ -22,17 +22,15 @@ def take_history(folder: Path, browser: Browser) -> None:
     ada, bob = (pyvcs.Identity(name, "") for name in ("Ada", "Bob"))
     with pyvcs.Repository.init(folder) as notes:
         files = {"README.md": b"# Harbour\n", "docs/plan.md": b"", "board.json": b'{"boats": 0}'}
-        notes.commit("Start the notes of the club", changes=files, author=ada)
-        notes.tag("v1.0", notes.commit("List the fees", changes={"fees.csv": b""}, author=bob))
+        notes.save(files, "Start the notes of the club", author=ada)
+        notes.create_tag("v1.0", at=notes.save({"fees.csv": b""}, "List the fees", author=bob))
         for number in range(12):
             board = open_document(notes, "board.json", author=(ada, bob)[number % 2])
             board["boats"] += 1
             base = board.flush()
         for author, plan in ((ada, "Paint the hull first"), (bob, "Book the crane")):
-            last = notes.commit(
-                plan, changes={"docs/plan.md": plan.encode()}, onto=base, author=author
-            )
-        notes.create_branch("regatta", last)
+            last = notes.save({"docs/plan.md": plan.encode()}, plan, onto=base, author=author)
+        notes.create_branch("regatta", at=last)
         notes.merge()
     command = [*PYVCS, "-C", str(folder), "ui", "--no-browser"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:

@@ -8,11 +8,12 @@ from __future__ import annotations
 
 from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import contextmanager, suppress
+from dataclasses import dataclass
 from threading import RLock, Timer
 from typing import TYPE_CHECKING, Any, Self, TypeAlias
 
-from pyvcs.errors import InvalidObject, PathUnknown, Refused, Usage
-from pyvcs.ext.live.document_conflicts import DocumentConflict, content_of_side, document_conflicts
+from pyvcs.errors import InvalidObject, PathUnknown, Refused
+from pyvcs.ext.live.document_conflicts import document_conflicts, value_after
 from pyvcs.ext.live.document_version import (
     DocumentReader,
     DocumentVersion,
@@ -22,20 +23,26 @@ from pyvcs.ext.live.document_version import (
 from pyvcs.ext.live.edit_document import DocumentEdit, edit_document
 from pyvcs.ext.live.live_values import LiveDict, LiveList, plain
 from pyvcs.ext.live.new_document import create_if_missing
-from pyvcs.ext.live.value_history import ValueChange, value_history
-from pyvcs.merge.conflicts.conflict import Conflict, Form
+from pyvcs.ext.live.value_history import value_history
+from pyvcs.merge.api.result import Conflict
+from pyvcs.merge.conflicts.conflict import Conflict as StoredConflict
+from pyvcs.merge.conflicts.conflict import Form
+from pyvcs.merge.conflicts.value_places import decode_value
 from pyvcs.merge.documents.json_file import with_plain_numbers
+from pyvcs.merge.json.address import Addresses
 from pyvcs.merge.json.json_diff import compare_json
 from pyvcs.merge.json.json_patch import Operation, patch_in_place
 from pyvcs.merge.result import ConflictKind
-from pyvcs.objects.arguments import FilePath, check_type
+from pyvcs.objects.arguments import FilePath
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.tree import display
 from pyvcs.operations.commit_answer import commit_answer, conflict_id, find_conflict
+from pyvcs.public_conflicts import answer_content, public_conflicts, stored_id
 from pyvcs.queries.revision import resolve_revision
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
+from pyvcs.results import Commit, public_commit
 from pyvcs.state.unsaved import unsaved
 
 if TYPE_CHECKING:
@@ -51,6 +58,14 @@ POLL_SECONDS = 0.1
 """How often `changes` looks for new commits in the repository. That costs no request."""
 
 
+@dataclass(frozen=True, slots=True)
+class ValueChange:
+    """A `commit` that set a value of a document, and this `value`."""
+
+    commit: Commit
+    value: Any
+
+
 def open_document(
     replica: Replica,
     path: FilePath,
@@ -58,19 +73,7 @@ def open_document(
     create: dict[str, Any] | list[Any] | None = None,
     author: Identity | None = None,
 ) -> Document:
-    r"""Return a JSON file of the current branch as a live document: edit it like a dict or a list.
-
-    If there is no such file, commit the value `create` with the merge rules of live documents;
-    without one, raise PathUnknown. `author` makes its commits. See docs/live.md. Raises
-    InvalidObject if the file is not a JSON object or list.
-
-    >>> soup = open_document(repository, "soup.json")
-    >>> soup["price"] = 6
-    >>> repository.read(soup.flush(), "soup.json")
-    b'{"price": 6}\n'
-    """
-    check_type("author", author, Identity, type(None))
-    check_type("create", create, dict, list, type(None))
+    """Return a JSON file of the current branch as a live document. See library.py."""
     path_in_commit = replica.path(path)
     if create is not None:
         create_if_missing(replica, path_in_commit, create, author or replica.identity())
@@ -120,7 +123,7 @@ class Document(_DictOrList):
 
         >>> with open_document(repository, "soup.json") as soup:
         ...     soup["price"] = 6
-        >>> repository.read_value("main", "soup.json")
+        >>> repository.read_json("soup.json")
         {'price': 6}
         """
         with self._lock:
@@ -140,7 +143,7 @@ class Document(_DictOrList):
 
     @contextmanager
     def change(self, message: str = "") -> Iterator[Self]:
-        """Commit all edits in the block together, or none of them if it raises an error.
+        """Commit all edits in the block with one `message`, or none of them if it raises an error.
 
         >>> soup = open_document(repository, "soup.json")
         >>> with soup.change("a new soup"):
@@ -155,12 +158,14 @@ class Document(_DictOrList):
                 raise
             self.flush(message)
 
-    def flush(self, message: str = "") -> Oid:
-        """Commit the edits made so far; return the commit that the document is based on.
+    def flush(self, message: str = "") -> str:
+        """Commit the edits made so far, with a `message` or a generated one.
+
+        Returns the id of the commit that the document is now based on.
 
         >>> soup = open_document(repository, "soup.json")
         >>> soup["price"] = 6
-        >>> soup.flush("raise the price") == repository.tip()
+        >>> soup.flush("raise the price") == repository.lookup().id
         True
         """
         with self._lock:
@@ -172,7 +177,7 @@ class Document(_DictOrList):
                 made = edit_document(self._reader, edit)
                 self._seen, self._shown = self._reader.read(made, self._seen.path), value
                 del unsaved[id(self)]
-            return self._seen.commit
+            return str(self._seen.commit)
 
     def _stop_timer(self) -> None:
         if self._timer is not None:
@@ -201,7 +206,7 @@ class Document(_DictOrList):
         """Commit your edits, load those that others committed, and return the changes of others.
 
         >>> soup = open_document(repository, "soup.json")
-        >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}'})
+        >>> _ = repository.save({"soup.json": {"price": 6}}, "six")
         >>> _ = soup.poll()
         >>> soup["price"]
         6
@@ -212,14 +217,14 @@ class Document(_DictOrList):
         return self._load_changes()
 
     def subscribe(self, pointer: str = "") -> Callable[[Listener], Listener]:
-        """Call the decorated function with the changes of others at or below a pointer.
+        """Call the decorated function with the changes of others at or below a `pointer`.
 
         It runs inside `poll`, and never for your own edits. It also runs if `resolve` takes a side
-        of an order or of a conflict without a pointer, because that loads the tip.
+        of an order or of a conflict without a `pointer`, because that loads the tip.
 
         >>> soup = open_document(repository, "soup.json")
         >>> _ = soup.subscribe("/price")(lambda changes: print(len(changes)))
-        >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}'})
+        >>> _ = repository.save({"soup.json": {"price": 6}}, "six")
         >>> _ = soup.poll()
         1
         """
@@ -231,10 +236,10 @@ class Document(_DictOrList):
         return subscribed
 
     async def changes(self, pointer: str = "") -> AsyncIterator[Changes]:
-        """Yield the changes of others at or below a pointer as they arrive, until `close`.
+        """Yield the changes of others at or below a `pointer` as they arrive, until `close`.
 
         >>> soup = open_document(repository, "soup.json")
-        >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}'})
+        >>> _ = repository.save({"soup.json": {"price": 6}}, "six")
         >>> import asyncio
         >>> async def wait():
         ...     async for changes in soup.changes():
@@ -264,7 +269,7 @@ class Document(_DictOrList):
                 follower.stop()
 
     def follow(self, remote: str, *, token: str | None = None) -> None:
-        """Sync with a remote at each `poll`, and in `changes` whenever either side has news.
+        """Sync with a `remote` at each `poll`, and in `changes` whenever either side has news.
 
         `token` is for a server reached by HTTP. If the remote can't be reached, both log a warning
         and try again later. They raise other errors, such as Refused for an invalid token.
@@ -273,7 +278,7 @@ class Document(_DictOrList):
         >>> store = pyvcs.Repository.init("../store", bare=True)
         >>> soup.follow("../store")
         >>> _ = soup.poll()
-        >>> store.tip() == second
+        >>> store.lookup() == second
         True
         """
         from pyvcs.ext.live.follower import Follower  # it loads all of sync
@@ -282,8 +287,9 @@ class Document(_DictOrList):
 
     def _load_changes(self) -> Changes:
         with self._lock:
-            seen, refs = self.flush(), self._replica.refs
-            if seen == _tip(refs):
+            self.flush()
+            refs = self._replica.refs
+            if self._seen.commit == _tip(refs):
                 self._branch = refs.position.branch
                 return ()
             changes = self._show(_read_tip(self._replica, refs, self._seen.path))
@@ -314,40 +320,46 @@ class Document(_DictOrList):
     # -- conflicts -----------------------------------------------------------------------------
 
     @property
-    def conflicts(self) -> list[DocumentConflict]:
+    def conflicts(self) -> list[Conflict]:
         """The open conflicts in the document, sorted by position."""
         with self._lock:
             self.flush()
-            return document_conflicts(self._replica, self._seen)
+            stored = document_conflicts(self._replica, self._seen)
+            return public_conflicts(self._replica, self._seen.commit, stored)
 
-    def resolve(self, conflict: DocumentConflict, value: Any = ...) -> None:
-        """Resolve a conflict for everyone by setting the value, for example to `conflict.theirs`.
+    def resolve(self, conflict: Conflict, answer: Any = ...) -> None:
+        """Resolve a `conflict` for everyone. `answer` is one of its sides, or a new value.
 
-        Without a value, the document stays as it is. If the answer deletes the file, the next
+        Without an answer, the document stays as it is. If the answer deletes the file, the next
         `poll` raises PathUnknown. If it renames the file, the document follows. Raises NotFound if
-        the conflict is no longer open, and Usage if it has no pointer and the value is no side.
+        the conflict is no longer open, and InvalidValue if the answer doesn't fit its kind.
 
-        >>> _ = repository.commit("six", changes={"soup.json": b'{"price": 6}'}, onto=first)
+        >>> _ = repository.save({"soup.json": {"price": 6}}, "six", onto=first)
         >>> soup = open_document(repository, "soup.json")
         >>> soup.resolve(soup.conflicts[0], 7)
         >>> soup["price"], soup.conflicts
         (7, [])
         """
         with self._lock:
-            stored = find_conflict(self._replica, self.flush(), conflict.id)
-            if value is ...:
+            self.flush()
+            stored = find_conflict(self._replica, self._seen.commit, stored_id(conflict))
+            content = answer_content(conflict, stored, answer)
+            if content is None:
                 self._resolve_by_edit(stored, [])
                 return
-            side = content_of_side(conflict, stored, value)
-            # The sides of an order are whole lists, which would undo later edits of the list.
-            if side is not None and (stored.pointer is None or stored.kind is ConflictKind.ORDER):
-                self._take(stored, side)
-            elif stored.pointer is not None:
-                self._resolve_by_edit(stored, put_value(self._seen.value, stored.pointer, value))
+            is_offered = content in (stored.place.base, *stored.place.contents)
+            is_order = is_offered and stored.kind is ConflictKind.ORDER
+            if stored.pointer is None or is_order:
+                self._take(stored, content)
+                return
+            document = self._seen.value
+            if is_offered:
+                value = value_after(document, Addresses(document), stored, content)
             else:
-                raise Usage("this conflict has no pointer", hint="choose the value of one side")
+                value = decode_value(content)
+            self._resolve_by_edit(stored, put_value(document, stored.pointer, value))
 
-    def _resolve_by_edit(self, conflict: Conflict, operations: list[Operation]) -> None:
+    def _resolve_by_edit(self, conflict: StoredConflict, operations: list[Operation]) -> None:
         message = f"resolve {conflict.pointer or 'a conflict'}"
         resolved = [conflict_id(conflict)]
         edit = DocumentEdit(self._seen, self._branch, operations, message, self._author, resolved)
@@ -355,7 +367,7 @@ class Document(_DictOrList):
         with suppress(PathUnknown):
             self._show(self._reader.read(made, self._seen.path))
 
-    def _take(self, conflict: Conflict, side: bytes) -> None:
+    def _take(self, conflict: StoredConflict, side: bytes) -> None:
         """Take a side on the tip. That may bring changes of others, so the listeners hear of it."""
         made = commit_answer(
             self._replica, conflict, side, branch=self._branch, author=self._author
@@ -366,27 +378,35 @@ class Document(_DictOrList):
 
     # -- history -------------------------------------------------------------------------------
 
-    def at(self, revision: str) -> Any:
-        """Return the value of the document in a revision, as plain dicts and lists.
+    def at(self, revision: str | Commit) -> Any:
+        """Return the value of the document in a `revision`, as plain dicts and lists.
+
+        Raises RevisionUnknown, and PathUnknown if the revision doesn't have the file.
 
         >>> soup = open_document(repository, "soup.json")
         >>> soup.at("main~1")
         {'price': 4}
         """
-        commit = resolve_revision(self._replica, self._replica.refs, revision)
+        commit = resolve_revision(self._replica, self._replica.refs, str(revision))
         return with_plain_numbers(read_version(self._replica, commit, self._seen.path).value)
 
     def history(self, pointer: str = "") -> Iterator[ValueChange]:
-        """Yield the commits that set the value at a pointer, newest first.
+        """Yield the commits that set the value at a `pointer`, newest first. Raises PathUnknown.
 
         >>> soup = open_document(repository, "soup.json")
         >>> len(list(soup.history("/price")))
         2
         """
-        return value_history(self._replica, self.flush(), self._seen.path, pointer)
+        self.flush()
+        return (
+            ValueChange(
+                public_commit(self._replica, version.oid), with_plain_numbers(version.value)
+            )
+            for version in value_history(self._replica, self._seen.commit, self._seen.path, pointer)
+        )
 
     def blame(self, pointer: str = "") -> ValueChange:
-        """Return the commit that set the value at a pointer.
+        """Return the commit that set the value at a `pointer`. Raises PathUnknown.
 
         >>> soup = open_document(repository, "soup.json")
         >>> soup.blame("/price") == next(soup.history("/price"))
@@ -415,12 +435,12 @@ def _read_tip(replica: Replica, refs: Refs, path: bytes) -> DocumentVersion:
     if version.is_text or not isinstance(version.value, dict | list):
         raise InvalidObject(
             f"{display(path)} in {tip.short()} is not a JSON object or list",
-            hint="`Repository.read` returns any file",
+            hint="`Repository.read_bytes` returns any file",
         )
     return version
 
 
 def _touches(change: Operation, pointer: str) -> bool:
-    """Return whether a change is at or below a pointer, or replaces a value that contains it."""
+    """Return whether a change is at or below a `pointer`, or replaces a value that contains it."""
     places = (place + "/" for place in (change.path, change.source) if place is not None)
     return any(at.startswith(pointer + "/") or f"{pointer}/".startswith(at) for at in places)

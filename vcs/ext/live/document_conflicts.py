@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Collection
-from dataclasses import dataclass, replace
 
-from pyvcs.conflicts.describe import ConflictDetails, SideDetails, describe_conflicts
+from pyvcs.conflicts.describe import ConflictDetails, describe_conflicts
 from pyvcs.ext.live.document_version import DocumentVersion
 from pyvcs.ext.live.text_excerpts import side_excerpt, suggestion_excerpt, without_signs
 from pyvcs.merge.conflicts.conflict import Conflict, Form
@@ -21,51 +20,32 @@ from pyvcs.merge.json.pointer import resolve_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.result import ConflictKind, Suggestion
 from pyvcs.merge.tree.directory_cache import folder_of
-from pyvcs.objects.commit import Identity
 from pyvcs.operations.commit_answer import conflict_id
 from pyvcs.replica import Replica
 
 _ABOUT_FILE = (Form.PATHS, Form.COPY, Form.UNREADABLE)
 
 
-@dataclass(frozen=True, slots=True)
-class DocumentConflict:
-    """A conflict of a document. `message` says in a sentence what happened.
-
-    `base`, `ours` and `theirs` are the values that take that side at `pointer`. ABSENT removes the
-    value. There is no pointer if the value is gone, or if the sides are lines of a text. With
-    `is_about_file`, there is none either: the sides are paths, and ABSENT deletes the file.
-
-    `ours_by` and `theirs_by` are the authors, if known. If three or more sides disagree, `others`
-    has the value and the author of each further one. `numbers` are the positions of all these sides
-    in the conflict file, from 1. The value of `suggestion` is how pyvcs would guess.
-    """
-
-    id: str
-    kind: str
-    message: str
-    is_about_file: bool
-    pointer: str | None
-    base: SideValue
-    ours: SideValue
-    theirs: SideValue
-    ours_by: Identity | None
-    theirs_by: Identity | None
-    numbers: tuple[int, ...]
-    suggestion: Suggestion | None = None
-    others: tuple[tuple[SideValue, Identity | None], ...] = ()
-
-
-def document_conflicts(replica: Replica, version: DocumentVersion) -> list[DocumentConflict]:
+def document_conflicts(replica: Replica, version: DocumentVersion) -> list[Conflict]:
     """Return the conflicts of a document: those about the file first, and then by pointer."""
+    return _in_order(_conflict_files(replica, version), version)
+
+
+def conflicts_for_page(replica: Replica, version: DocumentVersion) -> list[Json]:
+    """Return the conflicts of a document as JSON. The server's openapi.json lists the fields."""
     files = _conflict_files(replica, version)
-    conflicts = list_conflicts(files, lambda _: version.content)
     addresses = Addresses(version.value)
-    found = [
-        _with_values(replica, version, addresses, files[details.conflict.file], details)
-        for details in describe_conflicts(replica, conflicts, version.commit)
+    return [
+        _conflict_json(replica, version, addresses, files[details.conflict.file], details)
+        for details in describe_conflicts(replica, _in_order(files, version), version.commit)
     ]
-    return sorted(found, key=lambda conflict: (not conflict.is_about_file, conflict.pointer or ""))
+
+
+def _in_order(files: dict[bytes, ConflictFile], version: DocumentVersion) -> list[Conflict]:
+    found = list_conflicts(files, lambda _: version.content)
+    return sorted(
+        found, key=lambda conflict: (conflict.form not in _ABOUT_FILE, conflict.pointer or "")
+    )
 
 
 def without_conflicts(
@@ -82,15 +62,6 @@ def without_conflicts(
             files[conflict.file] = rest
             changes[conflict.file] = rest.encode() if rest.places else None
     return changes
-
-
-def content_of_side(shown: DocumentConflict, stored: Conflict, value: object) -> bytes | None:
-    """Return the content of the side or the base that was shown as `value`, or else None."""
-    values = [shown.ours, shown.theirs, *(further for further, _ in shown.others)]
-    for number, side in zip(shown.numbers, values, strict=False):
-        if side == value:
-            return stored.place.contents[number - 1]
-    return stored.place.base if shown.base == value else None
 
 
 def side_numbers(details: ConflictDetails) -> tuple[int, ...]:
@@ -121,19 +92,19 @@ def _conflict_files(replica: Replica, version: DocumentVersion) -> dict[bytes, C
     return files
 
 
-def _with_values(
+def _conflict_json(
     replica: Replica,
     version: DocumentVersion,
     addresses: Addresses,
     file: ConflictFile,
     details: ConflictDetails,
-) -> DocumentConflict:
+) -> Json:
     conflict = details.conflict
     pointer = None if version.is_text else conflict.pointer
 
     def value(stored: bytes, readable: bytes) -> SideValue:
         if pointer is not None:
-            return _value_after(version.value, addresses, conflict, stored)
+            return value_after(version.value, addresses, conflict, stored)
         if conflict.form is Form.VALUES:
             decoded: SideValue = decode_value(readable)
             return decoded
@@ -141,34 +112,44 @@ def _with_values(
             return stored.decode(errors="replace") or ABSENT
         return without_signs(side_excerpt(file, conflict.place, stored))
 
-    sides = []
-    for index in _ours_first(details):
+    def side_json(index: int, value_key: str, author_key: str) -> dict[str, Json]:
         side = details.sides[index]
-        sides.append((value(conflict.place.contents[index], side.content), _author(replica, side)))
-    (ours, ours_by), (theirs, theirs_by), *others = sides
-    suggestion = details.suggestion
-    if suggestion and conflict.form is Form.LINES:
-        suggestion = replace(suggestion, value=without_signs(suggestion_excerpt(file, suggestion)))
-    return DocumentConflict(
-        id=conflict_id(conflict),
-        kind=conflict.kind.value,
-        message=details.sentence,
-        is_about_file=conflict.form in _ABOUT_FILE,
-        pointer=pointer,
-        base=value(conflict.place.base, details.base),
-        ours=ours,
-        theirs=theirs,
-        ours_by=ours_by,
-        theirs_by=theirs_by,
-        numbers=side_numbers(details),
-        suggestion=suggestion,
-        others=tuple(others),
-    )
+        fields = _unless_absent(value_key, value(conflict.place.contents[index], side.content))
+        if side.commit and (author := replica.store.commit(side.commit).author):
+            fields[author_key] = author.name
+        return fields
+
+    ours, theirs, *others = _ours_first(details)
+    shape: dict[str, Json] = {
+        "id": conflict_id(conflict),
+        "message": details.sentence,
+        "numbers": list(side_numbers(details)),
+        "pointer": pointer,
+        "kind": conflict.kind.value,
+        "about_file": conflict.form in _ABOUT_FILE,
+        **_unless_absent("base", value(conflict.place.base, details.base)),
+        **side_json(ours, "ours", "ours_by"),
+        **side_json(theirs, "theirs", "theirs_by"),
+    }
+    if details.suggestion:
+        shape["suggestion"] = _suggestion_json(file, details.suggestion)
+    if others:
+        shape["others"] = [side_json(index, "value", "by") for index in others]
+    return shape
 
 
-def _value_after(
-    document: Json, addresses: Addresses, conflict: Conflict, side: bytes
-) -> SideValue:
+def _suggestion_json(file: ConflictFile, suggestion: Suggestion) -> Json:
+    value = suggestion.value
+    if file.form is Form.LINES:
+        value = without_signs(suggestion_excerpt(file, suggestion))
+    return {"name": suggestion.name, "why": suggestion.why, **_unless_absent("value", value)}
+
+
+def _unless_absent(key: str, value: SideValue) -> dict[str, Json]:
+    return {} if value is ABSENT else {key: value}
+
+
+def value_after(document: Json, addresses: Addresses, conflict: Conflict, side: bytes) -> SideValue:
     """Return the value at the pointer after taking a side, with later edits if these merge.
 
     For an order, that is the whole list.
@@ -180,7 +161,3 @@ def _value_after(
         return resolve_pointer(reordered, conflict.pointer or "")
     value: SideValue = decode_value(side) if choice is None else choice[1]
     return value
-
-
-def _author(replica: Replica, side: SideDetails) -> Identity | None:
-    return None if side.commit is None else replica.store.commit(side.commit).author

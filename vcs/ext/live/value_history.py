@@ -11,29 +11,22 @@ from pyvcs.ext.live.document_version import read_version
 from pyvcs.history.path_history import name_before
 from pyvcs.merge.json.json_diff import find_previous_paths
 from pyvcs.merge.json.value import Json
-from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.blame import blame_values
 from pyvcs.replica import Replica
 
 
 @dataclass(frozen=True, slots=True)
-class ValueChange:
+class ValueVersion:
     """A commit that set a value, and the value."""
 
     oid: Oid
-    commit: Commit
     value: Json
-
-    @property
-    def author(self) -> str:
-        """The name of the author; "" for a canonical merge."""
-        return "" if self.commit.author is None else self.commit.author.name
 
 
 def value_history(
     replica: Replica, commit: Oid, path: bytes, pointer: str
-) -> Iterator[ValueChange]:
+) -> Iterator[ValueVersion]:
     """Yield the commits that set the value at a pointer, newest first.
 
     This follows the file through renames, and the value through moves in its list. Each step runs
@@ -53,7 +46,7 @@ def value_history(
     while heap:
         _, oid, name, place = heappop(heap)
         value = blame_values(replica, name, place, oid)[0][1]
-        yield ValueChange(oid, replica.store.commit(oid), value)
+        yield ValueVersion(oid, value)
         for parent, earlier, before in _earlier(replica, oid, name, place):
             search(parent, earlier, before)
 

@@ -1,7 +1,22 @@
 """The HTTP server, for syncs and for pages that edit documents."""
 
-from pyvcs.ext.server.limits import Limits
-from pyvcs.ext.server.serve import HttpServer
-from pyvcs.ext.server.tokens import Token, add_token, list_tokens, revoke_token
+from importlib import import_module
+from typing import TYPE_CHECKING
 
-__all__ = ["HttpServer", "Limits", "Token", "add_token", "list_tokens", "revoke_token"]
+if TYPE_CHECKING:
+    from pyvcs.ext.server.library import add_token, create_app
+
+__all__ = ["add_token", "create_app"]
+
+if not TYPE_CHECKING:  # or type checkers would accept any name
+
+    def __getattr__(name: str) -> object:
+        """Import a public name on first use, because commands run this file, too."""
+        if name not in __all__:
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        return getattr(import_module("pyvcs.ext.server.library"), name)
+
+
+def __dir__() -> list[str]:
+    """Return only the public names."""
+    return __all__

@@ -23,7 +23,7 @@ from pyvcs.errors import (
     Refused,
     RevisionUnknown,
 )
-from pyvcs.ext.live.document_conflicts import DocumentConflict, document_conflicts
+from pyvcs.ext.live.document_conflicts import conflicts_for_page
 from pyvcs.ext.live.document_version import (
     DocumentReader,
     DocumentVersion,
@@ -32,8 +32,7 @@ from pyvcs.ext.live.splices import with_splices
 from pyvcs.ext.live.value_history import value_history
 from pyvcs.merge.canonical import flatten
 from pyvcs.merge.json.json_diff import compare_json
-from pyvcs.merge.json.value import ABSENT, Json, SideValue
-from pyvcs.merge.result import Suggestion
+from pyvcs.merge.json.value import Json
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.blame import blame_values
@@ -187,12 +186,12 @@ class Documents:
         return {**self._state(now, branch), "from": seen, "ops": operations}
 
     def _state(self, version: DocumentVersion, branch: str) -> dict[str, Json]:
-        conflicts = document_conflicts(self.replica, version)
+        conflicts = conflicts_for_page(self.replica, version)
         return {
             "rev": str(version.commit),
             "branch": branch,
             "text": version.is_text,
-            "conflicts": [_conflict(conflict) for conflict in conflicts],
+            "conflicts": conflicts,
         }
 
     def history(self, path: bytes, pointer: str) -> Json:
@@ -239,30 +238,3 @@ def problem(error: PyvcsError) -> dict[str, Json]:
 def path_json(path: bytes) -> str:
     """Return a path for JSON and for links, which have no bytes that aren't UTF-8."""
     return path.decode("utf-8", "replace")
-
-
-def _conflict(conflict: DocumentConflict) -> Json:
-    sides = {"base": conflict.base, "ours": conflict.ours, "theirs": conflict.theirs}
-    authors = {"ours_by": conflict.ours_by, "theirs_by": conflict.theirs_by}
-    return {
-        "id": conflict.id,
-        "message": conflict.message,
-        "numbers": list(conflict.numbers),
-        "pointer": conflict.pointer,
-        "kind": conflict.kind,
-        "about_file": conflict.is_about_file,
-        **{name: value for name, value in sides.items() if value is not ABSENT},
-        **{name: author.name for name, author in authors.items() if author is not None},
-        **({"suggestion": _suggestion(conflict.suggestion)} if conflict.suggestion else {}),
-        **({"others": [_side(*each) for each in conflict.others]} if conflict.others else {}),
-    }
-
-
-def _side(value: SideValue, author: Identity | None) -> Json:
-    by = {} if author is None else {"by": author.name}
-    return {**by} if value is ABSENT else {**by, "value": value}
-
-
-def _suggestion(suggestion: Suggestion) -> Json:
-    value = {} if suggestion.value is ABSENT else {"value": suggestion.value}
-    return {"name": suggestion.name, "why": suggestion.why, **value}

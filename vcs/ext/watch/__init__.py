@@ -1,20 +1,22 @@
 """Keep a repository in sync with its remotes and peers, in the background."""
 
-from pyvcs.ext.watch.background import note_waiting, watch
-from pyvcs.ext.watch.gossip import Meeting
-from pyvcs.ext.watch.peers import PeerStatus, add_peer, list_peers, remove_peer
-from pyvcs.ext.watch.watched_folder import WatchedFolder, prepare_watch
-from pyvcs.sync.peers import PeerRecord
+from importlib import import_module
+from typing import TYPE_CHECKING
 
-__all__ = [
-    "Meeting",
-    "PeerRecord",
-    "PeerStatus",
-    "WatchedFolder",
-    "add_peer",
-    "list_peers",
-    "note_waiting",
-    "prepare_watch",
-    "remove_peer",
-    "watch",
-]
+if TYPE_CHECKING:
+    from pyvcs.ext.watch.library import watch
+
+__all__ = ["watch"]
+
+if not TYPE_CHECKING:  # or type checkers would accept any name
+
+    def __getattr__(name: str) -> object:
+        """Import a public name on first use, because commands run this file, too."""
+        if name not in __all__:
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        return getattr(import_module("pyvcs.ext.watch.library"), name)
+
+
+def __dir__() -> list[str]:
+    """Return only the public names."""
+    return __all__

@@ -1,0 +1,73 @@
+"""The public functions of `pyvcs.ext.server`."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Iterable
+from typing import Any, TypeAlias
+
+from pyvcs.errors import INSTALL, Refused
+from pyvcs.ext.server import tokens
+from pyvcs.ext.server.limits import Limits
+from pyvcs.objects.arguments import check_several, check_type
+from pyvcs.repository import Repository, replica_of
+from pyvcs.sync.protocol.permissions import EVERYTHING
+
+AsgiApp: TypeAlias = Callable[[Any, Any, Any], Awaitable[None]]
+
+
+def create_app(
+    repository: Repository,
+    *,
+    public_read: bool = False,
+    hosts: Iterable[str] = (),
+    allow_origins: Iterable[str] = (),
+) -> AsgiApp:
+    """Return the ASGI application of `pyvcs serve`: sync, live documents and the web page.
+
+    Run it with uvicorn, or mount it in FastAPI or Starlette. Its URL ends with a slash.
+
+    Clients need a token from `add_token`. With `public_read`, they may read without one, if they
+    call the server by an IP address, as localhost, or by a name in `hosts`. Pages from
+    `allow_origins`, such as "http://localhost:5173", may use it too (CORS).
+
+    Raises Refused for a repository in memory or without the extra `server`, and Usage for an
+    invalid origin.
+
+    >>> from fastapi import FastAPI
+    >>> app = FastAPI()
+    >>> app.mount("/store", create_app(repository))
+    """
+    try:
+        from pyvcs.ext.server import app
+        from pyvcs.ext.server.access import Access
+        from pyvcs.ext.server.api import Api
+    except ModuleNotFoundError as error:
+        hint = INSTALL.format("server")
+        raise Refused(f"the HTTP server needs {error.name}", hint=hint) from None
+    location = replica_of(repository).location
+    if location is None:
+        raise Refused(
+            "a repository in memory can't be served",
+            hint="create one with `Repository.init(PATH, bare=True)`",
+        )
+    hosts = check_several("hosts", hosts, str)
+    origins = check_several("allow_origins", allow_origins, str)
+    limits = Limits()
+    access = Access(location.name, limits=limits, public_read=public_read, names=hosts)
+    return app.create_app(access, Api(access), limits=limits, origins=origins)
+
+
+def add_token(
+    repository: Repository, name: str, *, move: Iterable[str] = EVERYTHING, days: int | None = None
+) -> str:
+    """Create a token for the client `name`, and return its secret, which can't be shown again.
+
+    Every token may read all shared branches and tags. `move` has patterns of the branches that it
+    may change, such as `topic/*`, or `tag:NAME` for tags; `()` only allows reads. It expires after
+    `days`, or never. `pyvcs token` lists and revokes tokens. Raises Refused if the name is taken.
+
+    >>> secret = add_token(repository, "laptop", move=["topic/*"], days=90)
+    """
+    check_type("name", name, str)
+    move = check_several("move", move, str)
+    return tokens.add_token(replica_of(repository), name, move=move, days=days)

@@ -1,0 +1,46 @@
+"""The public function of `pyvcs.ext.watch`."""
+
+from __future__ import annotations
+
+import logging  # noqa: TID253 - no command loads this module
+import os
+from contextlib import AbstractContextManager
+
+from pyvcs.ext.watch import background
+from pyvcs.ext.watch.gossip import EVERY_SECONDS, Meeting
+from pyvcs.repository import Repository, StrPath, replica_of
+from pyvcs.results import sync_warnings
+
+_log = logging.getLogger("pyvcs.ext.watch")
+
+
+def watch(
+    repository: Repository,
+    remote: StrPath | None = None,
+    *,
+    every: float = EVERY_SECONDS,
+    token: str | None = None,
+) -> AbstractContextManager[None]:
+    """Keep syncing with `remote`, or with all remotes and peers, during a `with` block.
+
+    A thread syncs, and pauses for `every` seconds on average. `token` is for an HTTP server.
+    If a sync fails, the logger "pyvcs.ext.watch" gets a warning, and the thread tries again later.
+    It doesn't commit files, and doesn't sync once more at the end: call `sync` for that.
+
+    Raises Refused for a repository in memory.
+
+    >>> _ = pyvcs.Repository.init("../store", bare=True)
+    >>> with watch(repository, "../store", every=1):
+    ...     _ = repository.save({"tea.json": {"price": 2}}, "add tea")
+    """
+    address = None if remote is None else os.fspath(remote)
+    return background.watch(
+        replica_of(repository), address, every=every, token=token, after_round=_log_problems
+    )
+
+
+def _log_problems(meetings: list[Meeting]) -> None:
+    for meeting in meetings:
+        problems = [meeting.error] if meeting.report is None else sync_warnings(meeting.report)
+        for problem in problems:
+            _log.warning("sync with %s: %s", meeting.address or "the remotes", problem)

@@ -1,0 +1,135 @@
+"""Convert stored conflicts to the `Conflict` of the library, and its answers back."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from functools import cache
+from typing import Any
+
+from pyvcs.conflicts.describe import ConflictDetails, describe_conflicts
+from pyvcs.conflicts.our_side import commits_of_side
+from pyvcs.errors import InvalidValue
+from pyvcs.merge.api.result import Conflict, Side, SideName, answer_value, side_index
+from pyvcs.merge.conflicts.conflict import Conflict as StoredConflict
+from pyvcs.merge.conflicts.conflict import Form
+from pyvcs.merge.conflicts.value_places import decode_value, document_value, encode_value
+from pyvcs.merge.documents.json_file import plain_value
+from pyvcs.merge.json.check_value import check_argument
+from pyvcs.merge.json.equality import equal_values
+from pyvcs.merge.json.pointer import resolve_pointer
+from pyvcs.merge.json.value import ABSENT
+from pyvcs.objects.arguments import check_type, path_str
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import content_at
+from pyvcs.operations.commit_answer import conflict_id
+from pyvcs.replica import Replica
+from pyvcs.results import public_commit
+
+
+def public_conflicts(
+    replica: Replica, commit: Oid, conflicts: Collection[StoredConflict], *, own: Oid | None = None
+) -> list[Conflict]:
+    """Return some conflicts of a commit. The side that comes from the commit `own` is ours."""
+    tree = replica.store.commit(commit).tree
+
+    @cache
+    def document_at(path: bytes, file_format: str) -> Any:
+        return document_value(path, content_at(replica.store, tree, path), file_format)
+
+    def shown_value(conflict: StoredConflict) -> Any:
+        if conflict.pointer is None:
+            return _value(replica, tree, conflict.form, conflict.place.shown)
+        document = document_at(conflict.path, conflict.place.format)
+        return plain_value(resolve_pointer(document, conflict.pointer))
+
+    return [
+        Conflict(
+            kind=details.conflict.kind,
+            path=path_str(details.conflict.path),
+            pointer=details.conflict.pointer,
+            base=_value(replica, tree, details.conflict.form, details.base),
+            sides=_sides(replica, tree, details, own),
+            shown=shown_value(details.conflict),
+            id=conflict_id(details.conflict),
+        )
+        for details in describe_conflicts(replica, conflicts, commit)
+    ]
+
+
+def _value(replica: Replica, tree: Oid, form: Form, content: bytes) -> Any:
+    """Return the value for the stored content of a base or a side."""
+    if form in (Form.LINES, Form.FILES):
+        return content
+    if not content:
+        return ABSENT
+    if form is Form.VALUES:
+        return plain_value(decode_value(content))
+    if form is Form.COPY:
+        version = content_at(replica.store, tree, content)
+        return ABSENT if version is None else version
+    return path_str(content)
+
+
+def _sides(
+    replica: Replica, tree: Oid, details: ConflictDetails, own: Oid | None
+) -> tuple[Side, ...]:
+    if details.conflict.form is Form.UNREADABLE:
+        return ()
+    ours = None if own is None else _index_of_own_side(replica, details, own)
+    sides = []
+    for index, side in enumerate(details.sides):
+        name: SideName | None = None
+        if index == ours:
+            name = "ours"
+        elif ours is not None and len(details.sides) == 2:
+            name = "theirs"
+        value = _value(replica, tree, details.conflict.form, side.content)
+        if side.commit is None:
+            sides.append(Side(value, name))
+        else:
+            commit = public_commit(replica, side.commit)
+            sides.append(Side(value, name, commit.author, commit.time, commit.id))
+    return tuple(sides)
+
+
+def _index_of_own_side(replica: Replica, details: ConflictDetails, own: Oid) -> int | None:
+    """Return the side that a commit wrote, or else the one that it brought into the merge."""
+    for index, described in enumerate(details.sides):
+        if described.commit == own:
+            return index
+    for index, side in enumerate(details.conflict.place.sides):
+        if own in commits_of_side(replica, side):
+            return index
+    return None
+
+
+def stored_id(conflict: Conflict) -> str:
+    """Return the id of a conflict. Raises InvalidValue if it is not from a repository."""
+    check_type("conflict", conflict, Conflict)
+    if conflict.id is None:
+        raise InvalidValue("this conflict is in no repository", hint="answer it with `Merged.take`")
+    return conflict.id
+
+
+def answer_content(conflict: Conflict, stored: StoredConflict, answer: Any) -> bytes | None:
+    """Return the answer of a program as `commit_answer` takes it. `...` keeps what is there."""
+    if answer is ...:
+        return None
+    index = side_index(conflict, answer)
+    if index is not None:
+        return stored.place.contents[index]
+    value = answer_value(answer)
+    if equal_values(value, conflict.shown):
+        return None
+    if value is not ABSENT and equal_values(value, conflict.base):
+        return stored.place.base
+    if stored.form is Form.VALUES:
+        if value is not ABSENT:
+            check_argument("answer", value)
+        return encode_value(value)
+    if stored.form in (Form.LINES, Form.FILES):
+        check_type("answer", value, bytes)
+        return bytes(value)
+    raise InvalidValue(
+        f"the conflict about {conflict.path!r} has no such side", hint="pass one of its `sides`"
+    )
