@@ -12,6 +12,7 @@ import pytest
 from house import load_product
 
 import pyvcs
+from pyvcs.ext.live import open_document
 
 MODULES = [name for name in load_product() if name != "pyvcs.__main__"]
 NEEDS_THE_FIRST_EXAMPLE = re.compile(r"(?<!from )\b(repository|pyvcs)\.")
@@ -27,11 +28,10 @@ def run(example: doctest.DocTest) -> dict[str, Any]:
 
 
 def examples_in(name: str) -> list[doctest.DocTest]:
-    """Return the examples that are written in a module: not those of the operations it binds."""
+    """Return the examples of a module. Those of `Document` use the public `open_document`."""
     module = importlib.import_module(name)
-    source = Path(module.__file__ or "").read_text(encoding="utf-8")
-    found = (each for each in doctest.DocTestFinder().find(module) if each.examples)
-    return [it for it in found if (it.docstring or "").partition("\n")[0] in source]
+    found = doctest.DocTestFinder().find(module, extraglobs={"open_document": open_document})
+    return [docstring for docstring in found if docstring.examples]
 
 
 @pytest.mark.parametrize("room", sorted({".".join(name.split(".")[:2]) for name in MODULES}))

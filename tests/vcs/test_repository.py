@@ -9,7 +9,6 @@ import typing
 import weakref
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from os import PathLike
 from pathlib import Path, PureWindowsPath
 from typing import Any
 
@@ -34,23 +33,22 @@ def shop(*texts: bytes) -> Repository:
     """A repository in memory with one commit of `a/b.json` for each text."""
     repository = Repository.in_memory()
     for text in texts or (b'{"x": 1}\n',):
-        repository.commit("edit", changes={"a/b.json": text}, author=ADA)
+        repository.save({"a/b.json": text}, "edit", author=ADA)
     return repository
 
 
 @pytest.mark.parametrize("kind", [str, str.encode, Path])
 def test_a_path_may_be_text_bytes_or_a_path(kind: Callable[[str], Any], tmp_path: Path) -> None:
     there = Repository.init(kind(str(tmp_path / "there")), bare=True)
-    there.commit("one", changes={kind("a/b"): b"1\n"}, author=ADA)
+    there.save({kind("a/b"): b"1\n"}, "one", author=ADA)
     here = Repository.clone(kind(str(tmp_path / "there")), kind(str(tmp_path / "here")))
-    assert here.read("main", kind("a/b")) == b"1\n"
-    assert here.files("main", kind("a")) == ["a/b"]
-    assert [line for line, _ in here.blame(kind("a/b"))] == [b"1\n"]
+    assert here.read_bytes(kind("a/b"), at="main") == b"1\n"
+    assert here.files(kind("a"), at="main") == ["a/b"]
     (tmp_path / "here" / "a" / "b").write_bytes(b"2\n")
     here.commit("two", paths=[kind("a")], author=ADA)
     here.sync(kind(str(tmp_path / "there")))
     assert len(list(there.log(path=kind("a/b")))) == 2
-    assert Repository.open(kind(str(tmp_path / "there"))).tip() == here.tip()
+    assert Repository.open(kind(str(tmp_path / "there"))).lookup() == here.lookup()
 
 
 WRONG: list[tuple[str, Callable[[Repository], object]]] = [
@@ -58,32 +56,27 @@ WRONG: list[tuple[str, Callable[[Repository], object]]] = [
     ("email", lambda r: pyvcs.Identity("Ada", typing.cast("str", None))),
     ("path", lambda r: r.open(typing.cast("str", None))),
     ("source", lambda r: r.clone(typing.cast("str", 3), "new")),
-    ("revision", lambda r: r.resolve(typing.cast("str", b"main"))),
-    ("revision", lambda r: r.read(typing.cast("str", 3), "a/b.json")),
-    ("path", lambda r: r.read("main", typing.cast("str", None))),
-    ("folder", lambda r: r.files("main", typing.cast("str", 3))),
-    ("branch", lambda r: r.tip(typing.cast("str", 3))),
-    ("branch", lambda r: r.switch(typing.cast("str", r.tip()))),
-    ("message", lambda r: r.commit(typing.cast("str", b"x"), changes={"a": b""})),
-    ("changes", lambda r: r.commit("x", changes=typing.cast("Any", [("a", b"")]))),
-    (r"changes\['a'\].*bytes", lambda r: r.commit("x", changes=typing.cast("Any", {"a": "text"}))),
-    (r"changes\['a'\].*bytes", lambda r: r.commit("x", changes=typing.cast("Any", {"a": 5}))),
-    ("a path in changes", lambda r: r.commit("x", changes={3: b""})),
-    ("author", lambda r: r.commit("x", changes={}, author=typing.cast("Any", "Ada"))),
+    ("revision", lambda r: r.lookup(typing.cast("str", b"main"))),
+    ("revision", lambda r: r.read_bytes("a/b.json", at=typing.cast("str", 3))),
+    ("path", lambda r: r.read_bytes(typing.cast("str", None), at="main")),
+    ("folder", lambda r: r.files(typing.cast("str", 3), at="main")),
+    ("branch", lambda r: r.switch(typing.cast("str", r.lookup()))),
+    ("message", lambda r: r.save({"a": b""}, typing.cast("str", b"x"))),
+    ("files", lambda r: r.save(typing.cast("Any", [("a", b"")]), "x")),
+    (r"files\['a'\].*bytes", lambda r: r.save(typing.cast("Any", {"a": "text"}), "x")),
+    (r"files\['a'\].*bytes", lambda r: r.save(typing.cast("Any", {"a": 5}), "x")),
+    ("a path in files", lambda r: r.save({typing.cast("str", 3): b""}, "x")),
+    ("author", lambda r: r.save({}, "x", author=typing.cast("Any", "Ada"))),
     ("paths", lambda r: r.commit("x", paths="a/b.json")),
-    ("paths", lambda r: r.commit("x", paths=["a"], changes={"a": b""})),
-    ("onto", lambda r: r.commit("x", onto="main")),
     ("revision", lambda r: r.merge(typing.cast("str", 3))),
-    ("name", lambda r: r.tag(typing.cast("str", 3))),
+    ("name", lambda r: r.create_tag(typing.cast("str", 3))),
     ("branch", lambda r: r.in_memory(branch=typing.cast("str", None))),
     ("token", lambda r: r.sync("http://[::1]:1/", token=typing.cast("str", 3))),
-    ("number", lambda r: r.restore_operation(typing.cast("int", "1"))),
     ("remote", lambda r: r.sync(typing.cast("str", 3))),
 ]
 
 
 @pytest.mark.parametrize(("name", "call"), WRONG)
-@pytest.mark.extension
 def test_a_wrong_type_is_named(name: str, call: Callable[[Repository], object]) -> None:
     repository = shop()
     before = repository._replica.refs
@@ -93,24 +86,20 @@ def test_a_wrong_type_is_named(name: str, call: Callable[[Repository], object]) 
 
 
 MISSING: list[tuple[type[pyvcs.PyvcsError], Callable[[Repository], object]]] = [
-    (RevisionUnknown, lambda r: r.log("gone")),
-    (RevisionUnknown, lambda r: r.tip("gone")),
-    (RevisionUnknown, lambda r: r.heads("gone")),
-    (RevisionUnknown, lambda r: r.tags_at("gone")),
-    (PathUnknown, lambda r: r.log(path="gone")),
-    (PathUnknown, lambda r: r.read("main", "gone")),
-    (PathUnknown, lambda r: r.read("main", "a")),
-    (PathUnknown, lambda r: r.files("main", "gone")),
-    (PathUnknown, lambda r: r.files("main", "a/b.json")),
+    (RevisionUnknown, lambda r: r.log(at="gone")),
+    (PathUnknown, lambda r: r.read_bytes("gone", at="main")),
+    (PathUnknown, lambda r: r.read_bytes("a", at="main")),
+    (PathUnknown, lambda r: r.files("gone", at="main")),
+    (PathUnknown, lambda r: r.files("a/b.json", at="main")),
     (PathUnknown, lambda r: r.blame("gone")),
-    (PathUnknown, lambda r: r.commit("x", changes={"/etc/passwd": b""}, author=ADA)),
-    (PathUnknown, lambda r: r.commit("x", changes={"../a": b""}, author=ADA)),
-    (PathUnknown, lambda r: r.commit("x", changes={"C:/a": b""}, author=ADA)),
-    (PathUnknown, lambda r: r.commit("x", changes={"gone": None, "new": b""}, author=ADA)),
-    (Refused, lambda r: r.commit("x", changes={"a": None, "new": b""}, author=ADA)),
-    (Usage, lambda r: r.commit("x", changes={"c": b"1", Path("c"): b"2"}, author=ADA)),
+    (PathUnknown, lambda r: r.save({"/etc/passwd": b""}, "x", author=ADA)),
+    (PathUnknown, lambda r: r.save({"../a": b""}, "x", author=ADA)),
+    (PathUnknown, lambda r: r.save({"C:/a": b""}, "x", author=ADA)),
+    (PathUnknown, lambda r: r.save({"gone": None, "new": b""}, "x", author=ADA)),
+    (Refused, lambda r: r.save({"a": None, "new": b""}, "x", author=ADA)),
+    (Usage, lambda r: r.save({"c": b"1", "./c": b"2"}, "x", author=ADA)),
     (NothingToCommit, lambda r: r.commit("x", paths=[])),
-    (RevisionUnknown, lambda r: r.resolve("")),
+    (RevisionUnknown, lambda r: r.lookup("")),
     (NotARepository, lambda r: r.open("")),
     (NotARepository, lambda r: r.open(Path(__file__).parent / "gone")),
     (NotARepository, lambda r: r.init(__file__)),
@@ -129,9 +118,9 @@ def test_what_is_missing_is_said(
 def test_a_path_may_be_written_in_other_ways(tmp_path: Path) -> None:
     repository = Repository.init(tmp_path / "real")
     (tmp_path / "link").symlink_to("real")
-    first = repository.commit("one", changes={tmp_path / "real" / "a" / "b": b"1\n"}, author=ADA)
+    first = repository.save({str(tmp_path / "real" / "a" / "b"): b"1\n"}, "one", author=ADA)
     repository.merge()
-    written: list[str | PathLike[str]] = [
+    written: list[Any] = [
         "./a//b",
         "x/../a/b",
         PureWindowsPath("a/b"),
@@ -140,54 +129,56 @@ def test_a_path_may_be_written_in_other_ways(tmp_path: Path) -> None:
     for number, path in enumerate(written):
         (tmp_path / "real" / "a" / "b").write_text(f"{number}\n")
         commit = repository.commit("next", paths=(each for each in [path]), author=ADA)
-        assert repository.read(commit, path) == b"%d\n" % number
-        assert repository.blame(path, first)[0][1].path == b"a/b"
-    assert repository.files("main", "a/") == ["a/b"]
+        assert repository.read_bytes(path, at=commit) == b"%d\n" % number
+        assert repository.changes(first, path=path)[0].path == "a/b"
+    assert repository.files("a/", at="main") == ["a/b"]
 
 
 @pytest.mark.parametrize(("path", "other"), [("a", "a/b.json"), ("a/b.json/c", "a/b.json")])
 def test_a_new_file_removes_no_other_unasked(path: str, other: str) -> None:
     repository = shop()
     with pytest.raises(Refused, match=other):
-        repository.commit("replace", changes={path: b"new\n"}, author=ADA)
-    repository.commit("replace", changes={path: b"new\n", other: None}, author=ADA)
+        repository.save({path: b"new\n"}, "replace", author=ADA)
+    repository.save({path: b"new\n", other: None}, "replace", author=ADA)
     assert repository.files() == [path]
 
 
 def test_an_empty_repository_has_no_documents() -> None:
     empty = Repository.in_memory()
-    assert (empty.files(), empty.conflicts(), list(empty.log())) == ([], (), [])
+    assert (empty.files(), empty.conflicts(), list(empty.log())) == ([], [], [])
     with pytest.raises(RevisionUnknown, match="no commit yet"):
         empty.blame("a")
 
 
 def test_conflicts_have_the_values_of_all_sides() -> None:
     repository = shop(b'{"x": 1}\n', b'{"x": 2}\n')
-    repository.commit("late", changes={"a/b.json": b'{"x": 3}\n'}, onto="main~1", author=ADA)
+    repository.save({"a/b.json": b'{"x": 3}\n'}, "late", onto="main~1", author=ADA)
     (conflict,) = repository.conflicts()
-    assert (conflict.path, conflict.pointer, conflict.place.base) == (b"a/b.json", "/x", b"1")
-    assert set(conflict.place.contents) == {b"2", b"3"}
-    repository.commit_answer(conflict, b"4", author=ADA)
-    assert (repository.read_value("main", "a/b.json"), repository.conflicts()) == ({"x": 4}, ())
-    assert repository.conflicts("main~1") == (conflict,)
+    assert (conflict.path, conflict.pointer, conflict.base) == ("a/b.json", "/x", 1)
+    assert {side.value for side in conflict.sides} == {2, 3}
+    repository.resolve(conflict, 4, author=ADA)
+    assert (repository.read_json("a/b.json", at="main"), repository.conflicts()) == ({"x": 4}, [])
+    assert repository.conflicts(at="main~1") == [conflict]
 
 
 def test_a_side_that_removed_the_file_is_absent() -> None:
     repository = shop(b"1\n", b"2\n")
-    repository.commit("remove", changes={"a/b.json": None}, onto="main~1", author=ADA)
+    repository.save({"a/b.json": None}, "remove", onto="main~1", author=ADA)
     (conflict,) = repository.conflicts()
-    assert conflict.place.contents == (b"a/b.json", b"")
+    assert [side.value for side in conflict.sides] == ["a/b.json", pyvcs.ABSENT]
+    repository.resolve(conflict, pyvcs.ABSENT, author=ADA)
+    assert repository.files() == []
 
 
 def test_a_closed_repository_says_so(tmp_path: Path) -> None:
     with Repository.init(tmp_path) as repository:
-        repository.commit("one", changes={"a": b"1\n"}, author=ADA)
+        repository.save({"a": b"1\n"}, "one", author=ADA)
     calls: list[Callable[[], object]] = [
-        repository.tip,
+        repository.lookup,
         repository.status,
         repository.undo,
-        lambda: repository.read("main", "a"),
-        lambda: repository.commit("two", changes={"a": b"2\n"}, author=ADA),
+        lambda: repository.read_bytes("a", at="main"),
+        lambda: repository.save({"a": b"2\n"}, "two", author=ADA),
     ]
     for call in calls:
         with pytest.raises(Refused, match="closed"):
@@ -199,13 +190,13 @@ def test_a_closed_repository_says_so(tmp_path: Path) -> None:
 @pytest.mark.parametrize("is_shared", [True, False])
 def test_threads_lose_no_change(is_shared: bool, tmp_path: Path) -> None:
     shared = Repository.in_memory() if is_shared else Repository.init(tmp_path, bare=True)
-    shared.commit("start", changes={"start": b""}, author=ADA)
+    shared.save({"start": b""}, "start", author=ADA)
 
     def work(number: int) -> None:
         repository = shared if is_shared else Repository.open(tmp_path)
         for name in range(3):
-            seen = repository.resolve("main")
-            repository.commit("add", changes={f"{number}/{name}": b""}, onto=seen, author=ADA)
+            seen = repository.lookup("main")
+            repository.save({f"{number}/{name}": b""}, "add", onto=seen, author=ADA)
 
     with ThreadPoolExecutor(4) as threads:
         list(threads.map(work, range(4)))
@@ -228,16 +219,14 @@ def test_completion_shows_the_methods_for_programs() -> None:
 def results() -> list[Any]:
     """A result of every method that returns more than text and numbers."""
     repository = shop(b'{"x": 1}\n', b'{"x": 2}\n')
-    repository.commit("late", changes={"a/b.json": b'{"x": 3}\n'}, onto="main~1", author=ADA)
+    repository.save({"a/b.json": b'{"x": 3}\n'}, "late", onto="main~1", author=ADA)
     other = Repository.in_memory()
     merged = pyvcs.merge.merge_json(base={"x": 1}, ours={"x": 2}, theirs={"x": 3})
-    entry = next(repository.log())
     return [
-        *(entry, entry.commit, repository.tag("v1"), repository.conflicts()[0]),
-        *(repository.blame("a/b.json")[0][1], repository.merge("main~1")),
-        *(repository.sync(other), repository.undo(), repository.redo().operations[0]),
+        *(repository.lookup(), repository.conflicts()[0], repository.sync(other)),
+        *repository.changes("main~1"),
         *(merged, merged.conflicts[0], pyvcs.merge.diff_json({"x": 1}, {"x": 2})[0]),
-        pyvcs.merge.merge_text(base=b"a\n", ours=b"b\n", theirs=b"c\n"),
+        pyvcs.merge.merge_file("a", base=b"a\n", ours=b"b\n", theirs=b"c\n"),
     ]
 
 
@@ -252,15 +241,14 @@ def test_the_types_of_a_status_can_be_read(tmp_path: Path) -> None:
     repository = Repository.init(tmp_path)
     (tmp_path / "a").write_bytes(b"")
     status = repository.status()
-    for result in (status, status.changes[0]):
-        assert typing.get_type_hints(type(result))
-    assert dataclasses.asdict(status)["branch"] == "main"
+    assert typing.get_type_hints(type(status))
+    assert dataclasses.asdict(status)["changed"] == {"a": "added"}
 
 
 def test_a_repository_that_is_no_longer_used_frees_its_memory_at_once(tmp_path: Path) -> None:
     repository = Repository.init(tmp_path, bare=True)
-    tip = repository.commit("a", changes={"a": b"1"}, author=ADA)
-    assert repository._replica.history.heads([tip]) == (tip,)
+    tip = repository.save({"a": b"1"}, "a", author=ADA)
+    assert repository.merge_bases(tip, tip) == [tip]
     store = weakref.ref(repository._replica.store)
     gc.disable()  # servers open a repository for each request: a cycle would keep all of them
     try:
@@ -273,12 +261,12 @@ def test_a_repository_that_is_no_longer_used_frees_its_memory_at_once(tmp_path: 
 @pytest.mark.skipif(os.name == "nt", reason="a backslash separates folders here")
 def test_refuses_a_path_with_the_separator_of_windows() -> None:
     with pytest.raises(Usage):
-        shop().commit("x", changes={"a\\b": b""}, author=ADA)
+        shop().save({"a\\b": b""}, "x", author=ADA)
 
 
 @pytest.mark.parametrize("path", ["aux.c", "d/nul", "etc.", "why?", "caf\udce9"])
 def test_every_system_reads_names_that_windows_refuses(path: str) -> None:
     repository = Repository.in_memory()
-    repository.commit("odd", changes={path: b"x"}, author=ADA)
+    repository.save({path: b"x"}, "odd", author=ADA)
     assert repository.files() == [path]
-    assert repository.read("main", path) == b"x"
+    assert repository.read_bytes(path, at="main") == b"x"

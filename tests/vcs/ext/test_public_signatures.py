@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import inspect
+import pkgutil
 import typing
 from collections.abc import Iterator
 from typing import Any
@@ -20,11 +21,9 @@ PUBLIC = {
 }
 WITH_OPERATIONS = (
     pyvcs.Repository,
-    pyvcs.Remotes,
-    pyvcs.Bisect,
+    pyvcs.merge.Merged,
     pyvcs.Config,
     live.Document,
-    server.HttpServer,
 )
 """The classes that do something. The others are values."""
 
@@ -78,3 +77,9 @@ def test_every_public_function_and_method_has_an_example() -> None:
     ]
     functions = [it for it in functions_and_classes() if not inspect.isclass(it)]
     assert [it for it in functions if it not in getters and ">>>" not in it.__doc__] == []
+
+
+def test_no_submodule_hides_a_public_name() -> None:
+    for package in (pyvcs, pyvcs.merge, git, live, server, watch):
+        modules = {module.name for module in pkgutil.iter_modules(package.__path__)}
+        assert modules.intersection(package.__all__) <= {"errors", "merge"}

@@ -1,0 +1,141 @@
+"""The laws of `take`, `diff3` and `merge_bases`, as programs see them."""
+
+from __future__ import annotations
+
+import copy
+import json
+import subprocess
+import sys
+from random import Random
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+
+from pyvcs.merge import ABSENT, diff3, merge_bases, merge_file, merge_json, suggest
+
+BOARD = {"title": 0, "cards": [{"id": n, "votes": 0} for n in range(4)], "mine": 0, "yours": 0}
+
+
+def edited_board(random: Random) -> Any:
+    board: Any = copy.deepcopy(BOARD)
+    cards = board["cards"]
+    for edit in random.choices(["set", "unset", "add", "remove", "move", "vote"], k=3):
+        index = random.randrange(len(cards))
+        match edit:
+            case "set":
+                board["title"] = random.randrange(99)
+            case "unset":
+                board.pop("title", None)
+            case "add":
+                cards.insert(index, {"id": random.randrange(10**9), "votes": 0})
+            case "remove":
+                del cards[index]
+            case "move":
+                cards.insert(index, cards.pop())
+            case "vote":
+                cards[index]["votes"] = random.randrange(99)
+    return board
+
+
+def test_take_is_symmetric_and_keeps_the_other_changes_of_both_sides() -> None:
+    kinds: set[str] = set()
+    for random in map(Random, range(500)):
+        ours = edited_board(random) | {"mine": 1}
+        theirs = edited_board(random) | {"yours": 1}
+        merged = merge_json(base=BOARD, ours=ours, theirs=theirs)
+        kinds.update(conflict.kind for conflict in merged.conflicts)
+        taken = merged.take("ours")
+        assert taken == merge_json(base=BOARD, ours=theirs, theirs=ours).take("theirs")
+        assert taken == merged.take(lambda conflict: conflict.ours)
+        assert merged.take(lambda conflict: conflict.shown) == merged.value
+        assert taken["mine"] == taken["yours"] == merged.take("base")["mine"] == 1
+        in_both = {card["id"] for card in ours["cards"]} & {card["id"] for card in theirs["cards"]}
+        ids = [card["id"] for card in taken["cards"]]
+        assert all(ids.count(card) == 1 for card in in_both)
+        base, ours, theirs = (json.dumps(it, indent=1).encode() for it in (BOARD, ours, theirs))
+        file = merge_file("a.json", base=base, ours=ours, theirs=theirs)
+        assert json.loads(file.take("ours")) == taken
+    assert kinds >= {"value", "value/delete", "order"}
+
+
+@pytest.mark.parametrize(
+    ("path", "layout", "answer"),
+    [
+        ("a.json", b'{"a": %d, /* why */ "b": %d}', 9),
+        ("a.yaml", b"a: %d  # why\nb: %d\n", 9),
+        ("a.toml", b"a = %d  # why\nb = %d\n", 9),
+        ("a.ini", b"[s]\na = %d\nb = %d\n", "9"),
+        ("a.txt", b"%d\n-\n%d", b"9\n"),
+    ],
+)
+def test_take_changes_only_its_place_in_a_file(path: str, layout: bytes, answer: object) -> None:
+    merged = merge_file(path, base=layout % (1, 1), ours=layout % (2, 1), theirs=layout % (3, 4))
+    assert merged.take("base") == layout % (1, 4)
+    assert merged.take("ours") == layout % (2, 4)
+    assert merged.take("theirs") == layout % (3, 4)
+    assert merged.take(lambda _: answer) == layout % (9, 4)
+
+
+def test_a_binary_file_is_taken_as_a_whole() -> None:
+    assert merge_file("a", base=b"\0", ours=b"\0a", theirs=b"\0b").take("ours") == b"\0a"
+
+
+def test_an_answer_may_remove_a_value_but_must_be_json() -> None:
+    merged = merge_json(base={"a": 1}, ours={"a": 2}, theirs={"a": 3})
+    assert merged.take(lambda _: ABSENT) == {}
+    with pytest.raises(ValueError, match="not a JSON value"):
+        merged.take(lambda _: {1})
+    with pytest.raises(ValueError, match="not 'mine'"):
+        merged.take("mine")  # type: ignore[arg-type]
+
+
+def test_an_answer_to_an_order_keeps_all_items() -> None:
+    merged = merge_json(base={"l": ["a"]}, ours={"l": ["a", "c"]}, theirs={"l": ["a", "b"]})
+    assert merged.take("ours") == {"l": ["a", "c", "b"]}
+    guess = suggest(merged.conflicts[0])
+    assert guess is not None
+    assert merged.take(lambda _: guess.value) == {"l": ["a", "b", "c"]}
+
+
+def test_diff3_merges_items_without_a_hash() -> None:
+    def items(text: str) -> list[SimpleNamespace]:
+        return [SimpleNamespace(letter=letter) for letter in text]
+
+    merged = diff3(base=items("abcde"), ours=items("xabCde"), theirs=items("abKd"))
+    assert [conflict.index for conflict in merged.conflicts] == [3]
+    assert merged.take("theirs") == items("xabKd")
+
+
+def test_diff3_compares_items_by_their_key() -> None:
+    assert diff3(base="ab", ours="aB", theirs="abc", key=str.lower).value == list("aBc")
+
+
+def ancestors(parents: dict[str, list[str]], node: str) -> set[str]:
+    return {node}.union(*(ancestors(parents, parent) for parent in parents[node]))
+
+
+def test_merge_bases_agrees_with_brute_force() -> None:
+    counts = set()
+    for random in map(Random, range(1000)):
+        nodes = random.sample("abcdefghi", 9)
+        parents = {
+            node: random.sample(nodes[:index], min(index, random.randint(0, 3)))
+            for index, node in enumerate(nodes)
+        }
+        ours, theirs = random.choices(nodes, k=2)
+        common = ancestors(parents, ours) & ancestors(parents, theirs)
+        latest = common.difference(*(ancestors(parents, node) - {node} for node in common))
+        assert merge_bases(dict(sorted(parents.items())), ours, theirs) == latest
+        counts.add(len(latest))
+    assert counts >= {0, 1, 2}
+
+
+def test_merge_json_loads_no_suggestions_file_formats_or_other_packages() -> None:
+    program = (
+        "import sys; before = set(sys.modules); from pyvcs.merge import merge_json;"
+        "merge_json(base=1, ours=2, theirs=3).take('ours'); print(*set(sys.modules) - before)"
+    )
+    loaded = subprocess.check_output([sys.executable, "-c", program], text=True).split()
+    assert {name.split(".")[0] for name in loaded} - sys.stdlib_module_names == {"pyvcs"}
+    assert not {"pyvcs.merge.suggestions", "pyvcs.merge.documents"}.intersection(loaded)

@@ -1,0 +1,95 @@
+"""The public functions of the extensions, as programs use them."""
+
+from __future__ import annotations
+
+import json
+import socket
+from collections.abc import Iterator
+from pathlib import Path
+from threading import Thread
+from urllib.error import HTTPError
+from urllib.request import Request, urlopen
+
+import pytest
+import uvicorn
+from fastapi import FastAPI
+from people import ADA
+from waiting import wait_until
+
+from pyvcs import Repository
+from pyvcs.ext.live import open_document
+from pyvcs.ext.server import add_token, create_app
+from pyvcs.ext.watch import watch
+
+
+@pytest.fixture
+def store(tmp_path: Path) -> Repository:
+    store = Repository.init(tmp_path / "store", bare=True)
+    store.save({"menu/soup.json": {"price": 4}}, "create", author=ADA)
+    return store
+
+
+@pytest.fixture
+def url(store: Repository) -> Iterator[str]:
+    """The address of the store, which is mounted in a running FastAPI application."""
+    app = FastAPI()
+    app.mount("/api/store", create_app(store))
+    server = uvicorn.Server(uvicorn.Config(app, log_config=None, timeout_graceful_shutdown=5))
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        thread = Thread(target=server.run, args=([listener],))
+        thread.start()
+        yield f"http://127.0.0.1:{listener.getsockname()[1]}/api/store/"
+        server.should_exit = True
+        thread.join()
+
+
+def test_replicas_sync_with_a_mounted_app(store: Repository, url: str, tmp_path: Path) -> None:
+    token = add_token(store, "laptop")
+    laptop = Repository.clone(url, tmp_path / "laptop", token=token)
+    saved = laptop.save({"tea.json": {}}, "add tea", author=ADA)
+    laptop.sync(token=token)
+    assert store.lookup() == saved
+
+
+def test_pages_edit_documents_in_a_mounted_app(store: Repository, url: str) -> None:
+    headers = {
+        "authorization": f"Bearer {add_token(store, 'page')}",
+        "content-type": "application/json",
+    }
+    seen = store.lookup()
+    edit = {
+        "id": "first-edit",
+        "time": int(seen.time.timestamp()) * 1000,
+        "rev": seen.id,
+        "ops": [{"op": "replace", "path": "/price", "value": 5}],
+    }
+    urlopen(
+        Request(f"{url}api/documents/menu/soup.json", json.dumps(edit).encode(), headers)
+    ).close()
+    assert store.read_json("menu/soup.json") == {"price": 5}
+    with urlopen(Request(f"{url}api/events/menu/soup.json", headers=headers), timeout=60) as events:
+        assert any(store.lookup().id.encode() in line for line in events)
+    with urlopen(f"{url}live.js") as script:
+        assert b"LiveDocument" in script.read()
+
+
+def test_a_mounted_app_needs_a_token(url: str) -> None:
+    with pytest.raises(HTTPError, match="401") as refused:
+        urlopen(f"{url}api/documents/menu/soup.json")
+    with refused.value as response:
+        assert response.headers["content-type"] == "application/json"
+
+
+def test_closing_a_repository_commits_waiting_edits(store: Repository, tmp_path: Path) -> None:
+    with Repository.open(tmp_path / "store") as opened:
+        open_document(opened, "menu/soup.json", author=ADA)["price"] = 5
+    assert store.read_json("menu/soup.json") == {"price": 5}
+
+
+def test_watch_logs_a_failed_sync_and_tries_again(
+    store: Repository, tmp_path: Path, caplog: pytest.LogCaptureFixture
+) -> None:
+    with watch(store, tmp_path / "later", every=0.01):
+        wait_until(lambda: "later" in caplog.text, "a warning")
+        later = Repository.init(tmp_path / "later", bare=True)
+        wait_until(lambda: later.files() == ["menu/soup.json"], "a sync")
