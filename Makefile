@@ -57,12 +57,13 @@ oldest: .venv/with-dev
 check: .venv/with-dev
 	.venv/bin/ruff check --quiet $(LINTED)
 	.venv/bin/ruff format --quiet --diff $(LINTED)
-	.venv/bin/mypy $(PRODUCT) tests examples docs/reference.py
+	.venv/bin/mypy $(PRODUCT) tests examples docs/reference.py docs/api_reference.py
 	.venv/bin/mypy benchmarks
 	report=$$(.venv/bin/lint-imports --no-cache) || { echo "$$report"; exit 1; }
 	.venv/bin/pytest -q tests/house --ignore=tests/house/test_wheel.py
 docs: .venv/with-core
 	.venv/bin/python docs/reference.py
+	.venv/bin/python docs/api_reference.py
 site: .venv/with-dev
 	.venv/bin/properdocs build --strict --config-file mkdocs.yml
 pin: .venv/with-core

@@ -20,18 +20,6 @@ theme:
 plugins:
   - search
   - same-dir
-  - mkdocstrings:
-      handlers:
-        python:
-          paths: [] # the installed package, not the folders of the source
-          options:
-            force_inspection: true # most methods are made by vcs/method.py
-            extensions: [docs/api_extension.py]
-            filters: ["!^_"]
-            members_order: source
-            show_root_heading: true
-            show_signature_annotations: true
-            show_source: false
 validation:
   links:
     anchors: warn

@@ -15,12 +15,12 @@ import shutil
 import subprocess
 import sys
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Generator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from playwright.sync_api import Browser, Page, expect, sync_playwright
+from playwright.sync_api import Browser, Locator, Page, expect, sync_playwright
 
 PYVCS = (sys.executable, "-m", "pyvcs")
 BOARD = {
@@ -49,7 +49,7 @@ def run(*words: str, at: Path) -> str:
 
 
 @contextmanager
-def running(*words: str, at: Path) -> Iterator[subprocess.Popen[str]]:
+def running(*words: str, at: Path) -> Generator[subprocess.Popen[str], None, None]:
     """Run a pyvcs command in the background."""
     with (at.parent / f"{at.name}.log").open("w") as log:
         process = subprocess.Popen(
@@ -73,7 +73,7 @@ class Window:
         self.page.get_by_text("board.json").click()
         self.sees("/title", "Harbour")
 
-    def field(self, pointer: str) -> Any:
+    def field(self, pointer: str) -> Locator:
         """Return the field of a value."""
         return self.page.locator(f'.member [data-kind][data-pointer="{pointer}"]')
 

@@ -1,9 +1,10 @@
-"""`docs/cli.md` is what the commands say of themselves today."""
+"""`docs/cli.md` and `docs/api.md` agree with the help and the docstrings."""
 
 from __future__ import annotations
 
 import re
 
+import api_reference
 import click
 import reference
 
@@ -12,6 +13,11 @@ def test_the_page_of_all_commands_is_that_of_the_commands() -> None:
     assert reference.PAGE.read_text(encoding="utf-8") == reference.page(), (
         "docs/cli.md is stale: run `make docs`"
     )
+
+
+def test_the_api_reference_is_that_of_the_docstrings() -> None:
+    written = api_reference.PAGE.read_text(encoding="utf-8")
+    assert written == api_reference.page(), "docs/api.md is stale: run `make docs`"
 
 
 def test_the_usage_on_the_page_is_what_click_says() -> None:

@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import doctest
+import json
+import os
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -21,13 +24,28 @@ pyvcs.Repositry  # type: ignore[attr-defined]
 """Uses of a document. A strict check fails if it doesn't need to ignore the typos."""
 
 
-@pytest.mark.parametrize("name", ["README.md", "docs/library.md", "docs/live.md"])
-def test_examples_pass_a_strict_type_checker(name: str, tmp_path: Path) -> None:
-    pytest.importorskip("mypy")
-    examples = doctest.DocTestParser().get_examples((ROOT / name).read_text(encoding="utf-8"))
-    source = "".join(example.source for example in examples if not example.exc_msg)
-    (program := tmp_path / "examples.py").write_text(source + DOCUMENTS * (name == "docs/live.md"))
-    options = ["--strict", "--config-file=", f"--cache-dir={ROOT}/.mypy_cache/examples"]
-    command = [sys.executable, "-m", "mypy", *options, str(program)]
-    done = subprocess.run(command, capture_output=True, text=True, check=False, cwd=tmp_path)
-    assert done.returncode == 0, done.stdout
+OPTIONS = {
+    "mypy": ["--strict", "--config-file=", f"--cache-dir={ROOT}/.mypy_cache/examples"],
+    "pyright": ["--pythonpath", sys.executable],
+}
+PYRIGHT_SETTINGS = {"typeCheckingMode": "strict", "reportUnusedExpression": False}
+"""A recipe shows a value by naming it."""
+
+
+@pytest.mark.parametrize("checker", OPTIONS)
+def test_recipes_and_examples_pass_a_strict_type_checker(checker: str, tmp_path: Path) -> None:
+    pytest.importorskip(checker)
+    for page in (ROOT / "README.md", ROOT / "docs/library.md", ROOT / "docs/live.md"):
+        examples = doctest.DocTestParser().get_examples(page.read_text(encoding="utf-8"))
+        source = "".join(example.source for example in examples)
+        if page.name == "live.md":
+            source += DOCUMENTS
+        (tmp_path / f"{page.stem}.py").write_text(source, encoding="utf-8")
+    shutil.copytree(ROOT / "examples", tmp_path / "examples")
+    (tmp_path / "pyrightconfig.json").write_text(json.dumps(PYRIGHT_SETTINGS))
+    command = [sys.executable, "-m", checker, *OPTIONS[checker], "."]
+    offline = os.environ | {"PYRIGHT_PYTHON_IGNORE_WARNINGS": "1"}  # or it looks for updates
+    done = subprocess.run(
+        command, capture_output=True, text=True, check=False, cwd=tmp_path, env=offline
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
