@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import socket
 from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from threading import Thread
 from urllib.error import HTTPError
@@ -13,6 +14,7 @@ from urllib.request import Request, urlopen
 import pytest
 import uvicorn
 from fastapi import FastAPI
+from moto_service import moto_bucket
 from people import ADA
 from waiting import wait_until
 
@@ -31,16 +33,24 @@ def store(tmp_path: Path) -> Repository:
 
 @pytest.fixture
 def url(store: Repository) -> Iterator[str]:
-    """The address of the store, which is mounted in a running FastAPI application."""
+    with mounted(store) as address:
+        yield address
+
+
+@contextmanager
+def mounted(store: Repository) -> Iterator[str]:
+    """Mount a store in a running FastAPI application, and yield its address."""
     app = FastAPI()
     app.mount("/api/store", create_app(store))
     server = uvicorn.Server(uvicorn.Config(app, log_config=None, timeout_graceful_shutdown=5))
     with socket.create_server(("127.0.0.1", 0)) as listener:
         thread = Thread(target=server.run, args=([listener],))
         thread.start()
-        yield f"http://127.0.0.1:{listener.getsockname()[1]}/api/store/"
-        server.should_exit = True
-        thread.join()
+        try:
+            yield f"http://127.0.0.1:{listener.getsockname()[1]}/api/store/"
+        finally:
+            server.should_exit = True
+            thread.join()
 
 
 def test_replicas_sync_with_a_mounted_app(store: Repository, url: str, tmp_path: Path) -> None:
@@ -93,3 +103,25 @@ def test_watch_logs_a_failed_sync_and_tries_again(
         wait_until(lambda: "later" in caplog.text, "a warning")
         later = Repository.init(tmp_path / "later", bare=True)
         wait_until(lambda: later.files() == ["menu/soup.json"], "a sync")
+
+
+def test_the_app_and_the_watcher_write_to_a_bucket_and_not_only_to_its_cache(
+    store: Repository, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
+    address = moto_bucket().address()
+    store.sync(address)
+    bucket = Repository.open(address)
+
+    def has_arrived() -> bool:
+        reader = Repository.in_memory()
+        reader.sync(address, push=False)
+        return reader.lookup() == store.lookup()
+
+    store.save({"served": b""}, "through the app", author=ADA)
+    with mounted(bucket) as url:
+        store.sync(url, token=add_token(bucket, "store"))
+    assert has_arrived()
+    store.save({"watched": b""}, "through the watcher", author=ADA)
+    with watch(bucket, tmp_path / "store", every=0.01):
+        wait_until(has_arrived, "the commit in the bucket")

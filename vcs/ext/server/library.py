@@ -44,8 +44,8 @@ def create_app(
     except ModuleNotFoundError as error:
         hint = INSTALL.format("server")
         raise Refused(f"the HTTP server needs {error.name}", hint=hint) from None
-    location = replica_of(repository).location
-    if location is None:
+    address = replica_of(repository).address
+    if address is None:
         raise Refused(
             "a repository in memory can't be served",
             hint="create one with `Repository.init(PATH, bare=True)`",
@@ -53,7 +53,7 @@ def create_app(
     hosts = check_several("hosts", hosts, str)
     origins = check_several("allow_origins", allow_origins, str)
     limits = Limits()
-    access = Access(location.name, limits=limits, public_read=public_read, names=hosts)
+    access = Access(address, limits=limits, public_read=public_read, names=hosts)
     return app.create_app(access, Api(access), limits=limits, origins=origins)
 
 

@@ -41,15 +41,15 @@ def watch(
     before: two machines that start at the same time make a first commit each.
     Raises Refused for a repository in memory, and InvalidConfig if gossip.learn is invalid.
     """
-    if replica.location is None:
+    own_address = replica.address
+    if own_address is None:
         raise Refused("a repository in memory can't be watched", hint="call `sync` yourself")
-    folder = replica.location.name
     patterns_of(replica)  # raises an error now if they are invalid
     is_new = not replica.refs.tips
 
     def reopen() -> Replica:
         before_round()
-        return Replica.open(folder, search=False)
+        return open_replica(own_address)
 
     def sync_once(replica: Replica, address: str, token: str | None) -> SyncReport:
         nonlocal is_new
@@ -65,7 +65,7 @@ def watch(
 
     only = () if remote is None else (remote,)
     gossip = Gossip(reopen, random.Random(), every=every, only=only, token=token, sync=sync_once)
-    return in_background(partial(gossip.run, after_round=after_round), folder)
+    return in_background(partial(gossip.run, after_round=after_round), own_address)
 
 
 def note_waiting(replica: Replica, lines: Iterable[str]) -> None:
