@@ -20,7 +20,11 @@ MAX_COPIED = 1_000_000
 
 @dataclass(frozen=True, slots=True)
 class Operation:
-    """One operation. `value` is for add, replace and test; `source` for move and copy."""
+    """One operation of a JSON Patch (RFC 6902), at the JSON pointer `path`.
+
+    `op` is "add", "replace" or "test" with a `value`, "move" or "copy" with the pointer `source`,
+    or "remove".
+    """
 
     op: Verb
     path: str
