@@ -6,7 +6,6 @@ import json
 import os
 import random
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
@@ -223,12 +222,3 @@ def test_undo_says_where_the_branch_is_if_files_are_behind(terminal: Terminal) -
         there.run("sync")
     first = there.run("rev-parse", "main~1").out[:12]
     assert f"Now on main at {first}\n" in terminal.run("undo").out
-
-
-def test_imports_nothing_that_only_other_commands_need(terminal: Terminal) -> None:
-    script = "import sys, pyvcs.cli.main as it; assert not it.run(['status']); print(*sys.modules)"
-    command = [sys.executable, "-c", script]
-    out = subprocess.check_output(command, cwd=terminal.folder, env=terminal.environ, text=True)
-    loaded = {name.rpartition(".")[2] for name in out.splitlines()[-1].split()}
-    assert "stat_scan" in loaded
-    assert not loaded & {"difflib", "git_hints", "git_ids", "memory", "plan_checkout", "repack"}

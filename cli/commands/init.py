@@ -1,4 +1,4 @@
-"""`pyvcs init` and `clone`: create a repository."""
+"""`pyvcs init`."""
 
 from __future__ import annotations
 
@@ -6,23 +6,14 @@ import os
 
 import click
 
-from pyvcs.cli.exit_codes import CONFLICTS, DONE
-from pyvcs.cli.format.status import has_legacy_tip
-from pyvcs.cli.format.text import conflict_lines
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import quiet_option
 from pyvcs.cli.session import Session
-from pyvcs.cli.terminal.output import info, write, write_bytes, write_notes, write_warning
-from pyvcs.conflicts.open_conflicts import conflicts
+from pyvcs.cli.terminal.output import info, write, write_bytes
 from pyvcs.errors import Usage
-from pyvcs.operations.remotes import DEFAULT_REMOTE, is_git_url, is_url, remote_warnings
-from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
 from pyvcs.state.config import user_config
 from pyvcs.state.location import is_bucket
-from pyvcs.sync.clone import clone
-from pyvcs.sync.segments.connect import init_folder
-from pyvcs.sync.segments.files import new_key
 
 
 @click.command("init")
@@ -68,6 +59,10 @@ def init_command(
 
 
 def _init_folder(address: str, *, encrypt: bool) -> None:
+    # A plain `init` needs none of the code for syncs.
+    from pyvcs.sync.segments.connect import init_folder
+    from pyvcs.sync.segments.files import new_key
+
     if not encrypt:
         write(f"Created a folder to sync through in {init_folder(address)}")
         return
@@ -77,50 +72,3 @@ def _init_folder(address: str, *, encrypt: bool) -> None:
     info(f"Created an encrypted folder to sync through in {made}")
     info("Keep this key: pyvcs doesn't show it again, and nothing can be read without it.")
     info("On each replica, set PYVCS_KEY to it, or run `pyvcs config remote.NAME.key KEY`.")
-
-
-@click.command("clone")
-@click.argument("source", shell_complete=complete("folders"))
-@click.argument("directory", required=False, shell_complete=complete("folders"))
-@click.option("--bare", is_flag=True, help="Don't create a working tree.")
-@quiet_option
-@click.pass_obj
-def clone_command(session: Session, source: str, directory: str | None, bare: bool) -> int:
-    """Copy a repository, with its history and all shared branches.
-
-    SOURCE is a repository, a place in object storage, or a plain folder. The clone has
-    SOURCE as its remote `origin`. Exits with 1 if its current branch has conflicts; the clone is
-    complete even then.
-
-    \b
-    Example:
-      pyvcs clone ../notes my-notes
-    """
-    if not is_url(source) and not is_git_url(source):
-        source = session.resolve_path(source)
-    path = session.resolve_path(directory or _name_of_clone(source))
-    replica = clone(
-        source,
-        path,
-        bare=bare,
-        token=session.token,
-        progress=session.progress,
-    )
-    for warning in remote_warnings(replica, DEFAULT_REMOTE):
-        info(f"warning: {warning}")
-    write(f"Cloned into {replica.root or replica.directory}")
-    unresolved = conflicts(replica) if tip(replica) else ()
-    for line in conflict_lines(unresolved):
-        write_warning(f"Conflict: {line}")
-    write_notes(replica.take_notes())
-    return CONFLICTS if unresolved or has_legacy_tip(replica) else DONE
-
-
-def _name_of_clone(source: str) -> str:
-    """Return the default name for the folder of a clone: the last part of its source."""
-    if is_url(source):
-        source = source.partition("?")[0]
-    elif is_git_url(source):
-        source = source.partition(":")[2]
-    name = os.path.basename(os.path.abspath(source))
-    return name.removesuffix(".git") or name

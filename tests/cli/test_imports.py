@@ -1,0 +1,61 @@
+"""Commands start quickly, because they load only the modules that they use."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from terminal import Terminal
+
+
+@pytest.fixture
+def terminal(tmp_path: Path) -> Terminal:
+    made = Terminal.init(tmp_path / "here")
+    made.commit("first", {"soup.json": '{"salt": 1}\n'})
+    (made.folder / "soup.json").write_bytes(b'{"salt": 20}\n')
+    return made
+
+
+def loaded_by(terminal: Terminal, code: str) -> set[str]:
+    """Run code in a new process, and return the names of its modules and packages."""
+    command = [sys.executable, "-c", f"{code}\nimport sys\nprint(*sys.modules)"]
+    out = subprocess.check_output(command, cwd=terminal.folder, env=terminal.environ, text=True)
+    return set(out.splitlines()[-1].split())
+
+
+def loaded_by_command(terminal: Terminal, line: str) -> set[str]:
+    return loaded_by(terminal, f"from pyvcs.cli.main import run\nassert run({line.split()}) == 0")
+
+
+@pytest.mark.parametrize("line", ["status", "log", "commit -m salt", "init ../new"])
+def test_everyday_commands_load_neither_merges_nor_syncs(terminal: Terminal, line: str) -> None:
+    loaded = loaded_by_command(terminal, line)
+    assert "pyvcs.replica" in loaded
+    assert not loaded & {"pyvcs.merge.json", "pyvcs.merge.tree", "pyvcs.sync", "pyvcs.ext"}
+
+
+def test_status_loads_nothing_that_only_other_commands_need(terminal: Terminal) -> None:
+    loaded = {name.rpartition(".")[2] for name in loaded_by_command(terminal, "status")}
+    assert "stat_scan" in loaded
+    assert not loaded & {"difflib", "git_hints", "git_ids", "memory", "plan_checkout", "repack"}
+
+
+@pytest.mark.extension
+def test_the_merge_driver_loads_no_code_for_repositories(terminal: Terminal) -> None:
+    loaded = loaded_by_command(terminal, "git driver soup.json soup.json soup.json --path a.json")
+    assert "pyvcs.ext.git.merge_driver" in loaded
+    assert "pyvcs.replica" not in loaded
+
+
+@pytest.mark.extension
+def test_no_command_loads_the_library(terminal: Terminal) -> None:
+    import_everything = (
+        "import importlib, pkgutil, pyvcs.cli\n"
+        "for module in pkgutil.walk_packages(pyvcs.cli.__path__, 'pyvcs.cli.'):\n"
+        "    importlib.import_module(module.name)"
+    )
+    loaded = loaded_by(terminal, import_everything)
+    assert "pyvcs.cli.service.watch" in loaded
+    assert "pyvcs.repository" not in loaded
