@@ -186,7 +186,7 @@ def test_a_log_that_was_cut_is_told_and_nothing_moves(tmp_path: Path) -> None:
     ):
         with pytest.raises(Corrupt, match="`operations`") as caught:
             act()
-        assert "`repair()`" in caught.value.hint
+        assert "`pyvcs fsck --repair`" in caught.value.hint
     assert tip(replica) == first
 
 
@@ -222,4 +222,4 @@ def test_a_line_that_is_damaged_is_told(tmp_path: Path, wrong: dict[str, Any] | 
     ):
         with pytest.raises(Corrupt, match="operations") as caught:
             act()
-        assert "`repair()`" in caught.value.hint
+        assert "`pyvcs fsck --repair`" in caught.value.hint

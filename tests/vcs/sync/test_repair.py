@@ -76,7 +76,7 @@ def test_lost_refs_come_back_from_the_log(work: Path) -> None:
     (work / ".pyvcs" / "refs").unlink()
     with pytest.raises(Corrupt) as caught:
         tip(reopened(work))
-    assert "`repair()`" in caught.value.hint
+    assert "`pyvcs fsck --repair`" in caught.value.hint
     repair(reopened(work))
     assert reopened(work).refs.tips == tips
 
@@ -123,7 +123,7 @@ def test_a_repository_without_its_format_is_not_overwritten(work: Path) -> None:
         Replica.init(os.fspath(work))
     with pytest.raises(Corrupt) as caught:
         reopened(work)
-    assert "`repair()`" in caught.value.hint
+    assert "`pyvcs fsck --repair`" in caught.value.hint
     assert tip(Replica.open(os.fspath(work), repair_format=True)) == latest
 
 
@@ -137,7 +137,7 @@ def test_a_damaged_pack_hides_only_what_it_holds(work: Path) -> None:
     assert read_file(replica, "main", "a") == b"2"
     with pytest.raises(PyvcsError) as caught:
         read_file(replica, "side", "side/b")
-    assert "`repair()`" in caught.value.hint
+    assert "`pyvcs fsck --repair`" in caught.value.hint
     assert {"pack", "lost"} <= {problem.kind for problem in check(replica).problems}
     repair(replica)
     assert check(replica).is_clean

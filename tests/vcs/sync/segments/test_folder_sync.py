@@ -265,7 +265,7 @@ def test_a_folder_is_made_once_in_an_empty_place(tmp_path: Path) -> None:
     (tmp_path / "empty").mkdir()
     with pytest.raises(NotARepository) as met:
         sync(repository, os.fspath(tmp_path / "empty"))
-    assert "`init_folder(PATH)`" in met.value.hint
+    assert "`pyvcs init --folder PATH`" in met.value.hint
 
 
 def test_edits_are_carried_and_a_branch_is_found(tmp_path: Path, stick: Path) -> None:
