@@ -8,7 +8,8 @@ import pytest
 from edited_documents import Author
 from true_merges import Contradiction, Node, fits, true_merge
 
-from pyvcs.merge import merge_file, merge_json
+from pyvcs.merge import merge_json
+from pyvcs.merge.driver import merge_file
 from pyvcs.merge.json.read_value_rule import rules_of_mapping
 
 LAYOUTS = {

@@ -12,14 +12,15 @@ from collections.abc import Iterator
 from typing import TypedDict
 
 import pytest
-from file_merges import merge_json_text
 from house import ROOT
 from lost_edits import lost_edits, lost_lines
 
 from pyvcs.errors import NotJson
 from pyvcs.merge.documents.document import replace_value
 from pyvcs.merge.documents.json_text import JSON
+from pyvcs.merge.documents.merge_document import merge_by_value
 from pyvcs.merge.json.value import dump_json, parse_json
+from pyvcs.merge.json.value_merge import JsonConflict
 from pyvcs.merge.rules.rules import BUILTIN, rules_for_path
 from pyvcs.merge.text.lines import split_lines
 from pyvcs.merge.text.merge_text import merge_text
@@ -61,13 +62,15 @@ def test_no_edit_of_a_real_document_is_lost(part: int) -> None:
             base, ours, theirs = (parse_json(version).value for version in versions)
         except NotJson:
             continue
-        merged = merge_json_text(**sides, rules=rules_for_path(BUILTIN, path))
+        merged = merge_by_value("json", **sides, rules=rules_for_path(BUILTIN, path))
+        result = parse_json(merged.file.content).value
+        conflicts = [JsonConflict.of(mark, result) for mark in merged.marks]
         found = lost_edits(
             base=base,
             ours=ours,
             theirs=theirs,
-            result=parse_json(merged.content).value,
-            conflicts=[*merged.conflicts, *merged.settled],
+            result=result,
+            conflicts=[*conflicts, *merged.file.settled],
         )
         judged += 1
         if found:

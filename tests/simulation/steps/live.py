@@ -32,12 +32,12 @@ def live_edit(world: World, name: str) -> None:
         if (opened := _document(world, name)) is None:
             return
         path, document = opened
-        seen = document.flush()
+        seen = _flush(document)
         with document.change():
             world.editor.edit_value(document)
         world.shell.script.append(f"# a program in {name} sets {path} to {json.dumps(document)}")
         _note_edit(world, path, seen, document)
-        _check_commit(world, name, seen, document.flush(), tokens(json.dumps(document)))
+        _check_commit(world, name, seen, _flush(document), tokens(json.dumps(document)))
         if world.chance(0.5):
             _poll(world, name, document)
 
@@ -50,11 +50,14 @@ def live_resolve(world: World, name: str) -> None:
         path, document = opened
         if not (conflicts := [each for each in document.conflicts if each.pointer]):
             return
-        conflict, side = world.random.choice(conflicts), world.random.choice(["ours", "theirs"])
-        seen = document.flush()
-        world.shell.script.append(f"# a program in {name} takes {side}: {path} {conflict.pointer}")
-        document.resolve(conflict, getattr(conflict, side))
-        made = document.flush()
+        conflict = world.random.choice(conflicts)
+        side = world.random.choice(conflict.sides)
+        seen = _flush(document)
+        world.shell.script.append(
+            f"# a program in {name} takes {side.value!r}: {path} {conflict.pointer}"
+        )
+        document.resolve(conflict, side)
+        made = _flush(document)
         world.state(name)  # reads the new commit
         before = world.versions[seen]
         asked = [
@@ -77,6 +80,11 @@ def _document(world: World, name: str) -> tuple[str, Document] | None:
         if path := world.choose_path(path for path in files if path.endswith(".json")):
             world.documents[name] = path, open_document(Replica.open(name), path)
     return world.documents.get(name)
+
+
+def _flush(document: Document) -> Oid:
+    """Commit the waiting edits, and return the commit that the document shows."""
+    return Oid.from_hex(document.flush())
 
 
 def _poll(world: World, name: str, document: Document) -> bool:

@@ -122,15 +122,15 @@ def test_names_that_are_not_utf8_survive(tmp_path: Path) -> None:
 
 
 def test_the_parent_is_what_the_working_tree_stands_on(tmp_path: Path) -> None:
-    """A sync moved the branch while an edit kept the working tree: the two are siblings."""
+    """Another replica moved the branch, but not the working tree: the two are siblings."""
     here = new_repository(tmp_path / "here")
     base = commit(here, {"a": "1\n", "b": "1\n"})
     there = clone(os.fspath(tmp_path / "here"), os.fspath(tmp_path / "there"))
     theirs = commit(there, {"a": "theirs\n"})
     write(root_of(here), {"a": "1\n", "b": "mine\n", "c": "new\n"})
     write(root_of(here), {"a": "mine too\n"})
-    report = sync(here, there, push=False)
-    assert not report.followed
+    sync(there, here, pull=False)
+    assert set(heads(here)) == {theirs}
     assert files_in(root_of(here))["a"] == b"mine too\n"
     ours = commit_worktree(here, "mine", author=ADA)
     assert here.store.commit(ours).parents == (base,)

@@ -120,7 +120,7 @@ def test_switch_without_a_name_that_exists_says_how_to_make_it(tmp_path: Path) -
     replica = two_branches(tmp_path, {"a": "1"}, {"a": "2"})
     with pytest.raises(RevisionUnknown, match="no branch 'nowhere'") as caught:
         switch(replica, "nowhere")
-    assert "create=True" in caught.value.hint
+    assert "`pyvcs switch --create nowhere`" in caught.value.hint
     with pytest.raises(Refused):
         switch(replica, "topic", create=True)
 

@@ -97,7 +97,7 @@ def test_an_operation_in_between_ends_a_run_of_edits() -> None:
     board["n"] = 2
     board.flush()
     undo(replica)
-    assert tip(replica) == first
+    assert str(tip(replica)) == first
     assert "v1" in replica.refs.tags
 
 

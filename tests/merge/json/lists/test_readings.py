@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 from mirrored import merged_both_ways
 
-from pyvcs.merge import merge_json
+from pyvcs.merge import merge_json, suggest
 
 FIXED = {"/**": {"order": "fixed"}}
 
@@ -30,13 +30,14 @@ def test_a_vector_merges_by_position_if_declared_or_accepted(
     if undeclared.is_clean:
         assert undeclared.value == expected
     for conflict in undeclared.conflicts:
-        assert conflict.suggestion is not None
-        assert (conflict.suggestion.name, conflict.suggestion.value) == ("by-position", expected)
+        suggestion = suggest(conflict)
+        assert suggestion is not None
+        assert (suggestion.name, suggestion.value) == ("by-position", expected)
 
 
 def test_no_suggestion_doubles_an_item_that_both_sides_moved() -> None:
     [conflict] = merge_json(base=[1, 2, 3], ours=[2, 9, 3], theirs=[1, 9, 2]).conflicts
-    assert conflict.suggestion is None
+    assert suggest(conflict) is None
 
 
 def test_lines_never_shift_a_declared_vector() -> None:

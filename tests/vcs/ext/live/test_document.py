@@ -20,10 +20,12 @@ from house import ROOT
 from people import ADA, new_repository, root_of
 from waiting import wait_until
 
+from pyvcs import Repository
 from pyvcs.conflicts.open_conflicts import conflicts
-from pyvcs.errors import InvalidObject, NotFound, PathUnknown, Refused, Usage
+from pyvcs.errors import InvalidObject, InvalidValue, NotFound, PathUnknown, Refused
+from pyvcs.ext import live
 from pyvcs.ext.live.document import DictDocument, Document, open_document
-from pyvcs.merge import ABSENT, Operation
+from pyvcs.merge import ABSENT, Conflict, Operation
 from pyvcs.objects.commit import Identity
 from pyvcs.operations.branch import switch
 from pyvcs.operations.commit_changes import commit_changes
@@ -59,8 +61,12 @@ def open_board(replica: Replica, author: Identity = ADA) -> Any:
     return document
 
 
+def side_values(conflict: Conflict) -> list[Any]:
+    return [side.value for side in conflict.sides]
+
+
 def messages(replica: Replica) -> list[str]:
-    return [entry.commit.subject for entry in log(replica, "main")]
+    return [entry.commit.message for entry in log(replica, "main")]
 
 
 def test_a_document_is_a_dict_and_its_edits_are_one_commit(replica: Replica) -> None:
@@ -246,7 +252,7 @@ def test_two_edits_of_one_value_are_a_conflict_that_one_settles_for_both(
     bob.flush(), ada.flush(), bob.poll()
     (conflict,) = bob.conflicts
     assert (conflict.pointer, conflict.base) == ("/cards/2/text", "sail")
-    assert sorted([conflict.ours, conflict.theirs]) == ["row", "swim"]
+    assert sorted(side_values(conflict)) == ["row", "swim"]
     bob.resolve(conflict, bob["cards"][2]["text"])  # also the value that is shown
     ada.poll()
     assert ada.conflicts == bob.conflicts == []
@@ -261,7 +267,7 @@ def test_a_side_without_the_value_can_be_taken(replica: Replica) -> None:
     bob["cards"][1]["text"] = "swim"
     ada.flush(), bob.poll()
     (conflict,) = bob.conflicts
-    assert ABSENT in (conflict.ours, conflict.theirs)
+    assert ABSENT in side_values(conflict)
     bob.resolve(conflict, ABSENT)
     assert bob["cards"][1] == {"id": 2}
     assert bob.conflicts == []
@@ -278,7 +284,7 @@ def test_a_conflict_names_who_set_each_side(replica: Replica) -> None:
         also_ada["title"] = "Pier"
         also_ada["cards"][0]["text"] = "clean"
     bob.poll()
-    by = {each.pointer: {each.ours_by, each.theirs_by} for each in bob.conflicts}
+    by = {conflict.pointer: {side.author for side in conflict.sides} for conflict in bob.conflicts}
     assert by == {"/title": {ADA}, "/cards/0/text": {ADA, BOB}}
 
 
@@ -317,7 +323,7 @@ def test_a_value_has_a_history_through_moves(replica: Replica) -> None:
     bob.poll()
     with bob.change("order"):
         bob["cards"].reverse()
-    assert [(each.value, each.commit.subject) for each in bob.history("/cards/0/text")] == [
+    assert [(each.value, each.commit.message) for each in bob.history("/cards/0/text")] == [
         ("row", "better"),
         ("sail", "first"),
     ]
@@ -408,7 +414,7 @@ def test_a_deletion_against_an_edit_is_settled_in_the_document(
     board["price"] = 2  # an edit elsewhere settles nothing
     (conflict,) = board.conflicts
     assert (conflict.kind, conflict.pointer) == ("modify/delete", None)
-    assert {conflict.ours, conflict.theirs} == {"board.json", ABSENT}
+    assert set(side_values(conflict)) == {"board.json", ABSENT}
     board.resolve(conflict, "board.json" if keeps else ABSENT)
     assert conflicts(replica) == ()
     assert list_files(replica, "main") == (["board.json"] if keeps else [])
@@ -427,8 +433,8 @@ def test_a_document_that_both_renamed_follows_the_chosen_name() -> None:
         commit_changes(replica, name, changes, onto=seen, author=ADA)
     document = open_document(replica, "quay.json", author=ADA)
     [conflict] = document.conflicts
-    assert conflict.is_about_file
-    with pytest.raises(Usage, match="no pointer"):
+    assert (conflict.pointer, sorted(side_values(conflict))) == (None, ["pier.json", "quay.json"])
+    with pytest.raises(InvalidValue, match="no such side"):
         document.resolve(conflict, "new.json")
     document.resolve(conflict, "pier.json")
     assert (list_files(replica), document.conflicts) == (["pier.json"], [])
@@ -441,18 +447,20 @@ def test_a_document_that_both_renamed_follows_the_chosen_name() -> None:
 def test_an_author_of_the_wrong_type_is_named() -> None:
     author: Any = "Ada"
     with pytest.raises(TypeError, match="author"):
-        open_document(Replica.in_memory(), "a.json", author=author)
+        live.open_document(Repository.in_memory(), "a.json", author=author)
 
 
-def test_an_answer_about_an_order_keeps_all_items(replica: Replica) -> None:
+@pytest.mark.parametrize("order", [[3, 4], [4, 3]])
+def test_an_answer_about_an_order_keeps_all_items(replica: Replica, order: list[int]) -> None:
     ada, bob = open_board(replica), open_board(replica, BOB)
     ada["cards"].append({"id": 3})
     bob["cards"].append({"id": 4})
     ada.flush(), bob.poll()
     [conflict] = bob.conflicts
     bob["cards"].insert(0, {"id": 0})
-    bob.resolve(conflict, conflict.theirs)
-    assert bob["cards"] == [{"id": 0}, *conflict.theirs]
+    [side] = [side for side in conflict.sides if side.value[0] == {"id": order[0]}]
+    bob.resolve(conflict, side)
+    assert [card["id"] for card in bob["cards"]] == [0, 1, 2, *order]
     assert (len(bob["cards"]), bob.conflicts) == (5, [])
 
 
@@ -462,7 +470,7 @@ def test_a_conflict_outlives_its_value_until_it_is_resolved(replica: Replica) ->
     ada.flush(), bob.poll()
     del bob["cards"][0]
     [conflict] = bob.conflicts
-    assert (conflict.pointer, {conflict.ours, conflict.theirs}) == (None, {"row", "swim"})
+    assert (conflict.pointer, set(side_values(conflict))) == (None, {"row", "swim"})
     with pytest.raises(Refused, match="has changed"):
         bob.resolve(conflict, "row")
     bob.resolve(conflict)

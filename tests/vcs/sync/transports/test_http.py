@@ -131,7 +131,7 @@ def test_who_may_read_may_not_write(here: Replica, there: Replica, server: Serve
     commit(here, {"b": "2"})
     with pytest.raises(Refused, match="may read this repository, but not write") as told:
         sync(here, server.url, token=token)
-    assert told.value.hint == "`sync(push=False)` only receives"
+    assert told.value.hint == "`pyvcs sync --pull` only receives"
     assert tip(there) == before
     assert sync(here, server.url, push=False, token=token).pulled.commits == 0
 

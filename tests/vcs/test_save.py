@@ -2,24 +2,24 @@
 
 from __future__ import annotations
 
-import json
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 import pytest
 from people import ADA
 
-from pyvcs import Oid, Repository, as_json
+from pyvcs import ABSENT, Commit, Repository
 from pyvcs.errors import (
     InvalidValue,
-    NothingToCommit,
     NotJson,
     Refused,
     RevisionUnknown,
     WouldConflict,
 )
+from pyvcs.replica import Replica
 
 RANGE = b'{\n  // in degrees\n  "low": 1,\n  "high": 9,\n  "step": 0.50\n}\n'
 COUNTER = b"""\
@@ -33,33 +33,34 @@ place = [{pointer = "/visits", merge = "counter"}]
 @pytest.fixture
 def repository() -> Repository:
     repository = Repository.in_memory()
-    repository.commit("first", changes={"a.json": RANGE}, author=ADA)
+    repository.save({"a.json": RANGE}, "first", author=ADA)
     return repository
 
 
-def edit(repository: Repository, seen: Oid, members: dict[str, Any], **options: Any) -> Oid:
-    value = repository.read_value(seen, "a.json") | members
-    return repository.commit("edit", changes={"a.json": value}, onto=seen, author=ADA, **options)
+def edit(repository: Repository, seen: Commit, members: dict[str, Any], **options: Any) -> Commit:
+    value = repository.read_json("a.json", at=seen) | members
+    return repository.save({"a.json": value}, "edit", onto=seen, author=ADA, **options)
 
 
-def is_a_range(value: Any) -> bool:
+def is_a_range(repository: Repository, merged: Commit) -> bool:
+    value = repository.read_json("a.json", at=merged)
     return bool(value["low"] <= value["high"])
 
 
 def test_a_value_keeps_the_format_of_its_file(repository: Repository) -> None:
-    assert repository.read_value("main", "a.json") == {"low": 1, "high": 9, "step": 0.5}
-    with pytest.raises(NothingToCommit):
-        edit(repository, repository.resolve("main"), {})
-    edit(repository, repository.resolve("main"), {"low": 2})
-    assert repository.read("main", "a.json") == RANGE.replace(b"1", b"2")
+    assert repository.read_json("a.json") == {"low": 1, "high": 9, "step": 0.5}
+    seen = repository.lookup()
+    assert edit(repository, seen, {}) == repository.lookup() == seen
+    edit(repository, repository.lookup("main"), {"low": 2})
+    assert repository.read_bytes("a.json") == RANGE.replace(b"1", b"2")
 
 
 def test_new_values_are_written_in_the_format_of_their_names(repository: Repository) -> None:
     values: dict[str, Any] = {"b.json": [{"n": "ä"}], "b.jsonl": [{"n": 1}, {"n": 2}]}
-    repository.commit("new", changes=values, author=ADA)
-    assert repository.read("main", "b.json").decode() == '[\n  {\n    "n": "ä"\n  }\n]\n'
-    assert repository.read("main", "b.jsonl") == b'{"n": 1}\n{"n": 2}\n'
-    assert {path: repository.read_value("main", path) for path in values} == values
+    repository.save(values, "new", author=ADA)
+    assert repository.read_bytes("b.json").decode() == '[\n  {\n    "n": "ä"\n  }\n]\n'
+    assert repository.read_bytes("b.jsonl") == b'{"n": 1}\n{"n": 2}\n'
+    assert {path: repository.read_json(path) for path in values} == values
 
 
 @pytest.mark.parametrize(
@@ -68,86 +69,89 @@ def test_new_values_are_written_in_the_format_of_their_names(repository: Reposit
 )
 def test_what_is_not_json_is_not_written(repository: Repository, path: str, value: Any) -> None:
     with pytest.raises(InvalidValue, match=path):
-        repository.commit("wrong", changes={path: value}, author=ADA)
+        repository.save({path: value}, "wrong", author=ADA)
 
 
 def test_what_is_not_json_is_not_read(repository: Repository) -> None:
-    repository.commit("broken", changes={"a.json": b"{"}, author=ADA)
+    repository.save({"a.json": b"{"}, "broken", author=ADA)
     with pytest.raises(NotJson, match=r"'a\.json' is not JSON"):
-        repository.read_value("main", "a.json")
+        repository.read_json("a.json")
 
 
 def test_changes_go_to_any_branch_that_exists(repository: Repository) -> None:
-    first = repository.create_branch("draft", "main")
-    made = repository.commit("more", changes={"b.json": []}, branch="draft", author=ADA)
-    assert (repository.resolve("main"), repository.resolve("draft")) == (first, made)
+    first = repository.lookup()
+    repository.create_branch("draft")
+    made = repository.save({"b.json": []}, "more", branch="draft", author=ADA)
+    assert (repository.lookup("main"), repository.lookup("draft")) == (first, made)
     with pytest.raises(RevisionUnknown, match="no branch 'darft'"):
         edit(repository, first, {"low": 2}, branch="darft")
 
 
-def test_a_refused_conflict_changes_nothing_and_can_be_sent_as_json(repository: Repository) -> None:
-    seen = repository.resolve("main")
-    tip = repository.commit("less", changes={"a.json": {"high": 9, "step": 0.5}}, author=ADA)
+def test_a_refused_conflict_changes_nothing_and_has_both_values(repository: Repository) -> None:
+    seen = repository.lookup("main")
+    tip = repository.save({"a.json": {"high": 9, "step": 0.5}}, "less", author=ADA)
     with pytest.raises(WouldConflict, match=r"'a\.json' at /low") as refused:
         edit(repository, seen, {"low": 2}, on_conflict="raise")
-    [conflict] = json.loads(json.dumps(as_json(refused.value.conflicts)))
-    assert conflict["pointer"] == "/low"
-    place = refused.value.conflicts[0].place
-    assert (place.base, place.contents) == (b"1", (b"2", b""))
+    [conflict] = refused.value.conflicts
+    assert conflict.pointer == "/low"
+    assert (conflict.base, conflict.ours, conflict.theirs) == (1, 2, ABSENT)
     other = Repository.in_memory()
-    assert (other.sync(repository).pulled.commits, other.tip()) == (2, tip)
+    assert (other.sync(repository).pulled, other.lookup()) == (2, tip)
 
 
 def test_an_old_conflict_refuses_nothing_even_if_it_moves(repository: Repository) -> None:
-    seen = edit(repository, repository.resolve("main"), {"cards": [{"id": 1, "n": 0}]})
+    seen = edit(repository, repository.lookup("main"), {"cards": [{"id": 1, "n": 0}]})
     for number in (1, 2):
         edit(repository, seen, {"cards": [{"id": 1, "n": number}]})
     edit(repository, seen, {"cards": [{"id": 0}, {"id": 1, "n": 0}]}, on_conflict="raise")
-    assert [each.pointer for each in repository.conflicts()] == ["/cards/1/n"]
+    assert [conflict.pointer for conflict in repository.conflicts()] == ["/cards/1/n"]
     with pytest.raises(WouldConflict):
         edit(repository, seen, {"cards": [{"id": 1, "n": 3}]}, on_conflict="raise")
 
 
 def test_the_error_of_a_check_reaches_the_caller(repository: Repository) -> None:
-    seen = repository.resolve("main")
+    def count_steps(merged: Commit) -> object:
+        return 1 / repository.read_json("a.json", at=merged)["step"]
+
+    seen = repository.lookup("main")
     with pytest.raises(ZeroDivisionError):
-        edit(repository, seen, {"step": 0}, check={"a.json": lambda value: 1 / value["step"]})
-    assert repository.tip() == seen
+        edit(repository, seen, {"step": 0}, check=count_steps)
+    assert repository.lookup() == seen
 
 
 def test_of_two_valid_edits_that_merge_badly_only_one_is_accepted(tmp_path: Path) -> None:
     with Repository.init(tmp_path, bare=True) as repository:
-        seen = repository.commit("first", changes={"a.json": RANGE}, author=ADA)
+        seen = repository.save({"a.json": RANGE}, "first", author=ADA)
 
         def try_edit(members: dict[str, int]) -> None:
             with Repository.open(tmp_path) as own, suppress(Refused):
-                edit(own, seen, members, check={"a.json": is_a_range})
+                edit(own, seen, members, check=partial(is_a_range, own))
 
         with ThreadPoolExecutor() as threads:
             list(threads.map(try_edit, [{"low": 8}, {"high": 5}]))
-        value = repository.read_value("main", "a.json")
+        value = repository.read_json("a.json")
         assert (value["low"], value["high"]) in [(8, 9), (1, 5)]
 
 
 def test_equal_edits_all_count_although_the_clock_stands(tmp_path: Path) -> None:
     """Each program has its own list of packs, as a process has, and its own branch at first."""
-    peer = Repository.in_memory(now_ms=lambda: 10**14)
+    peer = Repository(Replica.in_memory(now_ms=lambda: 10**14))
     files: dict[str, Any] = {"a.json": {"visits": 0}, ".pyvcs.toml": COUNTER}
-    seen = peer.commit("first", changes=files, author=ADA)
+    seen = peer.save(files, "first", author=ADA)
     with Repository.init(tmp_path, bare=True) as one, Repository.open(tmp_path) as other:
         one.sync(peer)
-        other.create_branch("other", seen)
+        other.create_branch("other", at=seen)
         for _ in range(3):
             edit(one, seen, {"visits": 1})
             edit(other, seen, {"visits": 1}, branch="other")
         one.merge("other")
-        assert one.read_value("main", "a.json") == {"visits": 6}
+        assert one.read_json("a.json") == {"visits": 6}
 
 
 def test_a_second_conflict_with_the_same_lines_is_new(repository: Repository) -> None:
-    def save(first: bytes, last: bytes, **options: Any) -> Oid:
+    def save(first: bytes, last: bytes, **options: Any) -> Commit:
         text = first + b"\n1\n2\n3\n4\n5\n" + last + b"\n"
-        return repository.commit("save", changes={"t": text}, author=ADA, **options)
+        return repository.save({"t": text}, "save", author=ADA, **options)
 
     seen = save(b"a", b"b")
     save(b"x", b"x", onto=seen)
@@ -157,9 +161,9 @@ def test_a_second_conflict_with_the_same_lines_is_new(repository: Repository) ->
 
 
 def test_an_old_conflict_refuses_no_rename_of_its_file(repository: Repository) -> None:
-    seen = repository.resolve("main")
+    seen = repository.lookup("main")
     for low in (2, 3):
         edit(repository, seen, {"low": low})
     renamed = {"a.json": None, "b.json": RANGE}
-    repository.commit("rename", changes=renamed, onto=seen, author=ADA, on_conflict="raise")
-    assert [conflict.path for conflict in repository.conflicts()] == [b"b.json"]
+    repository.save(renamed, "rename", onto=seen, author=ADA, on_conflict="raise")
+    assert [conflict.path for conflict in repository.conflicts()] == ["b.json"]
