@@ -13,7 +13,7 @@ from transcripts import check
 
 from pyvcs.conflicts.describe import describe_conflicts
 from pyvcs.conflicts.open_conflicts import conflicts
-from pyvcs.merge import ABSENT
+from pyvcs.merge import ABSENT, suggest
 from pyvcs.operations.merge import merge
 from pyvcs.queries.branches import tip
 from pyvcs.queries.commit_files import list_files
@@ -85,7 +85,9 @@ def test_edits_since_the_merge_are_kept(tmp_path: Path) -> None:
     terminal.run("merge", "topic", check=False)
     marked = terminal.read("notes.txt")
     terminal.write("notes.txt", marked.replace("ten", "nine"))
-    assert terminal.run("resolve", "--suggested", "notes.txt", check=False).code == 5
+    done = terminal.run("resolve", "--suggested", "notes.txt", check=False)
+    assert done.code == 1
+    assert "its suggestion doesn't fit" in done.out
     assert "nine" in terminal.read("notes.txt")
     terminal.write("notes.txt", marked.replace("title", "Tides"))
     terminal.run("resolve", "--suggested", "notes.txt")
@@ -103,7 +105,8 @@ def test_programs_get_the_suggestions(tmp_path: Path) -> None:
     values = [details.suggestion and details.suggestion.value for details in found]
     assert values == [["a", "b", "c"], b"title\n\nat ten on Monday\n", ABSENT, "^2.0", None]
     live = open_document(replica, "package.json").conflicts
-    assert [each.suggestion and each.suggestion.value for each in live] == values[2:]
+    suggestions = [suggest(conflict) for conflict in live]
+    assert [suggestion and suggestion.value for suggestion in suggestions] == values[2:]
 
 
 def test_merge_file_has_the_content_with_all_suggestions(tmp_path: Path) -> None:

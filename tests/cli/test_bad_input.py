@@ -66,7 +66,7 @@ CASES: list[tuple[list[str], int, str]] = [
     (["merge-file", "a", "a", ""], 2, "a path is empty"),
     (["merge-file", "--type", "json", "a", "b", "c"], 8, "merge it with --type text"),
     (["resolve", "a"], 4, "no conflict in 'a'"),
-    (["resolve", "a", "--value", "1"], 2, "--value needs a --pointer"),
+    (["resolve", "a", "--value", "one"], 2, "the value is invalid"),
     (["restore", "nowhere"], 4, "neither in the commit nor in the working tree"),
     (["restore", ""], 2, "a path is empty"),
     (["git", "export", "https://host/notes"], 2, "not a path on this machine"),
@@ -294,7 +294,9 @@ def test_in_a_subfolder_a_sync_names_paths_as_they_are_typed(terminal: Terminal)
     other.commit("potato", {"kitchen/soup": "potato\n"})
     kitchen = terminal.at(terminal.folder / "kitchen")
     kitchen.write("soup", "onion\n")
-    assert "edits in soup;" in kitchen.run("sync", str(other.folder), check=False).err
+    done = kitchen.run("sync", str(other.folder), check=False)
+    assert " soup" in done.out
+    assert "kitchen/soup" not in done.out + done.err
 
 
 @pytest.mark.skipif(os.name == "nt", reason="symlinks need privileges")

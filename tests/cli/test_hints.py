@@ -35,7 +35,9 @@ def texts_of_errors() -> list[str]:
 def is_about_an_error(node: ast.AST) -> bool:
     if isinstance(node, ast.Assign):
         return bool(re.search("hint|why|repair|only_pull", ast.unparse(node.targets[0]).lower()))
-    return isinstance(node, ast.Raise) or (isinstance(node, ast.keyword) and node.arg == "hint")
+    if isinstance(node, ast.Raise):  # only programs get a TypeError or ValueError
+        return not ast.unparse(node).startswith(("raise TypeError", "raise ValueError"))
+    return isinstance(node, ast.keyword) and node.arg == "hint"
 
 
 def texts_in(node: ast.AST) -> list[str]:
