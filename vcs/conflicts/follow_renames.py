@@ -10,6 +10,9 @@ from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import Change
 
+MOVE_CONFLICT_FILES = "move conflict files"
+"""The name of this step of a commit in the operation log."""
+
 
 def follow_renames(replica: Replica, snapshot: WorktreeSnapshot, changes: Sequence[Change]) -> bool:
     """Move conflict files in the working tree after these changes, and return whether any moved."""
@@ -39,5 +42,5 @@ def follow_renames(replica: Replica, snapshot: WorktreeSnapshot, changes: Sequen
                 files.changes[path] = None
         if files.changes:
             update = replica.updater.plan_files(files.commit, files.changes)
-            tx.commit(tx.refs, "move conflict files", update)
+            tx.commit(tx.refs, MOVE_CONFLICT_FILES, update)
     return bool(files.changes)
