@@ -213,18 +213,28 @@ def _prepare_storage(replica: Replica, address: str, notes: list[str]) -> None:
     key = key_for(replica, address)
     if not is_url(address):
         _check_path(replica, Path(address))
-    if is_storage(address):
-        if open_files(address, key).check_format():
-            return
-    elif is_url(address) or _holds_history(Path(address)):
+    if _is_prepared(replica, address):
         return
     if key is None and "PYVCS_KEY" in replica.environ:
         raise Refused(
             f"PYVCS_KEY is empty, so {address} would not be encrypted",
             hint="set it to a key; or unset it, if you want no encryption",
         )
+    try:
+        created = init_folder(address, key=key)
+    except NotARepository:
+        if _is_prepared(replica, address):  # another watcher has just created it
+            return
+        raise
     kind = "a folder" if key is None else "an encrypted folder"
-    notes.append(f"Created {kind} to sync through in {init_folder(address, key=key)}")
+    notes.append(f"Created {kind} to sync through in {created}")
+
+
+def _is_prepared(replica: Replica, address: str) -> bool:
+    """Return whether there is nothing to create at an address. Raises Refused for a wrong key."""
+    if is_storage(address):
+        return open_files(address, key_for(replica, address)).check_format()
+    return is_url(address) or _holds_history(Path(address))
 
 
 def _check_path(replica: Replica, path: Path) -> None:

@@ -45,6 +45,10 @@ class DirectoryStorage:
         _flush(os.path.dirname(os.path.abspath(path)))
         return cls(path)
 
+    def is_empty(self) -> bool:
+        """Return whether the directory has nothing but files that are still being written."""
+        return all(name.startswith(_TEMPORARY) for name in os.listdir(self.name))
+
     def get(self, name: str, *, limit: int) -> bytes | None:
         """Return the content of a regular file, or None."""
         path = self._path(name)

@@ -5,8 +5,10 @@ from __future__ import annotations
 import os
 import platform
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from queue import Queue
+from threading import Barrier
 
 import pytest
 from moto_service import moto_bucket
@@ -153,3 +155,31 @@ def test_a_start_at_login_creates_nothing_where_a_drive_is_not_mounted() -> None
     with pytest.raises(NotARepository):
         prepare_watch("mount point")
     assert list(Path("mount point").iterdir()) == []
+
+
+def test_a_folder_that_another_watcher_has_begun_to_create_is_used() -> None:
+    Path("stick").mkdir()
+    Path("stick/.~pyvcs-0123456789abcdef.tmp").touch()
+    machine("a", {"n.md": ""})
+    assert "n.md" in list_files(machine("b", {}))
+
+
+@pytest.mark.parametrize("encrypted", [False, True])
+def test_watchers_that_start_at_the_same_moment_all_work(
+    monkeypatch: pytest.MonkeyPatch, encrypted: bool
+) -> None:
+    if encrypted:
+        monkeypatch.setenv("PYVCS_KEY", new_key())
+    names = ["a", "b", "c", "d"]
+    barrier = Barrier(len(names))
+
+    def start(name: str) -> None:
+        Replica.init(name)
+        barrier.wait(60)
+        prepare_watch(name, "stick")
+
+    with ThreadPoolExecutor(len(names)) as threads:
+        list(threads.map(start, names))
+    machine("a", {"n.md": ""})
+    for name in names:
+        assert "n.md" in list_files(machine(name, {}))
