@@ -137,7 +137,13 @@ def test_a_conflict_of_three_replicas_is_listed_once(tmp_path: Path) -> None:
     assert ada.read("x.json") == '{"v": 3}\n'
 
 
-def test_a_file_that_keeps_its_other_name_is_not_moved_to_a_folder_too(tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    ("first", "second", "wanted"),
+    [("folder", "mine", "new/second"), ("mine", "folder", "old/second")],
+)
+def test_a_file_that_keeps_its_other_name_is_not_moved_to_a_folder_too(
+    tmp_path: Path, first: str, second: str, wanted: str
+) -> None:
     terminal = Terminal.init(tmp_path)
     terminal.commit("0", {"first": "text\n", "old/other": "other\n"})
     for branch, *paths in [
@@ -149,10 +155,13 @@ def test_a_file_that_keeps_its_other_name_is_not_moved_to_a_folder_too(tmp_path:
         terminal.run("mv", *paths)
         terminal.run("commit", "-m", branch)
     terminal.run("switch", "name")
-    terminal.run("merge", "folder", check=False)
+    terminal.run("merge", first, check=False)
+    # Without a commit between the merges, the three heads would merge in the order of their ids.
+    terminal.commit("between", {"unrelated": "new\n"})
+    terminal.run("merge", second, check=False)
     terminal.run("switch", "mine")
     terminal.run("merge", "name", check=False)
-    terminal.run("resolve", "new/second", "--ours")
+    terminal.run("resolve", wanted, "--ours")
     assert [*tmp_path.glob("*/second")] == []
     assert terminal.read("own") == "text\n"
 
