@@ -127,8 +127,11 @@ def _keep_both(conflict: JsonConflict, document: Json) -> Suggestion | None:
     if not all(isinstance(each, list) for each in (shown, conflict.ours, conflict.theirs)):
         return None
     old = set(map(keys.of, conflict.base if isinstance(conflict.base, list) else ()))
-    if any(old.issuperset(map(keys.of, side)) for side in (conflict.ours, conflict.theirs)):
+    ours, theirs = comparable([conflict.ours, conflict.theirs], keys)
+    if old.issuperset(ours) or old.issuperset(theirs):
         return None  # a side only moved items
+    if [item for item in ours if item in old] != [item for item in theirs if item in old]:
+        return None  # the sides also disagree about the order of the old items
     return Suggestion("keep-both", "both sides added items here, and the list has them all", shown)
 
 

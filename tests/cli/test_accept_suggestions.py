@@ -73,7 +73,9 @@ def test_suggestions_are_listed_accepted_and_undone(tmp_path: Path) -> None:
     assert done.code == 1
     assert "package.json at /license: still in conflict" in done.out
     assert 'dropped "^1.4"' in done.out
-    assert json.loads(terminal.read("package.json"))["dependencies"] == {"tide": "^2.0"}
+    marked = terminal.read("package.json")  # the licence still has its markers
+    assert marked.count("<<<<<<<") == 1
+    assert marked.endswith('"dependencies": {\n    "tide": "^2.0"\n  }\n}\n')
     assert terminal.read("notes.txt") == "title\n\nat ten on Monday\n"
     assert suggestions(terminal) == {"package.json/license": None}
     terminal.run("undo")
@@ -184,3 +186,20 @@ def test_the_page_runs_as_it_is_shown(tmp_path: Path) -> None:
     versions = tuple(manifest(tides=version) for version in ("^1.0.0", "^1.4.0", "^2.0.0"))
     page = (ROOT / "docs" / "suggestions.md").read_text(encoding="utf-8")
     check(page, diverged(tmp_path, {"package.json": versions}))
+
+
+def test_keeping_both_is_not_suggested_for_an_item_that_both_sides_moved(tmp_path: Path) -> None:
+    orders = "abcdef", "bcaxdef", "bcdefa"
+    versions = tuple(json.dumps([{"id": name} for name in order]) for order in orders)
+    terminal = diverged(tmp_path, {"cards.json": versions})
+    assert "their order is unclear" in terminal.run("merge", "topic", check=False).out
+    assert suggestions(terminal) == {"cards.json": None}
+
+
+def test_an_undeclared_vector_is_resolved_by_position(tmp_path: Path) -> None:
+    terminal = diverged(tmp_path, {"v.json": ("[3, 0, 0, 0]", "[0, 0, 0, 3]", "[3, 7, 0, 0]")})
+    terminal.run("merge", "topic", check=False)
+    assert suggestions(terminal) == {"v.json": "by-position"}
+    terminal.run("resolve", "v.json", "--suggested")
+    assert terminal.read("v.json") == "[0, 7, 0, 3]"
+    assert suggestions(terminal) == {}
