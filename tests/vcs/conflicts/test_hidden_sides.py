@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 import pytest
@@ -11,13 +11,16 @@ import pytest
 from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.errors import Refused
 from pyvcs.operations.branch import switch
-from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.commit import Contents, commit_worktree
 from pyvcs.operations.merge import merge
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick
 from pyvcs.operations.rewrite.stash import stash
+from pyvcs.operations.status import status
 from pyvcs.operations.undo import redo, undo
 from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
+from pyvcs.worktree.changes import Change
 
 
 @pytest.fixture
@@ -75,6 +78,63 @@ def test_a_refused_amend_moves_no_conflict_file(replica: Replica, tmp_path: Path
     with pytest.raises(Refused, match="canonical merge"):
         commit_worktree(replica, "rename", amend=True)
     assert (tmp_path / "menu.json.conflict").exists()
+
+
+def test_a_commit_that_is_refused_for_markers_moves_no_conflict_file(
+    replica: Replica, tmp_path: Path
+) -> None:
+    diverge(replica, tmp_path, first="tea", work="soup")
+    merge(replica, "first")
+    (tmp_path / "menu.json").rename(tmp_path / "card.json")
+    (tmp_path / "notes.txt").write_text("<<<<<<< ours: Ann [conflict 0123456789]\n")
+    with pytest.raises(Refused, match="markers"):
+        commit_worktree(replica, "rename")
+    assert (tmp_path / "menu.json.conflict").exists()
+
+
+def test_a_refused_amend_of_a_shared_commit_moves_no_conflict_file(
+    replica: Replica, tmp_path: Path, tmp_path_factory: pytest.TempPathFactory
+) -> None:
+    diverge(replica, tmp_path, first="tea")
+    switch(replica, "main")
+    save(replica, tmp_path, "soup")
+    merge(replica, "first")
+    save(replica, tmp_path, "juice")
+    with Replica.init(tmp_path_factory.mktemp("peer")) as peer:
+        sync(replica, peer)
+    (tmp_path / "menu.json").rename(tmp_path / "card.json")
+    with pytest.raises(Refused, match="shared"):
+        commit_worktree(replica, "rename", amend=True)
+    assert (tmp_path / "menu.json.conflict").exists()
+
+
+@pytest.mark.parametrize(
+    ("chosen", "subject"),
+    [([b"menu.json", b"card.json"], b"card.json"), ([b"card.json"], b"menu.json")],
+)
+def test_a_conflict_file_moves_in_the_commit_that_records_the_rename(
+    replica: Replica, tmp_path: Path, chosen: list[bytes], subject: bytes
+) -> None:
+    def choose(changes: list[Change], _skipped: Mapping[bytes, str]) -> Contents:
+        return {change.path: change.found for change in changes if change.path in chosen}
+
+    diverge(replica, tmp_path, first="tea", work="soup")
+    merge(replica, "first")
+    (tmp_path / "menu.json").rename(tmp_path / "card.json")
+    commit_worktree(replica, "rename", choose=choose)
+    assert [conflict.path for conflict in conflicts(replica)] == [subject]
+    assert {change.path for change in status(replica).changes} <= {b"menu.json"}
+
+
+def test_markers_in_a_renamed_file_get_no_hint_to_resolve_it(
+    replica: Replica, tmp_path: Path
+) -> None:
+    diverge(replica, tmp_path, first="tea", work="soup")
+    merge(replica, "first", markers=True)
+    (tmp_path / "menu.json").rename(tmp_path / "card.json")
+    with pytest.raises(Refused, match="markers, but no conflict file") as refusal:
+        commit_worktree(replica, "rename")
+    assert "resolve card.json" not in str(refusal.value.hint)
 
 
 def test_stash_refuses_markers_without_their_conflict_file(
