@@ -109,7 +109,7 @@ def test_a_git_that_is_killed_is_told_and_what_came_is_kept(
 
 KILLED = """
 import os, sys
-from pyvcs.ext.git import import_from_git
+from pyvcs.ext.git.exchange import import_from_git
 
 def progress(step, done, total):
     if step == sys.argv[1] and done > 0.9 * total:

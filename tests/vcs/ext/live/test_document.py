@@ -66,7 +66,7 @@ def side_values(conflict: Conflict) -> list[Any]:
 
 
 def messages(replica: Replica) -> list[str]:
-    return [entry.commit.message for entry in log(replica, "main")]
+    return [entry.commit.subject for entry in log(replica, "main")]
 
 
 def test_a_document_is_a_dict_and_its_edits_are_one_commit(replica: Replica) -> None:
