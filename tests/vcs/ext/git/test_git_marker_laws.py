@@ -114,12 +114,22 @@ def test_both_sides_of_added_items_can_be_kept(path: str, item: Callable[[str], 
 
 @pytest.mark.parametrize("side", ["ours", "theirs"])
 def test_each_side_of_a_move_has_all_items(side: str) -> None:
-    lists = ([{"id": name} for name in names] for names in ("abcdef", "abcdefx", "bcdefa"))
+    lists = ([{"id": name} for name in names] for names in ("abcdef", "bcxdaef", "bcdefa"))
     texts = [write_yaml({"l": items}, 0) for items in lists]
     done = merge("a.yaml", texts)
     assert [each.kind for each in done.merged.conflicts] == ["order"]
     items: Any = resolve_pointer(read_document(b"a.yaml", accept(done.content, side)), "/l")
-    assert "".join(item["id"] for item in items) == {"ours": "abcdefx", "theirs": "bcdefax"}[side]
+    assert "".join(item["id"] for item in items) == {"ours": "bcxdaef", "theirs": "bcxdefa"}[side]
+
+
+@pytest.mark.parametrize("side", ["ours", "theirs"])
+def test_a_move_to_where_the_other_side_inserts_offers_both_lists(side: str) -> None:
+    versions = {"base": "abcdef", "ours": "abcdefx", "theirs": "bcdefa"}
+    texts = [write_yaml({"l": [{"id": name} for name in names]}, 0) for names in versions.values()]
+    done = merge("a.yaml", texts)
+    assert [conflict.kind for conflict in done.merged.conflicts] == ["review"]
+    items: Any = resolve_pointer(read_document(b"a.yaml", accept(done.content, side)), "/l")
+    assert "".join(item["id"] for item in items) == versions[side]
 
 
 def cell(name: str, source: str, **metadata: Any) -> dict[str, Any]:
