@@ -14,6 +14,7 @@ from people import ADA
 from pyvcs import ABSENT, Commit, Repository
 from pyvcs.errors import (
     InvalidValue,
+    Locked,
     NotJson,
     Refused,
     RevisionUnknown,
@@ -167,3 +168,13 @@ def test_an_old_conflict_refuses_no_rename_of_its_file(repository: Repository) -
     renamed = {"a.json": None, "b.json": RANGE}
     repository.save(renamed, "rename", onto=seen, author=ADA, on_conflict="raise")
     assert [conflict.path for conflict in repository.conflicts()] == ["b.json"]
+
+
+def test_a_check_that_writes_does_not_wait_for_itself(repository: Repository) -> None:
+    def write_audit_file(merged: Commit) -> None:
+        repository.save({"audit.txt": merged.id.encode()}, "audit", author=ADA)
+
+    with pytest.raises(Locked, match="this thread"):
+        repository.save({"refused.txt": b""}, "add", check=write_audit_file, author=ADA)
+    repository.save({"later.txt": b""}, "add", author=ADA)
+    assert repository.files() == ["a.json", "later.txt"]
