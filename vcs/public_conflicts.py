@@ -121,6 +121,11 @@ def answer_content(conflict: Conflict, stored: StoredConflict, answer: Any) -> b
     value = answer_value(answer)
     if equal_values(value, conflict.shown):
         return None
+    if value is ABSENT and conflict.pointer == "":
+        raise InvalidValue(
+            f"the answer would remove all of {conflict.path!r}",
+            hint="resolve the conflict without an answer, then remove the file with `save`",
+        )
     if value is not ABSENT and equal_values(value, conflict.base):
         return stored.place.base
     if stored.form is Form.VALUES:

@@ -17,6 +17,7 @@ import pytest
 import pyvcs
 import pyvcs.merge
 from pyvcs.errors import (
+    InvalidValue,
     NotARepository,
     NothingToCommit,
     PathUnknown,
@@ -69,6 +70,10 @@ WRONG: list[tuple[str, Callable[[Repository], object]]] = [
     ("author", lambda r: r.save({}, "x", author=typing.cast("Any", "Ada"))),
     ("paths", lambda r: r.commit("x", paths="a/b.json")),
     ("revision", lambda r: r.merge(typing.cast("str", 3))),
+    ("revision", lambda r: r.revert(typing.cast("str", None), author=ADA)),
+    ("revision", lambda r: r.is_ancestor(typing.cast("str", None), "main")),
+    ("revision", lambda r: r.merge_bases("main", typing.cast("str", None))),
+    ("parent", lambda r: r.revert("main", parent=typing.cast("int", "1"), author=ADA)),
     ("name", lambda r: r.create_tag(typing.cast("str", 3))),
     ("branch", lambda r: r.in_memory(branch=typing.cast("str", None))),
     ("token", lambda r: r.sync("http://[::1]:1/", token=typing.cast("str", 3))),
@@ -270,3 +275,21 @@ def test_every_system_reads_names_that_windows_refuses(path: str) -> None:
     repository.save({path: b"x"}, "odd", author=ADA)
     assert repository.files() == [path]
     assert repository.read_bytes(path, at="main") == b"x"
+
+
+def test_an_answer_cannot_remove_a_whole_document() -> None:
+    repository = shop()
+    seen = repository.lookup()
+    for price in (4, 5):
+        repository.save({"new.json": {"price": price}}, "add", onto=seen, author=ADA)
+    [conflict] = repository.conflicts()
+    with pytest.raises(InvalidValue, match="would remove all of"):
+        repository.resolve(conflict, conflict.base, author=ADA)
+    assert repository.conflicts() == [conflict]
+
+
+def test_reverting_a_merge_asks_for_an_argument_not_for_an_option() -> None:
+    repository = shop(b"[1]", b"[2]")
+    repository.save({"other": b""}, "add", onto="main~1", author=ADA)
+    with pytest.raises(Usage, match="parent=1"):
+        repository.revert("main", author=ADA)
