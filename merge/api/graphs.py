@@ -7,6 +7,7 @@ from graphlib import TopologicalSorter
 from typing import TypeVar
 
 from pyvcs.merge import concestors
+from pyvcs.objects.arguments import check_several
 
 Node = TypeVar("Node", bound=Hashable)
 
@@ -14,8 +15,8 @@ Node = TypeVar("Node", bound=Hashable)
 def merge_bases(parents: Mapping[Node, Iterable[Node]], ours: Node, theirs: Node) -> set[Node]:
     """Return the latest common ancestors (concestors) of the nodes `ours` and `theirs`.
 
-    `parents` maps each node to its parents. Nodes are any hashable values, and a root need not be
-    a key. A node counts as its own ancestor. There is usually one merge base, but there are several
+    `parents` maps each node to a list of its parents. Nodes are any hashable values, and a root
+    need not be a key. A node counts as its own ancestor. There is usually one merge base, several
     after a criss-cross merge, and none for unrelated nodes. Each call sorts the whole graph.
 
     Raises KeyError for a node that is not in the graph, and ValueError if the graph has a cycle.
@@ -24,7 +25,8 @@ def merge_bases(parents: Mapping[Node, Iterable[Node]], ours: Node, theirs: Node
     >>> merge_bases(parents, "b", "c"), sorted(merge_bases(parents, "d", "e"))
     ({'a'}, ['b', 'c'])
     """
-    graph = {node: list(its_parents) for node, its_parents in parents.items()}
+    graph = {node: check_several(f"the parents of {node!r}", parents[node]) for node in parents}
+    # The search wants nodes as numbers, with each parent lower than its children.
     nodes = list(TopologicalSorter(graph).static_order())
     positions = {node: position for position, node in enumerate(nodes)}
 

@@ -310,6 +310,8 @@ class Missing(Enum):
     def __repr__(self) -> str:
         return self.name
 
+    __str__ = __repr__
+
 
 ABSENT: Final = Missing.ABSENT
 """This version does not have the value."""

@@ -139,3 +139,25 @@ def test_merge_json_loads_no_suggestions_file_formats_or_other_packages() -> Non
     loaded = subprocess.check_output([sys.executable, "-c", program], text=True).split()
     assert {name.split(".")[0] for name in loaded} - sys.stdlib_module_names == {"pyvcs"}
     assert not {"pyvcs.merge.suggestions", "pyvcs.merge.documents"}.intersection(loaded)
+
+
+@pytest.mark.parametrize("ours", [{"price": 5}, {"price"}, iter(["price"]), None])
+def test_diff3_refuses_what_is_not_a_sequence(ours: Any) -> None:
+    with pytest.raises(TypeError, match="ours must be Sequence"):
+        diff3(base=["price"], ours=ours, theirs=["price"])
+
+
+def test_the_name_of_a_parent_is_not_taken_for_a_list_of_letters() -> None:
+    with pytest.raises(TypeError, match="parents of 'left'"):
+        merge_bases({"left": "root", "right": "root"}, "left", "right")
+
+
+def test_a_binary_file_that_both_sides_added_has_no_base_to_take() -> None:
+    merged = merge_file("logo.png", base=None, ours=b"\0a", theirs=b"\0b")
+    with pytest.raises(ValueError, match="would remove all of"):
+        merged.take("base")
+
+
+def test_a_removed_value_is_printed_by_its_public_name() -> None:
+    [conflict] = merge_json(base={"a": 1}, ours={"a": 2}, theirs={}).conflicts
+    assert f"{conflict.theirs}" == "ABSENT"
