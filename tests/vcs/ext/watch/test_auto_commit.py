@@ -96,7 +96,7 @@ def test_an_unreadable_folder_holds_back_only_itself(watched: Watched) -> None:
     poll = (
         "from pyvcs.cli.service.auto_commit import *\n"
         "committer = auto_committer(Session('.'), verify=True)\n"
-        "for _ in range(2): committer.poll(Session('.').repository)"
+        "for _ in range(2): committer.poll(Session('.').replica)"
     )
     as_user = "" if os.geteuid() else "setpriv --bounding-set=-dac_override,-dac_read_search"
     (here.folder / "notes").chmod(0)
