@@ -12,7 +12,7 @@ from pyvcs.merge.suggestions.changelog import suggest_changelog
 from pyvcs.merge.suggestions.names import is_changelog
 from pyvcs.merge.text.join_insertions import Lines, contains, filled
 from pyvcs.merge.text.merge_text import Resolve, merge_text
-from pyvcs.merge.text.merge_words import resolve_by_words
+from pyvcs.merge.text.merge_words import resolve_separate_words
 
 BY_WORDS = "the sides changed different words"
 
@@ -55,7 +55,7 @@ def _containing_side(base: Lines, ours: Lines, theirs: Lines) -> Lines | None:
 
 
 def _contained_or_by_words(base: Lines, ours: Lines, theirs: Lines) -> Lines | None:
-    return _containing_side(base, ours, theirs) or resolve_by_words(base, ours, theirs)
+    return _containing_side(base, ours, theirs) or resolve_separate_words(base, ours, theirs)
 
 
 _WAYS: tuple[tuple[str, str, Resolve], ...] = (

@@ -24,7 +24,7 @@ from pyvcs.merge.suggestions.versions import (
     versions_at,
 )
 from pyvcs.merge.text.merge_text import merge_text
-from pyvcs.merge.text.merge_words import resolve_by_words
+from pyvcs.merge.text.merge_words import resolve_separate_words
 
 _SAVE_TIME = re.compile(
     r"(date|time)?(last)?"
@@ -185,6 +185,6 @@ def _by_words(conflict: JsonConflict) -> Suggestion | None:
         return None
     # Without a line break at the end, a merge of lines would add one.
     base, ours, theirs = (f"{side}\n".encode(errors="surrogatepass") for side in sides)
-    merged = merge_text(base=base, ours=ours, theirs=theirs, resolve=resolve_by_words)
+    merged = merge_text(base=base, ours=ours, theirs=theirs, resolve=resolve_separate_words)
     text = merged.content.decode(errors="surrogatepass").removesuffix("\n")
     return Suggestion("words", BY_WORDS, text) if merged.is_clean else None

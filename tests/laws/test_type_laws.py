@@ -48,7 +48,7 @@ def test_every_type_is_drawn() -> None:
     assert set(DRAWN) == set(ALL)
 
 
-@each_type
+@pytest.mark.parametrize("name", sorted(ALL.keys() - {"words"}))
 @given(st.data())
 def test_it_never_conflicts(name: str, data: st.DataObject) -> None:
     base, ours, theirs = (data.draw(DRAWN[name]) for _ in range(3))

@@ -29,7 +29,7 @@ Family = Callable[[Dice], str]
 
 DRIVERS = (
     *("auto", "json", "jsonl", "yaml", "toml", "ini", "lock", "union"),
-    *("text", "words", "typing", "binary", "always-review"),
+    *("text", "words", "binary", "always-review"),
 )
 
 
@@ -123,7 +123,7 @@ def _typing(dice: Dice) -> str:
         return text
 
     base = sentence(dice)
-    rules = '[[file]]\npath = "*.md"\ndriver = "typing"\n'
+    rules = '[[file]]\npath = "*.md"\ndriver = "words"\n'
     return merged(dice, "notes.md", [base, typed(base), typed(base)], rules)
 
 

@@ -95,12 +95,12 @@ def test_a_status_is_never_blended_nor_what_you_make_whole(member: str) -> None:
     assert [each.pointer for each in conflicts(repository)] == [f"/todo/0/{member}"]
 
 
-def test_a_text_merges_also_inside_a_word(repository: Replica) -> None:
+def test_a_text_merges_by_words(repository: Replica) -> None:
     create(repository, "plan.md", "a red car\n")
     seen = tip(repository)
-    for text in (b"a blue cart\n", b"a red scar\n"):
+    for text in (b"a blue car\n", b"a red scar\n"):
         commit_changes(repository, "edit", {"plan.md": text}, onto=seen, author=ADA)
-    assert read_file(repository, "main", "plan.md") == b"a blue scart\n"
+    assert read_file(repository, "main", "plan.md") == b"a blue scar\n"
 
 
 @pytest.mark.parametrize(

@@ -537,14 +537,19 @@ def test_a_tab_that_takes_over_edits_may_crash_after_any_write(
 
 
 PLACE = """(field, [share, isCut]) => {
-  const places = [...field.value.matchAll(isCut ? /[^ -~]{1,3}/gu : /(?:)/gu)];
-  const {index = 0, 0: found = ''} = places[Math.floor(share * places.length)] ?? {};
+  const isOwn = ({index}) => field.value.slice(0, index).split(' ').length % 2 === field.owner;
+  const places = [...field.value.matchAll(isCut ? /[^ -~]{1,3}/gu : /(?:)/gu)].filter(isOwn);
+  const place = places[Math.floor(share * places.length)] ?? {};
+  const {index = field.selectionStart, 0: found = ''} = place;
   field.focus();
   field.setSelectionRange(index, index + found.length);
   field.oncut = () => field.cut += field.value.slice(field.selectionStart, field.selectionEnd);
   field.cut ??= '';
 }"""
-"""Puts the caret somewhere, or selects typed characters. The field records what is cut."""
+"""Puts the caret somewhere, or selects typed characters. The field records what is cut.
+
+Each person stays in every second word, because two changes of one word conflict.
+"""
 SEEDS, STEPS = map(int, os.environ.get("PYVCS_TYPING", "1x60").split("x"))
 """For a longer run, set PYVCS_TYPING=10x500: seeds, and steps for each."""
 
@@ -559,6 +564,7 @@ def test_two_people_type_into_one_paragraph(
     fields = [person.page.locator("main textarea") for person in visitors]
     for person, field in zip(visitors, fields, strict=True):
         person.page.evaluate(USE_NETWORK, "slow")
+        field.evaluate("(field, owner) => field.owner = owner", visitors.index(person))
         field.evaluate(PLACE, [0, False])
     dice, typed = random.Random(seed), ""
     for step in range(STEPS):
