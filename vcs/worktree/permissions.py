@@ -1,0 +1,39 @@
+"""Give a new file the permissions of the file that it replaces. Commits don't record them."""
+
+from __future__ import annotations
+
+import os
+import stat
+import sys
+from contextlib import suppress
+
+OWNER_ONLY = 0o700
+EVERYONE = 0o777
+EXECUTE = 0o111
+_READ = 0o444
+
+
+def copy_permissions(old: os.stat_result, descriptor: int, *, is_executable: bool) -> None:
+    """Give an open file the group and permissions of an old one, apart from the executable bit.
+
+    If the group can't be set, the new group gets no more rights than all other users.
+    """
+    if sys.platform != "win32":
+        bits = _with_executable_bit(old.st_mode & EVERYONE, is_executable=is_executable)
+        try:
+            os.fchown(descriptor, -1, old.st_gid)
+        except OSError:
+            rights_of_others = (bits & stat.S_IRWXO) << 3
+            bits &= ~stat.S_IRWXG | rights_of_others
+        with suppress(OSError):  # some disks have no permissions
+            os.fchmod(descriptor, bits)
+
+
+def _with_executable_bit(bits: int, *, is_executable: bool) -> int:
+    was_executable = bool(bits & stat.S_IXUSR)
+    if is_executable == was_executable:
+        return bits
+    if not is_executable:
+        return bits & ~EXECUTE
+    executable_for_readers = (bits & _READ) >> 2
+    return bits | executable_for_readers | stat.S_IXUSR
