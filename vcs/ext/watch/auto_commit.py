@@ -17,11 +17,12 @@ from pyvcs.errors import (
     PyvcsError,
     Refused,
 )
+from pyvcs.ext.watch.stale_saves import stale_save_warnings
+from pyvcs.ext.watch.vanished_content import VanishedContent, vanished_content
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.commit import Contents, commit_worktree
 from pyvcs.operations.status import check_rules, status
-from pyvcs.queries.commit_files import list_files
 from pyvcs.queries.diff import diff_changes
 from pyvcs.replica import Replica
 from pyvcs.state.config import machine_name
@@ -69,7 +70,7 @@ class AutoCommitter:
         self, hooks: CommitHooks, question: Question, with_hint: Callable[[str, str], str]
     ) -> None:
         self.warnings: list[str] = []
-        """What the last poll did not commit, and why."""
+        """What the last poll did not commit, and why; and what looked like an accident."""
         self._hooks = hooks
         self._with_hint = with_hint
         self._seen: list[Change] = []
@@ -96,8 +97,8 @@ class AutoCommitter:
         if changes != before:
             self._seen, self._renamed = changes, _renamed_paths(replica, changes)
         unmoved = [change for change in changes if change.path not in self._renamed]
-        vanished = {path for path in _deleted(unmoved) if not parse_conflict_name(path)}
-        self._check_deletions(replica, vanished)
+        vanished = vanished_content(replica, unmoved)
+        self._check_vanished(vanished)
         if current.branch is None:
             raise Refused("you are not on a branch", hint="`pyvcs switch BRANCH` goes back")
         added = [change for change in unmoved if change.before is None]
@@ -110,18 +111,23 @@ class AutoCommitter:
             f"not committed: {path_text(path)} ({reason}); list it in .pyvcsignore to hide this"
             for path, reason in sorted(current.skipped)
         ]
-        return [*doubts, *self._failure_lines(), *skipped]
+        return [
+            *doubts,
+            *self._failure_lines(),
+            *skipped,
+            *_loss_warnings(vanished, current.commit),
+        ]
 
-    def _check_deletions(self, replica: Replica, deleted: set[bytes]) -> None:
+    def _check_vanished(self, vanished: VanishedContent) -> None:
         """Raise _Vanished if these are most of the files, unless a person has confirmed it."""
-        total = len(list_files(replica, "HEAD")) if len(deleted) > 1 else 0
-        if not total or 2 * len(deleted) <= total:
+        paths = set(vanished.paths)
+        if not vanished.is_most_files:
             self._question.withdraw()
-        elif not self._question.confirms(deleted):
+        elif not self._question.confirms(paths):
             raise _Vanished(
-                f"stopped, because {len(deleted):,} of {total:,} files have vanished"
-                f" ({_listed(sorted(deleted), limit=3)})",
-                hint="to delete them everywhere, run `pyvcs commit -m delete`; to get them back,"
+                f"stopped, because {len(paths):,} of {vanished.total_files:,} files have vanished"
+                f" or lost most of their content ({_listed(sorted(paths), limit=3)})",
+                hint="to do the same everywhere, run `pyvcs commit -m delete`; to get them back,"
                 " connect their drive, or run `pyvcs restore .`",
             )
 
@@ -170,6 +176,9 @@ class AutoCommitter:
             for warning in check_rules(replica):
                 _log.warning(warning)
             self._hooks.after_commit(oid)
+            answered = {subject_of(path) for path in paths if parse_conflict_name(path)}
+            for warning in stale_save_warnings(replica, oid, answered=answered):
+                _log.warning(warning)
 
     def _reason(self, error: PyvcsError | OSError) -> str:
         if isinstance(error, PyvcsError):
@@ -189,6 +198,17 @@ class AutoCommitter:
 
 class _Vanished(Refused):
     """Most files are gone. A sync must wait, too: it would write into an empty mount point."""
+
+
+def _loss_warnings(vanished: VanishedContent, commit: Oid | None) -> list[str]:
+    """Warn if a few files took most bytes with them. Deleting a film shouldn't stop the watcher."""
+    if commit is None or not vanished.is_most_bytes:
+        return []
+    warning = (
+        f"most of the content has vanished ({_listed(sorted(vanished.paths), limit=3)});"
+        f" if that was an accident, run `pyvcs restore --source {commit.short()} PATH`"
+    )
+    return [warning]
 
 
 def _deleted(changes: Collection[Change]) -> set[bytes]:

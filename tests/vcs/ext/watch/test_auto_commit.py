@@ -119,6 +119,54 @@ def test_it_stops_while_most_files_are_gone(watched: Watched) -> None:
     assert watched.here.run("cat", "main:notes/a.md").out == NOTES["notes/a.md"]
 
 
+@pytest.mark.parametrize("rest", ["", "all", "\0" * 12, "\x01\0 encrypted data"], ids=ascii)
+def test_it_stops_while_most_files_have_lost_their_content(watched: Watched, rest: str) -> None:
+    for path in NOTES:
+        watched.here.write(path, rest)
+    with pytest.raises(Refused, match="4 of 4 files"):
+        watched.poll()
+    watched.here.run("restore", ".")
+    assert watched.poll() == ""
+
+
+def test_emptying_the_one_large_file_gets_a_warning(watched: Watched) -> None:
+    here = watched.here
+    here.commit("write", {"thesis.md": "words\n" * 100})
+    here.write("thesis.md", "")
+    assert watched.poll() == ""
+    [warning] = watched.committer.warnings
+    here.type_line(warning.split("`")[1].replace("PATH", "thesis.md"))
+    assert here.read("thesis.md") == "words\n" * 100
+
+
+@pytest.mark.parametrize(
+    ("saves", "is_stale"),
+    [
+        (["all about a\n"], True),
+        (["All about a\n"], True),
+        (["all about a\n- [ ] call Bob\n"], True),
+        (["all about a\n- [x] water the fern\n"], False),
+        (["All about a\n- [ ] water the fern\n"], False),
+        (["all about a\n- [x] water the fern\n", "all about a\n"], False),
+    ],
+)
+def test_a_save_that_takes_back_an_arrival_gets_a_warning(
+    watched: Watched, caplog: pytest.LogCaptureFixture, saves: list[str], is_stale: bool
+) -> None:
+    here = watched.here
+    here.run("clone", ".", "../there")
+    there = here.at(here.folder.parent / "there")
+    for task in ("water the farn", "water the fern"):
+        there.commit("edit", {"notes/a.md": f"all about a\n- [ ] {task}\n"})
+        here.run("sync", "../there")
+    for text in saves:
+        here.write("notes/a.md", text)
+        assert watched.poll() == ""
+    assert ("took back" in caplog.text) == is_stale
+    if is_stale:
+        assert "fern" in here.type_line(caplog.text.split("`")[1]).out
+
+
 def test_a_slow_removal_is_not_committed_piece_by_piece(watched: Watched) -> None:
     for name in "ab":
         (watched.here.folder / f"notes/{name}.md").unlink()

@@ -178,7 +178,7 @@ def test_a_yes_on_the_terminal_deletes_most_files_everywhere(here: Terminal) -> 
     ours, theirs = os.openpty()
     with watching(here, words="watch", terminal=theirs):
         wait_until(lambda: "2 of 3 files have vanished" in here.run("status").out, "a stop")
-        assert b"Delete them everywhere?" in os.read(ours, 4096)
+        assert b"Do the same everywhere?" in os.read(ours, 4096)
         assert "more" not in there.run("log").out
         os.write(ours, b"y\n")
         wait_until(lambda: "Delete a, b on " in there.run("log").out, "the deletion")

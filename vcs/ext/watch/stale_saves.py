@@ -1,0 +1,107 @@
+"""Notice a save that takes back what has just arrived, because an editor didn't reload the file.
+
+A person may mean such an edit, so it is committed, and only gets a warning.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+from collections import Counter
+from collections.abc import Collection, Iterator
+from itertools import islice
+
+from pyvcs.merge.file_format import is_binary
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.objects.store.tree_files import Difference, File, commit_differences
+from pyvcs.refs.ref_codec import decode_position
+from pyvcs.replica import Replica
+from pyvcs.worktree.path_text import path_text
+from pyvcs.worktree.repeated_folders import checkout_differences
+
+RECENT_MS = 60 * 60 * 1000
+"""For this long, a change counts as one that has just arrived."""
+
+MAX_OPERATIONS = 200
+"""How far to look back in the operation log."""
+
+MAX_TEXT_BYTES = 1024 * 1024
+"""A larger file is only stale if it equals the old version."""
+
+_WORD = re.compile(r"\w+")
+
+
+def stale_save_warnings(replica: Replica, commit: Oid, *, answered: Collection[bytes]) -> list[str]:
+    """Return a warning for each file in which a new commit takes back a recent arrival.
+
+    `answered` are the files whose conflicts the commit resolves. A person chose their content.
+    """
+    store = replica.store
+    parents = store.commit(commit).parents
+    if not parents:
+        return []
+    differences = commit_differences(store, parents[0], commit)
+    saves = {save.path: save for save in differences if save.path not in answered}
+    warnings = []
+    for arrival in _recent_arrivals(replica):
+        save = saves.pop(arrival.path, None)
+        if save is None or save.before != arrival.after:
+            continue  # the file was not saved, or it was saved before with the arrival in it
+        if arrival.before is None or arrival.after is None or save.after is None:
+            continue
+        if _is_stale(store, old=arrival.before, arrived=arrival.after, saved=save.after):
+            warnings.append(_warning(save.path, parents[0]))
+        else:  # the editor may have missed an earlier arrival, too
+            saves[save.path] = save._replace(before=arrival.before)
+    return warnings
+
+
+def _recent_arrivals(replica: Replica) -> Iterator[Difference]:
+    """Yield the changes that syncs have brought into the working tree, the newest first."""
+    oldest_ms = replica.now_ms() - RECENT_MS
+    for operation in islice(replica.ref_store.operations(), MAX_OPERATIONS):
+        if operation.milliseconds < oldest_ms:
+            return
+        if operation.command.startswith("follow ") and "head" in operation.before:
+            before = decode_position(operation.before["head"]).commit
+            after = decode_position(operation.after["head"]).commit
+            if before is not None:
+                differences, _ = checkout_differences(replica.store, before, after)
+                yield from differences
+
+
+def _is_stale(objects: ObjectReader, *, old: File, arrived: File, saved: File) -> bool:
+    """Return whether the saved file seems to be made from the old one, not the one that arrived."""
+    if saved == old:
+        return True
+    texts = []
+    for _, blob in (old, arrived, saved):
+        content = objects.blob_up_to(blob, MAX_TEXT_BYTES)
+        if content is None or is_binary(content):
+            return False
+        texts.append(content.decode(errors="replace"))
+    old_lines, arrived_lines, saved_lines = map(_count_lines, texts)
+    if (arrived_lines - old_lines) & (saved_lines - old_lines):
+        return False
+    # No new line is left. The words tell whether these lines are gone, or were only edited.
+    old_words, arrived_words, saved_words = (Counter(_WORD.findall(text)) for text in texts)
+    return _distance(saved_words, old_words) < _distance(saved_words, arrived_words)
+
+
+def _count_lines(text: str) -> Counter[str]:
+    return Counter(line for line in text.splitlines() if line.strip())
+
+
+def _distance(first: Counter[str], second: Counter[str]) -> int:
+    """Return the number of words that only one of two texts has."""
+    return (first - second).total() + (second - first).total()
+
+
+def _warning(path: bytes, parent: Oid) -> str:
+    version = shlex.quote(f"{parent.short()}:{os.fsdecode(path)}")
+    return (
+        f"saving {path_text(path)} took back a change that had just arrived. If your editor"
+        f" didn't reload the file, `pyvcs cat {version}` shows the version with that change"
+    )
