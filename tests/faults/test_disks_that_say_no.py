@@ -168,9 +168,11 @@ import os, sys
 
 def watch(event, arguments):
     if event == "open" and sys.argv[1] and os.fsdecode(str(arguments[0])).find("growing") >= 0:
-        sys.argv[1] = ""
+        how_often, sys.argv[1] = sys.argv[1], ""
         with open("growing", "ab") as file:
             file.write(b"more")
+        if how_often == "always":
+            sys.argv[1] = how_often
 
 from pyvcs.cli.main import run
 sys.addaudithook(watch)
@@ -178,21 +180,27 @@ sys.exit(run(sys.argv[2:]))
 """
 
 
-def test_a_file_that_grows_while_it_is_read_is_not_recorded_half(tmp_path: Path) -> None:
-    terminal = Terminal.init(tmp_path / "here")
+def commit_growing_file(terminal: Terminal, how_often: str) -> subprocess.CompletedProcess[str]:
     terminal.write("growing", "some")
-    done = subprocess.run(
-        [sys.executable, "-c", GROWS, "once", "commit", "-m", "x"],
+    return subprocess.run(
+        [sys.executable, "-c", GROWS, how_often, "commit", "-m", "x"],
         cwd=terminal.folder,
         env=terminal.environ,
         capture_output=True,
         text=True,
         check=False,
     )
+
+
+def test_a_file_that_keeps_growing_is_not_recorded_half(tmp_path: Path) -> None:
+    done = commit_growing_file(Terminal.init(tmp_path / "here"), "always")
     assert done.returncode == exit_codes.SYSTEM, done
-    assert "error: the size of 'growing' changed while reading it\n" in done.stderr
-    assert terminal.read("growing") == "somemore"
-    terminal.run("commit", "-m", "x")
+    assert "error: 'growing' changed while reading it\n" in done.stderr
+
+
+def test_a_file_that_grows_while_it_is_read_is_read_again(tmp_path: Path) -> None:
+    terminal = Terminal.init(tmp_path / "here")
+    assert commit_growing_file(terminal, "once").returncode == 0
     assert terminal.run("cat", "main:growing").out == "somemore"
 
 

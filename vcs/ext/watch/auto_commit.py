@@ -10,6 +10,7 @@ from contextlib import suppress
 from typing import Protocol, TypeAlias
 
 from pyvcs.errors import (
+    ChangedWhileRead,
     IdentityUnknown,
     InvalidObject,
     InvalidRules,
@@ -150,7 +151,7 @@ class AutoCommitter:
             self._commit(replica, [change for group in groups for change in group])
         except IdentityUnknown:
             raise
-        except (InvalidObject, InvalidRules, Refused, OSError) as error:
+        except (ChangedWhileRead, InvalidObject, InvalidRules, Refused, OSError) as error:
             if len(groups) == 1:
                 self._failed[groups[0]] = self._reason(error)
                 return
