@@ -6,6 +6,7 @@ They get what a commit would get: valid files, and conflict files beside them. A
 from __future__ import annotations
 
 from collections.abc import Collection
+from dataclasses import replace
 
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.merge.tree.merge_trees import merge_trees
@@ -17,8 +18,10 @@ from pyvcs.objects.store.placeholder import put_file
 from pyvcs.objects.store.tree_files import File, apply_changes, differences, file_at
 from pyvcs.objects.tree import Tree
 from pyvcs.refs.operation_log import FileChanges
+from pyvcs.refs.ref import Held
 from pyvcs.worktree.changes import Change, changes
 from pyvcs.worktree.files import Worktree, is_below
+from pyvcs.worktree.held_files import TiedPaths, held_versions
 from pyvcs.worktree.marked_files import unmarked_content
 from pyvcs.worktree.stat_cache import StatCache
 
@@ -29,17 +32,21 @@ def merge_conflicting_edits(
     cache: StatCache,
     to: Oid,
     *,
+    held: Held,
     paths: Collection[bytes],
     label: str,
 ) -> FileChanges | None:
     """Merge the edits at some paths with the commit `to`. `label` names their side of a conflict.
 
     Returns each file that is edited before or afterwards, with both versions. Returns None if a
-    file is too large, if a version was erased, or if a person is editing between markers.
+    file is too large, if a version was erased, if a person is editing between markers, or if
+    the merge would change a path that stays `held`.
     """
     on_disk: dict[bytes, File | None] = {}
     edits: dict[bytes, File | None] = {}
-    for change in _related(changes(worktree, cache), paths):
+    staying = TiedPaths(held)
+    free = [change for change in changes(worktree, cache) if change.path not in staying]
+    for change in _related(free, paths):
         if change.found is None:
             on_disk[change.path] = edits[change.path] = None
         elif change.found.stat.size <= MAX_MERGE_BYTES:
@@ -50,12 +57,16 @@ def merge_conflicting_edits(
             on_disk[change.path] = change.found.mode, put_file(draft, draft, content)
             edits[change.path] = change.found.mode, put_file(draft, draft, unmarked)
     base = side_of(draft, cache.commit) if cache.commit else Side(Tree(), "nothing")
-    our_tree = apply_changes(draft, draft, draft.put(base.tree), edits)
+    base_tree = apply_changes(draft, draft, draft.put(base.tree), held_versions(draft, cache.held))
+    base = replace(base, tree=draft.tree(base_tree))
+    our_tree = apply_changes(draft, draft, base_tree, edits)
     ours = Side(draft.tree(our_tree), label)
     merged = merge_trees(draft, base=base, ours=ours, theirs=side_of(draft, to))
     if draft.missed:
         return None
     for difference in differences(draft, draft.commit(to).tree, merged.tree):
+        if difference.path in staying:
+            return None
         on_disk.setdefault(difference.path, file_at(draft, our_tree, difference.path))
     return {path: (file, file_at(draft, merged.tree, path)) for path, file in on_disk.items()}
 

@@ -39,7 +39,7 @@ def blob_at(terminal: Terminal, path: str) -> Oid:
 
 def cached_size(terminal: Terminal) -> int:
     replica = opened(terminal)
-    cached = StatCache.for_commit(replica.store, tip(replica)).get(b"conf.json")
+    cached = StatCache.for_commit(replica.store, tip(replica), {}).get(b"conf.json")
     assert cached is not None
     return cached.stat.size
 

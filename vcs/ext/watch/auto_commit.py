@@ -28,6 +28,9 @@ from pyvcs.queries.diff import diff_changes
 from pyvcs.replica import Replica
 from pyvcs.state.config import machine_name
 from pyvcs.worktree.changes import Change
+from pyvcs.worktree.files import Worktree
+from pyvcs.worktree.held_files import TiedPaths
+from pyvcs.worktree.open_files import unfinished_database_files, unfinished_warning
 from pyvcs.worktree.path_text import path_text, some_of
 from pyvcs.worktree.unwanted_files import MANY_FILES, is_secret, new_files_by_folder
 
@@ -102,9 +105,13 @@ class AutoCommitter:
         self._check_vanished(vanished)
         if current.branch is None:
             raise Refused("you are not on a branch", hint="`pyvcs switch BRANCH` goes back")
-        added = [change for change in unmoved if change.before is None]
+        waiting_for_update = self._tied_to_held(replica, changes)
+        free = [change for change in unmoved if change.path not in waiting_for_update]
+        added = [change for change in free if change.before is None]
         doubts = dict(_doubts(added, is_first=current.commit is None))
+        doubts.update(_open_databases(replica.worktree, changes))
         held = {path for paths in doubts.values() for path in paths}
+        held |= waiting_for_update
         ready = {change for change in _settled(changes, before) if change.path not in held}
         settled = [group for group in _grouped(changes) if ready.issuperset(group)]
         self._commit_settled(replica, settled)
@@ -131,6 +138,12 @@ class AutoCommitter:
                 hint="to do the same everywhere, run `pyvcs commit -m delete`; to get them back,"
                 " connect their drive, or run `pyvcs restore .`",
             )
+
+    def _tied_to_held(self, replica: Replica, changes: list[Change]) -> set[bytes]:
+        """Return the edits that wait for the release of a held file, which may have a new name."""
+        tied = TiedPaths(replica.refs.held)
+        paths = {change.path for change in changes if change.path in tied}
+        return paths if paths.isdisjoint(self._renamed) else paths.union(self._renamed)
 
     def _commit_settled(self, replica: Replica, settled: list[_Group]) -> None:
         """Commit new changes. Of those that failed, try one: if it works now, all get a new try."""
@@ -255,6 +268,12 @@ def _doubts(added: list[Change], *, is_first: bool) -> Iterator[tuple[str, list[
             yield _doubt(change.path, "may contain passwords or private keys"), [change.path]
         elif change.found.stat.size > MAX_NEW_BYTES:
             yield _doubt(change.path, f"is larger than {MAX_NEW_BYTES >> 20} MiB"), [change.path]
+
+
+def _open_databases(worktree: Worktree, changes: list[Change]) -> Iterator[tuple[str, list[bytes]]]:
+    """Yield a warning and its paths for the files of databases that commits leave out."""
+    if paths := unfinished_database_files(worktree, changes):
+        yield unfinished_warning(paths), paths
 
 
 def _doubt(path: bytes, why: str) -> str:

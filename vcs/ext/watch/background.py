@@ -56,9 +56,9 @@ def watch(
         may_mix = allow_unrelated or is_new
         with around_sync(address):
             try:
-                report = sync(replica, address, token=token, allow_unrelated=may_mix)
+                report = sync(replica, address, token=token, allow_unrelated=may_mix, hold=True)
             except OSError:  # a stick that is full or read-only still brings commits
-                update_worktree(replica)
+                update_worktree(replica, hold=True)
                 raise
         is_new = is_new and not replica.refs.tips
         return report

@@ -270,9 +270,9 @@ def _is_unmounted(path: Path) -> bool:
 def _receive(replica: Replica, remote: str, token: str | None, notes: list[str]) -> None:
     """Receive everything, as a clone does, but keep the files that are here.
 
-    If one of them differs, nothing is checked out. The first commit here then has no parent, and
-    merges with the others, so that neither version is lost.
+    A file that equals a version in the history is updated. Any other is an edit, and is merged
+    with the received file, so that neither version is lost.
     """
     theirs = exchange(replica, remote, SyncOptions(push=False), notes, token=token)[2]
     choose_branch(replica, theirs.position.branch or "")
-    update_worktree(replica)
+    update_worktree(replica, hold=True)

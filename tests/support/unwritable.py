@@ -1,0 +1,38 @@
+"""Make a file or folder impossible to replace, also for root, who ignores permissions."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+
+@contextmanager
+def unwritable(path: Path) -> Iterator[bool]:
+    """Protect a file, or the entries of a folder, during the block. Yield whether that works.
+
+    Root makes the path immutable. Other users can only protect a whole folder.
+    """
+    if _change_attribute("+i", path):
+        try:
+            yield True
+        finally:
+            _change_attribute("-i", path)
+        return
+    folder = path if path.is_dir() else path.parent
+    mode = folder.stat().st_mode
+    folder.chmod(0o555)
+    try:
+        yield not os.access(folder, os.W_OK)
+    finally:
+        folder.chmod(mode)
+
+
+def _change_attribute(change: str, path: Path) -> bool:
+    if shutil.which("chattr") is None:
+        return False
+    done = subprocess.run(["chattr", change, path], capture_output=True, check=False)
+    return done.returncode == 0

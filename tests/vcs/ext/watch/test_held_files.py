@@ -1,0 +1,209 @@
+"""A file that a watcher can't update holds back only itself, and takes nothing back."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import sqlite3
+import sys
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+from terminal import Terminal
+from unwritable import unwritable
+
+from pyvcs.cli.service.auto_commit import auto_committer
+from pyvcs.cli.session import Session
+from pyvcs.ext.watch.watched_folder import prepare_watch
+from pyvcs.sync.sync import sync
+
+OLD = "one\ntwo\nthree\n"
+NEW = "ONE\ntwo\nthree\n"
+EDITED = "one\ntwo\nTHREE\n"
+MERGED = "ONE\ntwo\nTHREE\n"
+PLAN = "work/plan.md"
+
+
+class Machines:
+    """A folder that is watched `here`, and one in which a person commits `there`."""
+
+    def __init__(self, folder: Path) -> None:
+        self.there = Terminal.init(folder / "there")
+        self.there.commit("first", {PLAN: OLD, "todo.md": OLD, "long.md": "more\n" * 50})
+        self.here = Terminal.init(folder / "here")
+        self.here.run("config", "user.name", "Ada")
+        self.here.run("config", "user.email", "ada@example.org")
+        self.round()
+
+    def round(self) -> str:
+        """Commit and sync as the watcher does, and return its warnings."""
+        with closing(Session(os.fspath(self.here.folder))) as session:
+            committer = auto_committer(session, verify=False)
+            committer.poll(session.replica)
+            committer.poll(session.replica)
+            report = sync(session.replica, os.fspath(self.there.folder), hold=True)
+        self.there.run("merge", check=False)
+        return "\n".join([*committer.warnings, *report.notes])
+
+    def round_with_open_plan(self) -> str:
+        if sys.platform != "linux":
+            pytest.skip("only Linux tells that a file is open")
+        with (self.here.folder / PLAN).open("a"):
+            return self.round()
+
+    def held(self) -> list[str]:
+        return [file["path"] for file in json.loads(self.here.run("status", "--json").out)["held"]]
+
+
+@pytest.fixture
+def machines(tmp_path: Path) -> Machines:
+    return Machines(tmp_path)
+
+
+@pytest.fixture
+def holding(machines: Machines) -> Machines:
+    machines.there.commit("second", {PLAN: NEW, "todo.md": NEW})
+    assert "a program has it open" in machines.round_with_open_plan()
+    return machines
+
+
+def test_an_open_file_waits_alone_and_status_names_it(holding: Machines) -> None:
+    assert holding.round_with_open_plan() == ""
+    assert holding.here.read("todo.md") == NEW
+    assert holding.here.read(PLAN) == OLD
+    status = holding.here.run("status").out
+    assert PLAN in status
+    assert "clean" not in status
+    holding.round()
+    assert holding.here.read(PLAN) == holding.there.read(PLAN) == NEW
+    assert holding.held() == []
+
+
+@pytest.mark.parametrize("protected", [PLAN, "work"])
+def test_an_unwritable_file_waits_alone(machines: Machines, protected: str) -> None:
+    machines.there.commit("second", {PLAN: NEW, "todo.md": NEW})
+    with unwritable(machines.here.folder / protected) as is_protected:
+        if not is_protected:
+            pytest.skip("this user can write everywhere")
+        machines.round()
+        machines.round()
+    assert machines.here.read("todo.md") == NEW
+    assert machines.held() == [PLAN]
+    machines.round()
+    assert machines.here.read(PLAN) == NEW
+
+
+def test_an_edit_of_a_held_file_is_merged_before_it_is_committed(holding: Machines) -> None:
+    here = holding.here
+    here.write(PLAN, EDITED)
+    assert "\n one\n two\n-three\n+THREE\n" in here.run("diff").out
+    assert "is waiting to be written" in here.run("commit", "-m", "edit", check=False).err
+    assert "is waiting to be written" in here.run("stash", check=False).err
+    holding.round_with_open_plan()
+    assert holding.there.read(PLAN) == NEW
+    holding.round()
+    holding.round()
+    assert holding.there.read(PLAN) == MERGED
+
+
+def test_a_held_file_that_you_rename_gets_the_edit_that_waited(holding: Machines) -> None:
+    (holding.here.folder / PLAN).rename(holding.here.folder / "done.md")
+    holding.round()
+    holding.round()
+    assert holding.there.read("done.md") == NEW
+    assert not (holding.there.folder / PLAN).exists()
+
+
+@pytest.mark.parametrize("command", [("restore", PLAN), ("sync", "../there")])
+def test_a_release_can_be_undone(holding: Machines, command: tuple[str, str]) -> None:
+    here = holding.here
+    here.write(PLAN, EDITED)
+    here.run(*command)
+    assert here.read(PLAN) == (NEW if command[0] == "restore" else MERGED)
+    assert holding.held() == []
+    here.run("undo")
+    assert here.read(PLAN) == EDITED
+    assert holding.held() == [PLAN]
+
+
+@pytest.mark.parametrize("lost", [["stat-cache"], ["refs", "operations"]])
+def test_old_content_is_no_edit_after_a_repair(holding: Machines, lost: list[str]) -> None:
+    for name in lost:
+        (holding.here.folder / ".pyvcs" / name).write_text("damaged")
+    holding.here.run("fsck", "--repair")
+    assert "nothing to commit" in holding.here.run("commit", "-m", "all", check=False).err
+
+
+@pytest.mark.parametrize("name", [".env.json", "ignored.json"])
+def test_your_private_file_is_neither_merged_nor_sent(machines: Machines, name: str) -> None:
+    here = machines.here
+    here.write(".pyvcs/exclude", "ignored.json\n")
+    here.write(name, '{"password": 1}')
+    machines.there.commit("second", {name: '{"port": 2}', "todo.md": NEW})
+    assert "your own file" in machines.round()
+    here.run("sync", "../there")
+    here.run("restore", ".")
+    machines.round()
+    assert here.read("todo.md") == NEW
+    assert here.read(name) == '{"password": 1}'
+    assert machines.there.read(name) == '{"port": 2}'
+
+
+def database(terminal: Terminal) -> closing[sqlite3.Connection]:
+    return closing(sqlite3.connect(terminal.folder / "books.db", isolation_level=None))
+
+
+def test_an_open_database_is_neither_committed_nor_replaced(machines: Machines) -> None:
+    here = machines.here
+    with database(here) as ours:
+        ours.executescript("pragma journal_mode=wal; create table first(x)")
+    machines.round()
+    with database(machines.there) as theirs:
+        theirs.execute("create table theirs(x)")
+    machines.there.run("commit", "-m", "theirs")
+    with database(here) as ours:
+        ours.execute("create table ours(x)")
+        assert "nothing to commit" in here.run("commit", "-m", "ours", check=False).err
+        assert "close it first" in here.run("sync", "../there", check=False).err
+        assert "database is open" in here.run("merge", check=False).err
+        assert "once it is closed" in machines.round()
+        assert machines.held() == ["books.db"]
+    machines.round()
+    machines.round()
+    versions = []
+    for path in sorted(machines.there.folder.glob("books*")):
+        with closing(sqlite3.connect(path)) as copy:
+            versions.append([name for (name,) in copy.execute("select name from sqlite_master")])
+    assert sorted(versions) == [["first", "ours"], ["first", "theirs"]]
+
+
+@pytest.mark.parametrize("mode", ["persist", "truncate"])
+def test_a_journal_that_is_kept_stays_here_alone(machines: Machines, mode: str) -> None:
+    with database(machines.here) as ours:
+        ours.executescript(f"pragma journal_mode={mode}; create table first(x)")
+    machines.round()
+    assert [path.name for path in machines.there.folder.glob("books*")] == ["books.db"]
+
+
+def test_a_note_with_the_name_of_a_journal_is_sent(machines: Machines) -> None:
+    machines.here.write("travel", OLD)
+    machines.here.write("travel-journal", NEW)
+    machines.round()
+    assert machines.there.read("travel-journal") == NEW
+
+
+def test_an_old_copy_that_joins_has_made_no_edits(machines: Machines, tmp_path: Path) -> None:
+    there = machines.there
+    shutil.copytree(there.folder, tmp_path / "old", ignore=shutil.ignore_patterns(".pyvcs"))
+    there.run("mv", PLAN, "done.md")
+    there.commit("second", {"todo.md": NEW})
+    old = Terminal.init(tmp_path / "old")
+    old.write("own.md", "only here\n")
+    prepare_watch(old.folder, os.fspath(there.folder))
+    assert old.run("status", "--short").out == "?? own.md\n"
+    assert old.read("todo.md") == NEW
+    for _ in range(2):
+        assert old.run("undo").code == 0
+        assert old.read("todo.md") == old.read(PLAN) == OLD

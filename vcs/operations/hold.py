@@ -1,0 +1,123 @@
+"""Decide which files stay behind when the working tree follows its branch; see `held_files`."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable
+from contextlib import suppress
+from dataclasses import replace
+
+from pyvcs.errors import ChangedWhileRead, PathUnknown
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import Difference, File
+from pyvcs.queries.snapshot import WorktreeSnapshot
+from pyvcs.replica import Replica
+from pyvcs.transaction import Transaction
+from pyvcs.worktree.changes import oid_of_file
+from pyvcs.worktree.held_files import TiedPaths, base_file, tied_among
+from pyvcs.worktree.obstacles import Obstacle, find_obstacles
+from pyvcs.worktree.plan_checkout import base_differences, file_has_markers
+from pyvcs.worktree.repeated_folders import checkout_differences
+from pyvcs.worktree.update import FileUpdate
+
+
+class Holds:
+    """Collects the paths that are `held` after a checkout of `tip`.
+
+    Without `may_start`, only paths that are held already can stay so. Other files that are in use
+    are then listed in `in_use`. The methods return whether they held more paths, in which case the
+    checkout must be planned again.
+    """
+
+    def __init__(self, replica: Replica, tip: Oid, *, may_start: bool) -> None:
+        self.held: dict[bytes, Oid | None] = {}
+        self.in_use: set[bytes] = set()
+        self._may_start = may_start
+        self._worktree = replica.worktree
+        self._cache = replica.stat_cache(replica.refs.position.commit)
+        self._held_before = TiedPaths(self._cache.held)
+        incoming = base_differences(replica.store, self._cache, tip, {}).found
+        self._incoming = {difference.path for difference in incoming}
+        self._hold(self._blocked(incoming))
+
+    def add_for_plan(self, update: FileUpdate) -> bool:
+        """Hold what is in the way of a plan, and the edits whose merge can't be written."""
+        if update.in_the_way:
+            return self._hold(filter(self._stays_in_the_way, update.in_the_way))
+        side_effects = [
+            Difference(path, before, after)
+            for path, _, before, after in update.replacements
+            if before != after and path not in self._incoming
+        ]
+        blocked = self._blocked(side_effects)
+        if not blocked:
+            return False
+        return self._hold(blocked) or self._hold(update.merged)
+
+    def add_for_error(self, error: OSError) -> bool:
+        """Hold the file of the working tree that could not be read or written."""
+        if not isinstance(error.filename, str | bytes):
+            return False
+        relative = os.fsencode(error.filename).partition(self._worktree.absolute(b""))[2]
+        return self._hold([relative.replace(os.sep.encode(), b"/")])
+
+    def _blocked(self, wanted: list[Difference]) -> list[bytes]:
+        obstacles = find_obstacles(self._worktree, self._cache, wanted)
+        for path, obstacle in obstacles.items():
+            if obstacle is Obstacle.IN_USE and not self._may_hold(path):
+                self.in_use.add(path)
+        return list(obstacles)
+
+    def _stays_in_the_way(self, path: bytes) -> bool:
+        """Return False for an edit that the next commit records, and so gets out of the way."""
+        if path in self._held_before or self._cache.get(path) is None:
+            return True
+        return file_has_markers(self._worktree, path)
+
+    def _may_hold(self, path: bytes) -> bool:
+        return self._may_start or path in self._held_before
+
+    def _hold(self, paths: Iterable[bytes]) -> bool:
+        new = tied_among(self._incoming - self.held.keys(), filter(self._may_hold, paths))
+        self.held.update({path: self._cache.commit_of(path) for path in new})
+        return bool(new)
+
+
+def hold_old_copies(replica: Replica, tx: Transaction, tip: Oid) -> None:
+    """Before the first checkout, hold each file that equals an old version on the commit of that.
+
+    Such a file is no edit then, and the checkout updates or removes it. This compares each commit
+    of the branch with its first parent, at worst.
+    """
+    store = replica.store
+    unknown = _files_unlike(replica, tip)
+    held: dict[bytes, Oid] = {}
+    unchanged: dict[bytes, tuple[File, File]] = {}  # so that `undo` doesn't remove them
+    for commit in replica.history.latest_first([tip]):
+        if not unknown:
+            break
+        parent = next(iter(store.commit(commit).parents), None)
+        for path, _, file in checkout_differences(store, parent, commit).found:
+            if file and file[1] == unknown.get(path) and not store.is_stub(file[1]):
+                del unknown[path]
+                held[path] = commit
+                unchanged[path] = file, file
+    if held:
+        with replica.ref_store.one_command():
+            refs = replace(tx.refs, held={**tx.refs.held, **held})
+            tx.commit(refs, "recognize old copies", FileUpdate([], unchanged))
+
+
+def _files_unlike(replica: Replica, tip: Oid) -> dict[bytes, Oid]:
+    """Return the oids of the new files whose content is not that of the tip."""
+    snapshot = WorktreeSnapshot(replica, None)
+    files = {}
+    for path, change in snapshot.changes.items():
+        if change.found is None:
+            continue
+        with suppress(OSError, ChangedWhileRead, PathUnknown):
+            oid = oid_of_file(snapshot.worktree, change.found)
+            at_tip = base_file(replica.store, tip, {}, path)
+            if at_tip is None or at_tip[1] != oid:
+                files[path] = oid
+    return files

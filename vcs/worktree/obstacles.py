@@ -1,0 +1,58 @@
+"""Find out why a file of the working tree must not be replaced now."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable
+from enum import Enum
+from functools import partial
+
+from pyvcs.objects.store.tree_files import Difference, File
+from pyvcs.worktree.changes import version_of
+from pyvcs.worktree.files import Worktree, WorktreeEntry, parts
+from pyvcs.worktree.ignore import Ignore, local_excludes
+from pyvcs.worktree.open_files import is_being_written, is_open_database
+from pyvcs.worktree.stat_cache import StatCache
+from pyvcs.worktree.unwanted_files import is_secret
+
+
+class Obstacle(Enum):
+    """Why a file is not updated. The value is what messages say."""
+
+    IN_USE = "a program has it open"
+    UNWRITABLE = "its folder is read-only"
+    OWN_FILE = "your own file is in its place"
+    OTHER = "it could not be replaced or merged"
+
+
+def find_obstacles(
+    worktree: Worktree, cache: StatCache, wanted: Iterable[Difference]
+) -> dict[bytes, Obstacle]:
+    """Return the obstacles to some changes by path, as far as they are known before writing."""
+    ignore = Ignore(worktree.read, partial(local_excludes, worktree.aside))
+    obstacles = {}
+    for path, _, after in wanted:
+        found = worktree.look(path)
+        if found and (is_open_database(worktree, path) or is_being_written(worktree, path)):
+            obstacles[path] = Obstacle.IN_USE
+        elif not _is_folder_writable(worktree, path):
+            obstacles[path] = Obstacle.UNWRITABLE
+        elif found and cache.get(path) is None:
+            # After a merge, the file would be tracked, and the next commit would publish it.
+            is_private = is_secret(path) or ignore.is_ignored(path, is_dir=False)
+            if is_private and not _has_version(worktree, found, after):
+                obstacles[path] = Obstacle.OWN_FILE
+    return obstacles
+
+
+def _has_version(worktree: Worktree, found: WorktreeEntry, version: File | None) -> bool:
+    try:
+        return version_of(worktree, found, version) == version
+    except PermissionError:
+        return False
+
+
+def _is_folder_writable(worktree: Worktree, path: bytes) -> bool:
+    folders = reversed(parts(path)[:-1])
+    nearest = next((folder for folder in folders if worktree.is_folder(folder)), b"")
+    return os.access(worktree.absolute(nearest), os.W_OK)
