@@ -37,6 +37,8 @@ KINDS = {
     "undo": "undo doesn't restore the state before a command",
     "redo": "redo doesn't restore the state before an undo",
     "half-done": "a command failed or was killed, but changed files or refs",
+    "replaced-in-use": "the watcher replaced a file that a program had open",
+    "held-back": "the watcher did not update files, although nothing was in their way",
     "dirty": "the files differ from the commit, although nothing was edited",
 }
 

@@ -21,7 +21,7 @@ from releases import Release, running_at
 from pyvcs.cli import exit_codes
 from pyvcs.cli.main import run
 from pyvcs.objects.kind import Mode
-from simulation import kill
+from simulation import kill, watcher
 from simulation.contents import File
 from simulation.faults import Fault
 from simulation.machine import AUTHOR, Machine
@@ -54,12 +54,9 @@ class Shell:
         """
         self.machine.seconds += 1
         line = ["-C", folder, *words]
-        if kill_at is None:
-            self.script.append(f"echo {stdin} | " * bool(stdin) + shlex.join(["pyvcs", *line]))
-            done = self._run(line, stdin)
-        else:
-            self.script.append(shlex.join([sys.executable, kill.__file__, str(kill_at), *line]))
-            done = self._in_fork(line, kill_at)
+        command = shlex.join([*_program(words, kill_at), *line])
+        self.script.append(f"echo {stdin} | {command}" if stdin else command)
+        done = self._run(line, stdin) if kill_at is None else self._in_fork(line, kill_at)
         self._note_exit(done)
         return _healthy(words[0], done)
 
@@ -161,13 +158,21 @@ def crash_is_fault(what: str) -> Iterator[None]:
         raise Fault("crash", f"{what}: {_described(error)}") from error
 
 
+def _program(words: Sequence[str], kill_at: int | None) -> list[str]:
+    """Return how a script starts a command."""
+    if watcher.AS_WATCHER in words:
+        search_path = f"PYTHONPATH={Path(__file__).parents[1]}"
+        return ["env", search_path, sys.executable, "-m", watcher.__name__, str(kill_at or 0)]
+    return ["pyvcs"] if kill_at is None else [sys.executable, kill.__file__, str(kill_at)]
+
+
 def _in_process(line: Sequence[str], stdin: str) -> Done:
     keyboard, sys.stdin = sys.stdin, io.TextIOWrapper(io.BytesIO(stdin.encode()))
     out, err = io.BytesIO(), io.BytesIO()
     streams = [io.TextIOWrapper(each, write_through=True) for each in (out, err)]
     try:
         with redirect_stdout(streams[0]), redirect_stderr(streams[1]):
-            code = run(line)
+            code = watcher.run(line) if watcher.AS_WATCHER in line else run(line)
     except Exception as error:  # noqa: BLE001 - any of them is a crash
         return Done(exit_codes.INTERNAL, err=_described(error))
     finally:

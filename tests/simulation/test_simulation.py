@@ -13,13 +13,13 @@ pytestmark = pytest.mark.skipif(not hasattr(os, "fork"), reason="the simulation 
 
 TESTS = Path(__file__).parents[1]
 
-PROFILES = 16
+PROFILES = 18
 """Seeds that differ by this number have the same profile, see `profiles.py`."""
 
 HOT = 1
 SERVER = 6
-WITH_EXTENSIONS = (4, 5, SERVER, 12, 14)
-"""The profiles with live documents or a server."""
+WITH_EXTENSIONS = (4, 5, SERVER, 12, 14, 16, 17)
+"""The profiles with live documents, a server or a watcher."""
 
 SEEDS = [
     pytest.param(seed, marks=pytest.mark.extension) if seed in WITH_EXTENSIONS else seed

@@ -95,6 +95,10 @@ def check_survivors(
 ) -> None:
     """Check that a working tree holds all tokens that it held, unless somebody removed them."""
     gone = before.held - after.held - world.model.removed
+    if after.waiting:  # a token may be on its way into a file that is not written yet
+        gone -= world.versions[after.refs.position.commit].held - after.committed.held
+    if before.waiting:  # such a file may still be that of another branch
+        gone -= before.committed.held - world.versions[before.refs.position.commit].held
     for name in set(after.refs.stashes).difference(before.refs.stashes):
         gone -= world.versions[after.refs.tips[name]].held
     if lost := gone & before.uncommitted:

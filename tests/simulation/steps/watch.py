@@ -1,0 +1,106 @@
+"""Take rounds of the watcher, while files are in use or unwritable."""
+
+from __future__ import annotations
+
+import os
+import shlex
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+from unwritable import unwritable
+
+from simulation.checks.command import Outcome, check_outcome, run
+from simulation.checks.sharing import exchanging, note_received
+from simulation.steps.files import edit_file
+from simulation.watcher import AS_WATCHER
+from simulation.world import World
+
+_KILLED = 0.2
+"""The share of commits and syncs that get a moment to be killed at."""
+
+
+def watch_round(world: World, name: str) -> None:
+    """Commit the edits, unless they have not settled yet, and sync."""
+    if world.chance(0.7):
+        _commit(world, name)
+    _sync(world, name, world.other(name), _path_to_block(world, name))
+
+
+def arrive_at_blocked_file(world: World, name: str) -> None:
+    """Let another watcher send an edit of a file that can't be replaced here."""
+    sender = world.other(name)
+    if path := world.choose_path(world.state(sender).files):
+        edit_file(world, sender, path)
+        _commit(world, sender)
+        _sync(world, name, sender, path)
+
+
+def edit_held_file(world: World, name: str) -> None:
+    state = world.state(name)
+    if path := world.choose_path(state.waiting & state.files.keys()):
+        edit_file(world, name, path)
+        _commit(world, name)
+
+
+def _commit(world: World, name: str) -> None:
+    outcome = _run(world, name, "commit", AS_WATCHER)
+    check_outcome(world, name, outcome)
+
+
+def _sync(world: World, name: str, peer: str, blocked: str | None) -> None:
+    theirs = world.state(peer)
+    with exchanging(world, name, peer):
+        with _blocking(world, name, blocked) as is_blocked:
+            outcome = _run(world, name, "sync", AS_WATCHER, f"../{peer}")
+        _check_arrivals(world, outcome, blocked if is_blocked else None)
+        check_outcome(world, name, outcome)
+        note_received(world, peer, theirs, world.state(peer))
+
+
+def _run(world: World, name: str, *words: str) -> Outcome:
+    if world.chance(_KILLED):
+        world.kill_at = world.random.randint(1, world.random.choice([20, 70]))
+    return run(world, name, *words)
+
+
+def _path_to_block(world: World, name: str) -> str | None:
+    state = world.state(name)
+    if world.chance(0.3):
+        return None
+    return world.choose_path(state.waiting) or world.choose_path(state.files)
+
+
+@contextmanager
+def _blocking(world: World, name: str, path: str | None) -> Iterator[bool]:
+    """Keep a file open, or protect it or its folder. Yield whether it is blocked."""
+    file = Path(name, path or "")
+    script = world.shell.script
+    if file.is_symlink() or not file.is_file():
+        yield False
+    elif world.chance(0.5):
+        script.append(f"exec 3>> {shlex.quote(os.fspath(file))}")
+        with file.open("ab"):
+            yield sys.platform == "linux"
+        script.append("exec 3>&-")
+    else:
+        protected = world.random.choice([file, file.parent])
+        script.append(shlex.join(["chattr", "+i", os.fspath(protected)]))
+        with unwritable(protected) as is_protected:
+            yield is_protected
+        script.append(shlex.join(["chattr", "-i", os.fspath(protected)]))
+
+
+def _check_arrivals(world: World, outcome: Outcome, blocked: str | None) -> None:
+    """Check that a blocked file stays as it is, and that it stops nothing else."""
+    before = outcome.before
+    after = outcome.after
+    if blocked is not None and after.files.get(blocked) != before.files[blocked]:
+        world.fault("replaced-in-use", blocked)
+    if not outcome.has_run or before.with_markers or after.refs.is_orphaned:
+        return
+    if after.refs.is_behind and before.edited_paths <= before.waiting:
+        world.fault("held-back", "the whole working tree")
+    if blocked is None and after.waiting and after.refs.position.branch is not None:
+        world.fault("held-back", sorted(after.waiting))

@@ -1,0 +1,54 @@
+"""The two halves of a round of `pyvcs watch` as commands, without its thread and its pauses.
+
+    python -m simulation.watcher N -C FOLDER commit --as-watcher
+    python -m simulation.watcher N -C FOLDER sync --as-watcher ADDRESS
+
+The process is killed before its n-th call that writes; with 0, never.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Sequence
+
+from pyvcs.cli import exit_codes
+from pyvcs.cli.format.status import sync_warnings
+from pyvcs.cli.session import Session
+from pyvcs.errors import Refused
+from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
+from simulation.kill import kill_at
+
+AS_WATCHER = "--as-watcher"
+
+
+def run(line: Sequence[str]) -> int:
+    """Run one of the two commands, and return its exit code."""
+    _, folder, command, *_ = line
+    with Replica.open(folder, search=False) as replica:
+        if command == "commit":
+            return _commit(replica, folder)
+        report = sync(replica, os.path.abspath(os.path.join(folder, line[-1])), hold=True)
+        sys.stderr.write("\n".join([*sync_warnings(replica, report), *report.notes]))
+    return exit_codes.DONE
+
+
+def _commit(replica: Replica, folder: str) -> int:
+    from pyvcs.cli.service.auto_commit import auto_committer  # most profiles need no extension
+
+    session = Session(folder)
+    committer = auto_committer(session, verify=False)
+    try:
+        committer.poll(replica)
+        committer.poll(replica)  # the edits have settled now
+    except Refused:
+        return exit_codes.REFUSED
+    finally:
+        session.close()
+    return exit_codes.DONE
+
+
+if __name__ == "__main__":
+    kill_at(int(sys.argv[1]))
+    sys.exit(run(sys.argv[2:]))
