@@ -14,9 +14,9 @@ from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
 from pyvcs.worktree.changes import oid_of_file
-from pyvcs.worktree.held_files import TiedPaths, base_file, tied_among
+from pyvcs.worktree.held_files import Base, TiedPaths, base_differences, base_file, tied_among
 from pyvcs.worktree.obstacles import Obstacle, find_obstacles
-from pyvcs.worktree.plan_checkout import base_differences, file_has_markers
+from pyvcs.worktree.plan_checkout import file_has_markers
 from pyvcs.worktree.repeated_folders import checkout_differences
 from pyvcs.worktree.update import FileUpdate
 
@@ -36,7 +36,7 @@ class Holds:
         self._worktree = replica.worktree
         self._cache = replica.stat_cache(replica.refs.position.commit)
         self._held_before = TiedPaths(self._cache.held)
-        incoming = base_differences(replica.store, self._cache, tip, {}).found
+        incoming = base_differences(replica.store, self._cache.base, Base(tip, {})).found
         self._incoming = {difference.path for difference in incoming}
         self._hold(self._blocked(incoming))
 

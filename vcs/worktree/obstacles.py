@@ -7,10 +7,12 @@ from collections.abc import Iterable
 from enum import Enum
 from functools import partial
 
+from pyvcs.errors import ChangedWhileRead
 from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.worktree.changes import version_of
 from pyvcs.worktree.files import Worktree, WorktreeEntry, parts
 from pyvcs.worktree.ignore import Ignore, local_excludes
+from pyvcs.worktree.kept_ignored import KeptIgnored
 from pyvcs.worktree.open_files import is_being_written, is_open_database
 from pyvcs.worktree.stat_cache import StatCache
 from pyvcs.worktree.unwanted_files import is_secret
@@ -30,25 +32,30 @@ def find_obstacles(
 ) -> dict[bytes, Obstacle]:
     """Return the obstacles to some changes by path, as far as they are known before writing."""
     ignore = Ignore(worktree.read, partial(local_excludes, worktree.aside))
+    kept = KeptIgnored(worktree)
+
+    def is_private(path: bytes) -> bool:
+        return is_secret(path) or ignore.is_ignored(path, is_dir=False) or kept.hides(path)
+
     obstacles = {}
     for path, _, after in wanted:
         found = worktree.look(path)
+        is_untracked = found is not None and cache.get(path) is None
+        if found and is_untracked and _has_version(worktree, found, after):
+            continue
         if found and (is_open_database(worktree, path) or is_being_written(worktree, path)):
             obstacles[path] = Obstacle.IN_USE
         elif not _is_folder_writable(worktree, path):
             obstacles[path] = Obstacle.UNWRITABLE
-        elif found and cache.get(path) is None:
-            # After a merge, the file would be tracked, and the next commit would publish it.
-            is_private = is_secret(path) or ignore.is_ignored(path, is_dir=False)
-            if is_private and not _has_version(worktree, found, after):
-                obstacles[path] = Obstacle.OWN_FILE
+        elif is_untracked and is_private(path):
+            obstacles[path] = Obstacle.OWN_FILE  # after a merge, the next commit would publish it
     return obstacles
 
 
 def _has_version(worktree: Worktree, found: WorktreeEntry, version: File | None) -> bool:
     try:
         return version_of(worktree, found, version) == version
-    except PermissionError:
+    except (PermissionError, ChangedWhileRead):
         return False
 
 

@@ -9,17 +9,18 @@ import os
 import re
 import shlex
 from collections import Counter
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from itertools import islice
+from typing import Any
 
 from pyvcs.merge.file_format import is_binary
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import Difference, File, commit_differences
-from pyvcs.refs.ref_codec import decode_position
+from pyvcs.refs.ref_codec import decode_held, decode_position
 from pyvcs.replica import Replica
+from pyvcs.worktree.held_files import Base, base_differences
 from pyvcs.worktree.path_text import path_text
-from pyvcs.worktree.repeated_folders import checkout_differences
 
 RECENT_MS = 60 * 60 * 1000
 """For this long, a change counts as one that has just arrived."""
@@ -65,11 +66,15 @@ def _recent_arrivals(replica: Replica) -> Iterator[Difference]:
         if operation.milliseconds < oldest_ms:
             return
         if operation.command.startswith("follow ") and "head" in operation.before:
-            before = decode_position(operation.before["head"]).commit
-            after = decode_position(operation.after["head"]).commit
-            if before is not None:
-                differences, _ = checkout_differences(replica.store, before, after)
+            before = _base(operation.before["head"])
+            after = _base(operation.after["head"])
+            if before.commit is not None:
+                differences, _ = base_differences(replica.store, before, after)
                 yield from differences
+
+
+def _base(head: Mapping[str, Any]) -> Base:
+    return Base(decode_position(head).commit, decode_held(head))
 
 
 def _is_stale(objects: ObjectReader, *, old: File, arrived: File, saved: File) -> bool:

@@ -151,6 +151,17 @@ def test_your_private_file_is_neither_merged_nor_sent(machines: Machines, name: 
     assert machines.there.read(name) == '{"port": 2}'
 
 
+def test_a_file_stays_private_after_its_ignore_rule_is_gone(machines: Machines) -> None:
+    machines.there.commit("ignore", {".pyvcsignore": "own.json\n"})
+    machines.round()
+    machines.here.write("own.json", '{"password": 1}')
+    machines.there.commit("share", {".pyvcsignore": "", "own.json": '{"port": 2}'})
+    for _ in range(3):
+        machines.round()
+    assert machines.held() == ["own.json"]
+    assert machines.there.read("own.json") == '{"port": 2}'
+
+
 def database(terminal: Terminal) -> closing[sqlite3.Connection]:
     return closing(sqlite3.connect(terminal.folder / "books.db", isolation_level=None))
 
