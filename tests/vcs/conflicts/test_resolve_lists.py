@@ -122,13 +122,13 @@ def cards(*names: str) -> str:
     return json.dumps([{"id": name[0], "title": name} for name in names])
 
 
-@pytest.mark.parametrize(("take", "names"), [("ours", "axb"), ("theirs", "ba")])
-def test_an_insertion_between_two_cards_that_the_other_side_swapped_needs_a_review(
+@pytest.mark.parametrize(("take", "names"), [("ours", "axb"), ("theirs", "bax")])
+def test_an_insertion_between_two_cards_that_the_other_side_swapped_is_about_order(
     tmp_path: Path, take: Answer, names: str
 ) -> None:
     base, ours, theirs = cards(*"ab"), cards(*"axb"), cards(*"ba")
     replica = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
-    assert [item.kind for item in open_conflicts(replica)] == ["review"]
+    assert [item.kind for item in open_conflicts(replica)] == ["order"]
     assert sorted(card["id"] for card in json.loads(files_in(tmp_path)["l.json"])) == list("abx")
     resolve(replica, b"l.json", take=take)
     assert files_in(tmp_path)["l.json"].decode() == cards(*names)
@@ -159,3 +159,12 @@ def test_a_table_stays_without_its_last_key(tmp_path: Path) -> None:
     )
     merged_branches(tmp_path, {"l.toml": base}, {"l.toml": ours}, {"l.toml": theirs})
     assert files_in(tmp_path)["l.toml"] == b"[a]\n\n[b]\nn = 1\n"
+
+
+@pytest.mark.parametrize("take", ["ours", "theirs"])
+def test_a_review_of_the_order_alone_keeps_a_new_card(tmp_path: Path, take: Answer) -> None:
+    base, ours, theirs = cards(*"abc"), cards(*"ca"), cards(*"cxab")
+    replica = merged_branches(tmp_path, {"l.json": base}, {"l.json": ours}, {"l.json": theirs})
+    assert [item.kind for item in open_conflicts(replica)] == ["review"]
+    assert resolve(replica, b"l.json", take=take).left == ()
+    assert files_in(tmp_path)["l.json"].decode() == cards(*"cxa")
