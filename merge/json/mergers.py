@@ -86,7 +86,7 @@ def _larger_or_smaller(ours: Json, theirs: Json, *, larger: bool) -> SideValue:
     if one is None or other is None:
         return ABSENT
     if one == other:  # the same number, written differently
-        return max(ours, theirs, key=repr)
+        return max(ours, theirs, key=ascii)
     return ours if (one > other) is larger else theirs
 
 
@@ -167,7 +167,7 @@ def _items(versions: Iterable[dict[str, Json]], part: str) -> list[Json]:
 def _by_key(items: Iterable[Json], keys: ValueKeys) -> dict[Hashable, Json]:
     """Return the items by value; the choice between equal ones doesn't depend on the sides."""
     found: dict[Hashable, Json] = {}
-    for item in sorted(items, key=repr):
+    for item in sorted(items, key=ascii):
         found.setdefault(keys.of(item), item)
     return {keys.of(item): found[keys.of(item)] for item in items}
 

@@ -114,7 +114,7 @@ def _codec(content: bytes) -> str:
 
 def merge_setting(base: T, ours: T, theirs: T) -> T:
     """Return the setting of the side that changed it; if both did, the one that sorts last."""
-    return ours if theirs == base else theirs if ours == base else max(ours, theirs, key=repr)
+    return ours if theirs == base else theirs if ours == base else max(ours, theirs, key=ascii)
 
 
 def _endings_in(version: bytes, lines: list[bytes]) -> list[bytes]:

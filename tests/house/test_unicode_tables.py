@@ -86,6 +86,8 @@ def questions(nodes: list[ast.AST]) -> Iterator[tuple[int, str]]:
         elif isinstance(node, ast.Constant) and isinstance(node.value, str):
             if CLASSES.search(node.value) and id(node) not in ascii_only | docstrings:
                 yield node.lineno, repr(node.value)
+        elif isinstance(node, ast.keyword) and ast.unparse(node) == "key=repr":
+            yield node.lineno, "key=repr"  # unlike `ascii`, it escapes only what is not printable
         elif isinstance(node, ast.Import | ast.ImportFrom) and OWN_VERSION.search(
             ast.unparse(node)
         ):
@@ -105,6 +107,7 @@ def test_nothing_that_replicas_share_depends_on_tables_of_the_interpreter() -> N
         "import re\nWORD = re.compile(r'\\w+')\n",
         "def f() -> None:\n    import unicodedata\n",
         "from unicodedata import normalize\n",
+        "FIRST = min('ab', key=repr)\n",
     ],
 )
 def test_a_planted_question_is_found(source: str, tmp_path: Path) -> None:
