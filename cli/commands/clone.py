@@ -50,7 +50,7 @@ def clone_command(session: Session, source: str, directory: str | None, bare: bo
         info(f"warning: {warning}")
     write(f"Cloned into {replica.root or replica.directory}")
     unresolved = conflicts(replica) if tip(replica) else ()
-    for line in conflict_lines(unresolved):
+    for line in conflict_lines(replica, unresolved, tip(replica)):
         write_warning(f"Conflict: {line}")
     write_notes(replica.take_notes())
     return CONFLICTS if unresolved or has_legacy_tip(replica) else DONE

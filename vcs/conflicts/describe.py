@@ -91,7 +91,7 @@ def describe_conflicts(
         elif conflict.form is Form.LINES:
             suggestion = suggest_lines(conflict.path, conflict.file)
         elif conflict.form is Form.COPY and commit is not None:
-            conflict = _with_labels(replica, conflict, commit)
+            conflict = with_copy_labels(replica, conflict, commit)
         writers = [replace(side, label=without_heads(side.label)) for side in conflict.place.sides]
         sides = tuple(
             SideDetails(
@@ -118,7 +118,7 @@ def _readable(conflict: Conflict, document: SideValue, content: bytes) -> bytes:
     return encode_value([items[index] for index in indices])
 
 
-def _with_labels(replica: Replica, copy: Conflict, commit: Oid) -> Conflict:
+def with_copy_labels(replica: Replica, copy: Conflict, commit: Oid) -> Conflict:
     """Label a file and its copy with the commits that wrote them, which a copy can't store."""
     store = replica.store
 

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from pyvcs.merge.conflicts.conflict import Conflict, ConflictSide, Form
 from pyvcs.merge.conflicts.labels import Origin, parse_label
 from pyvcs.merge.result import ConflictKind
-from pyvcs.worktree.path_text import path_text, printable
+from pyvcs.worktree.path_text import path_text, printable, quoted_path
 
 
 def conflict_sentence(conflict: Conflict) -> str:
@@ -66,7 +66,8 @@ def _about_content(conflict: Conflict) -> str:
 def _about_paths(conflict: Conflict) -> str:
     path = path_text(conflict.path)
     old = path_text(conflict.place.base or conflict.path)
-    hidden = path_text(conflict.place.sides[1].content or conflict.path)
+    wanted = conflict.place.sides[1].content or conflict.path
+    name = quoted_path(wanted.rpartition(b"/")[2])  # from inside that folder, its path would be "."
     everybody = _everybody(conflict)
     match conflict.kind:
         case ConflictKind.MODIFY_DELETE:
@@ -74,10 +75,10 @@ def _about_paths(conflict: Conflict) -> str:
         case ConflictKind.RENAME_DELETE:
             return _against_deletion(conflict, f"renamed {old} to {path}")
         case ConflictKind.RENAME_RENAME:
-            return f"{everybody} renamed {old}, one to {path} and one to {hidden}"
+            return f"{everybody} renamed {old}, one to {path} and one to {path_text(wanted)}"
         case ConflictKind.FILE_DIRECTORY:
-            return f"{everybody} used the name {hidden}, one for a folder; the file is now {path}"
-    return f"{everybody} used the name {hidden}; one of the two is now {path}"
+            return f"{everybody} used the name {name}, one for a folder; the file is now {path}"
+    return f"{everybody} used the name {name}; one of the two is now {path}"
 
 
 def _against_deletion(conflict: Conflict, change: str) -> str:
