@@ -244,3 +244,35 @@ def test_a_merge_tool_gets_the_edits_that_were_made_since(terminal: Terminal) ->
     terminal.write("t.txt", terminal.read("t.txt") + "later\n")
     terminal.run("resolve", "t.txt", "--tool", 'cp "$OURS" "$MERGED"')
     assert terminal.read("t.txt") == "B\nlater\n"
+
+
+def test_the_hint_for_markers_without_a_conflict_file_works(
+    terminal: Terminal, tmp_path: Path
+) -> None:
+    (tmp_path / "here" / "x.json.conflict").unlink()
+    refused = terminal.run("commit", "-m", "too early", "x.json", check=False)
+    assert "edit the file until they are gone" in refused.err
+    assert "pyvcs resolve" not in refused.err
+    terminal.write("x.json", '{"v": 3}\n')
+    terminal.run("commit", "-m", "edited", "x.json")
+
+
+def _with_two_branches(folder: Path, *, ours: dict[str, str], theirs: dict[str, str]) -> Terminal:
+    terminal = Terminal.init(folder)
+    terminal.commit("base", {"logo": "\0"})
+    terminal.run("switch", "-c", "topic")
+    terminal.commit("theirs", theirs)
+    terminal.run("switch", "main")
+    terminal.commit("ours", ours)
+    return terminal
+
+
+def test_a_merge_says_who_changed_a_binary_file(tmp_path: Path) -> None:
+    terminal = _with_two_branches(tmp_path, ours={"logo": "\0a"}, theirs={"logo": "\0b"})
+    assert "Two commits by Ada changed logo" in terminal.run("merge", "topic", check=False).out
+
+
+def test_a_contested_folder_is_named_from_inside(tmp_path: Path) -> None:
+    terminal = _with_two_branches(tmp_path, ours={"plan/a": "a\n"}, theirs={"plan": "b\n"})
+    terminal.run("merge", "topic", check=False)
+    assert "used the name plan," in terminal.run("-C", "plan", "conflicts", check=False).out
