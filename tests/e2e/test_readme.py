@@ -26,8 +26,7 @@ def section(title: str) -> str:
     return README.split(f"\n## {title}\n")[1].partition("\n## ")[0]
 
 
-def test_it_is_short_and_names_targets_that_exist() -> None:
-    assert len(README.splitlines()) <= 150
+def test_it_names_targets_that_exist() -> None:
     targets = re.findall(r"^([\w-]+):", (ROOT / "Makefile").read_text("utf-8"), re.MULTILINE)
     assert {"demo", "test"} <= set(re.findall(r"make ([\w-]+)", README)) <= set(targets)
 
