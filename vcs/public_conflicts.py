@@ -7,7 +7,6 @@ from functools import cache
 from typing import Any
 
 from pyvcs.conflicts.describe import ConflictDetails, describe_conflicts
-from pyvcs.conflicts.our_side import commits_of_side
 from pyvcs.errors import InvalidValue
 from pyvcs.merge.api.result import Conflict, Side, SideName, answer_value, side_index
 from pyvcs.merge.conflicts.conflict import Conflict as StoredConflict
@@ -22,6 +21,7 @@ from pyvcs.objects.arguments import check_type, path_str
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at
 from pyvcs.operations.commit_answer import conflict_id
+from pyvcs.queries.side_commits import commits_of_side
 from pyvcs.replica import Replica
 from pyvcs.results import public_commit
 

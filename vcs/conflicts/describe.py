@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from functools import cache
 from typing import Any
 
-from pyvcs.conflicts.our_side import commits_of_side, our_sides
+from pyvcs.conflicts.our_side import our_sides
 from pyvcs.conflicts.sentences import conflict_sentence
 from pyvcs.conflicts.suggested import text_suggestion, value_suggestion
 from pyvcs.merge.conflicts.conflict import Conflict, Form
@@ -21,6 +21,7 @@ from pyvcs.merge.result import ConflictKind, Suggestion
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at, file_at
 from pyvcs.queries.revision import Revision, resolve_commit
+from pyvcs.queries.side_commits import commits_of_side
 from pyvcs.replica import Replica
 from pyvcs.worktree.marked_files import unmarked_content
 

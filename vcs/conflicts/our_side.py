@@ -3,19 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
-from contextlib import suppress
 from itertools import islice
 
 from pyvcs.conflicts import open_conflicts
 from pyvcs.conflicts.uncommitted_side import is_own_edit, is_uncommitted
-from pyvcs.errors import PyvcsError
-from pyvcs.merge.conflicts.conflict import Conflict, ConflictSide, Form
+from pyvcs.merge.conflicts.conflict import Conflict, Form
 from pyvcs.merge.conflicts.labels import commit_prefixes
 from pyvcs.merge.conflicts.names import parse_conflict_name, short_id
 from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences, content_at, file_at
-from pyvcs.queries.revision import resolve_commit
+from pyvcs.queries.side_commits import commits_of_side
 from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.replica import Replica
 
@@ -40,15 +38,6 @@ def our_sides(replica: Replica, conflicts: Collection[Conflict]) -> list[int | N
         if index is None and stepped_aside and conflict.path in our_files:
             ours[conflict] = _WANTS_THE_NAME
     return [ours[conflict] for conflict in conflicts]
-
-
-def commits_of_side(replica: Replica, side: ConflictSide) -> list[Oid]:
-    """Return the commits that the label of a side names, as far as this replica has them."""
-    commits = []
-    for prefix in commit_prefixes(side.label):
-        with suppress(PyvcsError):
-            commits.append(resolve_commit(replica, prefix))
-    return commits
 
 
 def _our_edits(replica: Replica, conflicts: Collection[Conflict]) -> set[str]:

@@ -276,3 +276,14 @@ def test_a_contested_folder_is_named_from_inside(tmp_path: Path) -> None:
     terminal = _with_two_branches(tmp_path, ours={"plan/a": "a\n"}, theirs={"plan": "b\n"})
     terminal.run("merge", "topic", check=False)
     assert "used the name plan," in terminal.run("-C", "plan", "conflicts", check=False).out
+
+
+@pytest.mark.parametrize("blamed", [["t.txt"], ["x.json", "--pointer", "/v"]])
+@pytest.mark.parametrize(("side", "subject"), [("--ours", "only one"), ("--theirs", "two of them")])
+def test_blame_names_the_writer_of_the_side_that_was_taken(
+    terminal: Terminal, blamed: list[str], side: str, subject: str
+) -> None:
+    terminal.run("resolve", ".", side)
+    terminal.run("commit", "-m", "resolve")
+    [found] = json.loads(terminal.run("blame", *blamed, "--json").out)
+    assert found["subject"] == subject
