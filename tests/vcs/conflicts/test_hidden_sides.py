@@ -10,6 +10,7 @@ import pytest
 
 from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.errors import Refused
+from pyvcs.objects.commit import Identity
 from pyvcs.operations.branch import switch
 from pyvcs.operations.commit import Contents, commit_worktree
 from pyvcs.operations.merge import merge
@@ -53,6 +54,29 @@ def test_a_cherry_pick_in_conflict_does_not_replace_your_value(
     merge(replica, "second")
     [conflict] = conflicts(replica)
     assert sorted(conflict.place.contents) == [b'"juice"', b'"soup"', b'"tea"']
+
+
+@pytest.mark.parametrize(("adder", "stays"), [("Bob", True), ("Ann", False)])
+def test_a_writer_replaces_their_side_only_if_all_that_is_new_in_it_is_theirs(
+    replica: Replica, tmp_path: Path, adder: str, stays: bool
+) -> None:
+    def write(name: str, *drinks: str) -> None:
+        (tmp_path / "menu.json").write_text(json.dumps({"drinks": drinks}))
+        commit_worktree(replica, "edit", author=Identity(name, "team@example.org"))
+
+    write("Ann", "milk")
+    switch(replica, "topic", create=True)
+    write("Cem", "tea")
+    switch(replica, "main")
+    write(adder, "beer")
+    write("Ann", "beer", "cider")
+    merge(replica, "topic")
+    assert "beer" not in (tmp_path / "menu.json").read_text()
+    write("Ann", "juice", "soup")
+    switch(replica, "topic")
+    write("Cem", "water")
+    merge(replica, "main")
+    assert ("beer" in (tmp_path / "menu.json.conflict").read_text()) == stays
 
 
 def test_one_undo_takes_back_a_commit_that_moved_a_conflict_file(
