@@ -7,7 +7,7 @@ from contextlib import contextmanager, suppress
 
 from pyvcs.conflicts.answers import by_conflict_file, conflict_file_of
 from pyvcs.conflicts.open_conflicts import open_conflicts, still_has_markers
-from pyvcs.conflicts.our_side import our_sides
+from pyvcs.conflicts.our_side import closest_sides
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.errors import MarkersTooLong, Refused
 from pyvcs.merge.conflicts.conflict import Conflict, Form
@@ -48,12 +48,12 @@ def _warn_of_unmarked(files: PlannedFiles, path: bytes, conflicts: Iterable[Conf
 def plan_markers(files: PlannedFiles, conflicts: Iterable[Conflict]) -> None:
     """Plan markers for conflicts in lines and values, with our side on top.
 
-    If no side is ours, the shown one is on top. A file that has markers already is skipped.
+    If no side is ours, the closest one is on top. A file that has markers already is skipped.
     """
     markable = [conflict for conflict in conflicts if conflict.form in (Form.LINES, Form.VALUES)]
     ours_by_path: dict[bytes, dict[Conflict, int]] = {}
-    for conflict, index in zip(markable, our_sides(files.replica, markable), strict=True):
-        ours_by_path.setdefault(conflict.path, {})[conflict] = index or 0
+    for conflict, index in zip(markable, closest_sides(files.replica, markable), strict=True):
+        ours_by_path.setdefault(conflict.path, {})[conflict] = index
     for path, ours in ours_by_path.items():
         content = files.read(path)
         if content is None or has_markers(content):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Sequence
 from itertools import islice
 
@@ -38,6 +39,34 @@ def our_sides(replica: Replica, conflicts: Collection[Conflict]) -> list[int | N
         if index is None and stepped_aside and conflict.path in our_files:
             ours[conflict] = _WANTS_THE_NAME
     return [ours[conflict] for conflict in conflicts]
+
+
+def closest_sides(replica: Replica, conflicts: Collection[Conflict]) -> list[int]:
+    """Return for each conflict the index of our side, or else of the one most like what we had.
+
+    If somebody went on with our change, the side is theirs, but it still has our work.
+    """
+    checked_out = _checked_out(replica) if conflicts else []
+    return [
+        _most_familiar_side(replica, conflict, checked_out) if index is None else index
+        for conflict, index in zip(conflicts, our_sides(replica, conflicts), strict=True)
+    ]
+
+
+def _most_familiar_side(replica: Replica, conflict: Conflict, checked_out: Sequence[Oid]) -> int:
+    """Return the first side with the most new words that our file had before the conflict."""
+    store = replica.store
+    before = next((oid for oid in checked_out if not _has_conflict(replica, oid, conflict)), None)
+    if before is None:
+        return 0
+    our_content = content_at(store, store.commit(before).tree, conflict.path) or b""
+    our_words = _words(our_content) - _words(conflict.place.base)
+    counts = [len(our_words & _words(content)) for content in conflict.place.contents]
+    return counts.index(max(counts))
+
+
+def _words(content: bytes) -> set[str]:
+    return set(re.findall(r"\w+", content.decode(errors="replace")))
 
 
 def _our_edits(replica: Replica, conflicts: Collection[Conflict]) -> set[str]:

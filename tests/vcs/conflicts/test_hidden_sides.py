@@ -14,12 +14,14 @@ from pyvcs.objects.commit import Identity
 from pyvcs.operations.branch import switch
 from pyvcs.operations.commit import Contents, commit_worktree
 from pyvcs.operations.merge import merge
+from pyvcs.operations.resolve import edit_conflicts
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick
 from pyvcs.operations.rewrite.stash import stash
 from pyvcs.operations.status import status
 from pyvcs.operations.undo import redo, undo
 from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
 from pyvcs.sync.sync import sync
 from pyvcs.worktree.changes import Change
 
@@ -77,6 +79,28 @@ def test_a_writer_replaces_their_side_only_if_all_that_is_new_in_it_is_theirs(
     write("Cem", "water")
     merge(replica, "main")
     assert ("beer" in (tmp_path / "menu.json.conflict").read_text()) == stays
+
+
+@pytest.mark.parametrize("rival", ["beer", "water"])
+def test_between_two_colleagues_the_side_that_continues_your_work_is_on_top(
+    replica: Replica, tmp_path: Path, tmp_path_factory: pytest.TempPathFactory, rival: str
+) -> None:
+    def colleague_saves(drink: str) -> str:
+        folder = tmp_path_factory.mktemp("colleague")
+        with clone(tmp_path, folder) as colleague:
+            (folder / "menu.json").write_text(json.dumps({"drink": drink}))
+            commit_worktree(colleague, drink, author=Identity("Bob", "bob@example.org"))
+        return str(folder)
+
+    save(replica, tmp_path, "milk")
+    unaware = colleague_saves(rival)
+    save(replica, tmp_path, "tea")
+    with Replica.open(colleague_saves("tea with lemon")) as colleague:
+        sync(colleague, unaware)
+        sync(replica, colleague)
+    edit_conflicts(replica)
+    text = (tmp_path / "menu.json").read_text()
+    assert text.index("tea with lemon") < text.index(rival)
 
 
 def test_one_undo_takes_back_a_commit_that_moved_a_conflict_file(
