@@ -123,13 +123,13 @@ def test_each_side_of_a_move_has_all_items(side: str) -> None:
 
 
 @pytest.mark.parametrize("side", ["ours", "theirs"])
-def test_a_move_to_where_the_other_side_inserts_offers_both_lists(side: str) -> None:
+def test_a_move_to_where_the_other_side_inserts_keeps_the_new_item(side: str) -> None:
     versions = {"base": "abcdef", "ours": "abcdefx", "theirs": "bcdefa"}
     texts = [write_yaml({"l": [{"id": name} for name in names]}, 0) for names in versions.values()]
     done = merge("a.yaml", texts)
-    assert [conflict.kind for conflict in done.merged.conflicts] == ["review"]
+    assert [conflict.kind for conflict in done.merged.conflicts] == ["order"]
     items: Any = resolve_pointer(read_document(b"a.yaml", accept(done.content, side)), "/l")
-    assert "".join(item["id"] for item in items) == versions[side]
+    assert "".join(item["id"] for item in items) == {"ours": "abcdefx", "theirs": "bcdefax"}[side]
 
 
 def cell(name: str, source: str, **metadata: Any) -> dict[str, Any]:
