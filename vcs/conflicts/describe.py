@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from functools import cache
 from typing import Any
 
-from pyvcs.conflicts.our_side import commits_of_side, our_sides
+from pyvcs.conflicts.our_side import our_sides
 from pyvcs.conflicts.sentences import conflict_sentence
 from pyvcs.conflicts.suggested import text_suggestion, value_suggestion
 from pyvcs.merge.conflicts.conflict import Conflict, Form
@@ -21,6 +21,7 @@ from pyvcs.merge.result import ConflictKind, Suggestion
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at, file_at
 from pyvcs.queries.revision import Revision, resolve_commit
+from pyvcs.queries.side_commits import commits_of_side
 from pyvcs.replica import Replica
 from pyvcs.worktree.marked_files import unmarked_content
 
@@ -91,7 +92,7 @@ def describe_conflicts(
         elif conflict.form is Form.LINES:
             suggestion = suggest_lines(conflict.path, conflict.file)
         elif conflict.form is Form.COPY and commit is not None:
-            conflict = _with_labels(replica, conflict, commit)
+            conflict = with_copy_labels(replica, conflict, commit)
         writers = [replace(side, label=without_heads(side.label)) for side in conflict.place.sides]
         sides = tuple(
             SideDetails(
@@ -118,7 +119,7 @@ def _readable(conflict: Conflict, document: SideValue, content: bytes) -> bytes:
     return encode_value([items[index] for index in indices])
 
 
-def _with_labels(replica: Replica, copy: Conflict, commit: Oid) -> Conflict:
+def with_copy_labels(replica: Replica, copy: Conflict, commit: Oid) -> Conflict:
     """Label a file and its copy with the commits that wrote them, which a copy can't store."""
     store = replica.store
 

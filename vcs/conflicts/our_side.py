@@ -2,20 +2,19 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Sequence
-from contextlib import suppress
 from itertools import islice
 
 from pyvcs.conflicts import open_conflicts
 from pyvcs.conflicts.uncommitted_side import is_own_edit, is_uncommitted
-from pyvcs.errors import PyvcsError
-from pyvcs.merge.conflicts.conflict import Conflict, ConflictSide, Form
+from pyvcs.merge.conflicts.conflict import Conflict, Form
 from pyvcs.merge.conflicts.labels import commit_prefixes
 from pyvcs.merge.conflicts.names import parse_conflict_name, short_id
 from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences, content_at, file_at
-from pyvcs.queries.revision import resolve_commit
+from pyvcs.queries.side_commits import commits_of_side
 from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.replica import Replica
 
@@ -42,13 +41,32 @@ def our_sides(replica: Replica, conflicts: Collection[Conflict]) -> list[int | N
     return [ours[conflict] for conflict in conflicts]
 
 
-def commits_of_side(replica: Replica, side: ConflictSide) -> list[Oid]:
-    """Return the commits that the label of a side names, as far as this replica has them."""
-    commits = []
-    for prefix in commit_prefixes(side.label):
-        with suppress(PyvcsError):
-            commits.append(resolve_commit(replica, prefix))
-    return commits
+def closest_sides(replica: Replica, conflicts: Collection[Conflict]) -> list[int]:
+    """Return for each conflict the index of our side, or else of the one most like what we had.
+
+    If somebody went on with our change, the side is theirs, but it still has our work.
+    """
+    checked_out = _checked_out(replica) if conflicts else []
+    return [
+        _most_familiar_side(replica, conflict, checked_out) if index is None else index
+        for conflict, index in zip(conflicts, our_sides(replica, conflicts), strict=True)
+    ]
+
+
+def _most_familiar_side(replica: Replica, conflict: Conflict, checked_out: Sequence[Oid]) -> int:
+    """Return the first side with the most new words that our file had before the conflict."""
+    store = replica.store
+    before = next((oid for oid in checked_out if not _has_conflict(replica, oid, conflict)), None)
+    if before is None:
+        return 0
+    our_content = content_at(store, store.commit(before).tree, conflict.path) or b""
+    our_words = _words(our_content) - _words(conflict.place.base)
+    counts = [len(our_words & _words(content)) for content in conflict.place.contents]
+    return counts.index(max(counts))
+
+
+def _words(content: bytes) -> set[str]:
+    return set(re.findall(r"\w+", content.decode(errors="replace")))
 
 
 def _our_edits(replica: Replica, conflicts: Collection[Conflict]) -> set[str]:

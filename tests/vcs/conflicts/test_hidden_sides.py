@@ -10,15 +10,18 @@ import pytest
 
 from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.errors import Refused
+from pyvcs.objects.commit import Identity
 from pyvcs.operations.branch import switch
 from pyvcs.operations.commit import Contents, commit_worktree
 from pyvcs.operations.merge import merge
+from pyvcs.operations.resolve import edit_conflicts
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick
 from pyvcs.operations.rewrite.stash import stash
 from pyvcs.operations.status import status
 from pyvcs.operations.undo import redo, undo
 from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
 from pyvcs.sync.sync import sync
 from pyvcs.worktree.changes import Change
 
@@ -53,6 +56,51 @@ def test_a_cherry_pick_in_conflict_does_not_replace_your_value(
     merge(replica, "second")
     [conflict] = conflicts(replica)
     assert sorted(conflict.place.contents) == [b'"juice"', b'"soup"', b'"tea"']
+
+
+@pytest.mark.parametrize(("adder", "stays"), [("Bob", True), ("Ann", False)])
+def test_a_writer_replaces_their_side_only_if_all_that_is_new_in_it_is_theirs(
+    replica: Replica, tmp_path: Path, adder: str, stays: bool
+) -> None:
+    def write(name: str, *drinks: str) -> None:
+        (tmp_path / "menu.json").write_text(json.dumps({"drinks": drinks}))
+        commit_worktree(replica, "edit", author=Identity(name, "team@example.org"))
+
+    write("Ann", "milk")
+    switch(replica, "topic", create=True)
+    write("Cem", "tea")
+    switch(replica, "main")
+    write(adder, "beer")
+    write("Ann", "beer", "cider")
+    merge(replica, "topic")
+    assert "beer" not in (tmp_path / "menu.json").read_text()
+    write("Ann", "juice", "soup")
+    switch(replica, "topic")
+    write("Cem", "water")
+    merge(replica, "main")
+    assert ("beer" in (tmp_path / "menu.json.conflict").read_text()) == stays
+
+
+@pytest.mark.parametrize("rival", ["beer", "water"])
+def test_between_two_colleagues_the_side_that_continues_your_work_is_on_top(
+    replica: Replica, tmp_path: Path, tmp_path_factory: pytest.TempPathFactory, rival: str
+) -> None:
+    def colleague_saves(drink: str) -> str:
+        folder = tmp_path_factory.mktemp("colleague")
+        with clone(tmp_path, folder) as colleague:
+            (folder / "menu.json").write_text(json.dumps({"drink": drink}))
+            commit_worktree(colleague, drink, author=Identity("Bob", "bob@example.org"))
+        return str(folder)
+
+    save(replica, tmp_path, "milk")
+    unaware = colleague_saves(rival)
+    save(replica, tmp_path, "tea")
+    with Replica.open(colleague_saves("tea with lemon")) as colleague:
+        sync(colleague, unaware)
+        sync(replica, colleague)
+    edit_conflicts(replica)
+    text = (tmp_path / "menu.json").read_text()
+    assert text.index("tea with lemon") < text.index(rival)
 
 
 def test_one_undo_takes_back_a_commit_that_moved_a_conflict_file(
