@@ -14,7 +14,7 @@ _READ = 0o444
 
 
 def copy_permissions(old: os.stat_result, descriptor: int, *, is_executable: bool) -> None:
-    """Give an open file the group and permissions of an old one, apart from the executable bit.
+    """Give a file the owner, group and permissions of an old one, but not its executable bit.
 
     If the group can't be set, the new group gets no more rights than all other users.
     """
@@ -27,6 +27,8 @@ def copy_permissions(old: os.stat_result, descriptor: int, *, is_executable: boo
             bits &= ~stat.S_IRWXG | rights_of_others
         with suppress(OSError):  # some disks have no permissions
             os.fchmod(descriptor, bits)
+        with suppress(OSError):  # only root may do this, and would otherwise lock the owner out
+            os.fchown(descriptor, old.st_uid, -1)
 
 
 def _with_executable_bit(bits: int, *, is_executable: bool) -> int:

@@ -47,3 +47,16 @@ def test_a_renamed_file_and_its_folder_stay_private(here: Terminal) -> None:
     here.run("switch", "main")
     assert S_IMODE(folder.stat().st_mode) == 0o700
     assert S_IMODE((folder / "diary").stat().st_mode) == 0o600
+
+
+def test_a_private_file_keeps_its_owner_when_root_replaces_it(here: Terminal) -> None:
+    if os.geteuid() != 0:
+        pytest.skip("needs root")
+    diary = here.folder / "own/diary"
+    here.commit("edit", {"own/diary": "Tuesday\n"})
+    os.chown(diary, 1234, 5678)
+    diary.chmod(0o600)
+    here.run("switch", "main")
+    status = diary.stat()
+    assert diary.read_text() == "Monday\n"
+    assert (status.st_uid, status.st_gid, S_IMODE(status.st_mode)) == (1234, 5678, 0o600)
