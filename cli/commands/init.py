@@ -71,4 +71,4 @@ def _init_folder(address: str, *, encrypt: bool) -> None:
     write_bytes(f"{key}\n".encode())  # also with --quiet
     info(f"Created an encrypted folder to sync through in {made}")
     info("Keep this key: pyvcs doesn't show it again, and nothing can be read without it.")
-    info("On each replica, set PYVCS_KEY to it, or run `pyvcs config remote.NAME.key KEY`.")
+    info("On each replica, set PYVCS_KEY to it. The first sync with a remote stores it.")

@@ -12,8 +12,10 @@ from pyvcs.replica import Replica
 from pyvcs.state.location import is_storage
 from pyvcs.sync.client import Client
 from pyvcs.sync.report import FetchResult, SyncOptions
-from pyvcs.sync.segments.connect import open_storage_remote
+from pyvcs.sync.segments.connect import open_files_for
 from pyvcs.sync.segments.exchange import exchange_with_storage
+from pyvcs.sync.segments.keys import check_never_encrypted, remember_encryption
+from pyvcs.sync.segments.remote import StorageRemote
 from pyvcs.sync.server import Server
 from pyvcs.sync.transports.open_url import open_transport
 
@@ -33,11 +35,16 @@ def exchange(
     if isinstance(remote, str):
         url = address_of(replica, remote)
         if is_storage(url):
-            return exchange_with_storage(replica, open_storage_remote(replica, url), options, notes)
+            files = open_files_for(replica, url)
+            remember_encryption(replica, url, files)
+            results = exchange_with_storage(replica, StorageRemote(replica, files), options, notes)
+            remember_encryption(replica, url, files)  # the push may have been the first one
+            return results
         if is_url(url):
             with open_transport(replica, url, token=token) as transport:
                 return Client(replica, transport, options).run()
         remote = open_remote(replica, remote)
+        check_never_encrypted(replica, url)
     return Client(replica, LocalTransport(remote), options).run()
 
 

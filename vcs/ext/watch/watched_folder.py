@@ -28,6 +28,7 @@ from pyvcs.operations.remotes import (
 from pyvcs.replica import Replica
 from pyvcs.state.atomic_write import replace_file
 from pyvcs.state.location import (
+    FORMAT_KEY,
     RepositoryLocation,
     is_plain_folder,
     is_same_place,
@@ -36,7 +37,8 @@ from pyvcs.state.location import (
 from pyvcs.sync.clone import choose_branch
 from pyvcs.sync.exchange import exchange
 from pyvcs.sync.report import SyncOptions
-from pyvcs.sync.segments.connect import init_folder, key_for, open_files
+from pyvcs.sync.segments.connect import init_folder, open_files, open_files_for
+from pyvcs.sync.segments.keys import check_never_encrypted, key_for
 from pyvcs.worktree.ignore import EXCLUDE_KEY
 
 LITTER = b"""\
@@ -220,6 +222,7 @@ def _prepare_storage(replica: Replica, address: str, notes: list[str]) -> None:
             f"PYVCS_KEY is empty, so {address} would not be encrypted",
             hint="set it to a key; or unset it, if you want no encryption",
         )
+    check_never_encrypted(replica, address)
     try:
         created = init_folder(address, key=key)
     except NotARepository:
@@ -233,7 +236,8 @@ def _prepare_storage(replica: Replica, address: str, notes: list[str]) -> None:
 def _is_prepared(replica: Replica, address: str) -> bool:
     """Return whether there is nothing to create at an address. Raises Refused for a wrong key."""
     if is_storage(address):
-        return open_files(address, key_for(replica, address)).check_format()
+        exists = FORMAT_KEY in open_files(address, None).storage.list("")
+        return exists and open_files_for(replica, address).check_format()
     return is_url(address) or _holds_history(Path(address))
 
 

@@ -302,7 +302,8 @@ class StorageRemote:
         commits we have. Raises NotFound or Corrupt if `refs` need an object that is lost here.
         """
         if not self.exists:
-            self.files.write_format()
+            if not self.files.check_format():  # another machine may have written it since the pull
+                self.files.write_format()
             self.exists = True
         usable = self._usable()
         stored = self._join(each.header.refs for each in usable)

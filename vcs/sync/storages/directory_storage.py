@@ -148,7 +148,10 @@ def _write(path: str, content: bytes) -> None:
             file.write(content)
             file.flush()
             flush_file(file.fileno())
-        patiently(os.replace, temporary, path)
+        if os.path.isfile(path):  # of two machines that create a storage, the first sets its id
+            os.unlink(temporary)
+        else:
+            patiently(os.replace, temporary, path)
     except BaseException:
         with suppress(OSError):
             os.unlink(temporary)
