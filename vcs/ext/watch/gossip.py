@@ -29,7 +29,14 @@ from threading import Event
 from typing import Self
 from urllib.parse import urlsplit
 
-from pyvcs.errors import InvalidConfig, NotARepository, PyvcsError
+from pyvcs.errors import (
+    InvalidConfig,
+    NotARepository,
+    PyvcsError,
+    RemoteMismatch,
+    UnsupportedFormat,
+    Usage,
+)
 from pyvcs.operations.remotes import address_of, is_url, remotes
 from pyvcs.replica import Replica
 from pyvcs.sync.peers import PeerRecord, PeerStore
@@ -42,6 +49,9 @@ EVERY_SECONDS = 5.0
 MAX_BACKOFF_SECONDS = 60.0
 LEARN_KEY = "gossip.learn"
 
+_PERMANENT_ERRORS = (RemoteMismatch, UnsupportedFormat, Usage)
+"""No retry helps against these: a person has to change the key, the address or the program."""
+
 _PORTS = {"http": 80, "https": 443}
 _IP_PATTERN = re.compile(r"[0-9][0-9.*]*")
 
@@ -50,13 +60,15 @@ _IP_PATTERN = re.compile(r"[0-9][0-9.*]*")
 class Meeting:
     """One attempt to sync with a peer: the report, or the error message and its hint.
 
-    `address` is "" if no peer could be tried, because of this repository.
+    `address` is "" if no peer could be tried, because of this repository. `fatal` is the error if
+    it is permanent, and all other peers have failed permanently, too.
     """
 
     address: str
     report: SyncReport | None
     error: str = ""
     hint: str = ""
+    fatal: PyvcsError | None = None
 
 
 def _failure(address: str, error: Exception) -> Meeting:
@@ -99,6 +111,7 @@ class Gossip:
         self._token = token
         self._sync = sync
         self._records: dict[str, PeerRecord] = {}
+        self._failed_permanently: set[str] = set()
 
     def run(self, stop: Event, after_round: Callable[[list[Meeting]], None]) -> None:
         """Sync with peers until `stop`, and report each round."""
@@ -151,6 +164,7 @@ class Gossip:
 
     def _sync_with(self, replica: Replica, address: str) -> Meeting:
         before = self._records.get(address, PeerRecord())
+        self._failed_permanently.discard(address)
         try:
             report = self._sync(replica, address, self._token_for(replica, address))
             record = before.met(
@@ -160,6 +174,10 @@ class Gossip:
         except (PyvcsError, OSError) as error:
             record = before.failed(replica.now_ms(), str(error))
             meeting = _failure(address, error)
+            if isinstance(error, _PERMANENT_ERRORS):
+                self._failed_permanently.add(address)
+                if self._failed_permanently.issuperset(self._addresses(replica)):
+                    meeting = replace(meeting, fatal=error)
         self._records[address] = record
         store = PeerStore(replica.backend)
         if address in store.addresses():

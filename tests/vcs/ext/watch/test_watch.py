@@ -198,3 +198,23 @@ def test_the_log_names_removed_commits_and_private_branches(here: Terminal) -> N
         wait_until(lambda: "pyvcs branch --restore topic" in log.read_text(), "a warning")
     assert re.search("WARNING a sync removed 1 commit from topic: .*deeper", log.read_text())
     assert log.read_text().count("draft is private") == 1
+
+
+def test_it_stops_with_an_error_only_if_no_remote_can_ever_work(here: Terminal) -> None:
+    here.run("init", "--folder", "--encrypt", "../locked")
+    here.run("remote", "add", "locked", "../locked")
+    with watching(here) as log:
+        wait_until(lambda: "you gave no key" in log.read_text(), "a warning")
+        here.at(here.folder.parent / "there").commit("news", {"news": "1\n"})
+        wait_until((here.folder / "news").exists, "a sync with the other remote")
+    here.run("remote", "remove", "origin")
+    stopped = subprocess.run(
+        [sys.executable, "-m", "pyvcs", "watch"],
+        cwd=here.folder,
+        env=here.environ,
+        capture_output=True,
+        check=False,
+        timeout=60,
+    )
+    assert stopped.returncode == 5
+    assert b"hint: set PYVCS_KEY" in stopped.stderr
