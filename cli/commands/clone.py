@@ -29,8 +29,8 @@ def clone_command(session: Session, source: str, directory: str | None, bare: bo
     """Copy a repository, with its history and all shared branches.
 
     SOURCE is a repository, a place in object storage, or a plain folder. The clone has
-    SOURCE as its remote `origin`. Exits with 1 if its current branch has conflicts; the clone is
-    complete even then.
+    SOURCE as its remote `origin`. Exits with 1 if its current branch has conflicts, or if commits
+    had to be skipped because SOURCE is damaged. You keep the clone in both cases.
 
     \b
     Example:
@@ -46,14 +46,15 @@ def clone_command(session: Session, source: str, directory: str | None, bare: bo
         token=session.token,
         progress=session.progress,
     )
-    for warning in remote_warnings(replica, DEFAULT_REMOTE):
+    skipped = remote_warnings(replica, DEFAULT_REMOTE)
+    for warning in skipped:
         info(f"warning: {warning}")
     write(f"Cloned into {replica.root or replica.directory}")
     unresolved = conflicts(replica) if tip(replica) else ()
     for line in conflict_lines(replica, unresolved, tip(replica)):
         write_warning(f"Conflict: {line}")
     write_notes(replica.take_notes())
-    return CONFLICTS if unresolved or has_legacy_tip(replica) else DONE
+    return CONFLICTS if skipped or unresolved or has_legacy_tip(replica) else DONE
 
 
 def _name_of_clone(source: str) -> str:

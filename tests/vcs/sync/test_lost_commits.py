@@ -192,7 +192,10 @@ def test_a_clone_names_the_branch_that_is_lost(tmp_path: Path, later: int) -> No
         commit(source, {"c": str(number)})
     for path in lost:
         path.unlink()
-    cloned = Terminal(tmp_path / "here").run("clone", os.fspath(tmp_path / "source"), "clone")
+    cloned = Terminal(tmp_path / "here").run(
+        "clone", os.fspath(tmp_path / "source"), "clone", check=False
+    )
+    assert cloned.code == 1
     assert "lost commits of side" in cloned.err
     assert (tmp_path / "here/clone/a").read_text() == "1"
     for path in packs:

@@ -135,6 +135,11 @@ class StorageRemote:
         taken = {each.name for each in self._live()}
         return sorted(self._listing.keys() - taken - self._replaced.keys())
 
+    def faulty(self) -> list[str]:
+        """Return the skipped segments, and damaged ones whose commits came from other segments."""
+        not_whole = self._listing.keys() - self._whole - self._replaced.keys()
+        return sorted(not_whole.union(self.skipped()))
+
     def _read_headers(self) -> None:
         """Download the segments that we don't know yet, and find out which are whole."""
         known = self._segments | self._cache.segments

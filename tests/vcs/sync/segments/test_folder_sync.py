@@ -14,11 +14,12 @@ from replicas import assert_whole
 from terminal import Terminal
 from transport_contract import Exchange, ExchangeContract
 
-from pyvcs.errors import NotARepository, UnsupportedFormat, Usage
+from pyvcs.errors import Corrupt, NotARepository, UnsupportedFormat, Usage
 from pyvcs.operations.branch import rename_branch
 from pyvcs.operations.tag import create_tag, delete_tag, tags
 from pyvcs.queries.branches import heads, tip
 from pyvcs.replica import Replica
+from pyvcs.repository import Repository
 from pyvcs.sync.clone import clone
 from pyvcs.sync.report import SyncReport
 from pyvcs.sync.segments.connect import init_folder
@@ -125,7 +126,13 @@ def test_a_damaged_pack_is_named_and_a_repack_repairs_it(tmp_path: Path, stick: 
     sync(ada, os.fspath(stick), pull=False)
     (bad,) = packs(stick)
     bad.write_bytes(bad.read_bytes()[::-1])
-    cloned = Terminal(tmp_path).run("clone", "stick", "bob")
+    checked = Terminal(tmp_path / "ada").run("fsck", "../stick", check=False)
+    assert checked.code == 7
+    assert f"packs/{bad.name}" in checked.out
+    with pytest.raises(Corrupt, match=bad.name):
+        Repository.clone(stick, tmp_path / "bob")
+    cloned = Terminal(tmp_path).run("clone", "stick", "bob", check=False)
+    assert cloned.code == 1
     assert f"packs/{bad.name}" in cloned.err
     assert "`pyvcs sync --repack`" in cloned.err
     bob = Replica.open(tmp_path / "bob")
@@ -135,6 +142,7 @@ def test_a_damaged_pack_is_named_and_a_repack_repairs_it(tmp_path: Path, stick: 
     assert [report.notes for report in through(stick, bob, carl)] == [(), ()]
     assert tip(ada) == tip(bob) == tip(carl)
     assert_whole([ada, bob, carl])
+    assert "no problems" in Terminal(tmp_path).run("fsck", "stick").out
 
 
 def test_a_damaged_replacement_is_replaced_while_the_old_files_are_there(
