@@ -68,6 +68,7 @@ from pyvcs.sync.transfer.merge_refs import (
     with_valid_tips,
     would_update_refs,
 )
+from pyvcs.sync.transfer.no_space import is_out_of_space
 from pyvcs.sync.transfer.stubs import stubs_here
 
 COMPACT_AT = (8, 16)
@@ -101,17 +102,21 @@ class StorageRemote:
         """False if the place has no file `format`. The next push writes it."""
         self.damaged: dict[str, str] = {}
         """The segments that can't be read, each with a message that says why."""
+        self.too_large: set[str] = set()
+        """The segments that were skipped because our disk is full."""
         self.is_set_back = False
         """Whether the storage lacks commits or refs that it had at the pull before."""
 
     # -- pulling ---------------------------------------------------------------------------------
 
-    def pull(self) -> Refs:
+    def pull(self, *, skip_if_full: bool = False) -> Refs:
         """Receive the objects of all segments, and return the join of their refs.
 
         No ref of the replica moves. Segments that are damaged or incomplete are left out: see
-        `skipped`. Raises the errors of `check_format`.
+        `skipped`. With `skip_if_full`, so are those that don't fit on our disk, provided that we
+        have some commits of the storage. Raises the errors of `check_format`.
         """
+        self.too_large = set()
         self.damaged, before = {}, None
         for _ in range(MAX_LISTINGS):
             listed = self.files.storage.list(SEGMENTS)
@@ -120,7 +125,7 @@ class StorageRemote:
                 break
             self._replica.store.refresh()
             self._read_headers()
-            self._receive()
+            self._receive(skip_if_full=skip_if_full)
             self._replaced = self._find_replaced()
             self._receive_tips()
             if not self.skipped():
@@ -183,9 +188,9 @@ class StorageRemote:
             for name, each in self._segments.items()
             if each.size == self._listing[name].size
             and sizes.issuperset(packs.get(name, {}).items())
-        }.difference(self.damaged)
+        }.difference(self.damaged, self.too_large)
 
-    def _receive(self) -> None:
+    def _receive(self, *, skip_if_full: bool) -> None:
         """Receive the segments whose heads we lack. A replacement comes before what it replaces."""
         waiting = by_level(self._segments[name] for name in self._whole)
         before = 0
@@ -193,9 +198,20 @@ class StorageRemote:
             before = len(waiting)
             for segment in waiting:
                 if not self._has(segment.header.heads) and self._has(segment.header.needs):
-                    self._receive_segment(segment)
+                    self._receive_if_it_fits(segment, skip_if_full=skip_if_full)
             waiting = [each for each in waiting if each.name in self._whole]
             waiting = [each for each in waiting if not self._has(each.header.heads)]
+
+    def _receive_if_it_fits(self, segment: Segment, *, skip_if_full: bool) -> None:
+        try:
+            self._receive_segment(segment)
+        except OSError as error:
+            # Without any commit of the storage, a push could mix two unrelated projects.
+            may_skip = skip_if_full and bool(self._live())
+            if not may_skip or not is_out_of_space(error):
+                raise
+            self.too_large.add(segment.name)
+            self._whole.remove(segment.name)
 
     def _receive_tips(self) -> None:
         """Receive the segments that offer a tip which we lack, unless its heads are outdated."""

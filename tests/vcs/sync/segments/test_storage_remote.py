@@ -5,6 +5,7 @@ from __future__ import annotations
 import errno
 import json
 import os
+import shlex
 from collections.abc import Collection
 from pathlib import Path
 from typing import Any
@@ -301,6 +302,28 @@ def test_a_file_that_cannot_be_read_is_skipped_and_outlives_a_repack(
     sync_with(ada, storage, repack=True)
     storage.unreadable = ()
     assert read_file(clone_of(storage), "main", "large") == content
+
+
+class SmallStorage(MemoryStorage):
+    def put(self, name: str, content: bytes) -> None:
+        used = sum(len(stored) for stored, _ in self.files.values())
+        if used + len(content) > PACK_BYTES + 10_000:
+            raise OSError(errno.ENOSPC, "No space left on device", name)
+        super().put(name, content)
+
+
+def test_a_file_that_does_not_fit_is_named_and_the_advice_helps(tmp_path: Path) -> None:
+    storage = SmallStorage()
+    ada = new_repository(tmp_path)
+    commit(ada, {"my clip.mp4": os.urandom(PACK_BYTES + 100_000), "note": "1"})
+    commit(ada, {"my clip.mp4": None, "note": "2"})
+    with pytest.raises(OSError, match="largest file to send is 'my clip") as full:
+        sync_with(ada, storage)
+    assert storage.list("packs") == {}
+    _, command, *arguments = shlex.split(str(full.value).split("`")[1])
+    Terminal(tmp_path).run(command, "--yes", *arguments)
+    sync_with(Replica.open(tmp_path), storage)
+    assert read_file(clone_of(storage), "main", "note") == b"2"
 
 
 def test_the_highest_number_stops_nobody(ada: Replica, storage: MemoryStorage) -> None:
