@@ -10,9 +10,9 @@ import pytest
 from terminal import Terminal
 
 from pyvcs.cli.commit_message import without_comments
-from pyvcs.cli.parser.dates import parse_time
 from pyvcs.errors import Usage
 from pyvcs.objects.commit import Timestamp
+from pyvcs.queries.dates import parse_time
 
 NOW = Timestamp(1_700_000_000, 60)
 

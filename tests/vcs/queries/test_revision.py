@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from itertools import pairwise
 from pathlib import Path
 
@@ -15,8 +16,10 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.operations.branch import switch
 from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
 
 
 @pytest.fixture
@@ -69,7 +72,7 @@ def test_names_lead_to_commits(made: tuple[Replica, list[Oid]], revision: str, n
         (":/nothing like it", "no commit has"),
         (":/", "no commit has"),
         ("main~9", "goes back too far"),
-        ("main@{x}", "no branch, tag or commit"),
+        ("main@{x}", "is not a time"),
     ],
 )
 def test_what_leads_nowhere_says_why(
@@ -103,3 +106,39 @@ def test_a_dash_goes_back_to_the_branch_before(tmp_path: Path) -> None:
     terminal.run("switch", "@{-1}")
     assert terminal.run("log", "--format", "%s", "-1", "@{-1}").out == "2\n"
     assert "Fast-forward" in terminal.run("merge", "-").out
+
+
+def set_day(replica: Replica, day: int) -> None:
+    noon = datetime(2026, 3, day, 12).astimezone()
+    replica.now_ms = lambda: int(noon.timestamp()) * 1000
+
+
+def test_a_time_names_the_tip_that_the_replica_had_then() -> None:
+    ada = Replica.in_memory()
+    by_day = {}
+    for day in (1, 3, 5):
+        set_day(ada, day)
+        by_day[day] = commit_changes(ada, "edit", {"a": b"%d" % day})
+    bob = Replica.in_memory()
+    set_day(bob, 5)
+    sync(bob, ada)
+    for replica in (ada, bob):  # Bob's log begins today
+        assert resolve_commit(replica, "main@yesterday") == by_day[3]
+        assert resolve_commit(replica, "main@2026-03-03") == by_day[1]
+        assert resolve_commit(replica, "@{2026-03-03 13:00}~1") == by_day[1]
+        assert resolve_commit(replica, "main@now") == by_day[5]
+        with pytest.raises(RevisionUnknown, match="goes back too far"):
+            resolve_commit(replica, "main@{2 weeks ago}")
+    set_day(ada, 6)
+    commit_changes(ada, "a mistake that reaches Bob days later", {"a": b""})
+    set_day(bob, 9)
+    sync(bob, ada)
+    assert resolve_commit(bob, "main@yesterday") == by_day[5]
+
+
+def test_a_branch_may_have_an_at_sign(made: tuple[Replica, list[Oid]]) -> None:
+    replica, oids = made
+    with pytest.raises(RevisionUnknown, match="'home' is not a time"):
+        resolve_commit(replica, "main@home")
+    switch(replica, "main@home", create=True)
+    assert resolve_commit(replica, "main@home") == oids[3]

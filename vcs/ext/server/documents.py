@@ -37,7 +37,7 @@ from pyvcs.objects.commit import Identity
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.blame import blame_values
 from pyvcs.queries.log import walk
-from pyvcs.queries.revision import commit_or_tip, resolve_revision
+from pyvcs.queries.revision import commit_or_tip, reads_operation_log, resolve_revision
 from pyvcs.refs.names import full_name
 from pyvcs.refs.ref import Position, Ref, Refs
 from pyvcs.replica import Replica
@@ -126,7 +126,7 @@ class Documents:
             return resolve_revision(replica, refs, revision)
         start = re.split("[~^]", revision)[0]
         full_name(refs, start)  # its error names only what is visible, so the client may see it
-        if start != "-" and "@{" not in start:  # these read the operation log, which is private
+        if not reads_operation_log(refs, start):  # the log is private
             with suppress(RevisionUnknown, Ambiguous):
                 real = flatten(
                     replica.store, replica.history, [resolve_revision(replica, refs, start)]

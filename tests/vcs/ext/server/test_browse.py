@@ -210,7 +210,7 @@ def test_no_route_tells_of_private_branches(tmp_path: Path) -> None:
         for name, oid in unseen.items():
             spellings = [name, f"{name}-tag", f"{name}~9", f"{name}@{{1}}", f":/{name}", f"{oid}~1"]
             asked = [(route, oid) for route in routes] + [(routes[0], x) for x in spellings]
-            for route, revision in [*asked, (routes[0], "-")]:
+            for route, revision in [*asked, (routes[0], "-"), (routes[0], "main@now")]:
                 error = guest.get(route.format(revision)).json()["error"]
                 assert error == missing.replace("none", revision)
         assert guest.get("raw/plan").status_code == 403  # the current branch is private
