@@ -182,7 +182,7 @@ class AutoCommitter:
             chosen = [each for each in found if each.path in wanted]
             return {it.path: it.found for it in chosen if it.found or it.path in deleted}
 
-        summary = _message(changes, machine_name(replica.config))
+        summary = _message(changes, _renames(replica, changes), machine_name(replica.config))
         message = self._hooks.before_commit([] if is_all else paths, summary)
         with suppress(NothingToCommit):  # someone else has just committed them
             oid = commit_worktree(replica, message, choose=choose)
@@ -244,14 +244,20 @@ def _settled(changes: list[Change], before: list[Change]) -> list[Change]:
 
 def _renamed_paths(replica: Replica, changes: list[Change]) -> set[bytes]:
     """Return the old and new paths of renamed files. These have neither vanished, nor are new."""
+    renames = _renames(replica, changes)
+    return {*renames.keys(), *renames.values()}
+
+
+def _renames(replica: Replica, changes: list[Change]) -> dict[bytes, bytes]:
+    """Return the new path of each renamed file, by its old path."""
     candidates = [each for each in changes if each.before is None or each.found is None]
     if len(_deleted(changes)) in (0, len(candidates)):
-        return set()
+        return {}
     try:
         files = diff_changes(replica, candidates)
     except (PyvcsError, OSError):  # a new file can't be read, or is being written
-        return set()
-    return {path for file in files if file.source for path in (file.source, file.path)}
+        return {}
+    return {file.source: file.path for file in files if file.source}
 
 
 def _doubts(added: list[Change], *, is_first: bool) -> Iterator[tuple[str, list[bytes]]]:
@@ -281,18 +287,29 @@ def _doubt(path: bytes, why: str) -> str:
     return f"not committed: {path_text(path)} {why}; run `{command}`, or list it in .pyvcsignore"
 
 
-def _message(changes: list[Change], machine: str) -> str:
+def _message(changes: list[Change], renames: Mapping[bytes, bytes], machine: str) -> str:
     """Return the message of a commit. It names the machine, as one person may have several."""
     paths = sorted({subject_of(change.path) for change in changes})
     deleted = _deleted(changes)
     answered = {subject_of(path) for path in deleted if parse_conflict_name(path)}
-    if deleted.issuperset(paths):
-        verb = "Delete"
-    elif answered.issuperset(paths):
-        verb = "Resolve conflicts in"
-    else:
-        verb = "Edit"
-    what = f"{verb} {_listed(paths, limit=3)}"
+    new_names = {renames[path] for path in paths if path in renames}
+    by_verb: dict[str, list[str]] = {}
+    for path in paths:
+        if path in new_names:
+            continue
+        text = path_text(path)
+        if path in renames:
+            verb = "rename"
+            text += f" to {path_text(renames[path])}"
+        elif path in deleted:
+            verb = "delete"
+        elif path in answered:
+            verb = "resolve conflicts in"
+        else:
+            verb = "edit"
+        by_verb.setdefault(verb, []).append(text)
+    what = "; ".join(f"{verb} {some_of(texts, 3)}" for verb, texts in sorted(by_verb.items()))
+    what = what[:1].upper() + what[1:]
     return f"{what} on {machine}" if machine else what
 
 

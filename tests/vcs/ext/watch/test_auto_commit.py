@@ -53,6 +53,17 @@ def test_a_file_that_keeps_changing_holds_back_only_itself(watched: Watched) -> 
     assert watched.poll(1) == ""
 
 
+def test_the_message_says_what_happened_to_each_file(watched: Watched) -> None:
+    notes = watched.here.folder / "notes"
+    (notes / "a.md").rename(notes / "A-Z.md")
+    watched.poll()
+    assert "Rename notes/a.md to notes/A-Z.md on " in watched.here.run("log", "-1").out
+    (notes / "b.md").unlink()
+    watched.here.write("notes/c.md", "much more about c\n")
+    watched.poll()
+    assert "Delete notes/b.md; edit notes/c.md on " in watched.here.run("log", "-1").out
+
+
 def test_each_doubtful_file_holds_back_only_itself(watched: Watched) -> None:
     here = watched.here
     for name in ("Wedding talk.key", "film.mp4", "notes/a.md", "z.md"):
