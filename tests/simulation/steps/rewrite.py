@@ -9,12 +9,16 @@ from simulation.world import World
 
 
 def stash(world: World, name: str) -> None:
-    """The stash must have exactly the files that were there."""
+    """The stash must have exactly the files that were there, but no old version of a held one."""
     edit(world, name)
     outcome = checked(world, name, "stash")
     if outcome.is_logged:
         refs = outcome.after.refs
-        if world.versions[refs.tips[refs.stashes[0]]].files != outcome.before.files:
+        before = outcome.before
+        head = world.versions[refs.position.commit]
+        expected = {path: file for path, file in before.files.items() if path not in before.waiting}
+        expected |= {path: file for path, file in head.files.items() if path in before.waiting}
+        if world.versions[refs.tips[refs.stashes[0]]].files != expected:
             world.fault("lost-edit", "the stash has other files")
         if not outcome.after.is_clean:
             world.fault("dirty", "after stash")
