@@ -215,6 +215,12 @@ def _prepare_storage(replica: Replica, address: str, notes: list[str]) -> None:
     key = key_for(replica, address)
     if not is_url(address):
         _check_path(replica, Path(address))
+        is_repository = _holds_history(Path(address)) and not is_plain_folder(address)
+        if key is not None and is_repository:  # a host may have put it in place of the folder
+            raise Refused(
+                f"{address} is a repository, which is not encrypted, but you gave a key",
+                hint="if it should be an encrypted folder, check the address; else unset PYVCS_KEY",
+            )
     if _is_prepared(replica, address):
         return
     if key is None and "PYVCS_KEY" in replica.environ:

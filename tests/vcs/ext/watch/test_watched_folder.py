@@ -117,6 +117,14 @@ def test_with_a_key_the_stick_is_encrypted(monkeypatch: pytest.MonkeyPatch) -> N
         assert os.listdir("c") == []
 
 
+def test_with_a_key_a_new_machine_joins_no_repository(monkeypatch: pytest.MonkeyPatch) -> None:
+    planted_by_the_host = Replica.init("stick", bare=True)
+    monkeypatch.setenv("PYVCS_KEY", new_key())
+    with pytest.raises(Refused, match="not encrypted, but you gave a key"):
+        machine("a", {"n.md": "secret\n"})
+    assert not planted_by_the_host.refs.tips
+
+
 def test_an_empty_key_creates_no_plain_folder(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PYVCS_KEY", "")  # what the guide's command leaves if `init` fails
     with pytest.raises(Refused, match="PYVCS_KEY is empty"):
