@@ -19,6 +19,7 @@ from pyvcs.sync.segments.files import HASH, KnownEncryption, StorageFiles
 from pyvcs.sync.segments.segment import SEGMENTS
 
 _STORAGE_ID = re.compile(f"({HASH})?")
+"""The id of a storage. It is empty in format 2."""
 
 
 def key_for(replica: Replica | None, address: str) -> str | None:
@@ -41,6 +42,7 @@ def known_encryption(replica: Replica, address: str) -> KnownEncryption | None:
     keys = [name for name in _key_settings(replica, address) if name in settings]
     forget_command = " && ".join(f"pyvcs config --unset {name}" for name in records + keys)
     recorded = str(settings[records[0]])
+    # For a storage that was still empty, the record is `true`.
     storage_id = recorded if _STORAGE_ID.fullmatch(recorded) else None
     return KnownEncryption(storage_id, forget_command)
 
@@ -91,11 +93,12 @@ def _id_settings(address: str) -> list[str]:
     """Return the names of the settings for an address.
 
     A path counts both as it is written and as it resolves, because the host can make it a symlink.
+    The written one comes first: the host can't choose it.
     """
     if is_bucket(address):
         prefix, _, options = address.partition("?")
-        spellings = {f"{prefix.rstrip('/')}?{options}"}
+        spellings = [f"{prefix.rstrip('/')}?{options}"]
     else:
         paths = (os.path.abspath(address), os.path.realpath(address))
-        spellings = {os.path.normcase(path) for path in paths}
-    return sorted(f"encrypted.{blake3(os.fsencode(place)).hexdigest(8)}" for place in spellings)
+        spellings = list(dict.fromkeys(os.path.normcase(path) for path in paths))
+    return [f"encrypted.{blake3(os.fsencode(place)).hexdigest(8)}" for place in spellings]

@@ -128,3 +128,15 @@ def test_a_storage_of_format_2_still_takes_commits(monkeypatch: pytest.MonkeyPat
     sync(bob, "origin")
     assert tip(clone("old", "carl", bare=True)) == latest
     assert Path("old/format").read_bytes() == (recorded / "format").read_bytes()
+
+
+@pytest.mark.skipif(os.name == "nt", reason="symlinks need a privilege on Windows")
+def test_a_known_storage_cannot_stand_in_for_another(ada: Replica) -> None:
+    sync(ada, init_folder("second", key=KEY))
+    for link, target in (("box", "second"), ("second", "box")):
+        Path(link).rename("aside")
+        Path(link).symlink_to(target)
+        with pytest.raises(Refused, match="no longer the encrypted storage"):
+            sync(Replica.open("ada"), link)
+        Path(link).unlink()
+        Path("aside").rename(link)
