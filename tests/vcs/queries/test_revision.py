@@ -142,3 +142,11 @@ def test_a_branch_may_have_an_at_sign(made: tuple[Replica, list[Oid]]) -> None:
         resolve_commit(replica, "main@home")
     switch(replica, "main@home", create=True)
     assert resolve_commit(replica, "main@home") == oids[3]
+
+
+@pytest.mark.parametrize("revision", ["main@{2099-03-03 13:00}", "@{2099-03-03T13:00:05}~0"])
+def test_the_colon_of_a_time_starts_no_path(tmp_path: Path, revision: str) -> None:
+    terminal = Terminal.init(tmp_path)
+    terminal.commit("first", {"12.md": "noon"})
+    assert terminal.run("rev-parse", revision).out == terminal.run("rev-parse", "main").out
+    assert terminal.run("cat", f"{revision}:12.md").out == "noon"
