@@ -52,7 +52,10 @@ class Holds:
         blocked = self._blocked(side_effects)
         if not blocked:
             return False
-        return self._hold(blocked) or self._hold(update.merged)
+        if self._hold(blocked):
+            return True
+        # No incoming path is tied to them, so they come from merging an edit, as after a rename.
+        return self._hold(update.merged)
 
     def add_for_error(self, error: OSError) -> bool:
         """Hold the file of the working tree that could not be read or written."""
@@ -62,6 +65,7 @@ class Holds:
         return self._hold([relative.replace(os.sep.encode(), b"/")])
 
     def _blocked(self, wanted: list[Difference]) -> list[bytes]:
+        """Return the paths with an obstacle, and add to `in_use` the open ones that can't wait."""
         obstacles = find_obstacles(self._worktree, self._cache, wanted)
         for path, obstacle in obstacles.items():
             if obstacle is Obstacle.IN_USE and not self._may_hold(path):
@@ -70,7 +74,8 @@ class Holds:
 
     def _stays_in_the_way(self, path: bytes) -> bool:
         """Return False for an edit that the next commit records, and so gets out of the way."""
-        if path in self._held_before or self._cache.get(path) is None:
+        is_untracked = self._cache.get(path) is None
+        if is_untracked or path in self._held_before:
             return True
         return file_has_markers(self._worktree, path)
 
@@ -78,13 +83,14 @@ class Holds:
         return self._may_start or path in self._held_before
 
     def _hold(self, paths: Iterable[bytes]) -> bool:
+        """Hold the incoming paths that are tied to these; return whether any of them is new."""
         new = tied_among(self._incoming - self.held.keys(), filter(self._may_hold, paths))
         self.held.update({path: self._cache.commit_of(path) for path in new})
         return bool(new)
 
 
 def hold_old_copies(replica: Replica, tx: Transaction, tip: Oid) -> None:
-    """Before the first checkout, hold each file that equals an old version on the commit of that.
+    """Before the first checkout, hold each old copy on the commit that wrote its content.
 
     Such a file is no edit then, and the checkout updates or removes it. This compares each commit
     of the branch with its first parent, at worst.
@@ -98,7 +104,10 @@ def hold_old_copies(replica: Replica, tx: Transaction, tip: Oid) -> None:
             break
         parent = next(iter(store.commit(commit).parents), None)
         for path, _, file in checkout_differences(store, parent, commit).found:
-            if file and file[1] == unknown.get(path) and not store.is_stub(file[1]):
+            if file is None:
+                continue
+            _, blob = file
+            if blob == unknown.get(path) and not store.is_stub(blob):
                 del unknown[path]
                 held[path] = commit
                 unchanged[path] = file, file
