@@ -242,3 +242,18 @@ def test_messages_that_cannot_be_written_change_no_result(tmp_path: Path) -> Non
         for words, code in ((["init", "here"], exit_codes.DONE), (["nonsense"], exit_codes.USAGE)):
             done = subprocess.run([*program, *words], cwd=tmp_path, stderr=full, check=False)
             assert done.returncode == code
+
+
+def test_a_file_that_does_not_fit_on_a_peer_is_named(disk: Path, tmp_path: Path) -> None:
+    ada = Terminal.init(tmp_path / "ada")
+    peer = Terminal.init(disk / "peer")
+    ada.commit("first", {"note": "1"})
+    ada.run("sync", "../disk/peer")
+    ada.commit("too much", {"clip.mp4": os.urandom(3000 * KIB), "note": "2"})
+    full = ada.run("sync", "../disk/peer", check=False)
+    check_refused(ada, full, "`pyvcs erase -- clip.mp4`")
+    (ada.folder / "clip.mp4").unlink()
+    ada.run("commit", "-m", "less")
+    ada.run("erase", "--yes", "--", "clip.mp4")
+    ada.run("sync", "../disk/peer")
+    assert peer.run("cat", "main:note").out == "2"
