@@ -23,6 +23,7 @@ from terminal import Done, Terminal
 
 from pyvcs.cli import exit_codes
 from pyvcs.objects import codec
+from pyvcs.operations.follow import update_worktree
 from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
 
@@ -257,3 +258,19 @@ def test_a_file_that_does_not_fit_on_a_peer_is_named(disk: Path, tmp_path: Path)
     ada.run("erase", "--yes", "--", "clip.mp4")
     ada.run("sync", "../disk/peer")
     assert peer.run("cat", "main:note").out == "2"
+
+
+def test_a_file_that_does_not_fit_here_is_named_and_held(disk: Path, tmp_path: Path) -> None:
+    ada = Terminal.init(tmp_path / "ada")
+    ada.commit("first", {"note": "1"})
+    ada.run("clone", ".", "../disk/bob")
+    bob = ada.at(disk / "bob")
+    fits_only_once = os.urandom(1300 * KIB)
+    ada.commit("more", {"clip.mp4": fits_only_once, "note": "2"})
+    check_refused(bob, bob.run("sync", check=False), "clip.mp4: No space left")
+    update_worktree(Replica.open(bob.folder), hold=True)
+    assert contents(bob.folder) == {bob.folder / "note": b"2"}
+    assert "clip.mp4 (it doesn't fit on this disk)" in bob.run("status").out
+    assert _mount("-o", "remount,size=40m", os.fspath(disk))
+    bob.run("sync")
+    assert (bob.folder / "clip.mp4").read_bytes() == fits_only_once

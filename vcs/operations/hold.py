@@ -14,7 +14,15 @@ from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
 from pyvcs.worktree.changes import oid_of_file
-from pyvcs.worktree.held_files import Base, TiedPaths, base_differences, base_file, tied_among
+from pyvcs.worktree.disk import is_out_of_space
+from pyvcs.worktree.held_files import (
+    Base,
+    TiedPaths,
+    base_differences,
+    base_file,
+    new_sizes,
+    tied_among,
+)
 from pyvcs.worktree.obstacles import Obstacle, find_obstacles
 from pyvcs.worktree.plan_checkout import file_has_markers
 from pyvcs.worktree.repeated_folders import checkout_differences
@@ -33,11 +41,12 @@ class Holds:
         self.held: dict[bytes, Oid | None] = {}
         self.in_use: set[bytes] = set()
         self._may_start = may_start
+        self._store = replica.store
         self._worktree = replica.worktree
         self._cache = replica.stat_cache(replica.refs.position.commit)
         self._held_before = TiedPaths(self._cache.held)
         incoming = base_differences(replica.store, self._cache.base, Base(tip, {})).found
-        self._incoming = {difference.path for difference in incoming}
+        self._incoming = {difference.path: difference for difference in incoming}
         self._hold(self._blocked(incoming))
 
     def add_for_plan(self, update: FileUpdate) -> bool:
@@ -62,7 +71,16 @@ class Holds:
         if not isinstance(error.filename, str | bytes):
             return False
         relative = os.fsencode(error.filename).partition(self._worktree.absolute(b""))[2]
-        return self._hold([relative.replace(os.sep.encode(), b"/")])
+        path = relative.replace(os.sep.encode(), b"/")
+        if is_out_of_space(error):  # one try for each file would fill the disk again and again
+            return self._hold(self._at_least_as_large_as(path))
+        return self._hold([path])
+
+    def _at_least_as_large_as(self, failed: bytes) -> list[bytes]:
+        sizes = new_sizes(self._store, self._incoming.values())
+        if failed not in sizes:
+            return [failed]
+        return [path for path, size in sizes.items() if size >= sizes[failed]]
 
     def _blocked(self, wanted: list[Difference]) -> list[bytes]:
         """Return the paths with an obstacle, and add to `in_use` the open ones that can't wait."""
@@ -84,7 +102,7 @@ class Holds:
 
     def _hold(self, paths: Iterable[bytes]) -> bool:
         """Hold the incoming paths that are tied to these; return whether any of them is new."""
-        new = tied_among(self._incoming - self.held.keys(), filter(self._may_hold, paths))
+        new = tied_among(self._incoming.keys() - self.held.keys(), filter(self._may_hold, paths))
         self.held.update({path: self._cache.commit_of(path) for path in new})
         return bool(new)
 

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import os
+import shutil
+
 from pyvcs.replica import Replica
-from pyvcs.worktree.held_files import Base, base_differences
+from pyvcs.worktree.held_files import Base, base_differences, new_sizes
 from pyvcs.worktree.obstacles import Obstacle, find_obstacles
 
 
@@ -12,4 +15,7 @@ def held_files(replica: Replica) -> dict[bytes, str]:
     cache = replica.stat_cache(replica.refs.position.commit)
     waiting = base_differences(replica.store, cache.base, Base(cache.commit, {})).found
     obstacles = find_obstacles(replica.worktree, cache, waiting)
+    for path, size in new_sizes(replica.store, waiting).items():
+        if size > shutil.disk_usage(os.fsdecode(replica.worktree.root)).free:
+            obstacles.setdefault(path, Obstacle.NO_SPACE)
     return {path: obstacles.get(path, Obstacle.OTHER).value for path in sorted(cache.held)}

@@ -120,6 +120,11 @@ def _probe(folder: bytes) -> Limit:
     return Limit(sum(limit.value for limit, applies in found.items() if applies))
 
 
+def is_out_of_space(error: OSError) -> bool:
+    """Return whether a write failed because of a full disk, a quota, or a limit for files."""
+    return error.errno in (errno.ENOSPC, errno.EDQUOT, errno.EFBIG)
+
+
 def temporary_path(folder: bytes) -> bytes:
     """Return a free path in the folder of a repository. `gc` removes what is left there."""
     return os.path.join(folder, b"tmp-" + os.urandom(8).hex().encode())

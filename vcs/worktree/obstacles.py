@@ -24,6 +24,7 @@ class Obstacle(Enum):
     IN_USE = "a program has it open"
     UNWRITABLE = "its folder is read-only"
     OWN_FILE = "your own file is in its place"
+    NO_SPACE = "it doesn't fit on this disk"
     OTHER = "it could not be replaced or merged"
 
 

@@ -68,8 +68,8 @@ from pyvcs.sync.transfer.merge_refs import (
     with_valid_tips,
     would_update_refs,
 )
-from pyvcs.sync.transfer.no_space import is_out_of_space
 from pyvcs.sync.transfer.stubs import stubs_here
+from pyvcs.worktree.disk import is_out_of_space
 
 COMPACT_AT = (8, 16)
 """A push compacts a run of so many segments. It draws the number, so that writers differ."""

@@ -1,21 +1,16 @@
-"""Recognize a full disk, and name the file that most likely did not fit."""
+"""Name the file that most likely did not fit on a remote."""
 
 from __future__ import annotations
 
-import errno
 import shlex
 from collections.abc import Iterable
 
 from pyvcs.objects.arguments import path_str
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.worktree.held_files import new_sizes
 from pyvcs.worktree.path_text import in_quotes
 from pyvcs.worktree.repeated_folders import checkout_differences
-
-
-def is_out_of_space(error: OSError) -> bool:
-    """Return whether a write failed because of a full disk, a quota, or a limit for files."""
-    return error.errno in (errno.ENOSPC, errno.EDQUOT, errno.EFBIG)
 
 
 def largest_file_advice(store: ObjectStore, commits: Iterable[Oid]) -> str:
@@ -26,12 +21,9 @@ def largest_file_advice(store: ObjectStore, commits: Iterable[Oid]) -> str:
         if len(parents) > 1:
             continue  # the files of a merge come from its parents
         parent = parents[0] if parents else None
-        for path, _, file in checkout_differences(store, parent, commit).found:
-            if file is None:
-                continue
-            _, blob = file
-            if store.has(blob) and not store.is_stub(blob):
-                sizes[path] = max(sizes.get(path, 0), store.blob_size(blob))
+        differences = checkout_differences(store, parent, commit).found
+        for path, size in new_sizes(store, differences).items():
+            sizes[path] = max(sizes.get(path, 0), size)
     if not sizes:
         return ""
     largest = max(sizes, key=lambda path: sizes[path])
