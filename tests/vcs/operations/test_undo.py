@@ -344,3 +344,19 @@ def test_a_rebase_that_was_never_sent_can_be_undone(tmp_path: Path) -> None:
     here.run("sync", "../there")
     assert here.run("rev-parse", "topic").out == before
     assert here.run("-C", "../there", "rev-parse", "topic").out == before
+
+
+def test_redo_does_not_bring_back_markers_that_you_removed(tmp_path: Path) -> None:
+    here = Terminal.init(tmp_path)
+    here.commit("first", {"a.json": "0\n"})
+    here.run("switch", "-c", "topic")
+    here.commit("on topic", {"a.json": "1\n"})
+    here.run("switch", "main")
+    here.commit("on main", {"a.json": "2\n"})
+    here.run("merge", "topic", check=False)
+    assert "<<<<<<<" in here.read("a.json")
+    here.write("a.json", "2\n")
+    before = files_in(tmp_path)
+    here.run("undo")
+    here.run("redo")
+    assert files_in(tmp_path) == before
