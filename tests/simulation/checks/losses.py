@@ -6,7 +6,7 @@ It is checked from each commit to the next, so it holds for every tip.
 from __future__ import annotations
 
 from pyvcs.objects.oid import Oid
-from simulation.contents import Tokens
+from simulation.contents import Tokens, tokens
 from simulation.versions import Version, Versions, ancestors
 from simulation.world import World
 
@@ -45,10 +45,19 @@ def _dropped(versions: Versions, oid: Oid) -> Tokens:
 
 
 def _in_changed_places(old: Version, new: Version) -> set[str]:
-    """Return the tokens in the sides of those conflicts whose value a commit has changed."""
+    """Return the tokens in the sides of those conflicts whose value a commit has changed.
+
+    A conflict with an uncommitted edit is not in the parent yet. It counts if the commit has
+    a value there that no side has.
+    """
+    edited = [
+        question
+        for question in new.questions
+        if question.held and tokens(new.value_in(question)) - question.in_sides
+    ]
     return {
         token
-        for question in old.questions
+        for question in (*old.questions, *edited)
         if old.value_in(question) != new.value_in(question)
         for token in question.in_sides
     }
