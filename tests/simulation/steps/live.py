@@ -9,7 +9,7 @@ import json
 from copy import deepcopy
 from typing import TYPE_CHECKING, Any
 
-from pyvcs.errors import PathUnknown
+from pyvcs.errors import PathUnknown, Refused
 from pyvcs.merge.json.json_diff import compare_json
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.commit_changes import commit_changes
@@ -56,7 +56,13 @@ def live_resolve(world: World, name: str) -> None:
         world.shell.script.append(
             f"# a program in {name} takes {side.value!r}: {path} {conflict.pointer}"
         )
-        document.resolve(conflict, side)
+        try:
+            document.resolve(conflict, side)
+        except Refused:
+            deleted = tokens(side.value) - tokens(json.dumps(document))
+            if conflict.kind == "order" and deleted:  # an order needs all of its items
+                return
+            raise
         made = _flush(document)
         world.state(name)  # reads the new commit
         before = world.versions[seen]
