@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from pathlib import PurePosixPath
 
@@ -124,10 +125,11 @@ def _answer(
 
 
 def _selected(state: State, path: str, pointer: str | None) -> list[Question]:
-    """Return the conflicts at or below a path, also of files that a side wants to have there."""
+    """Return the conflicts at or below a path, also of files that were or want to be there."""
     selected = []
     for question in state.questions:
-        paths = (PurePosixPath(known) for known in (question.path, *question.wanted_paths))
+        before_aside = re.sub(r" \(aside [0-9a-f]{10}\)(?=(\.\w+)?$)", "", question.path)
+        paths = map(PurePosixPath, (question.path, before_aside, *question.wanted_paths))
         is_at_path = any(known.is_relative_to(path) for known in paths)
         if is_at_path and pointer in (None, state.pointer_of(question)):
             selected.append(question)
