@@ -81,6 +81,7 @@ class Conflict:
     @property
     def paths(self) -> set[bytes]:
         """All paths that a person may know it by: also those that the sides gave the file."""
-        wanted = self.place.contents if self.form is Form.PATHS else ()
+        if self.form is not Form.PATHS:  # its former name may belong to another file now
+            return {self.path, self.file}
         former = path_before_aside(self.path) or self.path
-        return {self.path, self.file, former, *filter(None, wanted)}
+        return {self.path, self.file, former, *filter(None, self.place.contents)}

@@ -126,10 +126,13 @@ def _answer(
 
 def _selected(state: State, path: str, pointer: str | None) -> list[Question]:
     """Return the conflicts at or below a path, also of files that were or want to be there."""
+    displaced = {question.path for question in state.questions if question.kind == "file/directory"}
     selected = []
     for question in state.questions:
-        before_aside = re.sub(r" \(aside [0-9a-f]{10}\)(?=(\.\w+)?$)", "", question.path)
-        paths = map(PurePosixPath, (question.path, before_aside, *question.wanted_paths))
+        names = [question.path, *question.wanted_paths]
+        if question.wanted_paths or question.path in displaced:
+            names.append(re.sub(r" \(aside [0-9a-f]{10}\)(?=(\.\w+)?$)", "", question.path))
+        paths = map(PurePosixPath, names)
         is_at_path = any(known.is_relative_to(path) for known in paths)
         if is_at_path and pointer in (None, state.pointer_of(question)):
             selected.append(question)
