@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from people import merged_branches
+from people import Files, merged_branches
 
 from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.operations.resolve import resolve
@@ -12,9 +12,9 @@ from pyvcs.operations.resolve import resolve
 
 def test_resolving_a_file_leaves_the_conflict_in_the_one_that_made_room(tmp_path: Path) -> None:
     aside = "plan (aside 3f2a9c1e00).txt"
-    base, ours, theirs = (
+    versions: list[Files] = [
         {"plan.txt": f"{drink}\n", aside: f"more {drink}\n"} for drink in ("milk", "tea", "juice")
-    )
-    replica = merged_branches(tmp_path, base, ours, theirs)
+    ]
+    replica = merged_branches(tmp_path, versions[0], ours=versions[1], theirs=versions[2])
     resolve(replica, "plan.txt")
     assert [conflict.path for conflict in open_conflicts(replica)] == [aside.encode()]
