@@ -25,11 +25,11 @@ test: .venv/with-test
 demo: .venv/with-core
 	.venv/bin/pyvcs demo
 
-# The core must work without the extensions. tests/house is about the whole project.
+# The core must work without the extensions. tests/project is about the whole project.
 test-core: .venv/with-dev
 	rm -rf build/core && mkdir build/core
 	cp -R $(LINTED) fixtures *.md LICENSE Makefile setup.py build/core
-	cd build/core && rm -r vcs/ext tests/vcs/ext tests/house
+	cd build/core && rm -r vcs/ext tests/vcs/ext tests/project
 	grep -v '^ *"pyvcs\.ext[a-z.]*",$$' pyproject.toml > build/core/pyproject.toml
 	$(SCRATCH) './build/core[test]'
 	cd build/core && ../scratch/bin/pyvcs --help > /dev/null && ../scratch/bin/pyvcs demo > /dev/null
@@ -60,7 +60,7 @@ check: .venv/with-dev
 	.venv/bin/mypy $(PRODUCT) tests examples docs/reference.py docs/api_reference.py
 	.venv/bin/mypy benchmarks
 	report=$$(.venv/bin/lint-imports --no-cache) || { echo "$$report"; exit 1; }
-	.venv/bin/pytest -q tests/house --ignore=tests/house/test_wheel.py
+	.venv/bin/pytest -q tests/project --ignore=tests/project/test_wheel.py
 docs: .venv/with-core
 	.venv/bin/python docs/reference.py
 	.venv/bin/python docs/api_reference.py

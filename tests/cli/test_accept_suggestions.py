@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 import pytest
-from house import ROOT
+from project_files import ROOT
 from terminal import Terminal
 from transcripts import check
 

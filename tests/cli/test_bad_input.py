@@ -11,7 +11,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from house import ROOT
+from project_files import ROOT
 from terminal import Terminal
 
 from pyvcs.cli import exit_codes

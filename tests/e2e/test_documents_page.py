@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from house import ROOT
+from project_files import ROOT
 from terminal import Terminal
 from transcripts import check
 

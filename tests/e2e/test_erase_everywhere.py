@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from git_histories import GitHistory
-from house import ROOT
+from project_files import ROOT
 from servers import Server
 from stored_bytes import files_with
 from terminal import Terminal

@@ -12,8 +12,8 @@ from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
-from house import ROOT
 from ports import reserved_ports
+from project_files import ROOT
 from waiting import wait_until
 
 pytestmark = pytest.mark.extension

@@ -6,7 +6,7 @@ import re
 
 import pytest
 from command_lines import calls, usage_problem
-from house import ROOT
+from project_files import ROOT
 
 from pyvcs.cli.command_list import COMMANDS
 

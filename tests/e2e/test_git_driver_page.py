@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 from git_histories import ENVIRON, GitHistory
-from house import ROOT
+from project_files import ROOT
 from terminal import Terminal
 from transcripts import check, steps
 

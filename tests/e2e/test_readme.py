@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 from git_histories import GitHistory
-from house import ROOT
+from project_files import ROOT
 from terminal import IDENTITY, Terminal
 from transcripts import Step, check, steps
 from waiting import wait_until

@@ -13,9 +13,9 @@ from contextlib import closing, contextmanager
 from pathlib import Path
 
 import pytest
-from house import ROOT
 from networks import Network, need_namespaces
 from people import files_in
+from project_files import ROOT
 from terminal import Terminal
 from waiting import wait_until
 

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 from command_lines import usage_problem
-from house import ROOT
+from project_files import ROOT
 from terminal import Terminal
 from transcripts import check
 

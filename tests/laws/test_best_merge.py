@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from house import ROOT
+from project_files import ROOT
 from releases import CURRENT, NO_YAML, OLD, Release, running_at
 from terminal import Done, Terminal
 from transcripts import check

@@ -12,8 +12,8 @@ from collections.abc import Iterator
 from typing import TypedDict
 
 import pytest
-from house import ROOT
 from lost_edits import lost_edits, lost_lines
+from project_files import ROOT
 
 from pyvcs.errors import NotJson
 from pyvcs.merge.documents.document import replace_value

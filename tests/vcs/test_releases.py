@@ -7,8 +7,8 @@ import shutil
 from pathlib import Path
 
 import pytest
-from house import ROOT
 from people import ADA
+from project_files import ROOT
 
 import pyvcs
 from pyvcs.conflicts.open_conflicts import conflicts

@@ -9,7 +9,7 @@ from pathlib import Path
 import click
 import pytest
 from command_lines import usage_problem
-from house import ROOT
+from project_files import ROOT
 from reference import every_command
 from terminal import Terminal
 

@@ -71,7 +71,7 @@ def test_the_methods_of_values_have_type_hints_too() -> None:
 
 
 def test_every_public_function_and_method_has_an_example() -> None:
-    """tests/house/test_doctests.py runs them."""
+    """tests/project/test_doctests.py runs them."""
     getters = [
         it.fget for cls in WITH_OPERATIONS for it in vars(cls).values() if hasattr(it, "fget")
     ]

@@ -12,7 +12,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from house import ROOT
+from project_files import ROOT
 from terminal import Terminal
 
 from pyvcs.conflicts.open_conflicts import conflicts

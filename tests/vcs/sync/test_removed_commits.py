@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
-from house import ROOT
 from people import commit, new_repository
+from project_files import ROOT
 from replicas import Team
 from terminal import Terminal
 from transcripts import check

@@ -16,8 +16,8 @@ from typing import Any, TypeAlias
 import pytest
 import yaml
 from counted_work import counted_calls
-from house import ROOT
 from people import ADA, new_repository, root_of
+from project_files import ROOT
 from waiting import wait_until
 
 from pyvcs import Repository

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 from browsers import needs_chromium, open_browser
-from house import ROOT
 from people import new_repository
+from project_files import ROOT
 from servers import new_token, serving
 from waiting import PATIENCE_SECONDS
 

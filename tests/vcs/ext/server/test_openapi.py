@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from house import ROOT
 from hypothesis import HealthCheck, given, settings
 from people import ADA, new_repository, root_of
+from project_files import ROOT
 from servers import Server, new_token
 
 from pyvcs.operations.commit_changes import commit_changes

@@ -12,8 +12,8 @@ from typing import Any
 
 import pytest
 from browsers import USE_NETWORK, Person, launch, needs_chromium, open_browser, sync_api
-from house import ROOT
 from people import ADA, new_repository, root_of
+from project_files import ROOT
 from servers import Server, new_token
 from waiting import wait_until
 

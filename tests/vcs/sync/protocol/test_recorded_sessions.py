@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 import pytest
-from house import ROOT
+from project_files import ROOT
 from replicas import Team
 from wires import Wire
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import json
 
-from house import ROOT
 from hypothesis import given
 from hypothesis import strategies as st
+from project_files import ROOT
 from replicas import START_MS, assert_whole
 
 from pyvcs.errors import ConnectionLost, PyvcsError

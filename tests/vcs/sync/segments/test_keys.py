@@ -7,9 +7,9 @@ import shutil
 from pathlib import Path
 
 import pytest
-from house import ROOT
 from moto_service import moto_bucket
 from people import commit, new_repository
+from project_files import ROOT
 from terminal import Terminal
 
 from pyvcs.errors import Corrupt, Refused

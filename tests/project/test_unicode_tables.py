@@ -13,7 +13,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 import pytest
-from house import Module, load_product, plant
+from project_files import Module, load_product, plant
 
 TEXT_METHODS = {"casefold", "isdecimal", "isidentifier", "isnumeric", "isprintable"}
 """Methods that only `str` has."""

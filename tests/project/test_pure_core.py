@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 import pytest
-from house import Module, load_product, plant
+from project_files import Module, load_product, plant
 
 CORE = (
     *("objects/", "merge/", "vcs/conflicts/", "vcs/history/", "vcs/ext/live/", "vcs/refs/"),

@@ -9,7 +9,7 @@ import zipfile
 from pathlib import Path
 
 import pytest
-from house import ROOMS, ROOT
+from project_files import PACKAGES, ROOT
 
 INGREDIENTS = ("pyproject.toml", "setup.py", "README.md", "LICENSE", "MANIFEST.in")
 
@@ -20,8 +20,10 @@ def wheel(tmp_path_factory: pytest.TempPathFactory) -> zipfile.ZipFile:
     folder = tmp_path_factory.mktemp("wheel")
     for name in INGREDIENTS:
         shutil.copy(ROOT / name, folder / name)
-    for room in ROOMS:
-        shutil.copytree(ROOT / room, folder / room, ignore=shutil.ignore_patterns("__pycache__"))
+    for package in PACKAGES:
+        shutil.copytree(
+            ROOT / package, folder / package, ignore=shutil.ignore_patterns("__pycache__")
+        )
     last_build = folder / "build" / "lib" / "pyvcs"
     last_build.mkdir(parents=True)
     (last_build / "gone.py").touch()
@@ -36,8 +38,8 @@ def wheel(tmp_path_factory: pytest.TempPathFactory) -> zipfile.ZipFile:
 
 def installed_name(path: Path) -> str:
     """Where a file of the product is in the wheel."""
-    room, *below = path.relative_to(ROOT).parts
-    return "/".join((*ROOMS[room].split("."), *below))
+    package, *below = path.relative_to(ROOT).parts
+    return "/".join((*PACKAGES[package].split("."), *below))
 
 
 def test_puts_only_pyvcs_at_its_top_level(wheel: zipfile.ZipFile) -> None:
@@ -51,8 +53,8 @@ def test_puts_only_pyvcs_at_its_top_level(wheel: zipfile.ZipFile) -> None:
 def test_holds_every_file_of_the_product(wheel: zipfile.ZipFile) -> None:
     files = {
         installed_name(path)
-        for room in ROOMS
-        for path in (ROOT / room).rglob("*")
+        for package in PACKAGES
+        for path in (ROOT / package).rglob("*")
         if path.is_file() and "__pycache__" not in path.parts
     }
     held = {name for name in wheel.namelist() if name.startswith("pyvcs/")}

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import runpy
 
-from house import ROOMS, ROOT
+from project_files import PACKAGES, ROOT
 
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.suggestions.names import NAMES
@@ -28,7 +28,10 @@ def test_documents_name_files_that_exist() -> None:
 
 def test_the_product_names_pages_that_exist() -> None:
     files = [
-        path for room in ROOMS for end in ("py", "txt") for path in ROOT.glob(f"{room}/**/*.{end}")
+        path
+        for package in PACKAGES
+        for end in ("py", "txt")
+        for path in ROOT.glob(f"{package}/**/*.{end}")
     ]
     named = {page for path in files for page in PAGE.findall(read(str(path)))}
     assert "docs/formats/rules.md" in named

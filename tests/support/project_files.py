@@ -13,7 +13,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).parents[2]
 
-ROOMS = {"vcs": "pyvcs", "merge": "pyvcs.merge", "objects": "pyvcs.objects", "cli": "pyvcs.cli"}
+PACKAGES = {"vcs": "pyvcs", "merge": "pyvcs.merge", "objects": "pyvcs.objects", "cli": "pyvcs.cli"}
 """The folders of the product, and the names they are installed under."""
 
 
@@ -31,7 +31,7 @@ class Module:
 def load_product(root: Path = ROOT) -> dict[str, Module]:
     """All modules of the product by name."""
     modules: dict[str, Module] = {}
-    for folder, package in ROOMS.items():
+    for folder, package in PACKAGES.items():
         for path in sorted((root / folder).rglob("*.py")):
             below = path.relative_to(root / folder).with_suffix("").parts
             parts = below[:-1] if below[-1] == "__init__" else below

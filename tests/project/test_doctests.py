@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from house import load_product
+from project_files import load_product
 
 import pyvcs
 from pyvcs.ext.live import open_document
@@ -34,22 +34,22 @@ def examples_in(name: str) -> list[doctest.DocTest]:
     return [docstring for docstring in found if docstring.examples]
 
 
-@pytest.mark.parametrize("room", sorted({".".join(name.split(".")[:2]) for name in MODULES}))
+@pytest.mark.parametrize("package", sorted({".".join(name.split(".")[:2]) for name in MODULES}))
 def test_the_examples_in_docstrings_are_true(
-    room: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    package: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """An example of the public API continues the one of `Repository`, in a folder of its own."""
     monkeypatch.setenv("XDG_CONFIG_HOME", str(tmp_path))
     for variable in ("PYVCS_AUTHOR_NAME", "PYVCS_AUTHOR_EMAIL"):
         monkeypatch.delenv(variable, raising=False)
     first = pyvcs.Repository.__doc__ or ""
-    names = [name for name in MODULES if ".".join(name.split(".")[:2]) == room]
+    names = [name for name in MODULES if ".".join(name.split(".")[:2]) == package]
     for example in (each for name in names for each in examples_in(name)):
         folder = tmp_path / example.name / "menu"
         folder.mkdir(parents=True)
         monkeypatch.chdir(folder)
         code = "".join(each.source for each in example.examples)
-        continues_first = room == "pyvcs.ext" or NEEDS_THE_FIRST_EXAMPLE.search(code)
+        continues_first = package == "pyvcs.ext" or NEEDS_THE_FIRST_EXAMPLE.search(code)
         if example.docstring != first and continues_first:
             example.globs |= run(doctest.DocTestParser().get_doctest(first, {}, "first", None, 0))
         run(example)
