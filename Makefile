@@ -16,14 +16,22 @@ SCRATCH = .venv/bin/uv venv --quiet --clear --python $(SCRATCH_PYTHON) build/scr
 # Without buffers, they would not see what happens if output can't be written.
 unexport PYTHONDONTWRITEBYTECODE PYTHONUNBUFFERED
 
-.PHONY: test test-core demo test-s3 test-azure test-windows test-npm oldest check docs pin site \
-  bench simulate oracle fuzz soak clean FORCE
+.PHONY: test demo test-all test-slow test-core test-s3 test-azure test-windows oldest check docs \
+  pin site bench simulate oracle fuzz soak clean FORCE
 .SILENT:
+.NOTPARALLEL:
 
 test: .venv/with-test
 	$(PYTEST)
 demo: .venv/with-core
 	.venv/bin/pyvcs demo
+
+test-all: test test-slow test-core test-s3 test-azure test-windows
+
+# What `make test` leaves out, except for the tests beside a service or under wine.
+test-slow: .venv/with-dev
+	git --version > /dev/null
+	$(PYTEST) -rfEs -m '(slow or root or needs) and not (storage or wine)' $(TESTS)
 
 # The core must work without the extensions. tests/project is about the whole project.
 test-core: .venv/with-dev
@@ -33,22 +41,26 @@ test-core: .venv/with-dev
 	grep -v '^ *"pyvcs\.ext[a-z.]*",$$' pyproject.toml > build/core/pyproject.toml
 	$(SCRATCH) './build/core[test]'
 	cd build/core && ../scratch/bin/pyvcs --help > /dev/null && ../scratch/bin/pyvcs demo > /dev/null
-	cd build/core && ../scratch/bin/pytest -q -n $(JOBS) --dist worksteal -m 'not extension' $(TESTS)
+	cd build/core && ../scratch/bin/pytest -q -n $(JOBS) --dist worksteal \
+	  -m 'not (extension or slow or root or needs or storage or wine)' $(TESTS)
 
 test-s3: SERVICE = ceph
+test-s3: FAULTS = tests/faults/test_storage_killed.py
 test-azure: SERVICE = azurite
 test-s3 test-azure: .venv/with-test
 	PYTHONPATH=tests/support .venv/bin/python tests/support/replication/$(SERVICE).py \
-	  $(PYTEST) -m storage tests/vcs/sync tests/faults
+	  $(PYTEST) -m storage tests/vcs/sync $(FAULTS)
+
+# All tests take very long under wine. These are the demo, and what differs on Windows.
+test-windows: TESTS = tests/cli/test_other_programs.py tests/e2e/test_demo.py \
+  tests/faults/test_files_in_use.py tests/objects/backends/test_backends.py::TestDirectory \
+  tests/vcs/state/test_lock.py
 test-windows: .venv/with-test
 	PYTHON=$(PYTHON) tests/support/wine.sh pyvcs --version </dev/null
-	$(if $(TESTS),,WINDOWS_PYVCS=$(CURDIR)/build/windows/pyvcs $(PYTEST) -m wine tests/e2e)
+	WINDOWS_PYVCS=$(CURDIR)/build/windows/pyvcs .venv/bin/pytest -q -m wine tests/e2e
 	tests/support/wine.sh pytest -q -n $(JOBS) --dist worksteal -p no:cacheprovider \
+	  -m 'not (root or needs or storage or wine)' \
 	  -o faulthandler_timeout=300 -o faulthandler_exit_on_timeout=true $(TESTS) </dev/null
-test-npm: .venv/with-test
-	npm install --prefix build/npm --silent --no-audit --no-fund typescript@5.9.3
-	PYVCS_TSC=$(CURDIR)/build/npm/node_modules/.bin/tsc .venv/bin/pytest -q \
-	  tests/vcs/ext/server/test_live_package.py
 oldest: .venv/with-dev
 	$(SCRATCH) --resolution lowest-direct --editable '.[test]'
 	build/scratch/bin/pytest -q -n $(JOBS) $(addprefix tests/,cli/test_help.py cli/parser merge objects \
@@ -60,7 +72,7 @@ check: .venv/with-dev
 	.venv/bin/mypy $(PRODUCT) tests examples docs/reference.py docs/api_reference.py
 	.venv/bin/mypy benchmarks
 	report=$$(.venv/bin/lint-imports --no-cache) || { echo "$$report"; exit 1; }
-	.venv/bin/pytest -q tests/project --ignore=tests/project/test_wheel.py
+	.venv/bin/pytest -q tests/project
 docs: .venv/with-core
 	.venv/bin/python docs/reference.py
 	.venv/bin/python docs/api_reference.py
@@ -79,10 +91,9 @@ oracle: .venv/with-test
 	  $(or $(MERGES),500) $(or $(SEED),1) $(FAMILY)
 fuzz: .venv/with-test
 	$(PYTEST) -m hypothesis --hypothesis-profile=fuzz
-	PYVCS_EXHAUSTIVE=1 $(PYTEST) tests/laws/test_small_lists.py
+	PYVCS_EXHAUSTIVE=1 $(PYTEST) -m '' tests/laws/test_small_lists.py
 soak: .venv/with-test
-	PYVCS_SOAK=1 .venv/bin/pytest -q -s tests/faults/test_fleet.py tests/faults/test_partitions.py \
-	  tests/laws/test_real_merges.py
+	PYVCS_SOAK=1 .venv/bin/pytest -q -s -m '' tests/faults/test_fleet.py tests/faults/test_partitions.py
 
 clean:
 	rm -rf .venv build dist *.egg-info .hypothesis .*_cache

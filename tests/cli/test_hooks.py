@@ -180,9 +180,7 @@ def test_what_cannot_be_run_is_said(terminal: Terminal) -> None:
     assert "can't be run" in done.err
 
 
-@pytest.mark.skipif(
-    os.name == "nt" or os.geteuid() != 0, reason="only root can give a file to somebody else"
-)
+@pytest.mark.root
 def test_the_hook_of_another_user_is_left_out(terminal: Terminal) -> None:
     path = set_hook(terminal, "pre-commit", "exit 1")
     os.chown(path, 12345, -1)

@@ -58,6 +58,7 @@ def test_warns_of_thousands_of_files_and_where_they_are(tmp_path: Path) -> None:
     assert f"{MANY_FILES + 1:,} files, {MANY_FILES:,} of them in node_modules/\n" in said
 
 
+@pytest.mark.posix
 def test_a_person_is_asked_first(tmp_path: Path) -> None:
     person = project(tmp_path, ".env")
     code, shown = on_a_terminal(person, "commit", "-m", "first", typed="\n")
@@ -69,6 +70,7 @@ def test_a_person_is_asked_first(tmp_path: Path) -> None:
     assert "first" in person.run("log").out
 
 
+@pytest.mark.posix
 def test_a_question_stops_nobody_else(tmp_path: Path) -> None:
     pty = pytest.importorskip("pty", reason="needs a Unix terminal")
     person = project(tmp_path, "id_rsa", "plan")

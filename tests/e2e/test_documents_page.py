@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
 from project_files import ROOT
 from terminal import Terminal
 from transcripts import check
@@ -15,6 +16,7 @@ def test_the_page_runs_as_it_is_shown(tmp_path: Path) -> None:
     check(PAGE, Terminal.init(tmp_path))
 
 
+@pytest.mark.posix
 def test_a_merge_names_the_command_that_updates_a_lock_file(tmp_path: Path) -> None:
     """Only if the merge made the file, and not one of the sides."""
     ada = Terminal(tmp_path)
@@ -33,6 +35,7 @@ def test_a_merge_names_the_command_that_updates_a_lock_file(tmp_path: Path) -> N
     assert done.err == "hint: `cargo check` updates the merged app/Cargo.lock\n"
 
 
+@pytest.mark.posix
 def test_a_lock_file_in_conflict_starts_again_from_one_side(tmp_path: Path) -> None:
     """No package manager can read the markers."""
     ada = Terminal(tmp_path)

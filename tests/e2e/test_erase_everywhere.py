@@ -121,7 +121,7 @@ def test_no_file_has_the_secret_afterwards(tmp_path: Path, words: list[str]) -> 
     assert files_with(tmp_path, SECRET.encode()) == []
 
 
-@pytest.mark.skipif(not shutil.which("git"), reason="needs git")
+@pytest.mark.git
 def test_names_what_it_cannot_reach(tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "ann")
     git.commit({"conf": SECRET.encode()})

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import re
-import shutil
 import subprocess
 import sys
 from collections.abc import Callable
@@ -19,6 +18,7 @@ from waiting import wait_until
 pytestmark = pytest.mark.extension
 
 
+@pytest.mark.posix
 def test_a_chat_in_a_ring_converges_although_one_goes_away(tmp_path: Path) -> None:
     with reserved_ports(3) as ports, ExitStack() as stack:
 
@@ -63,11 +63,8 @@ def test_a_chat_in_a_ring_converges_although_one_goes_away(tmp_path: Path) -> No
         wait_until(lambda: have(0, 1, 2) == {everything}, "one state, without doubles")
 
 
-@pytest.mark.skipif(
-    not shutil.which("chromium") or not shutil.which("vim"), reason="no chromium, or no vim, here"
-)
+@pytest.mark.needs("chromium", "vim")
 def test_two_browsers_and_vim_agree_about_a_board(tmp_path: Path) -> None:
-    pytest.importorskip("playwright.sync_api")
     program = ROOT / "examples" / "live_board.py"
     done = subprocess.run(
         [sys.executable, program, tmp_path],

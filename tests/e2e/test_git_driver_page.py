@@ -16,7 +16,7 @@ from project_files import ROOT
 from terminal import Terminal
 from transcripts import check, steps
 
-pytestmark = pytest.mark.extension
+pytestmark = [pytest.mark.extension, pytest.mark.git]
 
 
 PAGE = (ROOT / "docs" / "git-driver.md").read_text(encoding="utf-8")
@@ -52,22 +52,18 @@ def test_the_session_runs_as_it_is_shown(tmp_path: Path) -> None:
     check(PAGE, at(git))
 
 
+@pytest.mark.needs("npm", "pre-commit")
 @pytest.mark.parametrize(
-    ("program", "name", "commands"),
+    ("name", "commands"),
     [
-        ("npm", "package.json", ["npm install --offline --no-audit --no-fund"]),
+        ("package.json", ["npm install --offline --no-audit --no-fund"]),
         (
-            "pre-commit",
             ".pre-commit-config.yaml",
             ["pre-commit install --hook-type post-checkout", "git checkout -b other"],
         ),
     ],
 )
-def test_other_tools_install_the_driver(
-    tmp_path: Path, program: str, name: str, commands: list[str]
-) -> None:
-    if shutil.which(program) is None:
-        pytest.skip(f"{program} is not installed")
+def test_other_tools_install_the_driver(tmp_path: Path, name: str, commands: list[str]) -> None:
     git = GitHistory(tmp_path / "git")
     git.commit({"menu.json": b"{}"})
     ada = at(git)
@@ -79,7 +75,8 @@ def test_other_tools_install_the_driver(
     assert "git driver" in ada.type_line("git config merge.pyvcs.driver").out
 
 
-def test_pyvcs_gets_the_documents_and_mergiraf_the_code(tmp_path: Path) -> None:
+def with_both_drivers(tmp_path: Path) -> GitHistory:
+    """Set up pyvcs and mergiraf as the page says, in a repository with two branches."""
     code = ("f(1, 2, 3)\n", "f(7, 2, 3)\n", "f(1, 2, 9)\n")
     git = diverged(tmp_path / "git", {"menu.json": MENU, "a.py": code})
     home = {"XDG_CONFIG_HOME": tmp_path / "home", "GIT_CONFIG_GLOBAL": tmp_path / "config"}
@@ -88,16 +85,24 @@ def test_pyvcs_gets_the_documents_and_mergiraf_the_code(tmp_path: Path) -> None:
     (tmp_path / "home/git/attributes").write_text(block("gitattributes"))
     git.git(*shlex.split(block("sh"))[1:])
     at(git).run("git", "install-driver")
-    found = git.git("check-attr", "merge", "menu.json", "a.py")
+    return git
+
+
+def test_pyvcs_gets_the_documents_and_mergiraf_the_code(tmp_path: Path) -> None:
+    found = with_both_drivers(tmp_path).git("check-attr", "merge", "menu.json", "a.py")
     assert found == "menu.json: merge: pyvcs\na.py: merge: mergiraf"
-    if shutil.which("mergiraf") is None:
-        pytest.skip("git chooses the right drivers, but mergiraf is not installed")
+
+
+@pytest.mark.needs("mergiraf")
+@pytest.mark.skipif(not shutil.which("mergiraf"), reason="Debian 12 has no package of mergiraf")
+def test_pyvcs_and_mergiraf_share_a_merge(tmp_path: Path) -> None:
+    git = with_both_drivers(tmp_path)
     git.git("merge", "topic", "-m", "merged")
     assert json.loads((git.folder / "menu.json").read_text()) == {"a": 1, "b": 2, "c": 3}
     assert (git.folder / "a.py").read_text() == "f(7, 2, 9)\n"
 
 
-@pytest.mark.skipif(shutil.which("jj") is None, reason="jj is not installed")
+@pytest.mark.needs("jj")
 def test_jj_resolves_what_merges_by_value_and_keeps_real_conflicts(tmp_path: Path) -> None:
     real = ("v: 1\nw: 1\n", "v: 2\nw: 1\n", "v: 3\nw: 4\n")
     git = diverged(tmp_path / "git", {"a.yaml": real, "menu.json": MENU})

@@ -13,6 +13,7 @@ from transcripts import check
 pytestmark = pytest.mark.extension
 
 
+@pytest.mark.git
 def test_the_page_runs_as_it_is_shown(tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "project")
     git.commit({"soup.json": b'{"serves": 4}\n'}, "a recipe")

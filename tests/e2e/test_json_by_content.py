@@ -80,6 +80,7 @@ def by_git(folder: Path) -> Terminal:
     return person
 
 
+@pytest.mark.git
 @pytest.mark.parametrize("way", [by_file, by_merge, by_cherry_pick, by_sync, by_git])
 @pytest.mark.extension
 def test_all_commands_merge_it_by_value(way: object, tmp_path: Path) -> None:

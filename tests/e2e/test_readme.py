@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import re
-import shutil
 import subprocess
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
@@ -76,7 +75,8 @@ def test_two_watchers_keep_their_folders_in_sync(tmp_path: Path) -> None:
                 assert terminal.type_line(step.command).code == 0
 
 
-@pytest.mark.skipif(shutil.which("git") is None, reason="it shows git")
+@pytest.mark.posix
+@pytest.mark.git
 @pytest.mark.extension
 def test_git_keeps_both_dependencies_only_with_the_driver(tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "shop")

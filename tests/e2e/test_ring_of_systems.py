@@ -38,8 +38,6 @@ def change_case(folder: Path, old: str, new: str) -> None:
 
 @pytest.mark.wine
 def test_three_systems_agree_and_change_only_what_people_changed(tmp_path: Path) -> None:
-    if not os.environ.get("WINDOWS_PYVCS"):
-        pytest.skip("needs pyvcs for Windows in $WINDOWS_PYVCS; `make test-windows` sets it")
     linux, windows = Terminal.init(tmp_path / "linux"), Windows(tmp_path / "windows")
     outside = os.fspath(tmp_path / "outside").replace("/", "\\")
     untouched = dict.fromkeys([*REFUSED, outside, DEEP, "gradlew.bat"], "x")

@@ -13,7 +13,7 @@ from contextlib import closing, contextmanager
 from pathlib import Path
 
 import pytest
-from networks import Network, need_namespaces
+from networks import Network
 from people import files_in
 from project_files import ROOT
 from terminal import Terminal
@@ -67,8 +67,9 @@ class Host:
                 os.killpg(process.pid, signal.SIGKILL)
 
 
+@pytest.mark.root
+@pytest.mark.needs("ip")
 def test_three_hosts_agree_after_one_was_killed_and_edited_offline(tmp_path: Path) -> None:
-    need_namespaces()
     secret, join = blocks("sh")
     with closing(Network(3)) as network:
         first, second, third = hosts = [Host(network, number, tmp_path) for number in range(3)]
@@ -107,10 +108,9 @@ def test_three_hosts_agree_after_one_was_killed_and_edited_offline(tmp_path: Pat
         assert not any("Traceback" in host.log for host in hosts)
 
 
+@pytest.mark.root
+@pytest.mark.needs("systemd-analyze")
 def test_the_unit_for_systemd_is_valid(tmp_path: Path) -> None:
-    if shutil.which("systemd-analyze") is None:
-        pytest.skip("there is no systemd-analyze here")
-    need_namespaces()
     (tmp_path / "pyvcs.service").write_text(blocks("ini")[0])
     place = f"mount -t tmpfs none /opt; mkdir -p /opt/pyvcs/bin; cp {PROGRAMS}/pyvcs /opt/pyvcs/bin"
     verify = f"systemd-analyze verify {tmp_path}/pyvcs.service"

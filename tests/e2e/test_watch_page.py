@@ -6,7 +6,6 @@ import os
 import plistlib
 import re
 import shlex
-import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -35,6 +34,7 @@ def block(language: str) -> str:
     return found[1]
 
 
+@pytest.mark.posix
 def test_the_ways_to_sync_run_as_they_are_shown(tmp_path: Path) -> None:
     attic = Terminal(tmp_path / "attic")
     attic.write("bin/ssh", SSH.format(attic=attic.folder))
@@ -57,7 +57,7 @@ def test_all_three_systems_start_the_same_valid_command() -> None:
     assert usage_problem([option, ".", *words]) is None
 
 
-@pytest.mark.skipif(not shutil.which("systemd-analyze"), reason="systemd is not installed")
+@pytest.mark.needs("systemd-analyze")
 def test_systemd_accepts_the_unit(tmp_path: Path) -> None:
     unit = tmp_path / "pyvcs-notes.service"
     unit.write_text(block("ini").replace("%h/.local/bin/pyvcs", sys.executable))

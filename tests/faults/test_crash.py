@@ -8,6 +8,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
 from people import ADA, commit, files_in, new_repository, write
 from processes import kill_within
 
@@ -85,6 +86,7 @@ def test_a_killed_writer_never_leaves_a_broken_repository(tmp_path: Path) -> Non
         assert kept <= committed | set(files_in(tmp_path))
 
 
+@pytest.mark.posix
 def test_leftovers_of_killed_writers_are_swept_by_gc(tmp_path: Path) -> None:
     replica = new_repository(tmp_path)
     commit(replica, {"a": "1"})

@@ -35,8 +35,7 @@ def disk(tmp_path: Path) -> Iterator[Path]:
     """A small disk of its own."""
     mount = tmp_path / "disk"
     mount.mkdir()
-    if not _mount("-t", "tmpfs", "-o", "size=2m", "none", os.fspath(mount)):
-        pytest.skip("no disk can be mounted here: that needs root on Linux")
+    assert _mount("-t", "tmpfs", "-o", "size=2m", "none", os.fspath(mount))
     yield mount
     subprocess.run(["umount", "--lazy", os.fspath(mount)], check=True)  # packs may still be mapped
 
@@ -105,6 +104,7 @@ def fill(disk: Path) -> None:
                     pass
 
 
+@pytest.mark.root
 @pytest.mark.parametrize("words", WRITING, ids=[words[0] for words in WRITING])
 def test_on_a_full_disk_nothing_is_lost(terminal: Terminal, disk: Path, words: list[str]) -> None:
     before, refs = contents(terminal.folder), terminal.run("log", "--json").out
@@ -120,6 +120,7 @@ def test_on_a_full_disk_nothing_is_lost(terminal: Terminal, disk: Path, words: l
     assert "no problem" in terminal.run("fsck").out
 
 
+@pytest.mark.root
 @pytest.mark.extension
 def test_a_page_saves_its_edit_once_there_is_room(terminal: Terminal, disk: Path) -> None:
     replica = Replica.open(terminal.folder)
@@ -137,6 +138,8 @@ def test_a_page_saves_its_edit_once_there_is_room(terminal: Terminal, disk: Path
     assert "Traceback" not in "".join(server.said)
 
 
+@pytest.mark.git
+@pytest.mark.root
 @pytest.mark.extension
 def test_an_import_that_does_not_fit_goes_on_when_there_is_room(disk: Path, tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "git")
@@ -152,6 +155,7 @@ def test_an_import_that_does_not_fit_goes_on_when_there_is_room(disk: Path, tmp_
     assert (ours.folder / "5").read_bytes() == (git.folder / "5").read_bytes()
 
 
+@pytest.mark.root
 def test_a_disk_that_cannot_be_written_is_read(terminal: Terminal, disk: Path) -> None:
     before = contents(terminal.folder)
     assert _mount("-o", "remount,ro", os.fspath(disk))
@@ -205,6 +209,7 @@ def test_a_file_that_grows_while_it_is_read_is_read_again(tmp_path: Path) -> Non
     assert terminal.run("cat", "main:growing").out == "somemore"
 
 
+@pytest.mark.posix
 def test_names_that_are_not_utf8_are_typed_and_shown(tmp_path: Path) -> None:
     terminal = Terminal.init(tmp_path / "here")
     name = os.fsdecode(b"caf\xe9")
@@ -245,6 +250,7 @@ def test_messages_that_cannot_be_written_change_no_result(tmp_path: Path) -> Non
             assert done.returncode == code
 
 
+@pytest.mark.root
 def test_a_file_that_does_not_fit_on_a_peer_is_named(disk: Path, tmp_path: Path) -> None:
     ada = Terminal.init(tmp_path / "ada")
     peer = Terminal.init(disk / "peer")
@@ -260,6 +266,7 @@ def test_a_file_that_does_not_fit_on_a_peer_is_named(disk: Path, tmp_path: Path)
     assert peer.run("cat", "main:note").out == "2"
 
 
+@pytest.mark.root
 def test_a_file_that_does_not_fit_here_is_named_and_held(disk: Path, tmp_path: Path) -> None:
     ada = Terminal.init(tmp_path / "ada")
     ada.commit("first", {"note": "1"})

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -107,7 +106,7 @@ collect(Replica.open("."))
 """
 
 
-@pytest.mark.skipif(not shutil.which("strace"), reason="strace is not installed")
+@pytest.mark.needs("strace")
 def test_a_disk_without_locks_still_lets_one_process_in_at_a_time(terminal: Terminal) -> None:
     terminal.write("a.txt", "new\n")
     no_locks = ["strace", "-o", os.devnull, "-e", "trace=flock", "-e", "inject=flock:error=ENOLCK"]

@@ -109,6 +109,7 @@ def test_a_process_that_is_killed_in_a_sync_harms_nobody(tmp_path: Path, seed: i
         assert read_file(replicas[1], "main", f"r0/{edit}.txt")
 
 
+@pytest.mark.posix
 def test_a_full_disk_leaves_the_folder_and_the_repository_as_they_were(tmp_path: Path) -> None:
     stick = Path(init_folder(tmp_path / "stick"))
     ada, bob = team(tmp_path, stick, 2)
@@ -132,6 +133,7 @@ def test_a_full_disk_leaves_the_folder_and_the_repository_as_they_were(tmp_path:
     assert tip(ada) == tip(bob)
 
 
+@pytest.mark.root
 def test_a_folder_that_cannot_be_written_is_read_all_the_same(tmp_path: Path) -> None:
     stick = tmp_path / "stick"
     init_folder(stick)
@@ -139,8 +141,6 @@ def test_a_folder_that_cannot_be_written_is_read_all_the_same(tmp_path: Path) ->
     theirs = commit(ada, {"a": "1"})
     sync(ada, os.fspath(stick))
     script = 'set -e; mount --bind "$1" "$1"; mount -o remount,bind,ro "$1"; shift; exec "$@"'
-    if subprocess.run(["sh", "-c", "unshare -m true"], check=False, capture_output=True).returncode:
-        pytest.skip("this machine lets nobody mount, so that nothing is read-only")
     terminal = Terminal(tmp_path / "r1")
 
     def run_sync(*options: str) -> subprocess.CompletedProcess[str]:
@@ -165,6 +165,7 @@ def test_a_folder_that_cannot_be_written_is_read_all_the_same(tmp_path: Path) ->
     assert run_sync("--pull").returncode == 0
 
 
+@pytest.mark.posix
 @pytest.mark.parametrize("remote", ["stick", "r1"])
 def test_a_machine_that_is_too_full_to_pull_still_pushes(tmp_path: Path, remote: str) -> None:
     stick = Path(init_folder(tmp_path / "stick"))

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 from drawn_edits import edits_made, edits_told, first_files, make_edit
-from networks import Network, need_namespaces
+from networks import Network
 from people import ADA
 from replicas import assert_whole
 from servers import Server
@@ -23,7 +23,7 @@ from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
 
-pytestmark = pytest.mark.extension
+pytestmark = [pytest.mark.extension, pytest.mark.root, pytest.mark.needs("ip")]
 
 
 SIZE, DIVISIONS = (9, 12) if "PYVCS_SOAK" in os.environ else (4, 2)
@@ -82,7 +82,6 @@ class Members:
 @pytest.fixture
 def network() -> Iterator[Network]:
     """A network of as many machines as there are members."""
-    need_namespaces()
     with closing(Network(SIZE)) as made:
         yield made
 

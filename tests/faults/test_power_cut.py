@@ -6,9 +6,7 @@ The file system stands in an image. What a copy of the image holds is what the d
 from __future__ import annotations
 
 import os
-import shutil
 import subprocess
-import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -23,21 +21,20 @@ OPTIONS = {"ext4": "loop", "xfs": "loop,nouuid", "btrfs": "loop"}
 
 @contextmanager
 def mounted(image: Path, folder: Path, kind: str) -> Iterator[Path]:
-    """Mount an image, or skip the test."""
+    """Mount an image during the block."""
     folder.mkdir(exist_ok=True)
     words = ["mount", "-o", OPTIONS[kind], os.fspath(image), os.fspath(folder)]
-    if subprocess.run(words, capture_output=True, check=False).returncode:
-        pytest.skip(f"{kind} cannot be mounted here: that needs root on Linux")
+    subprocess.run(words, check=True)
     try:
         yield folder
     finally:
         subprocess.run(["umount", "--lazy", os.fspath(folder)], check=True)
 
 
+@pytest.mark.root
+@pytest.mark.needs("mkfs.ext4", "mkfs.xfs", "mkfs.btrfs")
 @pytest.mark.parametrize("kind", OPTIONS)
 def test_what_a_command_wrote_is_on_the_disk_when_it_ends(tmp_path: Path, kind: str) -> None:
-    if sys.platform != "linux" or shutil.which(f"mkfs.{kind}") is None:
-        pytest.skip(f"mkfs.{kind} is not installed")
     image, copy = tmp_path / "image", tmp_path / "copy"
     with image.open("wb") as file:
         file.truncate(320 << 20)

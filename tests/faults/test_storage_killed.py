@@ -96,9 +96,6 @@ class Writers:
 
 
 @pytest.mark.storage
-@pytest.mark.skipif(
-    not os.environ.get("PYVCS_TEST_STORAGE", "").startswith("s3:"), reason="see `make test-s3`"
-)
 def test_no_confirmed_commit_is_lost_while_writers_and_daemons_die(
     ceph: Ceph, tmp_path: Path
 ) -> None:

@@ -10,7 +10,6 @@ another, or made two different jobs equal. We prefer the conflict.
 
 from __future__ import annotations
 
-import shutil
 from collections import Counter
 
 import pytest
@@ -22,7 +21,7 @@ MERGES = 120
 """For each family."""
 
 
-@pytest.mark.skipif(shutil.which("git") is None, reason="git is not installed")
+@pytest.mark.git
 def test_clean_merges_are_right_and_conflicts_are_no_way_out() -> None:
     total: Counter[str] = Counter()
     faults: list[str] = []

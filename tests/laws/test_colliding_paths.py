@@ -70,6 +70,7 @@ def commit_tree(replica: Replica, tree: NumberedTree, name: str) -> None:
     commit(replica, {name: name})
 
 
+@pytest.mark.posix
 @pytest.mark.parametrize("take", ["ours", "theirs"])
 @pytest.mark.parametrize("seed", range(15))
 def test_taking_a_side_keeps_its_work_and_every_file_that_nobody_deleted(

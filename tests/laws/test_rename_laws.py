@@ -6,6 +6,7 @@ import random
 from itertools import permutations
 from pathlib import Path
 
+import pytest
 from drawn_renames import CLASHING, NAMES, Author, Lines, lines_of, single_lines, texts
 from drawn_trees import Drawing
 from git_merges import GitMerges
@@ -55,6 +56,7 @@ def test_no_side_is_the_first(seed: int) -> None:
         assert drawing.merge(one, theirs, theirs).tree == drawing.tree(theirs)
 
 
+@pytest.mark.git
 def test_git_merges_alike(tmp_path: Path) -> None:
     """What git merges cleanly is clean here and the same; what it does not is in conflict."""
     cases = [drawn(seed, NAMES) for seed in range(1000, 1300)]

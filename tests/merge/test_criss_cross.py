@@ -179,6 +179,7 @@ def answers(tmp_path_factory: pytest.TempPathFactory) -> dict[str, GitMerge]:
     return {each.story: answer for each, answer in zip(ALL, found, strict=True)}
 
 
+@pytest.mark.git
 @pytest.mark.parametrize("crossed", ALL, ids=lambda each: each.story)
 def test_a_criss_cross_ends_as_it_says(crossed: Crossed, answers: dict[str, GitMerge]) -> None:
     past = Past()

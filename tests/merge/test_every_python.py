@@ -47,11 +47,11 @@ def merges_of(python: str) -> dict[str, str]:
     return dict(json.loads(subprocess.run(command, capture_output=True, check=True).stdout))
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(os.name == "nt", reason="it looks for Pythons by their names on POSIX")
 def test_every_python_merges_to_the_same_bytes() -> None:
     pythons = other_pythons()
-    if len(pythons) < 2:
-        pytest.skip(f"this machine has one version of Unicode only: {', '.join(pythons)}")
+    assert len(pythons) >= 2, "install another version of Python, in PATH or with pyenv"
     here = merges_of(sys.executable)
     assert here
     for unicode, python in pythons.items():

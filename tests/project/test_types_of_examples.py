@@ -32,9 +32,9 @@ PYRIGHT_SETTINGS = {"typeCheckingMode": "strict", "reportUnusedExpression": Fals
 """A recipe shows a value by naming it."""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("checker", OPTIONS)
 def test_recipes_and_examples_pass_a_strict_type_checker(checker: str, tmp_path: Path) -> None:
-    pytest.importorskip(checker)
     for page in (ROOT / "README.md", ROOT / "docs/library.md", ROOT / "docs/live.md"):
         examples = doctest.DocTestParser().get_examples(page.read_text(encoding="utf-8"))
         source = "".join(example.source for example in examples)

@@ -11,6 +11,8 @@ from pathlib import Path
 import pytest
 from project_files import PACKAGES, ROOT
 
+pytestmark = pytest.mark.slow
+
 INGREDIENTS = ("pyproject.toml", "setup.py", "README.md", "LICENSE", "MANIFEST.in")
 
 

@@ -8,9 +8,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
 
-import pytest
+from playwright import sync_api
 
-sync_api = pytest.importorskip("playwright.sync_api")
 sync_api.expect.set_options(timeout=60_000)  # its own 5 seconds are too few on a busy machine
 CHROMIUM = shutil.which("chromium")
 GO = """hash => new Promise(done => {
@@ -18,7 +17,6 @@ GO = """hash => new Promise(done => {
   addEventListener('hashchange', done, {once: true});
   location.hash = hash;
 })"""
-needs_chromium = pytest.mark.skipif(CHROMIUM is None, reason="apt install chromium")
 
 USE_NETWORK = """async kind => {
   const delay = () => new Promise(done => setTimeout(done, kind === 'slow' && Math.random() * 250));

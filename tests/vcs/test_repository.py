@@ -120,6 +120,7 @@ def test_what_is_missing_is_said(
         call(shop())
 
 
+@pytest.mark.posix
 def test_a_path_may_be_written_in_other_ways(tmp_path: Path) -> None:
     repository = Repository.init(tmp_path / "real")
     (tmp_path / "link").symlink_to("real")

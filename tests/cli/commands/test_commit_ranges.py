@@ -10,7 +10,7 @@ import pytest
 from git_histories import GitHistory
 from terminal import Terminal
 
-pytestmark = pytest.mark.extension
+pytestmark = [pytest.mark.extension, pytest.mark.git]
 
 
 LINES = "".join(f"{number}\n" for number in range(30))

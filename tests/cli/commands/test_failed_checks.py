@@ -64,6 +64,8 @@ def test_the_library_reports_a_conflict(name: str) -> None:
     assert REASONS[name] in warning
 
 
+@pytest.mark.posix
+@pytest.mark.git
 @pytest.mark.extension
 def test_git_stops_except_for_a_changelog_that_the_driver_corrects(tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "git")

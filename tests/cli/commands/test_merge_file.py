@@ -155,6 +155,7 @@ def test_out_may_be_one_of_the_inputs(terminal: Terminal, out: str) -> None:
     assert set(os.listdir(terminal.folder)) == {*names, out}
 
 
+@pytest.mark.posix
 def test_out_keeps_its_permissions_and_its_link(terminal: Terminal) -> None:
     names = write(terminal, DOCUMENTS)
     terminal.write("deep/real", "old")

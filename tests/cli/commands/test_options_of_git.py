@@ -166,6 +166,7 @@ def test_a_word_diff_ends_its_last_line(person: Terminal) -> None:
     assert "{+3+}\ndiff --git a/c b/c\n" in person.run("diff", "--word-diff").out
 
 
+@pytest.mark.git
 @pytest.mark.parametrize("edit", EDITS.values(), ids=EDITS)
 def test_word_diff_is_that_of_git(tmp_path: Path, edit: tuple[str, str]) -> None:
     person = Terminal.init(tmp_path / "here")

@@ -44,6 +44,8 @@ def test_people_see_paths_as_they_type_them(terminal: Terminal) -> None:
     assert below.run("restore", "../soup.json").out.startswith("restored ../soup.json (")
 
 
+@pytest.mark.posix
+@pytest.mark.git
 @pytest.mark.parametrize("seed", range(4))
 def test_porcelain_is_what_git_says_of_the_same_files(tmp_path: Path, seed: int) -> None:
     terminal = Terminal.init(tmp_path / "here")
@@ -72,6 +74,7 @@ def test_porcelain_is_what_git_says_of_the_same_files(tmp_path: Path, seed: int)
         assert ours == git(terminal.folder, "status", "--porcelain", "-uall", *options)
 
 
+@pytest.mark.posix
 def test_the_example_of_the_document_is_a_status(terminal: Terminal) -> None:
     for name in ("gone", "link", "stew.json"):
         terminal.write(name, '{"salt": 1}\n')
@@ -189,6 +192,7 @@ def test_says_that_another_replica_deleted_or_renamed_the_branch(terminal: Termi
     assert "deleted" not in terminal.run("status").out
 
 
+@pytest.mark.git
 def test_status_and_commit_name_folders_that_commits_skip(terminal: Terminal) -> None:
     git(terminal.folder, "init", "-q", "nets/borrowed")
     terminal.write("nets/borrowed/knot", "1")

@@ -29,6 +29,7 @@ def terminal(tmp_path: Path) -> Terminal:
     return made
 
 
+@pytest.mark.posix
 @pytest.mark.parametrize("arguments", COMMANDS, ids=" ".join)
 def test_colour_is_for_a_terminal(terminal: Terminal, arguments: list[str]) -> None:
     plain = terminal.run(*arguments).out
@@ -39,6 +40,7 @@ def test_colour_is_for_a_terminal(terminal: Terminal, arguments: list[str]) -> N
     assert on_a_terminal(terminal, *arguments, NO_COLOR="1") == (0, plain)
 
 
+@pytest.mark.posix
 def test_a_setting_and_a_poor_terminal_switch_it_off(terminal: Terminal) -> None:
     plain = 0, terminal.run("status").out
     assert on_a_terminal(terminal, "status", TERM="dumb") == plain
@@ -49,6 +51,7 @@ def test_a_setting_and_a_poor_terminal_switch_it_off(terminal: Terminal) -> None
     assert on_a_terminal(terminal, "status") != plain
 
 
+@pytest.mark.posix
 def test_the_pager_of_the_settings_comes_between_those_of_the_environment(
     terminal: Terminal,
 ) -> None:

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import os
-import pty
 import select
-import shutil
 import subprocess
 import sys
 import time
@@ -92,6 +90,7 @@ def test_what_may_follow(terminal: Terminal, words: list[str], choices: list[str
     assert asked(terminal, *words) == [f"plain,{choice}" for choice in choices]
 
 
+@pytest.mark.posix
 def test_bash_gets_names_that_run_nothing(terminal: Terminal) -> None:
     terminal.run("branch", "x$(touch${IFS}pwned)")
     terminal.commit("second", {"my soup;id": "1"})
@@ -147,13 +146,7 @@ def test_every_parameter_that_means_something_here_has_choices(
                     assert choices or name in ("conflicts", "resolve"), (name, parameter.name)
 
 
-def needs(shell: str) -> str:
-    path = shutil.which(shell)
-    if path is None:
-        pytest.skip(f"{shell} is not installed here")
-    return path
-
-
+@pytest.mark.needs("bash")
 def test_a_real_bash(terminal: Terminal) -> None:
     script = (
         'eval "$(pyvcs completion bash)"\n'
@@ -161,7 +154,7 @@ def test_a_real_bash(terminal: Terminal) -> None:
         '_pyvcs_completion pyvcs\nprintf "%s\\n" "${COMPREPLY[@]}"\ncomplete -p pyvcs'
     )
     done = subprocess.run(
-        [needs("bash"), "--norc", "-c", script],
+        ["bash", "--norc", "-c", script],
         cwd=terminal.folder,
         env=terminal.environ,
         capture_output=True,
@@ -171,10 +164,11 @@ def test_a_real_bash(terminal: Terminal) -> None:
     assert done.stdout == "topic/one\ncomplete -o nosort -F _pyvcs_completion pyvcs\n"
 
 
+@pytest.mark.needs("fish")
 def test_a_real_fish(terminal: Terminal) -> None:
     script = 'pyvcs completion fish | source; complete -C "pyvcs switch to"'
     done = subprocess.run(
-        [needs("fish"), "--no-config", "-c", script],
+        ["fish", "--no-config", "-c", script],
         cwd=terminal.folder,
         env={**terminal.environ, "HOME": os.fspath(terminal.folder.parent)},
         capture_output=True,
@@ -184,18 +178,18 @@ def test_a_real_fish(terminal: Terminal) -> None:
     assert done.stdout == "topic/one\n"
 
 
+@pytest.mark.needs("bash", "zsh")
 @pytest.mark.parametrize(
     ("shell", "options", "before"),
     [("bash", ["--norc", "-i"], ""), ("zsh", ["-f", "-i"], "autoload -Uz compinit; compinit -u; ")],
 )
 def test_the_tab_key(terminal: Terminal, shell: str, options: list[str], before: str) -> None:
     """Typed into a shell at a terminal: the branch is completed, and the command runs with it."""
-    program = needs(shell)
-    process, keyboard = pty.fork()
+    process, keyboard = os.forkpty()
     if process == 0:
         os.chdir(terminal.folder)
         environ = {**terminal.environ, "HOME": os.fspath(terminal.folder.parent), "TERM": "dumb"}
-        os.execve(program, [program, *options], environ)
+        os.execvpe(shell, [shell, *options], environ)
     try:
         os.write(keyboard, f'{before}eval "$(pyvcs completion {shell})"; echo rea""dy\n'.encode())
         read_until(keyboard, b"ready\r\n")

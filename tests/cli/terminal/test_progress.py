@@ -53,6 +53,7 @@ def has_bar(lines: list[str], step: str, total: str) -> bool:
     return any(map(bar.match, lines))
 
 
+@pytest.mark.posix
 @pytest.mark.parametrize(
     ("command", "step", "total"),
     [
@@ -73,6 +74,7 @@ def test_long_work_shows_total_rate_and_time_left(
     assert "%|" not in lines[-1]
 
 
+@pytest.mark.posix
 def test_both_ends_of_a_sync_know_the_total(terminal: Terminal) -> None:
     for name in ("pulls", "pushed"):
         terminal.run("init", "--bare", f"../{name}")
@@ -95,6 +97,7 @@ def test_short_work_shows_nothing(capsys: pytest.CaptureFixture[str]) -> None:
     assert capsys.readouterr().err == ""
 
 
+@pytest.mark.posix
 @pytest.mark.extension
 def test_an_export_and_an_import_show_their_steps_and_those_of_git(terminal: Terminal) -> None:
     lines = screen(terminal, "git", "export", "../git")

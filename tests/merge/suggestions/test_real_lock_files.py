@@ -8,7 +8,6 @@ from __future__ import annotations
 import hashlib
 import io
 import json
-import shutil
 import subprocess
 import tarfile
 import zipfile
@@ -80,10 +79,10 @@ def write(folder: Path, files: Files) -> None:
         (folder / name).write_text(content)
 
 
-@pytest.mark.parametrize("tool", TOOLS)
+@pytest.mark.parametrize(
+    "tool", [pytest.param(tool, marks=pytest.mark.needs(tool)) for tool in TOOLS]
+)
 def test_a_merge_is_clean_if_the_tool_accepts_it(tool: str, tmp_path: Path) -> None:
-    if not shutil.which(tool):
-        pytest.skip(f"{tool} is not installed")
     project, lock, update, judge = TOOLS[tool]
     (packages := tmp_path / "packages").mkdir()
 

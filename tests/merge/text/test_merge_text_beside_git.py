@@ -15,7 +15,6 @@ Known differences, each with its reason:
 
 from __future__ import annotations
 
-import shutil
 import subprocess
 from pathlib import Path
 
@@ -43,8 +42,6 @@ WITNESSES = {
 
 def compared(name: str, folder: Path, seeds: range, repeating: bool) -> list[int]:
     """Seeds of merges in which we and the witness differ."""
-    if shutil.which(name) is None:
-        pytest.skip(f"{name} is not installed on this machine")
     differing = []
     for seed in seeds:
         base, ours, theirs = sides = drawn(seed, repeating)
@@ -55,20 +52,28 @@ def compared(name: str, folder: Path, seeds: range, repeating: bool) -> list[int
     return differing
 
 
-@pytest.mark.parametrize("name", WITNESSES)
+@pytest.mark.parametrize(
+    "name",
+    [
+        pytest.param("git", marks=pytest.mark.git),
+        pytest.param("diff3", marks=pytest.mark.needs("diff3")),
+    ],
+)
 def test_unique_lines_merge_as_the_witness_merges_them(name: str, tmp_path: Path) -> None:
     assert compared(name, tmp_path, range(100), repeating=False) == []
 
 
+@pytest.mark.git
 def test_repeated_lines_merge_as_git_merges_them(tmp_path: Path) -> None:
     assert compared("git", tmp_path, range(100), repeating=True) == []
 
 
+@pytest.mark.needs("diff3")
 def test_repeated_lines_mostly_merge_as_gnu_diff3_merges_them(tmp_path: Path) -> None:
     assert len(compared("diff3", tmp_path, range(100), repeating=True)) <= 4
 
 
-@pytest.mark.skipif(shutil.which("git") is None, reason="git is not installed on this machine")
+@pytest.mark.git
 @pytest.mark.parametrize("style", ["diff3", "zdiff3"])
 def test_conflicts_with_the_base_are_shown_as_git_shows_them(tmp_path: Path, style: Style) -> None:
     labels = [word for name in ("ours", "base", "theirs") for word in ("-L", name)]

@@ -22,6 +22,7 @@ def answers(tmp_path_factory: pytest.TempPathFactory) -> dict[str, GitMerge]:
     return answers_of_git(ALL, tmp_path_factory.mktemp("git"))
 
 
+@pytest.mark.git
 @pytest.mark.parametrize("scenario", ALL, ids=lambda scenario: scenario.story)
 def test_a_scenario_ends_as_it_says(scenario: Scenario, answers: dict[str, GitMerge]) -> None:
     assert look_at(scenario, answers[scenario.story]) == ""

@@ -6,6 +6,7 @@ import random
 import re
 from pathlib import Path
 
+import pytest
 from counted_work import at_most_steps
 from git_histories import GitHistory
 from hypothesis import given
@@ -46,6 +47,7 @@ def test_binaries_keep_their_carriage_returns() -> None:
     assert set(binary.counts) == {b"a\r\n", b"b\0\r\n"}
 
 
+@pytest.mark.git
 def test_the_points_are_those_of_git(tmp_path: Path) -> None:
     """git prints whole percents. No two files share a line, but those that belong together."""
     rng = random.Random(5)

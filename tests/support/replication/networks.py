@@ -7,25 +7,11 @@ even a refusal. Nothing of it can be reached from outside, and all of it ends wi
 from __future__ import annotations
 
 import os
-import shutil
 import subprocess
 from collections.abc import Iterable
 
-import pytest
-
-_PROGRAMS = ("unshare", "nsenter", "ip")
 # Without root a namespace of users comes first, in which one is root.
 _AS_ROOT = [] if os.name == "posix" and os.geteuid() == 0 else ["--user"]
-
-
-def need_namespaces() -> None:
-    """Skip a test, saying why, where this machine lets nobody make a network."""
-    lacking = [name for name in _PROGRAMS if shutil.which(name) is None]
-    if lacking:
-        pytest.skip(f"no network can be made here: there is no `{lacking[0]}`")
-    tried = subprocess.run([*_new_namespace(), "true"], capture_output=True, text=True, check=False)
-    if tried.returncode:
-        pytest.skip(f"no network can be made here: {tried.stderr.strip()}")
 
 
 def _new_namespace() -> list[str]:

@@ -10,8 +10,6 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from typing import IO
 
-import pytest
-
 KEYS = {"AWS_ACCESS_KEY_ID": "pyvcs-test", "AWS_SECRET_ACCESS_KEY": "not-a-secret"}
 
 PATIENCE_SECONDS = 300.0
@@ -19,10 +17,6 @@ PATIENCE_SECONDS = 300.0
 
 WITH_PARENT = ("setpriv", "--pdeathsig", "KILL")
 """Put before a command, this kills its process when the one that started it ends."""
-
-needs_service = pytest.mark.skipif(
-    "PYVCS_TEST_STORAGE" not in os.environ, reason="see `make test-s3` and `make test-azure`"
-)
 
 
 def new_prefix() -> str:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import pty
 import subprocess
 import sys
 
@@ -14,7 +13,7 @@ def on_a_terminal(
     terminal: Terminal, *arguments: str, typed: str = "", **environ: str
 ) -> tuple[int, str]:
     """Run pyvcs on a pseudo-terminal, and type a text; return the exit code and what it shows."""
-    ours, theirs = pty.openpty()
+    ours, theirs = os.openpty()
     process = subprocess.Popen(
         [sys.executable, "-m", "pyvcs", *arguments],
         cwd=terminal.folder,

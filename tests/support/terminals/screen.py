@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import pty
 import re
 import sys
 from pathlib import Path
@@ -42,7 +41,7 @@ class Screen(Terminal):
             for name in COMMANDS:
                 if name in words:
                     root.get_command(click.Context(root), name)
-        process, ours = pty.fork()
+        process, ours = os.forkpty()
         if process == 0:
             self._become(command, words)
         written = b"".join(iter(lambda: _read(ours), b""))

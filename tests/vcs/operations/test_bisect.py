@@ -47,6 +47,7 @@ def test_the_choice_leaves_the_smallest_larger_part(
         assert halves[choice.best] == max(halves[n] for n in possible)
 
 
+@pytest.mark.git
 @pytest.mark.parametrize("seed", range(5))
 def test_halves_as_well_as_git(seed: int, tmp_path: Path) -> None:
     parents = woven(40, seed)

@@ -28,6 +28,7 @@ def recorded(replica: Replica, revision: str = "HEAD") -> dict[str, tuple[Mode, 
     return {path.decode(): (mode, store.blob(oid)) for path, (mode, oid) in files_of(store, tree)}
 
 
+@pytest.mark.posix
 def test_records_files_modes_symlinks_and_folders(tmp_path: Path) -> None:
     replica = new_repository(tmp_path)
     write(tmp_path, {"a": "one", "d/e/f": b"\0\xff", "run.sh": "#!/bin/sh\n"})
@@ -103,6 +104,7 @@ def test_a_file_that_became_a_folder_and_back(tmp_path: Path) -> None:
     assert recorded(replica)["x"][1] == b"file again"
 
 
+@pytest.mark.posix
 def test_a_symlink_to_a_folder_is_recorded_and_not_followed(tmp_path: Path) -> None:
     outside = tmp_path / "outside"
     write(outside, {"secret": "x"})
@@ -112,6 +114,7 @@ def test_a_symlink_to_a_folder_is_recorded_and_not_followed(tmp_path: Path) -> N
     assert list(recorded(replica)) == ["way"]
 
 
+@pytest.mark.posix
 def test_names_that_are_not_utf8_survive(tmp_path: Path) -> None:
     replica = new_repository(tmp_path)
     name = os.fsdecode(b"caf\xe9.txt")

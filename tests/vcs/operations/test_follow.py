@@ -139,6 +139,7 @@ def test_what_stood_in_a_merged_file_is_in_the_store(tmp_path: Path) -> None:
     assert here.store.blob(oid_of(encode(edited))) == edited
 
 
+@pytest.mark.posix
 def test_an_executable_bit_and_an_edit_meet(tmp_path: Path) -> None:
     here, there = two(tmp_path, {"a": LINES})
     (tmp_path / "there" / "a").chmod(0o755)
@@ -317,6 +318,7 @@ def test_a_moved_file_keeps_its_conflict(
     ] == ["b"]
 
 
+@pytest.mark.posix
 def test_files_on_another_drive_than_the_repository_are_updated(tmp_path: Path) -> None:
     """As in a folder that is mounted in the working tree: no file can be renamed to there."""
     if not os.access("/dev/shm", os.W_OK) or os.stat("/dev/shm").st_dev == tmp_path.stat().st_dev:

@@ -25,6 +25,7 @@ def test_a_program_cannot_commit_invalid_rules(tmp_path: Path) -> None:
         assert list_files(store, "main") == ["a"]
 
 
+@pytest.mark.posix
 def test_rules_in_the_working_tree_are_refused_until_they_are_valid(tmp_path: Path) -> None:
     with Replica.init(tmp_path / "work") as replica:
         rules = tmp_path / "work" / ".pyvcs.toml"

@@ -39,6 +39,7 @@ def test_moves_several_into_a_folder_with_new_and_ignored_files(tmp_path: Path) 
     assert set(files_in(tmp_path)) == back
 
 
+@pytest.mark.posix
 def test_links_and_the_bit_of_programs_go_along(tmp_path: Path) -> None:
     replica = new_repository(tmp_path)
     write(tmp_path, {"run": "1"})
@@ -79,6 +80,7 @@ def test_what_cannot_be_moved_is_named_and_nothing_moves(
     assert files_in(tmp_path) == before
 
 
+@pytest.mark.posix
 def test_a_pipe_that_stands_there_is_not_written_over(tmp_path: Path) -> None:
     replica = new_repository(tmp_path)
     commit(replica, {"a": "1"})

@@ -93,6 +93,7 @@ def test_a_folder_becomes_a_file_and_a_file_a_folder(tmp_path: Path) -> None:
     assert files_in(tmp_path) == {"common": b"x", "x": b"file", "y/z": b"1"}
 
 
+@pytest.mark.posix
 def test_never_writes_through_a_symlink_out_of_the_tree(tmp_path: Path) -> None:
     outside = tmp_path / "outside"
     outside.mkdir()
@@ -104,6 +105,7 @@ def test_never_writes_through_a_symlink_out_of_the_tree(tmp_path: Path) -> None:
     assert os.listdir(outside) == []
 
 
+@pytest.mark.posix
 def test_never_removes_through_a_symlink_out_of_the_tree(tmp_path: Path) -> None:
     outside = tmp_path / "outside"
     write(outside, {"m": "1"})
@@ -178,6 +180,7 @@ def test_whatever_is_edited_is_either_kept_or_in_the_store(
             assert after.get(name) == was
 
 
+@pytest.mark.posix
 @pytest.mark.parametrize("obstacle", ["empty folders", "a pipe", "a repository"])
 def test_what_stands_where_a_file_should_be_stops_it_before_it_begins(
     tmp_path: Path, obstacle: str

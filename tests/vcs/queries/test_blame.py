@@ -12,6 +12,8 @@ from twins import Files, Twins
 from pyvcs.merge.json.value import Json
 from pyvcs.queries.blame import blame_lines, blame_values
 
+pytestmark = pytest.mark.git
+
 
 def told_by_git(twins: Twins, name: str, path: str) -> list[tuple[str, int, str]]:
     """Commit, line there and path there of each line, by `git blame --porcelain`."""

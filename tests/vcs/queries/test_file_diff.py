@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import shutil
 import subprocess
 from pathlib import Path
 
@@ -28,7 +27,7 @@ def as_bytes(pieces: list[str | bytes]) -> bytes:
     )
 
 
-@pytest.mark.skipif(shutil.which("patch") is None, reason="there is no `patch` on this machine")
+@pytest.mark.needs("patch")
 @given(CONTENTS, CONTENTS, st.booleans())
 def test_patch_applies_what_is_shown(
     tmp_path_factory: pytest.TempPathFactory, old: bytes, new: bytes, cut: bool
@@ -51,6 +50,7 @@ def test_patch_applies_what_is_shown(
     assert left == new
 
 
+@pytest.mark.posix
 def test_names_what_happened_to_each_path(tmp_path: Path) -> None:
     replica = new_repository(tmp_path)
     first = commit(replica, {"edited": "1\n", "gone": "1\n", "mode": "1\n", "binary": b"\0"})
@@ -83,7 +83,8 @@ BEFORE: dict[str, str | bytes | None] = {
 }
 
 
-@pytest.mark.skipif(shutil.which("git") is None, reason="there is no `git` on this machine")
+@pytest.mark.posix
+@pytest.mark.git
 def test_git_applies_a_diff_of_every_kind_of_change(tmp_path: Path) -> None:
     here, there = tmp_path / "here", tmp_path / "there"
     replica = new_repository(here)
@@ -134,7 +135,7 @@ def test_shows_the_values_of_yaml_unless_a_comment_changed(tmp_path: Path) -> No
     assert file.json_changes() is None
 
 
-@pytest.mark.skipif(shutil.which("git") is None, reason="there is no `git` on this machine")
+@pytest.mark.git
 def test_git_refuses_a_diff_without_the_content_of_a_binary_file(tmp_path: Path) -> None:
     replica = new_repository(tmp_path)
     first = commit(replica, {"a": "1\n", "binary": b"\0"})

@@ -119,6 +119,7 @@ def test_filters_by_time_person_and_words() -> None:
         assert shown(replica, [d], wanted) == expected
 
 
+@pytest.mark.git
 def test_follows_a_file_through_renames(tmp_path: Path) -> None:
     twins = Twins()
     other = {"other": b"nothing to do with it\n"}
@@ -137,6 +138,7 @@ def test_follows_a_file_through_renames(tmp_path: Path) -> None:
     assert names(twins, "tip", "new") == ["moved and edited"]
 
 
+@pytest.mark.git
 def test_lists_the_changes_on_all_branches_like_the_full_history_of_git(tmp_path: Path) -> None:
     twins = Twins()
     twins.commit("base", [], {"f": b"1\n", "g": b"1\n"})
@@ -167,6 +169,7 @@ def test_both_of_two_concurrent_saves_are_listed(path: str, second: bytes | None
     assert sorted(subjects) == ["create", "first", "second"]
 
 
+@pytest.mark.git
 def test_a_file_that_came_with_a_merged_branch_is_followed_there() -> None:
     twins = Twins()
     twins.commit("base", [], {"a": LONG})

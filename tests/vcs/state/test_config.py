@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import shutil
 import subprocess
 import tempfile
 from contextlib import suppress
@@ -44,6 +43,7 @@ def test_comments_order_and_line_ends_stay(tmp_path: Path) -> None:
     )
 
 
+@pytest.mark.posix
 def test_a_settings_file_behind_a_symlink_stays_behind_it(tmp_path: Path) -> None:
     kept = tmp_path / "dotfiles" / "pyvcs.toml"
     kept.parent.mkdir()
@@ -188,7 +188,7 @@ def test_nobody_known_is_an_error_that_says_what_to_run(tmp_path: Path) -> None:
     assert "user.email" in caught.value.hint
 
 
-@pytest.mark.skipif(shutil.which("git") is None, reason="git is not here to be asked")
+@pytest.mark.git
 def test_git_is_asked_for_what_nothing_else_says(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -24,6 +24,7 @@ def git(folder: Path, *arguments: str) -> str:
     return subprocess.run(command, cwd=folder, capture_output=True, text=True, check=True).stdout
 
 
+@pytest.mark.git
 def test_git_neither_records_nor_deletes_a_repository_next_to_it(tmp_path: Path) -> None:
     git(tmp_path, "init", "--quiet")
     replica = new_repository(tmp_path)
@@ -47,6 +48,7 @@ def plant(folder: Path, ran: Path) -> None:
     (folder / "hooks/pre-commit").chmod(0o755)
 
 
+@pytest.mark.posix
 def test_committed_files_never_decide_the_repository(tmp_path: Path) -> None:
     theirs = new_repository(tmp_path / "theirs")
     for folder in ("docs", "."):
@@ -83,6 +85,8 @@ def test_a_file_named_format_is_no_repository(tmp_path: Path, others: Files) -> 
     assert files_in(tmp_path) == before
 
 
+@pytest.mark.posix
+@pytest.mark.git
 @pytest.mark.extension
 def test_a_repository_that_git_checked_out_is_never_used(tmp_path: Path) -> None:
     terminal = Terminal(tmp_path / "project")
@@ -100,6 +104,8 @@ def test_a_repository_that_git_checked_out_is_never_used(tmp_path: Path) -> None
     assert not (tmp_path / "ran").exists()
 
 
+@pytest.mark.posix
+@pytest.mark.git
 @pytest.mark.extension
 def test_git_never_finds_a_committed_repository_for_us(tmp_path: Path) -> None:
     terminal, ran = Terminal(tmp_path / "project"), tmp_path / "ran"
@@ -118,9 +124,7 @@ def test_git_never_finds_a_committed_repository_for_us(tmp_path: Path) -> None:
     terminal.run("git", "import", "named.git", "../back")
 
 
-@pytest.mark.skipif(
-    os.name == "nt" or os.geteuid() != 0, reason="only root can give a file to another user"
-)
+@pytest.mark.root
 @pytest.mark.parametrize("given", [".pyvcs", ".pyvcs/config"])
 def test_a_repository_of_another_user_starts_nothing(tmp_path: Path, given: str) -> None:
     terminal, ran = Terminal(tmp_path / "theirs"), tmp_path / "ran"

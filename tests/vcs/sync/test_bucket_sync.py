@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from moto_service import moto_bucket
 from replicas import Team, assert_whole, tips
-from storage_services import needs_service, new_prefix
+from storage_services import new_prefix
 from transport_contract import Exchange, ExchangeContract
 
 from pyvcs.cli.main import run
@@ -22,15 +22,12 @@ from pyvcs.replica import Replica
 from pyvcs.sync.sync import sync
 
 
-@pytest.fixture(
-    params=["moto", pytest.param("service", marks=[pytest.mark.storage, needs_service])]
-)
+@pytest.fixture(params=["moto", pytest.param("service", marks=pytest.mark.storage)])
 def address(request: pytest.FixtureRequest) -> str:
     return moto_bucket().address() if request.param == "moto" else new_prefix()
 
 
 @pytest.mark.storage
-@needs_service
 class TestService(ExchangeContract):
     @pytest.fixture
     def exchange(self) -> Exchange:

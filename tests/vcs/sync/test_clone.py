@@ -47,6 +47,7 @@ def stats(folder: Path) -> dict[str, tuple[int, bytes]]:
     return found
 
 
+@pytest.mark.posix
 @pytest.mark.parametrize("way", ["with dir_fd", "without"])
 def test_a_clone_has_the_files_of_its_source(
     tmp_path: Path, way: str, monkeypatch: pytest.MonkeyPatch

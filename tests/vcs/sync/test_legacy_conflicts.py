@@ -73,6 +73,7 @@ def test_erasing_a_document_erases_the_values_of_its_conflicts(tmp_path: Path) -
     terminal.run("fsck")
 
 
+@pytest.mark.git
 @pytest.mark.extension
 def test_exports_go_on_in_the_git_repository_of_the_old_version(tmp_path: Path) -> None:
     terminal = checked_out("committed", tmp_path)

@@ -107,6 +107,7 @@ def test_a_file_that_was_changed_in_the_same_instant_is_read_again(tmp_path: Pat
     assert [change.path for change in status(replica).changes] == [b"a"]
 
 
+@pytest.mark.posix
 def test_sees_modes_types_and_deletions(tmp_path: Path) -> None:
     replica = new_repository(tmp_path)
     commit(replica, {"mode": "1", "type": "1", "gone": "1", "folder": "1"})
@@ -133,6 +134,7 @@ def test_ignored_files_are_not_new_and_tracked_ones_are_never_ignored(tmp_path: 
     assert [path for path, _ in look(replica)[0]] == [b".pyvcsignore", b"build/kept", b"src/z"]
 
 
+@pytest.mark.posix
 def test_other_stores_and_repositories_are_left_alone(tmp_path: Path) -> None:
     replica = new_repository(tmp_path)
     write(tmp_path, {".git/config": "x", "sub/.git/config": "x", "a": "1"})

@@ -82,6 +82,7 @@ def rename(terminal: Terminal, old: str, new: str) -> None:
 RENAMES = [("readme.md", "README.md"), ("src", "Src"), ("src/sub", "src/SUB"), ("run.sh", "Run.sh")]
 
 
+@pytest.mark.root
 @pytest.mark.parametrize(("old", "new"), RENAMES)
 def test_a_rename_of_case_arrives_and_can_be_undone(
     desk: Terminal, folding: Path, old: str, new: str
@@ -100,6 +101,7 @@ def test_a_rename_of_case_arrives_and_can_be_undone(
     assert (files_in(laptop.folder), changed(laptop)) == (before, [])
 
 
+@pytest.mark.root
 @pytest.mark.parametrize("with_mv", [False, True])
 @pytest.mark.parametrize(("old", "new"), RENAMES)
 def test_your_own_rename_of_case_is_committed_with_its_mode(
@@ -116,6 +118,7 @@ def test_your_own_rename_of_case_is_committed_with_its_mode(
     assert (modes(laptop), changed(laptop)) == (expected, [])
 
 
+@pytest.mark.root
 @pytest.mark.parametrize(("old", "path"), [("readme.md", "README.MD"), ("src", "SRC/a.txt")])
 def test_a_commit_of_one_path_takes_its_rename_of_case_along(
     desk: Terminal, folding: Path, old: str, path: str
@@ -127,6 +130,7 @@ def test_a_commit_of_one_path_takes_its_rename_of_case_along(
     assert changed(laptop) == ["?? other"]
 
 
+@pytest.mark.root
 @pytest.mark.parametrize("old", ["readme.md", "src"])
 def test_commands_on_the_old_spelling_leave_the_renamed_files_alone(
     desk: Terminal, folding: Path, old: str
@@ -143,6 +147,7 @@ def test_commands_on_the_old_spelling_leave_the_renamed_files_alone(
     assert files_in(laptop.folder) == renamed
 
 
+@pytest.mark.root
 @pytest.mark.parametrize(("ours", "theirs"), [("NEW", "new"), ("NEW/a", "new/b"), ("NEW", "new/b")])
 def test_uncommitted_files_in_another_spelling_are_in_the_way(
     desk: Terminal, folding: Path, ours: str, theirs: str
@@ -155,6 +160,7 @@ def test_uncommitted_files_in_another_spelling_are_in_the_way(
     assert files_in(laptop.folder) == before
 
 
+@pytest.mark.root
 def test_a_rename_arrives_also_if_the_old_spelling_is_ignored(
     desk: Terminal, folding: Path
 ) -> None:
@@ -165,6 +171,7 @@ def test_a_rename_arrives_also_if_the_old_spelling_is_ignored(
     assert files_in(laptop.folder)["README.md"] == b"one\n"
 
 
+@pytest.mark.root
 def test_undo_keeps_your_rename_of_a_folder_that_a_sync_removed(
     desk: Terminal, folding: Path
 ) -> None:
@@ -178,6 +185,7 @@ def test_undo_keeps_your_rename_of_a_folder_that_a_sync_removed(
     assert changed(laptop) == before
 
 
+@pytest.mark.root
 def test_names_in_both_compositions_stay_as_committed(desk: Terminal, folding: Path) -> None:
     desk.commit("names", {f"{NFC}/sub/{NFD}": "1", f"d/{NFD}/{NFC}": "2"})
     laptop = clone(desk, folding)
@@ -191,6 +199,7 @@ def test_names_in_both_compositions_stay_as_committed(desk: Terminal, folding: P
     assert modes(laptop) == modes(desk) | {f"{NFC}/é": Mode.FILE}
 
 
+@pytest.mark.root
 def test_what_a_stick_cannot_store_is_named_once_and_kept(desk: Terminal, on_stick: Path) -> None:
     desk.commit("names", dict.fromkeys(REFUSED, "x"))
     said = desk.run("clone", ".", os.fspath(on_stick / "w")).err
@@ -207,6 +216,7 @@ def test_what_a_stick_cannot_store_is_named_once_and_kept(desk: Terminal, on_sti
     assert "Windows" in laptop.run("mv", "readme.md", "nul", check=False).err
 
 
+@pytest.mark.root
 def test_scripts_and_links_keep_their_modes_when_they_move(desk: Terminal, on_stick: Path) -> None:
     laptop = clone(desk, on_stick)
     rename(laptop, "run.sh", "src/run.sh")
@@ -217,6 +227,7 @@ def test_scripts_and_links_keep_their_modes_when_they_move(desk: Terminal, on_st
     assert found["new.sh"] is Mode.FILE
 
 
+@pytest.mark.root
 def test_what_no_link_can_point_to_becomes_a_file(desk: Terminal, on_stick: Path) -> None:
     laptop = clone(desk, on_stick)
     laptop.commit("empty", {"link": ""})
@@ -224,6 +235,7 @@ def test_what_no_link_can_point_to_becomes_a_file(desk: Terminal, on_stick: Path
     assert modes(desk)["link"] is Mode.FILE
 
 
+@pytest.mark.root
 def test_copies_to_a_stick_and_back_change_nothing(
     desk: Terminal, on_stick: Path, tmp_path: Path
 ) -> None:
@@ -236,6 +248,7 @@ def test_copies_to_a_stick_and_back_change_nothing(
     assert modes(back) == modes(desk)
 
 
+@pytest.mark.root
 def test_status_works_on_a_stick_that_is_read_only(desk: Terminal, tmp_path: Path) -> None:
     with exfat(tmp_path) as stick:
         laptop = clone(desk, stick)
@@ -245,6 +258,7 @@ def test_status_works_on_a_stick_that_is_read_only(desk: Terminal, tmp_path: Pat
         assert changed(laptop) == [" D readme.md", "?? README.md"]
 
 
+@pytest.mark.root
 @pytest.mark.parametrize("kind", ["--folder", "--bare"])
 def test_a_stick_carries_commits(desk: Terminal, on_stick: Path, tmp_path: Path, kind: str) -> None:
     place = os.fspath(on_stick / "store")

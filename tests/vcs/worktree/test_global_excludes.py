@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shutil
 import subprocess
 from pathlib import Path
 
@@ -11,7 +10,7 @@ import pytest
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.ignore import Ignore, global_excludes
 
-pytestmark = pytest.mark.skipif(shutil.which("git") is None, reason="git is the witness")
+pytestmark = pytest.mark.git
 
 PATHS = ["a.log", "b.tmp", "c.bak", "deep/a.log", "deep/b.tmp", "deep/c.bak", "kept.log", "d"]
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import random
-import shutil
 import subprocess
 import sys
 from collections.abc import Mapping
@@ -224,7 +223,7 @@ def ask_git(root: Path, paths: list[bytes]) -> set[bytes]:
     return {path for line, path in lines if line and not line.startswith(b"!")}
 
 
-@pytest.mark.skipif(shutil.which("git") is None, reason="git is not here to be the witness")
+@pytest.mark.git
 @pytest.mark.skipif(sys.platform != "linux", reason="names that are not UTF-8 need Linux")
 @pytest.mark.parametrize("alphabet", [ORDINARY, HOSTILE], ids=["ordinary", "hostile"])
 def test_decides_as_git_does_on_random_rules(alphabet: tuple[bytes, ...], tmp_path: Path) -> None:

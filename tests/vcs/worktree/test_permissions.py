@@ -49,9 +49,8 @@ def test_a_renamed_file_and_its_folder_stay_private(here: Terminal) -> None:
     assert S_IMODE((folder / "diary").stat().st_mode) == 0o600
 
 
+@pytest.mark.root
 def test_a_private_file_keeps_its_owner_when_root_replaces_it(here: Terminal) -> None:
-    if os.geteuid() != 0:
-        pytest.skip("needs root")
     diary = here.folder / "own/diary"
     here.commit("edit", {"own/diary": "Tuesday\n"})
     os.chown(diary, 1234, 5678)

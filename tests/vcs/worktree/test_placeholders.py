@@ -73,6 +73,7 @@ def test_a_command_goes_on(terminal: Terminal, command: str) -> None:
     assert terminal.run(*command.split()).out
 
 
+@pytest.mark.git
 @pytest.mark.extension
 def test_git_and_programs_get_no_placeholder(terminal: Terminal) -> None:
     from pyvcs.ext.live.document import open_document

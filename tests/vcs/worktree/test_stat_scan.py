@@ -33,6 +33,7 @@ def test_rows_come_back_from_their_bytes() -> None:
     assert unpack(pack({})) == {}
 
 
+@pytest.mark.posix
 def test_tells_what_is_new_gone_or_another(tmp_path: Path) -> None:
     write(tmp_path, {name: name for name in ("same", "edited", "gone", "folder", "link", "mode")})
     packed = pack(rows_of(tmp_path))
@@ -76,6 +77,7 @@ def test_status_and_commit_see_every_change(terminal: Terminal) -> None:
     assert "d20/f200" in terminal.run("status").out
 
 
+@pytest.mark.posix
 def test_a_link_to_the_repository_is_not_recorded(terminal: Terminal) -> None:
     repository = terminal.folder / ".pyvcs"
     repository.rename(terminal.folder.parent / "elsewhere")

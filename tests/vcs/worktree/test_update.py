@@ -80,6 +80,7 @@ def test_a_file_saved_at_the_last_moment_stays_and_so_do_all_others(
     assert [name for name in os.listdir(tmp_path / "here/.pyvcs") if name.startswith("tmp-")] == []
 
 
+@pytest.mark.posix
 def test_nothing_is_written_outside_through_a_new_symlink(
     repository: Replica, tmp_path: Path
 ) -> None:
@@ -95,6 +96,7 @@ def test_nothing_is_written_outside_through_a_new_symlink(
     assert (tmp_path / "here/a").read_text() == "one"
 
 
+@pytest.mark.posix
 def test_an_edit_is_named_in_the_operation_log(repository: Replica, tmp_path: Path) -> None:
     write(tmp_path / "here", {"a": "edited"})
     (tmp_path / "here/link").symlink_to("target")
@@ -181,6 +183,7 @@ def test_what_took_the_place_of_a_removed_file_blocks_no_command(
     assert interrupted.files(before=True).keys() == {b"a", b"d/b", b"d/c"}
 
 
+@pytest.mark.git
 @CAN_FORK
 @pytest.mark.extension
 def test_an_import_from_git_restores_the_files_of_a_killed_command(

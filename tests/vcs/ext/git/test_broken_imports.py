@@ -30,6 +30,8 @@ from pyvcs.operations.gc import collect
 from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
 
+pytestmark = pytest.mark.git
+
 COMMITS = 12
 
 

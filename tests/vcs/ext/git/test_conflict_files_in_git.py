@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
+import pytest
 from git_histories import GitHistory
 from people import ADA
 from replicas import assert_whole
@@ -122,6 +123,7 @@ def test_three_sides_and_a_virtual_base(tmp_path: Path) -> None:
     assert_same_elsewhere(ada, exported(ada, tmp_path / "ada.git"), tmp_path)
 
 
+@pytest.mark.git
 def test_what_was_imported_from_git_and_conflicts_here(tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "git")
     git.commit({name: content for name, content in BASE.items() if content is not None})

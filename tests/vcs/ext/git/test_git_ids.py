@@ -20,6 +20,8 @@ from pyvcs.queries.revision import resolve_commit
 from pyvcs.replica import Replica
 from pyvcs.sync.sync import sync
 
+pytestmark = pytest.mark.git
+
 COMMITS = 300
 
 

@@ -17,6 +17,8 @@ from terminal import Terminal
 from pyvcs.ext.git.merge_driver import IN_CONFLICT
 from pyvcs.merge.file_format import format_of
 
+pytestmark = pytest.mark.git
+
 PACKAGE = {"name": "x", "version": "1.0.0", "dependencies": {"a": "^1.0.0", "m": "1.0.0"}}
 NOTEBOOK = {
     "cells": [

@@ -31,6 +31,7 @@ def test_git_reads_objects_of_every_size(tmp_path: Path) -> None:
         assert [objects.read(name, "blob") for name in names] == contents
 
 
+@pytest.mark.git
 def test_folders_without_end_are_refused(tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "git")
     with TemporaryFile() as file:

@@ -36,6 +36,8 @@ from pyvcs.refs.ref import Ref
 from pyvcs.replica import Replica
 from pyvcs.sync.sync import sync
 
+pytestmark = pytest.mark.git
+
 BOB = Identity("Bob", "bob@example.org")
 
 
@@ -273,6 +275,7 @@ def test_the_branch_that_is_checked_out_in_git_is_checked_out(tmp_path: Path) ->
     assert files_in(tmp_path / "ours") == {"a": b"1\n", "b": b"2\n"}
 
 
+@pytest.mark.posix
 def test_folders_of_any_name_and_a_head_of_any_name(tmp_path: Path) -> None:
     folder = os.fsdecode(os.fsencode(tmp_path) + b"/caf\xe9 ")
     git = GitHistory(Path(folder))
@@ -364,6 +367,7 @@ def test_a_large_file_goes_through_whole(tmp_path: Path) -> None:
     assert refs_of(taken_back(replica, tmp_path / "back")) == git.refs()
 
 
+@pytest.mark.posix
 def test_a_disk_that_is_too_small_for_an_export_is_named(tmp_path: Path) -> None:
     person = Terminal.init(tmp_path / "here")
     person.commit("large", {"noise": random.Random(1).randbytes(200_000).hex()})

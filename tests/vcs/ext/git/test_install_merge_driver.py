@@ -13,6 +13,8 @@ import pytest
 from git_histories import ENVIRON, GitHistory
 from terminal import Done, Terminal
 
+pytestmark = pytest.mark.git
+
 VALUES = [
     b'{\n  "a": 1,\n  "b": 2\n}\n',
     b'{\n  "a": 5,\n  "b": 2\n}\n',

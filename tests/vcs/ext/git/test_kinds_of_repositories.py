@@ -17,6 +17,8 @@ from pyvcs.errors import Usage
 from pyvcs.ext.git.exchange import import_history
 from pyvcs.replica import Replica
 
+pytestmark = pytest.mark.git
+
 
 def person_in(folder: Path) -> Terminal:
     person = Terminal(folder)

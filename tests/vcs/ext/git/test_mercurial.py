@@ -4,17 +4,15 @@ from __future__ import annotations
 
 import os
 import re
-import shutil
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 
-HG = shutil.which("hg")
 DOCUMENT = Path(__file__).parents[4] / "docs" / "git-driver.md"
 
-pytestmark = pytest.mark.skipif(HG is None, reason="Mercurial (hg) is not installed")
+pytestmark = pytest.mark.needs("hg")
 
 
 class Mercurial:
@@ -32,9 +30,8 @@ class Mercurial:
 
     def run(self, *arguments: str, code: int = 0) -> str:
         """What hg prints, which ends with that code."""
-        assert HG is not None
         done = subprocess.run(
-            [HG, *arguments],
+            ["hg", *arguments],
             cwd=self.folder,
             env=self._environ,
             capture_output=True,

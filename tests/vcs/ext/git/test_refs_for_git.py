@@ -5,11 +5,13 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
+import pytest
 from terminal import Terminal
 
 from pyvcs.ext.git.run_git import GitRepository
 
 
+@pytest.mark.git
 def test_a_branch_that_git_cannot_have_next_to_another_stays_here(tmp_path: Path) -> None:
     person = Terminal.init(tmp_path / "here")
     person.commit("first", {"a": "1\n"})

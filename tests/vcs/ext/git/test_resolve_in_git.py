@@ -8,6 +8,8 @@ from pathlib import Path
 import pytest
 from terminal import Done, Terminal
 
+pytestmark = [pytest.mark.git, pytest.mark.posix]
+
 
 def manifest(tide: str, licence: str = "MIT") -> str:
     return json.dumps({"license": licence, "dependencies": {"tide": tide}}, indent=2) + "\n"

@@ -13,6 +13,8 @@ from terminal import Terminal
 
 from pyvcs.replica import Replica
 
+pytestmark = pytest.mark.git
+
 
 def at(folder: Path) -> Terminal:
     person = Terminal(folder)

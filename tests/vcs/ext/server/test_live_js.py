@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import shutil
 import subprocess
 from pathlib import Path
 
@@ -21,7 +20,7 @@ place = [{pointer = "/visits", merge = "counter"}]
 """
 
 
-@pytest.mark.skipif(shutil.which("node") is None, reason="apt install nodejs")
+@pytest.mark.needs("node")
 def test_live_js_works_in_node(tmp_path: Path) -> None:
     replica = new_repository(tmp_path)
     files = {".pyvcs.toml": RULES, "count.json": b'{"visits": 0}'}

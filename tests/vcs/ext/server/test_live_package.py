@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import json
-import os
 import re
 import subprocess
 from pathlib import Path
 
 import pytest
-from browsers import needs_chromium, open_browser
+from browsers import open_browser
 from people import new_repository
 from project_files import ROOT
 from servers import new_token, serving
@@ -19,7 +18,6 @@ import pyvcs
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 
-TSC = os.environ.get("PYVCS_TSC", "")
 [EXAMPLE] = re.findall(r"(?s)```js\n(.*?)```", (ROOT / "docs/live.md").read_text(encoding="utf-8"))
 PLAN = {"title": "Old harbour", "cards": [{"id": "a1", "text": "paint"}]}
 TYPED = """
@@ -41,7 +39,7 @@ def example_for(url: str, replica: Replica) -> str:
     return f"const {{server, token}} = {names}, show = console.log;\n{EXAMPLE}"
 
 
-@pytest.mark.skipif(not TSC, reason="`make test-npm` installs TypeScript")
+@pytest.mark.needs("node", "npm", "tsc")
 def test_the_package_has_types_and_runs_in_node(replica: Replica, tmp_path: Path) -> None:
     def run(*command: str | Path) -> None:
         subprocess.run(command, cwd=tmp_path, check=True, timeout=PATIENCE_SECONDS)
@@ -52,12 +50,12 @@ def test_the_package_has_types_and_runs_in_node(replica: Replica, tmp_path: Path
     with serving(replica) as url:
         (tmp_path / "app.ts").write_text(example_for(url, replica) + TYPED)
         options = ["--strict", "--module", "nodenext", "--target", "es2022"]
-        run(TSC, *options, "app.ts")
+        run("tsc", *options, "app.ts")
         run("node", "app.js")
     assert json.loads(read_file(replica, "main", "plan.json")) == PLAN
 
 
-@needs_chromium
+@pytest.mark.needs("chromium")
 def test_a_page_from_another_origin_edits(replica: Replica, tmp_path: Path) -> None:
     with (
         serving(new_repository(tmp_path / "other")) as origin,

@@ -11,8 +11,9 @@ from contextlib import suppress
 from typing import Any
 
 import pytest
-from browsers import USE_NETWORK, Person, launch, needs_chromium, open_browser, sync_api
+from browsers import USE_NETWORK, Person, launch, open_browser
 from people import ADA, new_repository, root_of
+from playwright import sync_api
 from project_files import ROOT
 from servers import Server, new_token
 from waiting import wait_until
@@ -26,7 +27,7 @@ from pyvcs.queries.log import log
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.replica import Replica
 
-pytestmark = needs_chromium
+pytestmark = pytest.mark.needs("chromium")
 
 CARDS = [{"id": 1, "text": "paint"}, {"id": 2, "text": "sail"}]
 RULES = b'version = 1\nlive = ["/live/**"]\n'

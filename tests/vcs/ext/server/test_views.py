@@ -9,8 +9,9 @@ from typing import Any
 from urllib.parse import quote, urlsplit
 
 import pytest
-from browsers import Person, needs_chromium, open_browser, sync_api
+from browsers import Person, open_browser
 from people import commit, files_in, merged_branches, new_repository
+from playwright import sync_api
 from servers import Ui, new_token, serving
 from waiting import wait_until
 
@@ -20,7 +21,7 @@ from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.tag import create_tag
 from pyvcs.queries.commit_files import list_files
 
-pytestmark = needs_chromium
+pytestmark = pytest.mark.needs("chromium")
 expect = sync_api.expect
 
 RUN = "console.log('ran')"

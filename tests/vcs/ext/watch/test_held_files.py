@@ -81,6 +81,7 @@ def test_an_open_file_waits_alone_and_status_names_it(holding: Machines) -> None
     assert holding.held() == []
 
 
+@pytest.mark.posix
 @pytest.mark.parametrize("protected", [PLAN, "work"])
 def test_an_unwritable_file_waits_alone(machines: Machines, protected: str) -> None:
     machines.there.commit("second", {PLAN: NEW, "todo.md": NEW})

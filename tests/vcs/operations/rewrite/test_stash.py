@@ -27,6 +27,7 @@ def replica(tmp_path: Path) -> Replica:
     return made
 
 
+@pytest.mark.posix
 def test_every_kind_of_change_goes_and_comes_back(replica: Replica, tmp_path: Path) -> None:
     write(tmp_path, {"x.log": "ignored\n"})
     clean, latest = files_in(tmp_path), tip(replica)

@@ -53,6 +53,7 @@ def test_a_wrong_key_is_not_stored(ada: Replica, monkeypatch: pytest.MonkeyPatch
     assert Replica.open("ada").config.get("remote.origin.key") is None
 
 
+@pytest.mark.posix
 @pytest.mark.parametrize("has_key", [True, False])
 @pytest.mark.parametrize("replacement", ["plain", "repository", "symlink", "same key"])
 def test_nothing_is_sent_to_a_replacement(

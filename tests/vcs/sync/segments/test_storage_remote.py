@@ -133,6 +133,7 @@ def test_a_writer_builds_on_files_that_a_repack_deletes(
     assert tip(clone_of(storage)) == latest
 
 
+@pytest.mark.posix
 def test_a_repack_never_replaces_a_good_copy_by_our_damaged_one(
     tmp_path: Path, storage: MemoryStorage
 ) -> None:

@@ -18,14 +18,14 @@ from pathlib import Path
 import pytest
 from memory_storage import MemoryStorage
 from moto_service import moto_bucket
-from storage_services import needs_service, new_prefix
+from storage_services import new_prefix
 
 from pyvcs.errors import Corrupt, NotFound, Refused
 from pyvcs.sync.storages.bucket_storage import BucketStorage
 from pyvcs.sync.storages.directory_storage import DAY, DirectoryStorage
 from pyvcs.sync.storages.storage import Storage
 
-SERVICE = pytest.param("service", marks=[pytest.mark.storage, needs_service])
+SERVICE = pytest.param("service", marks=pytest.mark.storage)
 
 
 @pytest.fixture(params=["memory", "directory", "s3", "gs", SERVICE])
@@ -139,10 +139,10 @@ def test_a_directory_that_is_gone_is_not_made_again(tmp_path: Path) -> None:
     assert list(tmp_path.iterdir()) == []
 
 
+@pytest.mark.root
 def test_nothing_is_written_to_the_mount_point_of_an_unmounted_drive(tmp_path: Path) -> None:
     mount = ["mount", "-t", "tmpfs", "stick", str(tmp_path)]
-    if not shutil.which("mount") or subprocess.call(mount, stderr=subprocess.DEVNULL):
-        pytest.skip("only root can mount")
+    subprocess.run(mount, check=True)
     try:
         storage = DirectoryStorage(tmp_path)
     finally:
@@ -151,6 +151,7 @@ def test_nothing_is_written_to_the_mount_point_of_an_unmounted_drive(tmp_path: P
     assert list(tmp_path.iterdir()) == []
 
 
+@pytest.mark.posix
 def test_a_directory_ignores_what_is_no_regular_file(tmp_path: Path) -> None:
     os.mkfifo(tmp_path / "pipe")
     (tmp_path / "endless").symlink_to("/dev/zero")
@@ -159,6 +160,7 @@ def test_a_directory_ignores_what_is_no_regular_file(tmp_path: Path) -> None:
     assert storage.get("pipe", limit=1) is storage.get("endless", limit=1) is None
 
 
+@pytest.mark.posix
 def test_a_link_leads_no_write_or_deletion_out_of_a_directory(tmp_path: Path) -> None:
     other, storage = (DirectoryStorage.create(tmp_path / name) for name in ("other", "stick"))
     other.put("packs/1", b"one")

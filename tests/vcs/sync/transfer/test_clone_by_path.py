@@ -97,6 +97,7 @@ def forged(ada: Replica, change: str) -> bytes:
 LIES = ["other content", "a missing blob", "a tree that leads out"]
 
 
+@pytest.mark.posix
 @pytest.mark.parametrize("change", [*LIES, "a byte of a block"])
 def test_a_damaged_or_lying_store_is_refused_and_nothing_is_left(
     tmp_path: Path, change: str

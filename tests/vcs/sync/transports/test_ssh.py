@@ -22,12 +22,8 @@ from pyvcs.sync.clone import clone
 from pyvcs.sync.sync import sync
 
 SSHD = shutil.which("sshd", path=f"{os.environ.get('PATH', '')}{os.pathsep}/usr/sbin")
-MISSING = [name for name in ("ssh", "ssh-keygen") if shutil.which(name) is None]
 
-pytestmark = pytest.mark.skipif(
-    SSHD is None or bool(MISSING),
-    reason="OpenSSH's sshd, ssh and ssh-keygen are not all installed",
-)
+pytestmark = pytest.mark.needs("ssh", "ssh-keygen")
 
 SERVER = """\
 ListenAddress 127.0.0.1
@@ -83,7 +79,7 @@ def sshd(tmp_path_factory: pytest.TempPathFactory, port: int) -> Iterator[Sshd]:
     (folder / "config").write_text(SERVER.format(port=port, folder=folder))
     if os.getuid() == 0:
         Path("/run/sshd").mkdir(exist_ok=True)
-    assert SSHD is not None
+    assert SSHD is not None, "sshd is not installed"
     with subprocess.Popen(
         [SSHD, "-D", "-e", "-f", folder / "config"], stderr=subprocess.PIPE, text=True
     ) as server:
