@@ -15,14 +15,11 @@ Not handled. The commits of a deleted branch stay, because a writer may be build
 
 from __future__ import annotations
 
-import os
 import random
 from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
 from functools import partial, reduce
 from itertools import groupby
-
-from blake3 import blake3
 
 from pyvcs.errors import (
     Corrupt,
@@ -30,12 +27,10 @@ from pyvcs.errors import (
     PyvcsError,
     Refused,
 )
-from pyvcs.objects.backends.base import Backend
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Position, Ref, Refs
 from pyvcs.replica import Replica
-from pyvcs.state.cache_file import checked, with_checksum
 from pyvcs.sync.segments.contents import (
     BAD_OBJECTS,
     count_commits,
@@ -46,6 +41,7 @@ from pyvcs.sync.segments.contents import (
     write_segment,
 )
 from pyvcs.sync.segments.files import StorageFiles
+from pyvcs.sync.segments.header_cache import HeaderCache
 from pyvcs.sync.segments.segment import (
     MAX_NUMBER,
     PACK_NAME,
@@ -56,8 +52,6 @@ from pyvcs.sync.segments.segment import (
     Segment,
     by_level,
     compaction_start,
-    decode_segment,
-    encode_header,
 )
 from pyvcs.sync.storages.storage import FileInfo
 from pyvcs.sync.transfer.merge_refs import (
@@ -80,8 +74,6 @@ MAX_LISTINGS = 20
 ABANDONED_SECONDS = 7 * 24 * 60 * 60
 """A repack removes files of this age that are unreadable, or that no segment names."""
 
-_CACHE_MAGIC = b"pyvcs segments 1\n"
-
 
 class StorageRemote:
     """One replica's view of a storage. Only one thread may use it at a time.
@@ -92,11 +84,11 @@ class StorageRemote:
     def __init__(self, replica: Replica, files: StorageFiles) -> None:
         self._replica = replica
         self.files = files
-        self._cache = _HeaderCache(replica.backend, files)
+        self._cache = HeaderCache(replica.backend, files)
         self._listing: dict[str, FileInfo] = {}
         self._segments: dict[str, Segment] = {}  # those whose header we know
         self._whole: set[str] = set()  # those whose files are all there
-        self._replaced: dict[str, float] = {}  # with the time of the replacement
+        self._replaced: dict[str, str] = {}  # with the name of the replacement
         self._inline: dict[str, bytes] = {}  # blocks that came with a header
         self.exists = True
         """False if the place has no file `format`. The next push writes it."""
@@ -125,8 +117,9 @@ class StorageRemote:
                 break
             self._replica.store.refresh()
             self._read_headers()
+            self._replaced = self._still_replaced()
             self._receive(skip_if_full=skip_if_full)
-            self._replaced = self._find_replaced()
+            self._replaced |= self._find_newly_replaced()
             self._receive_tips()
             if not self.skipped():
                 break
@@ -147,7 +140,7 @@ class StorageRemote:
 
     def _read_headers(self) -> None:
         """Download the segments that we don't know yet, and find out which are whole."""
-        known = self._segments | self._cache.segments
+        known = {**self._segments, **self._cache.segments}
         self._segments = {name: known[name] for name in self._listing.keys() & known.keys()}
         if self._cache.segments.keys().isdisjoint(self._listing):
             self.exists = self.files.check_format()
@@ -179,7 +172,7 @@ class StorageRemote:
         """
         storage = self.files.storage
         cached = () if storage.delete_delay else self._cache.segments
-        packs = {name: each.header.packs for name, each in self._segments.items()}
+        packs = {name: segment.packs for name, segment in self._segments.items()}
         packs = {name: packs[name] for name in packs if packs[name] and name not in cached}
         listed = storage.list(PACKS) if packs else {}
         sizes = {(name, info.size) for name, info in listed.items()}
@@ -192,7 +185,7 @@ class StorageRemote:
 
     def _receive(self, *, skip_if_full: bool) -> None:
         """Receive the segments whose heads we lack. A replacement comes before what it replaces."""
-        waiting = by_level(self._segments[name] for name in self._whole)
+        waiting = by_level(self._segments[name] for name in self._whole - self._replaced.keys())
         before = 0
         while len(waiting) != before:  # a higher level may have repaired a lower one
             before = len(waiting)
@@ -251,7 +244,7 @@ class StorageRemote:
     def _update_cache(self) -> None:
         """Cache the whole segments. A cached one stays if it was damaged, so we can replace it."""
         names = self._segments.keys() & {*self._whole, *self._cache.segments}
-        self._cache.replace({name: self._segments[name] for name in names})
+        self._cache.update({name: self._segments[name] for name in names}, self._replaced)
 
     # -- what the storage holds ------------------------------------------------------------------
 
@@ -278,15 +271,32 @@ class StorageRemote:
             ]
         return usable
 
-    def _find_replaced(self) -> dict[str, float]:
-        """Return the segments that a whole one replaces, each with the time of that one."""
+    def _still_replaced(self) -> dict[str, str]:
+        """Return the segments that the cache knows as replaced, if the replacement is still whole.
+
+        Headers never change, so two of them are compared only once. But files can be lost at any
+        time, both in the storage and here, and then we need the replaced segments again.
+        """
+        replaced = {
+            old: new
+            for old, new in self._cache.replaced.items()
+            if old in self._listing and new in self._whole
+        }
+        newest = set(replaced.values()) - replaced.keys()
+        has_their_commits = all(self._is_here(self._segments[name]) for name in newest)
+        return replaced if has_their_commits else {}
+
+    def _find_newly_replaced(self) -> dict[str, str]:
+        """Return the further segments that a whole one replaces, each with the name of that one."""
+        candidates = self._listing.keys() - self._replaced.keys()
+        whole = (self._segments[name] for name in self._whole)
+        replacements = [segment for segment in whole if not candidates.isdisjoint(segment.replaces)]
         replaced = {}
-        for new in by_level(self._segments[name] for name in self._whole):
-            if new.header.replaces and self._is_here(new):
-                for name in self._listing.keys() & new.header.replaces:
-                    old = self._segments.get(name)
-                    if old is None or (self._is_here(old) and self._covers(new.header, old.header)):
-                        replaced[name] = self._listing[new.name].modified
+        for new in by_level(filter(self._is_here, replacements)):
+            for name in candidates.intersection(new.replaces):
+                old = self._segments.get(name)
+                if old is None or (self._is_here(old) and self._covers(new.header, old.header)):
+                    replaced[name] = new.name
         return replaced
 
     def _covers(self, new: Header, old: Header) -> bool:
@@ -360,8 +370,9 @@ class StorageRemote:
         self._delete_abandoned()
 
     def forgotten(self) -> set[Oid]:
-        """Return the blobs for which a segment has a stub."""
-        return {oid for each in self._segments.values() for oid in each.header.stubs}
+        """Return the blobs for which a segment that is not replaced has a stub."""
+        names = self._segments.keys() - self._replaced.keys()
+        return {oid for name in names for oid in self._segments[name].header.stubs}
 
     def _write_and_compact(self, refs: Refs, usable: list[Segment]) -> None:
         """Write a segment that replaces the unusable ones, and the top levels if they are many."""
@@ -399,13 +410,14 @@ class StorageRemote:
         self._segments[segment.name] = segment
         self._listing[segment.name] = FileInfo(segment.size, self._now())
         self._whole.add(segment.name)
-        self._replaced |= dict.fromkeys(segment.header.replaces, self._now())
+        self._replaced |= dict.fromkeys(segment.replaces, segment.name)
         return segment
 
     def _delete_replaced(self, delay: float) -> None:
         """Delete the replaced segments and their packs, also those that killed writers left."""
         now = self._now()
-        names = {name for name, at in self._replaced.items() if not delay or at + delay < now}
+        old_enough = {name for name, info in self._listing.items() if info.modified + delay < now}
+        names = {old for old, new in self._replaced.items() if not delay or new in old_enough}
         if names:
             rest = {name: each for name, each in self._segments.items() if name not in names}
             packs = _packs(self._segments.values()) - _packs(rest.values())
@@ -432,34 +444,12 @@ class StorageRemote:
         return self._replica.now_ms() / 1000
 
 
-class _HeaderCache:
-    """The headers that a storage had at the last sync. The cache may be lost at any time.
-
-    `segments` are by name, for one address and one key. All their packs were there.
-    """
-
-    def __init__(self, backend: Backend, files: StorageFiles) -> None:
-        self._backend = backend
-        self._key = f"storages/{blake3(files.format_line + os.fsencode(files.name)).hexdigest(16)}"
-        rows = checked(_CACHE_MAGIC, backend.read(self._key)) or ()
-        self.segments = {name: decode_segment(name, size, line) for name, size, line in rows}
-
-    def replace(self, segments: Mapping[str, Segment]) -> None:
-        """Cache exactly these segments."""
-        if segments.keys() != self.segments.keys():
-            rows = [
-                (each.name, each.size, encode_header(each.header)) for each in segments.values()
-            ]
-            self._backend.append(self._key, with_checksum(_CACHE_MAGIC, rows), at=0, durable=False)
-            self.segments = dict(segments)
-
-
 def _heads(segments: Iterable[Segment]) -> set[Oid]:
     return {oid for each in segments for oid in each.header.heads}
 
 
 def _packs(segments: Iterable[Segment]) -> set[str]:
-    return {name for each in segments for name in each.header.packs}
+    return {name for segment in segments for name in segment.packs}
 
 
 def _changed(refs: Refs, *, since: Refs) -> Refs:

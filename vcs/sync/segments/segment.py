@@ -9,6 +9,7 @@ import json
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Any
 
 from pyvcs.objects.oid import Oid
@@ -48,13 +49,29 @@ class Header:
     stubs: tuple[Oid, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Segment:
-    """A file in `segments/`: its name, its size in bytes, and its header."""
+    """A file in `segments/`: its name, its size in bytes, and its header.
+
+    A busy folder has hundreds of replaced segments, of which a sync only needs the header's `packs`
+    and `replaces`. So these two are repeated here, and the header is decoded at first use.
+    """
 
     name: str
     size: int
-    header: Header
+    packs: Mapping[str, int]
+    replaces: tuple[str, ...]
+    encoded_header: bytes
+
+    @classmethod
+    def from_header(cls, name: str, size: int, header: Header) -> Segment:
+        """Return the segment with this name, size in bytes, and header."""
+        return cls(name, size, header.packs, header.replaces, encode_header(header))
+
+    @cached_property
+    def header(self) -> Header:
+        """The decoded header."""
+        return _decode_header(self.encoded_header)
 
     @property
     def number(self) -> int:
@@ -64,7 +81,7 @@ class Segment:
     @property
     def total_size(self) -> int:
         """Its size with that of its packs."""
-        return self.size + sum(self.header.packs.values())
+        return self.size + sum(self.packs.values())
 
 
 def number_of(name: str) -> int:
@@ -94,6 +111,13 @@ def encode_header(header: Header) -> bytes:
 
 def decode_segment(name: str, size: int, line: bytes) -> Segment:
     """Return the segment with this header. Ignores unknown fields; raises one of DECODE_ERRORS."""
+    header = _decode_header(line)
+    if header.level > number_of(name):
+        raise ValueError("the level is above the number")
+    return Segment.from_header(name, size, header)
+
+
+def _decode_header(line: bytes) -> Header:
     document = json.loads(line)
     header = Header(
         level=decode_count(document["level"]),
@@ -105,9 +129,7 @@ def decode_segment(name: str, size: int, line: bytes) -> Segment:
         stubs=tuple(map(Oid.from_hex, document.get("stubs", ()))),
     )
     check_refs(header.refs)
-    if header.level > number_of(name):
-        raise ValueError("the level is above the number")
-    return Segment(name, size, header)
+    return header
 
 
 def _name(pattern: re.Pattern[str], name: Any) -> str:
