@@ -10,7 +10,7 @@ import pytest
 from people import new_repository
 
 from pyvcs.errors import NotARepository
-from pyvcs.operations.remotes import add_remote, address_of, open_remote
+from pyvcs.operations.remotes import add_remote, address_of, open_remote, remove_remote
 
 
 @pytest.mark.parametrize(
@@ -38,3 +38,12 @@ def test_a_remote_on_a_drive_that_is_not_connected_is_named(tmp_path: Path) -> N
     with pytest.raises(NotARepository, match=f"'stick' is at {re.escape(stick)}") as error:
         open_remote(here, "stick")
     assert "connect it" in error.value.hint
+
+
+def test_a_new_remote_does_not_inherit_the_token_of_a_removed_one(tmp_path: Path) -> None:
+    here = new_repository(tmp_path)
+    add_remote(here, "origin", "https://example.org/notes")
+    here.config.set("remote.origin.token", "secret")
+    remove_remote(here, "origin")
+    add_remote(here, "origin", "https://example.com/notes")
+    assert here.config.get("remote.origin.token") is None

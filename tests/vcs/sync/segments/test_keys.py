@@ -141,3 +141,20 @@ def test_a_known_storage_cannot_stand_in_for_another(ada: Replica) -> None:
             sync(Replica.open("ada"), link)
         Path(link).unlink()
         Path("aside").rename(link)
+
+
+def test_removing_a_remote_keeps_its_key_and_says_how_to_delete_it(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    clone("box", "bob")
+    monkeypatch.delenv("PYVCS_KEY")
+    bob = Terminal(tmp_path / "bob")
+    message = bob.run("remote", "remove", "origin").err
+    assert KEY not in message
+    show, delete = message.split("`")[1::2]
+    assert bob.run(*show.split()[1:]).out.strip() == KEY
+    bob.run(*delete.split()[1:])
+    assert KEY not in Path("bob/.pyvcs/config").read_text(encoding="utf-8")
+    shutil.rmtree("box")
+    with pytest.raises(Refused, match="no longer the encrypted storage"):
+        sync(Replica.open("bob"), init_folder("box"))
