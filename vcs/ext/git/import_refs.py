@@ -11,7 +11,6 @@ from pyvcs.ext.git.git_objects import HEADS, TAGS, Sha
 from pyvcs.ext.git.import_commits import importing
 from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.repack import merge_packs, packs_out_of_order
 from pyvcs.operations.heads import rewritten
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
@@ -64,8 +63,7 @@ def import_git(
         # Git may have tags on no branch. They are shared, like all that comes from there.
         theirs = {name: ref for name, ref in new.tags.items() if TAGS + name in found}
         replica.shared.add(replica.shared.held_back(replace(new, tags=theirs, private=frozenset())))
-        keys = packs_out_of_order(replica.store)
-        merge_packs(replica.store, keys, heads=new.shared_heads(), progress=replica.progress)
+        replica.repacker.repack()
         index_packs(replica.store)  # now, so that the next command need not
     heads, tags = (
         tuple(sorted(name.removeprefix(kind) for name in found if name.startswith(kind)))

@@ -23,7 +23,7 @@ from pyvcs.objects.packs.pack import PackReader
 from pyvcs.objects.packs.pack_index import FOOTER
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.erase_blobs import erase_blobs
-from pyvcs.objects.store.pack_list import ERASED_KEY
+from pyvcs.objects.store.pack_list import ERASED_KEY, MANY_PACKS
 from pyvcs.operations.branch import create_branch, delete_branch, share_branch, switch
 from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.files import restore
@@ -121,6 +121,37 @@ def test_newer_commits_are_walked_until_a_gc_which_leaves_the_large_pack() -> No
     packs = set(there.store.packs)
     collect(there)
     assert set(there.store.packs) == packs
+
+
+def commit_until_repacked(ada: Replica) -> None:
+    """Make small commits, up to the one that merges packs."""
+    for _ in range(MANY_PACKS + 1):
+        packs_before = set(ada.store.packs)
+        commit(ada, {"step": str(tip(ada))})
+        if not packs_before.issubset(ada.store.packs):
+            return
+    pytest.fail("no commit has merged packs")
+
+
+def test_a_history_that_grew_in_small_steps_is_cloned_without_a_walk(tmp_path: Path) -> None:
+    ada = new_repository(tmp_path / "ada")
+    commit(ada, {f"many/{number}": str(number) for number in range(400)})
+    collect(ada)
+    (large,) = ada.store.packs
+    for _ in range(2):
+        commit_until_repacked(ada)
+        assert large in ada.store.packs
+        assert not is_walked(ada)
+
+
+def test_no_commit_waits_for_the_large_pack_because_a_branch_was_deleted(tmp_path: Path) -> None:
+    ada = new_repository(tmp_path / "ada")
+    commit(ada, {f"many/{number}": str(number) for number in range(400)})
+    deleted_after_gc(ada, tmp_path / "ada")
+    (large,) = ada.store.packs
+    commit_until_repacked(ada)
+    assert large in ada.store.packs
+    assert_sends_exactly(ada, shared(ada), blocks_of(ada, shared(ada)))
 
 
 def amended(ada: Replica, root: Path) -> None:

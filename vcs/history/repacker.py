@@ -1,0 +1,68 @@
+"""Decide which packs to merge, for every command that repacks.
+
+Idea.        Merge the small packs into one that continues the chain of closures in the large ones.
+             Then packs are few, and a clone gets their blocks without a walk.
+Cost.        `auto_repack` copies each object a logarithmic number of times, see `packs_to_merge`.
+             So if the chain breaks, as when a private branch is shared, it stays broken until the
+             pack in question has its turn. `repack` mends it at once, and may copy everything.
+Source.      git gc, and git gc --auto.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass
+from itertools import takewhile
+
+from pyvcs.history.closures import closures_within
+from pyvcs.history.commit_history import CommitHistory
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.packs.pack import PackReader
+from pyvcs.objects.packs.pack_index import Order
+from pyvcs.objects.progress import Progress
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.repack import in_closures, merge_packs, packs_out_of_order, packs_to_merge
+
+
+@dataclass(frozen=True, slots=True)
+class Repacker:
+    """Repacks a store for clones of the shared `heads`. The caller must hold the lock."""
+
+    store: ObjectStore
+    history: CommitHistory
+    heads: Collection[Oid]
+    progress: Progress
+
+    def auto_repack(self) -> None:
+        """Merge packs of similar size if there are many, and sort those that a sync inflated."""
+        packs = self.store.packs
+        small = packs_to_merge({key: len(pack.index) for key, pack in packs.items()})
+        inflated = [key for key, pack in packs.items() if pack.index.order == Order.INFLATED]
+        self._merge({*small, *inflated})
+
+    def repack(self) -> None:
+        """Merge as few packs as needed, so that all are sorted, and closures cover the heads."""
+        keys = packs_out_of_order(self.store)
+        chain = self._chain_before(keys)
+        if self.heads:
+            keys = [key for key, pack in self.store.packs.items() if pack not in chain]
+        self._merge(keys)
+        if chain and not self._are_heads_covered():
+            # The heads reach objects that were private when a pack of the chain was written.
+            self._merge(list(self.store.packs))
+
+    def _merge(self, keys: Collection[str]) -> None:
+        """Merge some packs into one that continues the chain."""
+        if not keys:
+            return
+        chain = self._chain_before(keys)
+        merge_packs(self.store, sorted(keys), heads=self.heads, after=chain, progress=self.progress)
+
+    def _chain_before(self, keys: Collection[str]) -> list[PackReader]:
+        """Return the part of the chain that remains if these packs are replaced."""
+        chain = closures_within(self.store, self.history, self.heads)
+        return list(takewhile(lambda pack: pack.key not in keys, chain))
+
+    def _are_heads_covered(self) -> bool:
+        chain = closures_within(self.store, self.history, self.heads)
+        return all(in_closures(chain, head) for head in self.heads)
