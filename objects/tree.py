@@ -112,6 +112,22 @@ def check_name(name: bytes) -> None:
         )
 
 
+def check_names(names: list[bytes]) -> None:
+    """Raise InvalidObject if a name is invalid, or if some file system confuses two of them."""
+    if are_plain(names):
+        return
+    seen: dict[str, bytes] = {}
+    for name in names:
+        check_name(name)
+        first = seen.setdefault(folded(name), name)
+        if first != name:
+            raise InvalidObject(
+                f"{display(first)} and {display(name)} are the same name on file systems"
+                " that ignore case or Unicode composition",
+                hint="rename one of them",
+            )
+
+
 def are_plain(names: list[bytes]) -> bool:
     """Return whether all names are valid and different. This is fast, and False if in doubt.
 
@@ -182,11 +198,7 @@ class Tree:
 
     def __post_init__(self) -> None:
         names = [entry[0] for entry in self.entries]
-        if not are_plain(names):
-            for name in names:
-                check_name(name)
-            if len({folded(name) for name in names}) != len(names):
-                self._raise_clash()
+        check_names(names)
         if any(map(ge, names, islice(names, 1, None))):
             self._raise_unsorted()
 
@@ -195,17 +207,6 @@ class Tree:
             if one.name >= other.name:
                 raise InvalidObject(
                     f"tree entries {display(one.name)} and {display(other.name)} are not in order"
-                )
-
-    def _raise_clash(self) -> None:
-        seen: dict[str, bytes] = {}
-        for name, _, _ in self.entries:
-            other = seen.setdefault(folded(name), name)
-            if other != name:
-                raise InvalidObject(
-                    f"{display(other)} and {display(name)} are the same name on file systems"
-                    " that ignore case or Unicode composition",
-                    hint="rename one of them",
                 )
 
     @classmethod

@@ -8,12 +8,13 @@ from typing import NamedTuple, TypeAlias
 
 from pyvcs.errors import InvalidObject
 from pyvcs.objects.codec import MODES
-from pyvcs.objects.kind import Mode
+from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import FOLDER, Row, entry_of, find_entry, tree_entries, tree_of
 from pyvcs.objects.store.draft import ObjectWriter
 from pyvcs.objects.store.object_store import ObjectReader
-from pyvcs.objects.tree import Tree, TreeEntry, check_depth, check_path, display, is_too_deep
+from pyvcs.objects.tree import TreeEntry, check_depth, check_path, display, is_too_deep
+from pyvcs.objects.tree_builder import TreeBuilder
 
 File = tuple[Mode, Oid]
 """Mode and oid of a file or symlink."""
@@ -183,7 +184,7 @@ def apply_changes(
             check_path(path)  # new names are checked when their tree is created
         at = path.rfind(b"/") + 1
         _folder(folders, path[:at]).files[path[at:]] = file
-    return writer.put(_changed(reader, writer, Tree() if tree is None else reader.tree(tree), root))
+    return writer.put_canonical(Kind.TREE, _changed(reader, writer, tree, root).encode())
 
 
 class _Folder:
@@ -209,21 +210,23 @@ def _folder(folders: dict[bytes, _Folder], prefix: bytes) -> _Folder:
     return known
 
 
-def _changed(reader: ObjectReader, writer: ObjectWriter, tree: Tree, changes: _Folder) -> Tree:
-    entries = {entry.name: entry for entry in tree}
+def _changed(
+    reader: ObjectReader, writer: ObjectWriter, tree: Oid | None, changes: _Folder
+) -> TreeBuilder:
+    """Return a folder with its changes applied, and write the changed folders below it."""
+    builder = TreeBuilder() if tree is None else TreeBuilder(reader.canonical(tree))
     for name, below in changes.folders.items():
-        entry = entries.get(name)
-        old = entry.oid if entry is not None and entry.mode is Mode.TREE else None
-        new = _changed(reader, writer, Tree() if old is None else reader.tree(old), below)
-        if new.entries:
-            entries[name] = TreeEntry(name, Mode.TREE, writer.put(new))
+        old = builder.subtree(name)
+        new = _changed(reader, writer, old, below)
+        if not new.is_empty:
+            builder.insert(name, Mode.TREE, writer.put_canonical(Kind.TREE, new.encode()))
         elif old is not None:
-            del entries[name]
+            builder.remove(name)
     for name, file in changes.files.items():
         if file is not None:
             if name in changes.folders and changes.folders[name].adds_files():
                 raise InvalidObject(f"{display(name)} can't become both a file and a folder")
-            entries[name] = TreeEntry(name, *file)
-        elif name in entries and entries[name].mode is not Mode.TREE:
-            del entries[name]
-    return Tree.of(entries.values())
+            builder.insert(name, *file)
+        elif builder.subtree(name) is None:
+            builder.remove(name)
+    return builder
