@@ -30,8 +30,8 @@ _PLAIN_COMMIT = re.compile(
     rb"commit [0-9]+\0(tree [0-9a-f]{64}\n(?:parent [0-9a-f]{64}\n)*)"
     rb"author " + _PERSON + rb"committer " + _PERSON + rb"(?:replica [0-9a-f]{32}\n)?"
     rb"clock (0|[1-9][0-9]{0,13})\.(0|[1-9][0-9]{0,8})\n"
-    # Fields of imported commits and live edits: a line that starts with a space continues a value.
-    rb"(?>(?:git[a-z-]*|request) [^\n]*+(?>\n [^\n]*+)*+\n)*+\n"
+    # The usual extra fields. A line that starts with a space continues a value.
+    rb"(?>(?:git[a-z-]*|machine|request) [^\n]*+(?>\n [^\n]*+)*+\n)*+\n"
 )
 _MAX_CACHED, _MAX_PIECE = 16 * 1024, 2 * 1024
 """Bytes of the names in a folder, and of a piece of it. Results for larger ones are not cached."""

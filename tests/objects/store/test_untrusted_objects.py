@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from counted_work import counted_calls
 from hypothesis import given
 from hypothesis import strategies as st
 from object_strategies import commits, objects
@@ -71,6 +72,13 @@ def plain() -> Commit:
 
 
 PLAIN = plain()
+
+
+def test_an_everyday_commit_is_validated_without_decoding_it() -> None:
+    assert PLAIN.machine
+    with counted_calls() as calls:
+        decode_untrusted(Kind.COMMIT, codec.encode(PLAIN))
+    assert calls["decode_canonical"] == 0
 
 
 @given(
