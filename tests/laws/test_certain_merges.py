@@ -22,6 +22,19 @@ MERGES = 120
 
 
 @pytest.mark.git
+def test_a_small_sample_is_symmetric_and_less_often_wrong_than_git() -> None:
+    """Shares below 1 % need the large sample of the next test."""
+    total: Counter[str] = Counter()
+    for name in FAMILIES:
+        counts, faults = judge(name, merges=8, seed="1")
+        assert counts["asymmetric"] == 0, "\n".join(faults)
+        total += counts
+    assert total["wrong"] < total["git wrong"]
+    assert total["right"] >= 0.8 * total["mergeable"]
+
+
+@pytest.mark.git
+@pytest.mark.slow
 def test_clean_merges_are_right_and_conflicts_are_no_way_out() -> None:
     total: Counter[str] = Counter()
     faults: list[str] = []

@@ -10,6 +10,7 @@ from itertools import permutations
 import pytest
 from drawn_renames import CLASHING, NAMES, Author, Lines, texts
 from pasts import Past
+from sample_sizes import sample_sizes
 
 from pyvcs.conflicts.open_conflicts import conflicts_in_tree
 from pyvcs.merge.tree.directory_cache import base_name
@@ -102,7 +103,14 @@ def drawn_documents(rng: random.Random, heads: int) -> list[Files]:
     ]
 
 
-@pytest.mark.parametrize(("heads", "count"), [(3, 150), (4, 40)])
+@pytest.mark.parametrize(
+    ("heads", "count"),
+    [
+        (3, 50),
+        pytest.param(3, 150, marks=pytest.mark.slow),
+        pytest.param(4, 40, marks=pytest.mark.slow),
+    ],
+)
 @pytest.mark.parametrize("draw", [drawn_texts, drawn_clashes, drawn_templates, drawn_documents])
 def test_heads_of_one_base_merge_to_the_same_files_or_conflict_in_every_order(
     draw: Callable[[random.Random, int], list[Files]], heads: int, count: int
@@ -118,13 +126,14 @@ def test_heads_of_one_base_merge_to_the_same_files_or_conflict_in_every_order(
     assert clean > count // 10
 
 
-def test_heads_that_forked_at_different_commits_have_the_same_contents_if_clean() -> None:
+@sample_sizes("count", quick=50, full=150)
+def test_heads_that_forked_at_different_commits_have_the_same_contents_if_clean(count: int) -> None:
     """Some orders may conflict: a head that undoes a change helps only if it comes first.
 
     Whether a new file follows a renamed folder can depend on the order, so folders don't count.
     """
     clean = 0
-    for seed in range(150):
+    for seed in range(count):
         past, rng = Past(), random.Random(seed)
         first = Author(rng, "first").tree()
         second = Author(rng, "second").edited(first, 2)
@@ -142,7 +151,7 @@ def test_heads_that_forked_at_different_commits_have_the_same_contents_if_clean(
         }
         assert len(found) <= 1, seed
         clean += len(found)
-    assert clean > 15
+    assert clean > count // 10
 
 
 def test_the_renames_of_a_head_do_not_depend_on_which_files_the_others_edited() -> None:

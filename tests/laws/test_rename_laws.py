@@ -13,6 +13,7 @@ from git_merges import GitMerges
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from pasts import Past
+from sample_sizes import sample_sizes
 
 from pyvcs.merge.tree.merge_trees import MergedTree
 
@@ -57,9 +58,10 @@ def test_no_side_is_the_first(seed: int) -> None:
 
 
 @pytest.mark.git
-def test_git_merges_alike(tmp_path: Path) -> None:
+@sample_sizes("count", quick=60, full=300)
+def test_git_merges_alike(tmp_path: Path, count: int) -> None:
     """What git merges cleanly is clean here and the same; what it does not is in conflict."""
-    cases = [drawn(seed, NAMES) for seed in range(1000, 1300)]
+    cases = [drawn(seed, NAMES) for seed in range(1000, 1000 + count)]
     answers = GitMerges(tmp_path / "git").merge_all(
         [(texts(base), texts(ours), texts(theirs)) for base, ours, theirs in cases]
     )
@@ -71,7 +73,7 @@ def test_git_merges_alike(tmp_path: Path) -> None:
         if git.is_clean:
             clean += 1
             assert drawing.files(merged.tree) == git.files, seed
-    assert clean > 100
+    assert clean > count // 3
 
 
 @settings(max_examples=15)

@@ -18,6 +18,7 @@ from itertools import combinations_with_replacement, islice, permutations, produ
 
 import pytest
 from list_laws import Lists, check_plain_laws, is_vector_settled_by_lines, outcome_of
+from sample_sizes import sample_sizes
 
 from pyvcs.merge.sequence.diff3 import diff3
 
@@ -49,8 +50,9 @@ def reordered_lists() -> Iterator[Lists]:
 
 
 @pytest.mark.parametrize("triples", [short_lists, reordered_lists])
-def test_the_laws_hold_for_small_lists(triples: Callable[[], Iterator[Lists]]) -> None:
-    for lists in islice(triples(), 0, None, STEP):
+@sample_sizes("step", quick=997, full=STEP)
+def test_the_laws_hold_for_small_lists(triples: Callable[[], Iterator[Lists]], step: int) -> None:
+    for lists in islice(triples(), 0, None, step):
         check_plain_laws(lists)
 
 

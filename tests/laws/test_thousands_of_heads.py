@@ -50,7 +50,10 @@ def add_heads(replica: Replica, count: int) -> list[Oid]:
     return heads
 
 
-@pytest.mark.parametrize(("way", "count"), [("path", 300), ("session", 4100)])
+@pytest.mark.parametrize(
+    ("way", "count"),
+    [("path", 300), ("session", 300), pytest.param("session", 4100, marks=pytest.mark.slow)],
+)
 def test_thousands_of_heads_stop_nobody(
     tmp_path: Path, identity: None, way: str, count: int
 ) -> None:

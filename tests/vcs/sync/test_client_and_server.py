@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Iterator
 import pytest
 from people import ADA
 from replicas import Team, assert_whole
+from sample_sizes import sample_sizes
 from wires import Wire, run_session
 
 from pyvcs.errors import ConnectionLost
@@ -150,14 +151,15 @@ def test_a_folder_that_moved_is_not_sent_again() -> None:
 # -- cuts --------------------------------------------------------------------------------------
 
 
-def cuts(here: Replica, there: Replica) -> Iterator[dict[str, int]]:
-    """Bytes at which the session of these two can be cut, in either direction: every fifth."""
+def cuts(here: Replica, there: Replica, step: int) -> Iterator[dict[str, int]]:
+    """Yield places to cut the session of these two, `step` bytes apart, in either direction."""
     whole = run_session(copy_of(here), copy_of(there))
-    yield from ({"up": n} for n in range(0, whole.sent, 5))
-    yield from ({"down": n} for n in range(0, whole.received, 5))
+    yield from ({"up": n} for n in range(0, whole.sent, step))
+    yield from ({"down": n} for n in range(0, whole.received, step))
 
 
-def test_a_talk_cut_anywhere_leaves_both_as_before_or_after_and_goes_on() -> None:
+@sample_sizes("step", quick=25, full=5)
+def test_a_talk_cut_anywhere_leaves_both_as_before_or_after_and_goes_on(step: int) -> None:
     team = Team(2)
     team.commit(0, {"a": b"1"})
     run_session(team.replicas[0], team.replicas[1])
@@ -167,7 +169,7 @@ def test_a_talk_cut_anywhere_leaves_both_as_before_or_after_and_goes_on() -> Non
     done = [copy_of(each) for each in (mine, theirs)]
     run_session(done[0], done[1])
     states = {each.refs.tips["main"] for each in (mine, theirs, *done)}
-    for cut in cuts(mine, theirs):
+    for cut in cuts(mine, theirs, step):
         here, there = copy_of(mine), copy_of(theirs)
         with pytest.raises(ConnectionLost):
             run_session(here, there, None, **cut)

@@ -14,6 +14,7 @@ import pytest
 from memory_storage import MemoryStorage
 from moto_service import moto_bucket
 from people import commit, new_repository
+from sample_sizes import sample_sizes
 from storage_remotes import clone_of, sync_with
 from terminal import Terminal
 
@@ -79,12 +80,13 @@ def requests_of(replica: Replica, storage: CountingStorage) -> int:
 # -- what a sync costs -----------------------------------------------------------------------------
 
 
+@sample_sizes("commits", quick=120, full=960)
 def test_syncs_take_few_requests_however_long_the_history_is(
-    ada: Replica, storage: CountingStorage
+    ada: Replica, storage: CountingStorage, commits: int
 ) -> None:
     remote = StorageRemote(ada, StorageFiles(storage))
     remote.pull()
-    for number in range(960):
+    for number in range(commits):
         edit(ada, "file", b"%d" % number)
         remote.push(ada.refs)
     bob, pushes, pulls = clone_of(storage), 0, 0
