@@ -203,6 +203,7 @@ print(largest, peak_kib())
 """
 
 
+@pytest.mark.slow
 def test_a_file_of_256_mib_takes_under_100_mib_of_memory(tmp_path: Path) -> None:
     """Put and read back."""
     need_peak_memory()

@@ -367,6 +367,7 @@ def test_a_file_that_is_no_pack_is_named_where_an_object_is_missing(store: Objec
 # -- size ------------------------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 def test_large_trees_are_read_and_do_not_fill_the_memory() -> None:
     """Versions of a tree of 10,000 entries, of which the cache keeps only some."""
     store = ObjectStore(MemoryBackend())

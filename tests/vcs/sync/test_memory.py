@@ -6,6 +6,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
 from peak_memory import PEAK_KIB, need_peak_memory
 
 SYNC = """
@@ -43,6 +44,7 @@ def growth_kib(folder: Path, mib: int) -> int:
     return int(done.stdout)
 
 
+@pytest.mark.slow
 def test_a_large_file_travels_in_little_memory(tmp_path: Path) -> None:
     need_peak_memory()
     assert growth_kib(tmp_path / "large", 180) < 90 * 1024  # each end has a cache of 32 MiB

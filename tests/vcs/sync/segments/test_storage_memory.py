@@ -7,6 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
 from peak_memory import PEAK_KIB, need_peak_memory
 from people import commit, new_repository
 
@@ -35,6 +36,7 @@ print(peak_kib())
 )
 
 
+@pytest.mark.slow
 def test_a_push_and_a_pull_take_less_memory_than_their_file(tmp_path: Path) -> None:
     need_peak_memory()
     ada, bob = new_repository(tmp_path / "ada"), Replica.init(tmp_path / "bob", bare=True)
