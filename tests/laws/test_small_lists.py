@@ -28,13 +28,20 @@ STEP = 1 if os.environ.get("PYVCS_EXHAUSTIVE") else 97
 def short_lists() -> Iterator[Lists]:
     """Yield the triples of lists with up to four items out of three values."""
     lists = [list(items) for length in range(5) for items in product(range(3), repeat=length)]
-    for base in lists:
-        if base == _numbered_by_appearance([base])[0]:
-            for ours, theirs in product(lists, repeat=2):
-                triple = [base, ours, theirs]
-                is_first_naming = triple == _numbered_by_appearance(triple)
-                if is_first_naming and triple <= _numbered_by_appearance([base, theirs, ours]):
-                    yield triple
+    for base, ours in product(lists, repeat=2):
+        if not _is_numbered_by_appearance(base + ours):
+            continue
+        for theirs in lists:
+            if not _is_numbered_by_appearance(base + ours + theirs):
+                continue
+            triple = [base, ours, theirs]
+            if triple <= _numbered_by_appearance([base, theirs, ours]):
+                yield triple
+
+
+def _is_numbered_by_appearance(items: list[int]) -> bool:
+    values = list(dict.fromkeys(items))
+    return values == list(range(len(values)))
 
 
 def _numbered_by_appearance(lists: Lists) -> list[list[int]]:
