@@ -7,8 +7,8 @@ from pathlib import Path
 
 import httpx
 import pytest
-from people import ADA, commit, new_repository, root_of
-from servers import Server as HttpServer
+from people import ADA, commit, new_repository
+from servers import serving
 from terminal import Terminal
 
 import pyvcs
@@ -76,8 +76,8 @@ def by_server(source: Replica, folder: Path) -> Replica:
     from pyvcs.ext.server.tokens import add_token
 
     token = add_token(source, folder.name)
-    with HttpServer(root_of(source)) as server:
-        return clone(server.url, folder, token=token)
+    with serving(source) as address:
+        return clone(address, folder, token=token)
 
 
 WAYS = pytest.mark.parametrize(
@@ -123,8 +123,8 @@ def test_the_pages_of_a_server_show_nothing_private(ada: Replica) -> None:
         resolve_commit(ada, "HEAD"),
         {"authorization": f"Bearer {add_token(ada, 'ben')}"},
     )
-    with HttpServer(root_of(ada)) as server, httpx.Client(headers=headers) as client:
-        url = f"{server.url.rstrip('/')}/api/documents/plan.json"
+    with serving(ada) as address, httpx.Client(headers=headers) as client:
+        url = f"{address.rstrip('/')}/api/documents/plan.json"
         refused = client.get(url)
         switch(ada, "main")
         for revision in ("secret-plan", "secret-tag", str(private)):
@@ -140,7 +140,7 @@ def test_a_client_cannot_claim_a_private_commit_by_its_id(ada: Replica) -> None:
 
     thief, token = Replica.in_memory(), add_token(ada, "eve")
     claim = Refs(Position(None), {"mine": Ref({resolve_commit(ada, "HEAD"): 0})})
-    with HttpServer(root_of(ada)) as server, open_transport(thief, server.url, token=token) as way:
+    with serving(ada) as address, open_transport(thief, address, token=token) as way:
         request: list[Message] = [hello(thief), RefStates(tuple(named_refs(claim))), EndOfMessage()]
         with pytest.raises(pyvcs.errors.InvalidObject):
             Client(thief, way, SyncOptions())._send(request, object_receiver(thief))

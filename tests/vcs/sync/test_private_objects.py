@@ -10,8 +10,7 @@ from pathlib import Path
 import pytest
 from absent_blobs import list_as_erased, oid_of_blob
 from people import commit, files_in, new_repository, root_of
-from servers import Server as HttpServer
-from servers import new_token
+from servers import new_token, serving
 
 from pyvcs.objects import codec
 from pyvcs.objects.clock import ReplicaId
@@ -149,12 +148,12 @@ def test_nobody_learns_whether_a_private_commit_exists(there: Replica) -> None:
 def test_a_guest_works_as_usual(there: Replica, tmp_path: Path) -> None:
     """Also with content that only older commits have, and files that moved."""
     token = new_token(there, "guest", GUEST)
-    with HttpServer(root_of(there)) as server:
-        here = clone(server.url, os.fspath(tmp_path / "here"), token=token)
+    with serving(there) as url:
+        here = clone(url, os.fspath(tmp_path / "here"), token=token)
         switch(here, "release/x", create=True)
         for files in ({"a": "2\n"}, {"a": "1\n", "docs/b": None, "c/b": "1\n"}, {"a": "2\n"}):
             commit(here, dict(files))
-            sync(here, server.url, token=token, share=["release/x"])
+            sync(here, url, token=token, share=["release/x"])
         assert tip(there, "release/x") == tip(here)
         assert read_file(there, "release/x", "c/b") == b"1\n"
     assert "plan" not in files_in(tmp_path / "here")

@@ -1,4 +1,4 @@
-"""Sync over HTTP: real servers, as processes, on loopback."""
+"""Sync over HTTP: real servers on loopback, in threads or as processes."""
 
 from __future__ import annotations
 
@@ -8,15 +8,17 @@ import socket
 import subprocess
 import sys
 from collections.abc import Iterator
+from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 
 import pytest
 import trustme
 from people import commit, files_in, new_repository, root_of
 from ports import reserved_ports
 from processes import ask_to_stop
-from servers import Server, new_token
+from servers import Server, new_token, serving
 from terminal import Terminal
 from transport_contract import Reach, TransportContract
 
@@ -41,19 +43,18 @@ from pyvcs.sync.transports.base import MEDIA_TYPE
 class TestHttp(TransportContract):
     @pytest.fixture
     def reach(self, here: Replica) -> Iterator[Reach]:
-        servers: dict[Path, Server] = {}
+        urls: dict[Path, str] = {}
 
         def reached(there: Replica) -> str:
             root = root_of(there)
-            if root not in servers:
-                servers[root] = server = Server(root)
-                here.config.set("remote.there.url", server.url)
+            if root not in urls:
+                urls[root] = servers.enter_context(serving(there))
+                here.config.set("remote.there.url", urls[root])
                 here.config.set("remote.there.token", new_token(there))
-            return servers[root].url
+            return urls[root]
 
-        yield reached
-        for server in servers.values():
-            assert server.stop() == 0
+        with ExitStack() as servers:
+            yield reached
 
 
 @pytest.fixture
@@ -72,6 +73,13 @@ def here(tmp_path: Path) -> Replica:
 def server(there: Replica) -> Iterator[Server]:
     with Server(root_of(there)) as server:
         yield server
+
+
+@pytest.fixture
+def url(there: Replica) -> Iterator[str]:
+    """Serve in a thread, for tests that need neither the log nor the exit code of a process."""
+    with serving(there) as url:
+        yield url
 
 
 @pytest.mark.extension
@@ -97,43 +105,41 @@ def test_a_clone_keeps_in_step_with_its_server(
 
 
 @pytest.mark.extension
-def test_nobody_gets_anything_without_a_token(
-    here: Replica, there: Replica, server: Server
-) -> None:
+def test_nobody_gets_anything_without_a_token(here: Replica, there: Replica, url: str) -> None:
     with pytest.raises(Refused, match="needs a token") as told:
-        sync(here, server.url)
+        sync(here, url)
     assert "PYVCS_TOKEN" in told.value.hint
     with pytest.raises(Refused, match="unknown, revoked or expired") as told:
-        sync(here, server.url, token="pyvcs_secret")
+        sync(here, url, token="pyvcs_secret")
     assert "pyvcs_secret" not in str(told.value)
     assert tip(here) is None
 
 
 @pytest.mark.extension
 def test_a_token_that_is_revoked_is_of_no_use(
-    here: Replica, there: Replica, server: Server, tmp_path: Path
+    here: Replica, there: Replica, url: str, tmp_path: Path
 ) -> None:
     at_server = Terminal(root_of(there))
     token = at_server.run("token", "add", "boat").out.strip()
-    sync(here, server.url, token=token)
+    sync(here, url, token=token)
     assert at_server.run("token").out == "boat\tmoves *\n"
     at_server.run("token", "revoke", "boat")
     with pytest.raises(Refused, match="unknown, revoked or expired"):
-        sync(here, server.url, token=token)
+        sync(here, url, token=token)
     assert at_server.run("token", "revoke", "boat", check=False).code == 4
 
 
 @pytest.mark.extension
-def test_who_may_read_may_not_write(here: Replica, there: Replica, server: Server) -> None:
+def test_who_may_read_may_not_write(here: Replica, there: Replica, url: str) -> None:
     token = new_token(there, rights=READ_ONLY)
-    sync(here, server.url, token=token)
+    sync(here, url, token=token)
     before = tip(there)
     commit(here, {"b": "2"})
     with pytest.raises(Refused, match="may read this repository, but not write") as told:
-        sync(here, server.url, token=token)
+        sync(here, url, token=token)
     assert told.value.hint == "`pyvcs sync --pull` only receives"
     assert tip(there) == before
-    assert sync(here, server.url, push=False, token=token).pulled.commits == 0
+    assert sync(here, url, push=False, token=token).pulled.commits == 0
 
 
 @pytest.mark.extension
@@ -147,21 +153,21 @@ def test_everybody_may_read_what_is_public(here: Replica, there: Replica) -> Non
 
 
 @pytest.mark.extension
-def test_rights_go_by_branch(here: Replica, there: Replica, server: Server) -> None:
+def test_rights_go_by_branch(here: Replica, there: Replica, url: str) -> None:
     create_branch(there, "secret/plan")
     create_branch(there, "topic/a")
     share_branch(there, "topic/a")
     token = new_token(there, rights=Rights(move=("topic/*",)))
-    sync(here, server.url, token=token)
+    sync(here, url, token=token)
     assert here.refs.live_branches() == ["main", "topic/a"]
     switch(here, "topic/a")
     latest = commit(here, {"b": "2"})
-    sync(here, server.url, token=token)
+    sync(here, url, token=token)
     assert tip(there, "topic/a") == latest
     switch(here, "main")
     commit(here, {"c": "3"})
     with pytest.raises(Refused, match=r"may not move the branch 'main', only: topic/\*"):
-        sync(here, server.url, token=token)
+        sync(here, url, token=token)
     assert "c" not in files_in(root_of(there))
 
 
@@ -229,7 +235,7 @@ def test_a_caller_that_says_nothing_is_cut(there: Replica) -> None:
 
 
 @pytest.mark.extension
-def test_other_requests_are_refused_in_a_sentence(there: Replica, server: Server) -> None:
+def test_other_requests_are_refused_in_a_sentence(there: Replica, url: str) -> None:
     ada = {"authorization": f"Bearer {new_token(there)}"}
     ours = {"content-type": MEDIA_TYPE}
     requests: list[tuple[str, str, dict[str, str], int]] = [
@@ -243,7 +249,7 @@ def test_other_requests_are_refused_in_a_sentence(there: Replica, server: Server
         ("POST", "/", {**ours, **ada, "content-length": "9" * 15}, 413),
     ]
     for method, path, headers, status in requests:
-        connection = http.client.HTTPConnection("127.0.0.1", server.port, timeout=60)
+        connection = http.client.HTTPConnection(urlsplit(url).netloc, timeout=60)
         connection.request(method, path, headers=headers)
         response = connection.getresponse()
         assert response.status == status, (method, path, headers)
@@ -287,11 +293,11 @@ def test_an_address_where_nobody_answers_is_told(here: Replica) -> None:
 
 @pytest.mark.extension
 def test_a_server_on_this_machine_needs_no_proxy(
-    there: Replica, here: Replica, server: Server, monkeypatch: pytest.MonkeyPatch
+    there: Replica, here: Replica, url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     with reserved_ports(1) as [port]:
         monkeypatch.setenv("HTTP_PROXY", f"http://127.0.0.1:{port}/")
-        sync(here, server.url, token=f"{new_token(there)}\n", allow_unrelated=True)
+        sync(here, url, token=f"{new_token(there)}\n", allow_unrelated=True)
     assert tip(here) == tip(there)
 
 
@@ -316,8 +322,8 @@ def test_a_bad_address_to_listen_on_is_refused(here: Replica, address: str) -> N
 
 
 @pytest.mark.extension
-def test_an_address_in_use_is_told(here: Replica, server: Server) -> None:
-    address = f"127.0.0.1:{server.port}"
+def test_an_address_in_use_is_told(here: Replica, url: str) -> None:
+    address = urlsplit(url).netloc
     done = Terminal(root_of(here)).run_process("serve", "--http", address, check=False)
     assert done.code == 9
     assert address in done.err
@@ -377,13 +383,13 @@ def test_a_cut_sync_goes_on_where_it_was(
 
 @pytest.mark.extension
 def test_missing_objects_come_from_a_server_that_wants_a_token(
-    there: Replica, server: Server, tmp_path: Path
+    there: Replica, url: str, tmp_path: Path
 ) -> None:
     token = new_token(there)
     ada = Terminal(tmp_path / "ada")
     ada.environ["PYVCS_TOKEN"] = token
     for command in (["fsck", "--repair", "--from", "origin"], ["sync"]):
-        ada.run("clone", server.url, command[0])
+        ada.run("clone", url, command[0])
         for pack in (ada.folder / command[0] / ".pyvcs").rglob("*.pack"):
             pack.unlink()
         done = ada.run("-C", command[0], *command)
