@@ -19,6 +19,19 @@ from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
 from pyvcs.worktree import replace_files
 
+KILLED_WHEN_A_FILE_EXISTS = """
+import os, signal, sys
+from pyvcs.cli.main import main
+
+def kill_if_due(event, _arguments):
+    if event != "os.kill" and os.path.exists(sys.argv[1]):
+        os.kill(os.getpid(), getattr(signal, "SIGKILL", signal.SIGTERM))
+
+sys.addaudithook(kill_if_due)
+main(sys.argv[2:])
+"""
+"""Takes a path and a command of pyvcs. It kills itself, since another process may be too late."""
+
 
 def with_all_sorts(folder: Path) -> Replica:
     """Empty, large and executable files, symlinks, folders in folders, names that are not UTF-8."""
@@ -73,16 +86,11 @@ def test_what_is_begun_is_no_repository_until_it_is_complete(tmp_path: Path) -> 
 def test_a_clone_that_is_killed_leaves_a_repository_that_is_whole_or_none(tmp_path: Path) -> None:
     ada = new_repository(tmp_path / "ada")
     commit(ada, {f"{number % 7}/{number}": f"{number}\n" * 50 for number in range(400)})
-    command = [sys.executable, "-m", "pyvcs", "clone", os.fspath(tmp_path / "ada")]
     seen = set()
-    for number in range(6):
-        target = tmp_path / f"bob{number}"
-        child = subprocess.Popen([*command, os.fspath(target)], stdout=subprocess.DEVNULL)
-        marks = ("refs", "commit-graph", "stat-cache", "format", "replica", "operations")
-        while child.poll() is None and not (target / ".pyvcs" / marks[number]).exists():
-            pass
-        child.kill()
-        child.wait()
+    for name in ("refs", "commit-graph", "stat-cache", "format", "replica", "operations"):
+        target = tmp_path / f"until-{name}"
+        pyvcs = [sys.executable, "-c", KILLED_WHEN_A_FILE_EXISTS, str(target / ".pyvcs" / name)]
+        subprocess.run([*pyvcs, "clone", tmp_path / "ada", target], check=False)
         try:
             bob = Replica.open(os.fspath(target), search=False)
         except (NotARepository, Corrupt):  # `format` comes last: what has none is not complete
@@ -92,4 +100,4 @@ def test_a_clone_that_is_killed_leaves_a_repository_that_is_whole_or_none(tmp_pa
         assert tip(bob) == tip(ada)
         assert files_in(target) == files_in(tmp_path / "ada")
         assert_whole([bob])
-    assert "none" in seen
+    assert seen == {"none", "whole"}

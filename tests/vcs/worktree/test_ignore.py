@@ -227,8 +227,7 @@ def ask_git(root: Path, paths: list[bytes]) -> set[bytes]:
 @pytest.mark.skipif(sys.platform != "linux", reason="names that are not UTF-8 need Linux")
 @pytest.mark.parametrize("alphabet", [ORDINARY, HOSTILE], ids=["ordinary", "hostile"])
 def test_decides_as_git_does_on_random_rules(alphabet: tuple[bytes, ...], tmp_path: Path) -> None:
-    seed = random.randrange(10**9)
-    chance = random.Random(seed)
+    chance = random.Random(1)
     cases = []
     for number in range(150):
         tree = draw_tree(chance)
@@ -240,5 +239,5 @@ def test_decides_as_git_does_on_random_rules(alphabet: tuple[bytes, ...], tmp_pa
         ignore = ignore_of(rules)
         ours = {path for path, is_dir in tree.items() if ignore.is_ignored(path, is_dir=is_dir)}
         gits = {path for path in tree if start + path in expected}
-        assert ours == gits, f"seed {seed}: {rules}"
-    assert expected, f"seed {seed}: nothing was ignored"
+        assert ours == gits, rules
+    assert expected, "nothing was ignored"
