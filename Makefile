@@ -32,6 +32,7 @@ test-all: test test-slow test-core test-s3 test-azure test-windows
 test-slow: .venv/with-dev
 	git --version > /dev/null
 	$(PYTEST) -rfEs -m '(slow or root or needs) and not (storage or wine)' $(TESTS)
+	$(PYTEST) -m hypothesis --hypothesis-profile=thorough
 
 # The core must work without the extensions. tests/project is about the whole project.
 test-core: .venv/with-dev
