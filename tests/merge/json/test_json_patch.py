@@ -83,6 +83,7 @@ def test_pointers_lead_to_values(pointer: str) -> None:
     assert resolve_pointer(POINTED[""], pointer) == POINTED[pointer]
 
 
+@pytest.mark.slow
 def test_copies_of_copies_neither_grow_without_bound_nor_nest_too_deep() -> None:
     for apply in (patch_json, patched):
         with pytest.raises(PatchError, match="copies more than 1,000,000 values"):

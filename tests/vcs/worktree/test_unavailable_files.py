@@ -134,6 +134,7 @@ def test_billions_of_files_are_neither_listed_nor_searched_nor_archived(tmp_path
         assert "left out big/" in done.err
 
 
+@pytest.mark.slow
 def test_no_rename_is_looked_for_among_billions_of_files(tmp_path: Path, few_files: None) -> None:
     ada, bob = two(tmp_path)
     commit(ada, {"a": None, "b": "2"})
