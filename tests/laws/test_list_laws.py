@@ -41,6 +41,11 @@ def test_the_laws_hold_for_distinct_values(lists: Lists) -> None:
     check_plain_laws(lists)
 
 
+@pytest.mark.xfail(raises=AssertionError, strict=True, reason="only the shown side gets a review")
+def test_the_laws_hold_if_one_side_of_a_conflict_doubles_a_value() -> None:
+    check_plain_laws([[2, 3, 4], [1, 3, 0], [0, 3, 4]])
+
+
 @given(edited_lists(unique=False))
 def test_the_laws_hold_for_repeated_values(lists: Lists) -> None:
     check_plain_laws(lists)
