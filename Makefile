@@ -83,7 +83,7 @@ pin: .venv/with-core
 	PYTHONPATH=tests/support/generators .venv/bin/python tests/support/pins/pins.py $(if $(FAMILY),'$(FAMILY)')
 
 bench: .venv/with-dev
-	$(SCRATCH) '.[server,s3,peers]'
+	$(SCRATCH) '.[peers]'
 	build/scratch/bin/python benchmarks/run.py $(OPTIONS) $(W)
 simulate: .venv/with-test
 	cd tests && $(CURDIR)/.venv/bin/python -m simulation $(SEEDS) $(OPTIONS)

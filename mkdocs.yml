@@ -11,7 +11,7 @@ exclude_docs: |
   !/CONTRIBUTING.md
   !/SECURITY.md
   !/benchmarks/
-  /benchmarks/*.py
+  /benchmarks/**/*.py
   !/docs/
   /docs/*.py
 theme:

@@ -1,79 +1,81 @@
-"""The log and a clone of a long history, and a fetch of ten new commits, compared with git."""
+"""Clone and read a history that grew commit by commit, beside git."""
 
 from __future__ import annotations
 
 import shutil
-import subprocess
-import tempfile
-from functools import partial
 from pathlib import Path
+from random import Random
 
-from histories import Edits, TwoHistories
-from timing import PYVCS, QUICK, SHORT, Contestant, in_turn, row, run
+from measure import Row, Scale, check, run, size_in_kib
+from sample_data import Files, has_files, text_files, text_line, write_files
 
-COMMITS = 300 if QUICK else 20_000
-FILES = 200
-NEW = 10
+from pyvcs import Repository
 
-
-def log(root: Path) -> None:
-    """Measure a log with the ids and subjects of all commits."""
-    words = ["git", "--no-pager", "log", "--oneline"]
-    contestants = [
-        Contestant("pyvcs", root / "pyvcs", [[*PYVCS, "log", "--oneline"]]),
-        Contestant("git", root / "git", [words]),
-        Contestant("git tuned", root / "tuned", [words]),
-    ]
-    row(f"log, {COMMITS:,} commits", in_turn(contestants))
+PROGRAMS = ("pyvcs", "git")
+STORES = {"pyvcs": "pyvcs", "git": "git/.git/objects"}
+CLONE_COMMANDS = {
+    "pyvcs": ["pyvcs", "clone", "-q"],
+    "git": ["git", "clone", "-q", "--no-local"],  # or git would link the files, and verify nothing
+}
 
 
-def clone(root: Path) -> None:
-    """Measure a clone with a working tree."""
-    target = root / "clone"
-    gone = partial(shutil.rmtree, target, ignore_errors=True)
-    contestants = [
-        Contestant("pyvcs", root, [[*PYVCS, "clone", "pyvcs", "clone"]], gone),
-        Contestant("git", root, [["git", "clone", "-q", "--no-local", "git", "clone"]], gone),
-    ]
-    row(f"clone of {COMMITS:,} commits", in_turn(contestants), 1.0)
-    gone()
+def benchmark(folder: Path, scale: Scale) -> list[Row]:
+    """Measure the history as it has grown, and again after a gc."""
+    commits = scale.size(5_000)
+    files = grow_histories(folder, commits)
+    clone_as_grown = Row(f"clone {commits:,} commits")
+    clone_after_gc = Row(f"clone {commits:,} commits, after `gc`")
+    log = Row(f"log of {commits:,} commits")
+    space = Row(f"space for {commits:,} commits, after `gc`", unit="KiB")
+
+    for _ in scale.runs(3):
+        for program in PROGRAMS:
+            _measure_clone(clone_as_grown, program, folder, files, commits)
+    for program in PROGRAMS:
+        run(folder / program, program, "gc")
+        space.add(program, size_in_kib(folder / STORES[program]))
+    for _ in scale.runs(3):
+        for program in PROGRAMS:
+            _measure_clone(clone_after_gc, program, folder, files, commits)
+            with log.cpu_time(program):
+                _check_log(program, folder / program, commits)
+    return [clone_as_grown, clone_after_gc, log, space]
 
 
-def fetch(root: Path, both: TwoHistories) -> None:
-    """Measure a fetch of ten new commits. The clone is restored before each run."""
-    commands = {
-        "pyvcs": ([*PYVCS, "clone", "--bare"], [*PYVCS, "sync", "--pull"]),
-        "git": (["git", "clone", "-q", "--no-local", "--bare"], ["git", "fetch", "-q", "origin"]),
-    }
-    for name, (made, _) in commands.items():
-        run([*made, name, f"{name} before"], root)
-    both.grow(NEW)
-    contestants = [
-        Contestant(name, root / f"{name} here", [sync], partial(put_back, root, name))
-        for name, (_, sync) in commands.items()
-    ]
-    row(f"fetch of {NEW} new commits", in_turn(contestants, SHORT))
+def grow_histories(folder: Path, commits: int) -> Files:
+    """Make the same commits in pyvcs and in git, and return the files of the last one.
+
+    Each commit changes one line in one of 500 files. Both programs repack when they see fit.
+    """
+    random = Random(1)
+    files = text_files(500)
+    repository = Repository.init(folder / "pyvcs", bare=True)
+    repository.save(files, "add")
+    git_tree = folder / "git"
+    write_files(git_tree, files)
+    run(git_tree, "git", "init")
+    run(git_tree, "git", "add", ".")
+    run(git_tree, "git", "commit", "-qm", "add")
+
+    for path in random.choices(list(files), k=commits - 1):
+        lines = files[path].splitlines(keepends=True)
+        lines[random.randrange(len(lines))] = text_line(random)
+        files[path] = b"".join(lines)
+        repository.save({path: files[path]}, f"Edit {path}")
+        (git_tree / path).write_bytes(files[path])
+        run(git_tree, "git", "commit", "-qam", f"Edit {path}")
+    return files
 
 
-def put_back(root: Path, name: str) -> None:
-    """Restore a replica as it was before the new commits."""
-    here = root / f"{name} here"
-    shutil.rmtree(here, ignore_errors=True)
-    subprocess.run(["cp", "-a", str(root / f"{name} before"), str(here)], check=True)
+def _measure_clone(row: Row, program: str, folder: Path, files: Files, commits: int) -> None:
+    clone = folder / "clone"
+    with row.cpu_time(program):
+        run(folder, *CLONE_COMMANDS[program], folder / program, clone)
+    check(has_files(clone, files), f"the clone of {program} has wrong files")
+    _check_log(program, clone, commits)
+    shutil.rmtree(clone)
 
 
-def main() -> None:
-    """Run all measurements."""
-    with tempfile.TemporaryDirectory(prefix="pyvcs-bench-") as name:
-        root = Path(name)
-        both = TwoHistories(root, Edits(FILES))
-        both.grow(COMMITS)
-        subprocess.run(["cp", "-a", str(root / "git"), str(root / "tuned")], check=True)
-        run(("git", "commit-graph", "write", "--reachable", "--changed-paths"), root / "tuned")
-        log(root)
-        clone(root)
-        fetch(root, both)
-
-
-if __name__ == "__main__":
-    main()
+def _check_log(program: str, repository: Path, commits: int) -> None:
+    lines = run(repository, program, "log", "--oneline").splitlines()
+    check(len(lines) == commits, f"{program} lists {len(lines)} of {commits} commits")

@@ -1,75 +1,90 @@
-"""Merge a document of 5 MB with a few edits, beside `git merge-file`.
-
-Each side changes the price of one in a thousand records. Times are CPU times of whole processes.
-"""
+"""Merge large documents with a few edits, beside `git merge-file`, which only compares lines."""
 
 from __future__ import annotations
 
 import json
-import random
-import tempfile
 from collections.abc import Callable
 from pathlib import Path
+from random import Random
+from typing import Any
 
-from timing import LONG, PYVCS, QUICK, Contestant, cpu_times, in_turn, row
+from measure import Row, Scale, check
+from sample_data import record
 
-BYTES = 100_000 if QUICK else 5_000_000
-MAX_MIB = 200
+Records = list[dict[str, Any]]
 
+YAML_RECORD = """\
+{id}:
+  name: {name}
+  price: {price}
+  tags:
+    - {tags[0]}
+    - {tags[1]}
+  size:
+    w: {size[w]}
+    h: {size[h]}
+"""
+TOML_RECORD = """\
+[{id}]
+name = "{name}"
+price = {price}
+tags = ["{tags[0]}", "{tags[1]}"]
+size = {{ w = {size[w]}, h = {size[h]} }}
 
-def as_yaml(n: int, price: int) -> str:
-    """Return a record in YAML."""
-    tags = f"  tags:\n    - t{n % 13}\n    - u{n % 7}\n"
-    size = f"  size:\n    w: {n % 31}\n    h: {n % 17}\n"
-    return f"item{n:07}:\n  name: thing {n}\n  price: {price}\n{tags}{size}"
-
-
-def as_toml(n: int, price: int) -> str:
-    """Return a record in TOML."""
-    rest = f'tags = ["t{n % 13}", "u{n % 7}"]\nsize = {{ w = {n % 31}, h = {n % 17} }}\n'
-    return f'[item{n:07}]\nname = "thing {n}"\nprice = {price}\n{rest}\n'
-
-
-def as_json(n: int, price: int) -> str:
-    """Return a record as a member of a JSON object, with a comma."""
-    rest = {"tags": [f"t{n % 13}", f"u{n % 7}"], "size": {"w": n % 31, "h": n % 17}}
-    record = {"name": f"thing {n}", "price": price, **rest}
-    return json.dumps({f"item{n:07}": record}, indent=2)[2:-2] + ",\n"
-
-
-FORMATS: dict[str, tuple[str, Callable[[int, int], str], str]] = {
-    "yaml": ("", as_yaml, ""),
-    "toml": ("", as_toml, ""),
-    "json": ("{\n", as_json, '  "end": true\n}\n'),
-}
-"""The text before the records, how to write one, and the text after them."""
+"""
 
 
-def write_versions(ending: str, folder: Path) -> None:
-    """Write base, ours and theirs of a document."""
-    head, record, tail = FORMATS[ending]
-    count = BYTES // len(record(10_000, 100))
-    edited = random.Random(1).sample(range(count), count // 500 + 2)
-    for name, own in ("base", set()), ("ours", {*edited[::2]}), ("theirs", {*edited[1::2]}):
-        records = "".join(record(n, n % 977 + (n in own)) for n in range(count))
-        (folder / f"{name}.{ending}").write_bytes((head + records + tail).encode())
-
-
-def main() -> None:
+def benchmark(folder: Path, scale: Scale) -> list[Row]:
     """Measure each format."""
-    with tempfile.TemporaryDirectory() as name:
-        folder = Path(name)
-        for ending in FORMATS:
-            write_versions(ending, folder)
-            base, ours, theirs = (f"{side}.{ending}" for side in ("base", "ours", "theirs"))
-            contestants = [
-                Contestant("pyvcs", folder, [[*PYVCS, "merge-file", base, ours, theirs]]),
-                Contestant("git", folder, [["git", "merge-file", "-p", ours, base, theirs]]),
-            ]
-            found = cpu_times(in_turn(contestants, LONG))
-            goal = MAX_MIB if ending == "yaml" else None
-            row(f"merge of {BYTES / 1e6:g} MB of {ending.upper()}", found, goal, of="peak")
+    return [
+        merge(folder, scale, "json", _as_json),
+        merge(folder, scale, "yaml", _as_yaml),
+        merge(folder, scale, "toml", _as_toml),
+    ]
 
 
-if __name__ == "__main__":
-    main()
+def merge(folder: Path, scale: Scale, suffix: str, as_text: Callable[[Records], str]) -> Row:
+    """Merge a document in which each side changed the price of one in a thousand records."""
+    size = scale.size(5_000_000)
+    typical_record = as_text([record(10_000)])
+    count = size // len(typical_record)
+    edits_of_a_side = max(1, count // 1000)
+    edited = Random(1).sample(range(count), 2 * edits_of_a_side)
+
+    base = folder / f"base.{suffix}"
+    ours = folder / f"ours.{suffix}"
+    theirs = folder / f"theirs.{suffix}"
+    base.write_text(as_text(_records(count, edited=[])))
+    ours.write_text(as_text(_records(count, edited=edited[:edits_of_a_side])))
+    theirs.write_text(as_text(_records(count, edited=edited[edits_of_a_side:])))
+    expected = as_text(_records(count, edited=edited))
+
+    row = Row(f"merge {size / 1e6:g} MB of {suffix.upper()}")
+    commands = {
+        "pyvcs": ["pyvcs", "merge-file", base.name, ours.name, theirs.name],
+        "git": ["git", "merge-file", "--stdout", ours.name, base.name, theirs.name],
+    }
+    for _ in scale.runs(3):
+        for program, command in commands.items():
+            merged = row.cpu_time_and_memory(program, folder, *command)
+            check(merged == expected, f"{program} merged {ours.name} wrongly")
+    return row
+
+
+def _records(count: int, *, edited: list[int]) -> Records:
+    records = [record(number) for number in range(count)]
+    for number in edited:
+        records[number]["price"] += 1
+    return records
+
+
+def _as_json(records: Records) -> str:
+    return json.dumps({fields["id"]: fields for fields in records}, indent=2) + "\n"
+
+
+def _as_yaml(records: Records) -> str:
+    return "".join(YAML_RECORD.format_map(fields) for fields in records)
+
+
+def _as_toml(records: Records) -> str:
+    return "".join(TOML_RECORD.format_map(fields) for fields in records)

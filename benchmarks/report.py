@@ -1,69 +1,113 @@
-"""Format the results of a run as one table."""
+"""Write the measurements as Markdown: first the ratios, then the conditions and all figures."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
-from typing import Any
+import os
+import platform
+import tempfile
+from datetime import date
+from importlib.metadata import version
+from pathlib import Path
+from statistics import mean, median
 
-Record = Mapping[str, Any]
+from measure import Row, run
 
-LEGEND = (
-    "Medians of `runs` runs of whole processes in turn, unless the workload says otherwise, with"
-    " the quickest and the slowest; CPU time, the peak memory of the largest process, and the ratio"
-    " of the medians to the program that the goal names, or to git, or to the quickest other."
-    " The goal is"
-    " for pyvcs, of the ratio or of what it says."
-)
+PROGRAMS = ("git", "hg", "rclone", "syncthing")
+LIBRARIES = ("nbdime", "loro", "pygit2")
 
-HEAD = (
-    f"{'workload':45} {'program':13} {'runs':>4} {'median':>12} {'spread':>15} {'cpu ms':>9}"
-    f" {'MiB':>6} {'ratio':>6}  goal"
-)
+PAGE = """\
+# Results
 
+A ratio is the CPU time or space of pyvcs, divided by that of the other program.
+Less is better: **bold** shows where pyvcs loses.
 
-def table(records: Iterable[Record]) -> str:
-    """Return all rows with one header."""
-    lines = [HEAD, "-" * len(HEAD)]
-    for record in records:
-        lines.extend(lines_of(record))
-    return "\n".join(lines)
+{ratios}
 
+## This run
 
-def lines_of(record: Record) -> Iterator[str]:
-    """Yield a line for each program. The goal is next to the first one, which is pyvcs."""
-    label = record["workload"]
-    for program in record["programs"]:
-        if program.get("runs"):
-            aim = goal(record, program) if program["name"] == "pyvcs" else ""
-            yield f"{label:45} {figures(program, record['unit'])}  {aim}".rstrip()
-        if program["failure"]:
-            yield f"{label:45} {program['name']:13} FAILED: {program['failure']}"
-        label = ""
+`make bench` wrote this page. See [what it measures](README.md).
+
+{conditions}
+
+## All figures
+
+{figures}
+"""
 
 
-def figures(program: Record, unit: str) -> str:
-    """Return the columns of one program."""
-    runs = program["runs"]
-    low, high = min(runs), max(runs)
-    spread = f"{low:.4g}-{high:.4g}" if len(runs) > 1 else ""
-    cpu = f"{program['cpu']:.1f}" if program["cpu"] is not None else ""
-    peak = f"{program['peak']:.0f}" if program["peak"] else ""
-    ratio = f"{program['ratio']:.2f}" if program["ratio"] is not None else ""
-    value = f"{program['median']:.{1 if program['median'] >= 10 else 3}f} {unit:3}"
-    return (
-        f"{program['name']:13} {len(runs):>4} {value:>12} {spread:>15}"
-        f" {cpu:>9} {peak:>6} {ratio:>6}"
+def results_page(rows: list[Row], conditions: list[str]) -> str:
+    """Return the text of RESULTS.md."""
+    return PAGE.format(
+        ratios=ratio_table(rows),
+        conditions="\n".join(f"- {line}" for line in conditions),
+        figures=_figure_table(rows),
     )
 
 
-def goal(record: Record, program: Record) -> str:
-    """Return the goal of a row, and whether it is met."""
-    aim = record["goal"]
-    if aim is None:
-        return ""
-    what = {"ratio": "ratio", "value": "median", "peak": "peak"}[record["goal_of"]]
-    found = program[what]
-    if found is None:
-        return f"<= {aim:g}: nothing to compare with"
-    unit = {"ratio": f" of {record['beside']}", "value": f" {record['unit']}", "peak": " MiB"}
-    return f"<= {aim:g}{unit[record['goal_of']]}: {'met' if found <= aim else 'MISSED'}"
+def ratio_table(rows: list[Row]) -> str:
+    """Return a table with a line for each piece of work, which compares the medians."""
+    lines = ["| work | pyvcs | ratios |", "| --- | --- | --- |"]
+    for row in rows:
+        cost = f"{_rounded(median(row.values['pyvcs']))} {row.unit}"
+        if row.peak_mib:
+            cost += f", {row.peak_mib['pyvcs']:.0f} MiB of memory"
+        ratios = [_ratio(row, peer) for peer in row.values if peer != "pyvcs"]
+        lines.append(f"| {row.work} | {cost} | {', '.join(ratios)} |")
+    return "\n".join(lines)
+
+
+def describe_versions() -> list[str]:
+    """Return lines that name the date, the machine, and the version of each program."""
+    here = Path(__file__).parent
+    commit = run(here, "sh", "-c", "git rev-parse --short HEAD || echo unknown").strip()
+    file_system = run(here, "df", "--output=fstype", tempfile.gettempdir()).split()[-1]
+    return [
+        f"{date.today()}, pyvcs at commit {commit}, Python {platform.python_version()}",
+        f"Linux on {platform.machine()}, {os.cpu_count()} cores, data on {file_system}",
+        *(run(here, program, "--version").splitlines()[0] for program in PROGRAMS),
+        ", ".join(f"{library} {version(library)}" for library in LIBRARIES),
+    ]
+
+
+def describe_effort(elapsed_seconds: float, loads: list[float]) -> list[str]:
+    """Return lines that say how long the run took, and how busy the machine was."""
+    times = os.times()
+    cpu_seconds = times.user + times.system + times.children_user + times.children_system
+    lines = [
+        f"The run took {elapsed_seconds / 60:.1f} minutes, including the setup of its data.",
+        f"It used {cpu_seconds / 60:.1f} minutes of CPU time.",
+        f"The load average was {mean(loads):.1f}, between {min(loads):.1f} and {max(loads):.1f}.",
+    ]
+    cores = os.cpu_count() or 1
+    if mean(loads) > cores:
+        lines.append("**The machine was busy** with other work: all figures are rough.")
+    return lines
+
+
+def _ratio(row: Row, peer: str) -> str:
+    ratio = median(row.values["pyvcs"]) / median(row.values[peer])
+    text = f"{_rounded(ratio)} x {peer}"
+    return f"**{text}**" if ratio > 1 else text
+
+
+def _figure_table(rows: list[Row]) -> str:
+    lines = [
+        "| work | program | median | each run | peak memory |",
+        "| --- | --- | --- | --- | --- |",
+    ]
+    for row in rows:
+        for program, values in row.values.items():
+            work = row.work if program == "pyvcs" else ""
+            cost = f"{_rounded(median(values))} {row.unit}"
+            runs = "; ".join(_rounded(value) for value in values)
+            memory = f"{row.peak_mib[program]:.0f} MiB" if row.peak_mib else ""
+            lines.append(f"| {work} | {program} | {cost} | {runs} | {memory} |")
+    return "\n".join(lines)
+
+
+def _rounded(value: float) -> str:
+    if value >= 10:
+        return f"{value:,.0f}"
+    if value >= 1:
+        return f"{value:.1f}"
+    return f"{value:.2f}"

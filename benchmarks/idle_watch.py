@@ -1,0 +1,59 @@
+"""A round of `pyvcs watch` with nothing to do: after a busy day, beside one after a quiet day."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from measure import Row, Scale, check, cpu_ms_of_daemons, daemon, run, wait_until
+
+from pyvcs import Repository
+
+QUIET_PUSHES = 10
+WARM_UP_ROUNDS = 3
+COUNTING_HOOK = "#!/bin/sh\necho synced >> ../rounds.log\n"
+
+
+def benchmark(folder: Path, scale: Scale) -> list[Row]:
+    """Push edits to two sticks, and then watch each of them."""
+    pushes = scale.size(900)
+    rounds = scale.size(50)
+    _push_edits(folder / "busy", pushes)
+    _push_edits(folder / "quiet", QUIET_PUSHES)
+    row = Row(f"an idle round of `watch`, after {pushes} pushes")
+    for _ in scale.runs(3):
+        row.add("pyvcs", _cpu_ms_of_a_round(folder / "busy", rounds))
+        row.add(f"pyvcs after {QUIET_PUSHES} pushes", _cpu_ms_of_a_round(folder / "quiet", rounds))
+    return [row]
+
+
+def _push_edits(folder: Path, count: int) -> None:
+    folder.mkdir()
+    run(folder, "pyvcs", "init", "--folder", "stick")
+    laptop = Repository.init(folder / "laptop")
+    for number in range(count):
+        (folder / "laptop/note.txt").write_text(f"edit {number}\n")
+        laptop.commit("edit")
+        laptop.sync(folder / "stick")
+    desktop = Repository.clone(folder / "stick", folder / "desktop")
+    check(len(list(desktop.log())) == count, "the stick lacks commits")
+
+
+def _cpu_ms_of_a_round(folder: Path, rounds: int) -> float:
+    """Return the average of at least `rounds` rounds. A hook counts those that succeed."""
+    hook = folder / "laptop/.pyvcs/hooks/post-sync"
+    hook.parent.mkdir(exist_ok=True)
+    hook.write_text(COUNTING_HOOK)
+    hook.chmod(0o755)
+    log = folder / "rounds.log"
+    log.write_text("")
+
+    def rounds_done() -> int:
+        return len(log.read_text().splitlines())
+
+    with daemon(folder / "laptop", "pyvcs", "watch", "--every=0.01", "../stick") as watcher:
+        wait_until(lambda: rounds_done() >= WARM_UP_ROUNDS, "watch does not sync")
+        rounds_before = rounds_done()
+        cpu_ms_before = cpu_ms_of_daemons([watcher])
+        wait_until(lambda: rounds_done() >= rounds_before + rounds, "watch stopped syncing")
+        cpu_ms = cpu_ms_of_daemons([watcher]) - cpu_ms_before
+        return cpu_ms / (rounds_done() - rounds_before)

@@ -1,0 +1,84 @@
+"""Merge lists of JSON records from Python, beside nbdime and Loro.
+
+Each side changes the price of one in a hundred records, and at least one. Ours also appends a
+record, and theirs deletes the first. pyvcs and nbdime have to find these edits. Loro has recorded
+them beforehand, which is not measured.
+"""
+
+from __future__ import annotations
+
+import json
+from copy import deepcopy
+from pathlib import Path
+from typing import Any
+
+from loro import ExportMode, LoroDoc, LoroList, LoroMap
+from measure import Row, Scale, check, python_program, run
+from sample_data import record
+
+OUR_PRICE = 1001
+THEIR_PRICE = 1002
+
+
+def benchmark(folder: Path, scale: Scale) -> list[Row]:
+    """Measure many small merges, and a few larger ones."""
+    return [
+        merge(folder, scale, records=10, merges=scale.size(1_000)),
+        merge(folder, scale, records=scale.size(1_000), merges=scale.size(10)),
+    ]
+
+
+def merge(folder: Path, scale: Scale, *, records: int, merges: int) -> Row:
+    """Start a program for each library, which loads and merges the versions `merges` times."""
+    row = Row(f"merge {records:,} JSON records, {merges:,} times")
+    expected = _write_versions(folder, records)
+    for _ in scale.runs(3):
+        for library in ("pyvcs", "nbdime", "Loro"):
+            with row.cpu_time(library):
+                output = run(folder, *python_program("merge_records.py"), library, str(merges))
+            check(json.loads(output) == expected, f"{library} merged the records wrongly")
+    return row
+
+
+def _write_versions(folder: Path, count: int) -> list[Any]:
+    """Write the versions as JSON and in Loro's format, and return the correct merge."""
+    records = [record(number) for number in range(count)]
+    expected = [*deepcopy(records), record(count)]
+    base = LoroDoc()
+    for index, fields in enumerate(records):
+        _insert(base.get_list("records"), index, fields)
+    base.commit()
+
+    ours = base.fork()
+    for index in range(3, count, 100):
+        ours.get_list("records").get(index).container.insert("price", OUR_PRICE)
+        expected[index]["price"] = OUR_PRICE
+    _insert(ours.get_list("records"), count, record(count))
+
+    theirs = base.fork()
+    for index in range(6, count, 100):
+        theirs.get_list("records").get(index).container.insert("price", THEIR_PRICE)
+        expected[index]["price"] = THEIR_PRICE
+    theirs.get_list("records").delete(0, 1)
+    del expected[0]
+
+    for side, document in {"base": base, "ours": ours, "theirs": theirs}.items():
+        text = json.dumps(document.get_deep_value()["records"], sort_keys=True)
+        (folder / f"{side}.json").write_text(text)
+    (folder / "ours.loro").write_bytes(ours.export(ExportMode.Snapshot()))
+    (folder / "theirs.loro").write_bytes(theirs.export(ExportMode.Updates(base.oplog_vv)))
+    return expected
+
+
+def _insert(parent: LoroList | LoroMap, key: int | str, value: object) -> None:
+    """Insert a JSON value as nested containers, so that Loro can merge each part of it."""
+    if isinstance(value, dict):
+        container = parent.insert_container(key, LoroMap())
+        for name, member in value.items():
+            _insert(container, name, member)
+    elif isinstance(value, list):
+        container = parent.insert_container(key, LoroList())
+        for index, item in enumerate(value):
+            _insert(container, index, item)
+    else:
+        parent.insert(key, value)

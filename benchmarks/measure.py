@@ -1,0 +1,139 @@
+"""Run programs, and record their CPU time, their peak memory and the space that they take."""
+
+from __future__ import annotations
+
+import ctypes
+import resource
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from pathlib import Path
+
+MIB = 1024 * 1024
+QUICK_DIVISOR = 50
+POLL_SECONDS = 0.25
+TIMEOUT_SECONDS = 300
+
+
+class BenchmarkFailed(Exception):
+    """A program failed, or did not do the work."""
+
+
+@dataclass
+class Row:
+    """The measurements of one piece of work: for each program, a value from each run."""
+
+    work: str
+    unit: str = "ms"
+    values: dict[str, list[float]] = field(default_factory=dict)
+    peak_mib: dict[str, float] = field(default_factory=dict)
+
+    def add(self, program: str, value: float) -> None:
+        """Record the result of one run, in the unit of this row."""
+        self.values.setdefault(program, []).append(value)
+
+    @contextmanager
+    def cpu_time(self, program: str, *, daemons: Sequence[int] = ()) -> Iterator[None]:
+        """Record the CPU time of all processes that run to their end within the block.
+
+        `daemons` are the ids of processes that keep running. Their work in the block counts, too.
+        """
+        before = _cpu_ms_of_children() + cpu_ms_of_daemons(daemons)
+        yield
+        after = _cpu_ms_of_children() + cpu_ms_of_daemons(daemons)
+        self.add(program, after - before)
+
+    def cpu_time_and_memory(self, program: str, folder: Path, *command: str | Path) -> str:
+        """Run a command, record its CPU time and peak memory, and return its output."""
+        # A process inherits the peak of its parent, so the small GNU time has to start it.
+        with tempfile.NamedTemporaryFile("r") as report, self.cpu_time(program):
+            output = run(folder, "time", "--format=%M", f"--output={report.name}", *command)
+            peak_mib = int(report.read()) / 1024
+        self.peak_mib[program] = max(peak_mib, self.peak_mib.get(program, 0))
+        return output
+
+
+@dataclass(frozen=True)
+class Scale:
+    """How much work to do. A quick run only tests the benchmarks themselves."""
+
+    is_quick: bool
+
+    def size(self, full_size: int) -> int:
+        """Return how many files, commits or records to use."""
+        if self.is_quick:
+            return max(2, full_size // QUICK_DIVISOR)
+        return full_size
+
+    def runs(self, count: int) -> range:
+        """Return the numbers of the runs of one measurement."""
+        return range(1 if self.is_quick else count)
+
+
+def check(holds: bool, problem: str) -> None:
+    """Raise BenchmarkFailed with `problem` unless the condition holds."""
+    if not holds:
+        raise BenchmarkFailed(problem)
+
+
+def run(folder: Path, *command: str | Path) -> str:
+    """Run a command in `folder`, and return its output. Raises BenchmarkFailed if it fails."""
+    result = subprocess.run(
+        command, cwd=folder, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    )
+    words = " ".join(str(word) for word in command)
+    check(result.returncode == 0, f"`{words}` exited with {result.returncode}\n{result.stderr}")
+    return result.stdout
+
+
+def python_program(name: str) -> list[str | Path]:
+    """Return the command that runs a file of the folder `programs`."""
+    return [sys.executable, Path(__file__).parent / "programs" / name]
+
+
+@contextmanager
+def daemon(folder: Path, *command: str | Path) -> Iterator[int]:
+    """Keep a command running during the block, and yield its process id."""
+    with tempfile.TemporaryFile("w+") as log:
+        process = subprocess.Popen(command, cwd=folder, stdout=log, stderr=log)
+        try:
+            yield process.pid
+        except BenchmarkFailed as error:
+            log.seek(0)
+            raise BenchmarkFailed(f"{error}\nThe log of {command[0]}:\n{log.read()}") from error
+        finally:
+            process.terminate()
+            process.wait()
+
+
+def wait_until(condition: Callable[[], bool], problem: str) -> None:
+    """Wait for a condition. Raises BenchmarkFailed with `problem` after a timeout."""
+    deadline = time.monotonic() + TIMEOUT_SECONDS
+    while not condition():
+        check(time.monotonic() < deadline, problem)
+        time.sleep(POLL_SECONDS)
+
+
+def size_in_kib(folder: Path) -> float:
+    """Return the total length of all files below `folder`."""
+    return sum(path.stat().st_size for path in folder.rglob("*") if path.is_file()) / 1024
+
+
+def cpu_ms_of_daemons(process_ids: Sequence[int]) -> float:
+    """Return the CPU time that running processes have used so far, without their children."""
+    seconds = 0.0
+    for process_id in process_ids:
+        clock = ctypes.c_int()  # /proc only counts in steps of 10 ms
+        error = ctypes.CDLL(None).clock_getcpuclockid(process_id, ctypes.byref(clock))
+        check(error == 0, f"process {process_id} has ended")
+        seconds += time.clock_gettime(clock.value)
+    return 1000 * seconds
+
+
+def _cpu_ms_of_children() -> float:
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return 1000 * (usage.ru_utime + usage.ru_stime)
