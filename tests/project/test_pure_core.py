@@ -45,7 +45,7 @@ def impurities(modules: Mapping[str, Module]) -> list[str]:
 def world_uses(module: Module) -> Iterator[tuple[int, str]]:
     """Yield line and name of each import and call that reaches the outside world."""
     banned = WORLD if module.path.startswith("vcs/") else {*WORLD, "pathlib.Path"}
-    for node in ast.walk(module.tree):
+    for node in ast.walk(module.parse()):
         if isinstance(node, ast.Import | ast.ImportFrom):
             prefix = f"{node.module}." if isinstance(node, ast.ImportFrom) else ""
             for name in (prefix + alias.name for alias in node.names):

@@ -45,7 +45,7 @@ def unicode_tables(modules: Mapping[str, Module]) -> list[str]:
         f"{module.path}:{line}: {what} changes with Python's version of Unicode; use ASCII classes"
         for module in modules.values()
         if re.match(r"merge/(?!suggestions/)|objects/[^/]*$", module.path)
-        for function, nodes in functions(module.tree)
+        for function, nodes in functions(module.parse())
         if f"{module.path}:{function}" not in MAY_ASK
         for line, what in questions(nodes)
     ]

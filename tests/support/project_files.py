@@ -1,4 +1,4 @@
-"""Parse the modules of the product, for the tests of the house rules.
+"""Parse the modules of the product, for the tests of the project's rules.
 
 Everything is read from source, nothing is imported, so that it works on a planted tree too.
 """
@@ -24,7 +24,10 @@ class Module:
     name: str
     path: str
     source: str
-    tree: ast.Module
+
+    def parse(self) -> ast.Module:
+        """Return the syntax tree of the source."""
+        return ast.parse(self.source, self.path)
 
 
 @cache
@@ -38,7 +41,7 @@ def load_product(root: Path = ROOT) -> dict[str, Module]:
             name = ".".join((package, *parts))
             source = path.read_text(encoding="utf-8")
             where = path.relative_to(root).as_posix()
-            modules[name] = Module(name, where, source, ast.parse(source, where))
+            modules[name] = Module(name, where, source)
     return modules
 
 
