@@ -41,20 +41,27 @@ def replica(tmp_path: Path) -> Replica:
 
 
 @pytest.fixture
+def url(replica: Replica) -> Iterator[str]:
+    with serving(replica) as url:
+        yield url
+
+
+@pytest.fixture
 def server(replica: Replica) -> Iterator[Server]:
+    """A server in a process of its own, for tests that stop it."""
     with Server(root_of(replica)) as server:
         yield server
 
 
 @pytest.fixture
-def ada(server: Server, replica: Replica) -> Iterator[httpx.Client]:
-    with client_of(server, new_token(replica)) as client:
+def ada(url: str, replica: Replica) -> Iterator[httpx.Client]:
+    with client_of(url, new_token(replica)) as client:
         yield client
 
 
-def client_of(server: Server, token: str) -> httpx.Client:
+def client_of(url: str, token: str) -> httpx.Client:
     headers = {"authorization": f"Bearer {token}"}
-    return httpx.Client(base_url=server.url + "api/", headers=headers, timeout=60)
+    return httpx.Client(base_url=url + "api/", headers=headers, timeout=60)
 
 
 def read(client: httpx.Client, path: str = "board.json", **query: str) -> Any:
@@ -120,16 +127,17 @@ def test_many_writers_lose_no_edit_and_leave_one_head(replica: Replica, ada: htt
 
 
 def test_an_edit_sent_again_has_one_effect_also_after_a_restart(
-    replica: Replica, server: Server, ada: httpx.Client
+    replica: Replica, server: Server
 ) -> None:
-    seen = read(ada)["rev"]
-    add = {"op": "add", "path": "/cards/-", "value": {"id": 3}}
-    first = edit(ada, "1", seen, add)
-    edit(ada, "2", first["rev"], replace("/title", "Dock"))
-    server.stop()
-    with Server(root_of(replica)) as again, client_of(again, new_token(replica, "b")) as bob:
-        assert edit(bob, "1", seen, add)["mine"] == first["mine"]
-        assert len(read(bob)["value"]["cards"]) == 3
+    with client_of(server.url, new_token(replica)) as ada:
+        seen = read(ada)["rev"]
+        add = {"op": "add", "path": "/cards/-", "value": {"id": 3}}
+        first = edit(ada, "1", seen, add)
+        edit(ada, "2", first["rev"], replace("/title", "Dock"))
+        server.stop()
+        with serving(replica) as again, client_of(again, new_token(replica, "b")) as bob:
+            assert edit(bob, "1", seen, add)["mine"] == first["mine"]
+            assert len(read(bob)["value"]["cards"]) == 3
 
 
 def test_documents_are_created_and_deleted_once(tmp_path: Path) -> None:
@@ -194,7 +202,7 @@ def test_a_conflict_is_settled_for_all(ada: httpx.Client) -> None:
 
 def test_the_server_shows_a_suggestion_and_never_accepts_it(replica: Replica) -> None:
     replica.config.set("merge.accept", "words")
-    with Server(root_of(replica)) as server, client_of(server, new_token(replica)) as ada:
+    with serving(replica) as url, client_of(url, new_token(replica)) as ada:
         seen = edit(ada, "1", read(ada)["rev"], replace("/title", "Old north Dock"))["rev"]
         edit(ada, "2", seen, replace("/title", "New north Dock"))
         edit(ada, "3", seen, replace("/title", "Old north Pier"))
@@ -215,9 +223,7 @@ def test_a_page_settles_a_deletion_against_an_edit(ada: httpx.Client, replica: R
     assert ada.get("documents/board.json").status_code == 404
 
 
-def test_listeners_hear_of_edits_commits_and_people(
-    replica: Replica, server: Server, ada: httpx.Client
-) -> None:
+def test_listeners_hear_of_edits_commits_and_people(replica: Replica, server: Server) -> None:
     heard: list[Any] = []
 
     def listen() -> None:
@@ -228,20 +234,21 @@ def test_listeners_hear_of_edits_commits_and_people(
     def news(key: str) -> list[Any]:
         return [event[key] for event in heard if key in event]
 
-    listener = threading.Thread(target=listen)
-    listener.start()
-    wait_until(lambda: news("value") == [BOARD] and bool(news("people")), "the document")
-    edit(ada, "1", news("rev")[0], replace("/title", "Harbours"))
-    wait_until(lambda: news("ops") == [[splice("/title", 7, 0, "s")]], "the edit")
-    commit_changes(replica, "by hand", {"board.json": b"[]"}, author=ADA)
-    wait_until(lambda: len(news("rev")) == 3, "a commit of another process")
-    ada.post("people/board.json", params={"id": "a"}, json={"at": "/title"})
-    here = [{"id": "a", "name": "ada", "at": "/title"}]
-    wait_until(lambda: news("people")[-1] == here, "where somebody is")
-    commit_changes(replica, "gone", {"board.json": None}, author=ADA)
-    wait_until(lambda: "no file" in "".join(news("error")), "that it is deleted")
-    assert server.stop() == 0  # though somebody listens
-    listener.join(60)
+    with client_of(server.url, new_token(replica)) as ada:
+        listener = threading.Thread(target=listen)
+        listener.start()
+        wait_until(lambda: news("value") == [BOARD] and bool(news("people")), "the document")
+        edit(ada, "1", news("rev")[0], replace("/title", "Harbours"))
+        wait_until(lambda: news("ops") == [[splice("/title", 7, 0, "s")]], "the edit")
+        commit_changes(replica, "by hand", {"board.json": b"[]"}, author=ADA)
+        wait_until(lambda: len(news("rev")) == 3, "a commit of another process")
+        ada.post("people/board.json", params={"id": "a"}, json={"at": "/title"})
+        here = [{"id": "a", "name": "ada", "at": "/title"}]
+        wait_until(lambda: news("people")[-1] == here, "where somebody is")
+        commit_changes(replica, "gone", {"board.json": None}, author=ADA)
+        wait_until(lambda: "no file" in "".join(news("error")), "that it is deleted")
+        assert server.stop() == 0  # though somebody listens
+        listener.join(60)
 
 
 def test_a_hundred_listeners_hear_of_an_edit(ada: httpx.Client) -> None:
@@ -319,12 +326,12 @@ def test_lists_files_whose_names_are_not_utf8(replica: Replica, ada: httpx.Clien
     assert read(ada, "two%0Alines")["value"] == "y"
 
 
-def test_rights_are_those_of_the_token(replica: Replica, server: Server, ada: httpx.Client) -> None:
+def test_rights_are_those_of_the_token(replica: Replica, url: str, ada: httpx.Client) -> None:
     seen = read(ada)["rev"]
     switch(replica, "secret", create=True)
     hidden = commit_changes(replica, "hidden", {"plan": b"x"}, author=ADA)
     switch(replica, "main")
-    with client_of(server, new_token(replica, "guest", READ_ONLY)) as guest:
+    with client_of(url, new_token(replica, "guest", READ_ONLY)) as guest:
         cached = {"if-none-match": ada.get("documents").headers["etag"]}  # in the same browser
         assert guest.get("documents", headers=cached).json()["editable"] is False
         body = {"id": "1", "rev": seen, "ops": []}
@@ -333,11 +340,11 @@ def test_rights_are_those_of_the_token(replica: Replica, server: Server, ada: ht
         assert guest.get(f"commits/{hidden}").status_code == 404
         share_branch(replica, "secret")
         assert guest.get(f"commits/{hidden}").status_code == 200
-    assert httpx.get(server.url + "api/documents").status_code == 401
+    assert httpx.get(url + "api/documents").status_code == 401
 
 
 def test_an_edit_goes_to_the_branch_that_its_page_shows(
-    replica: Replica, server: Server, ada: httpx.Client
+    replica: Replica, url: str, ada: httpx.Client
 ) -> None:
     switch(replica, "topic", create=True)
     share_branch(replica, "topic")
@@ -353,7 +360,7 @@ def test_an_edit_goes_to_the_branch_that_its_page_shows(
     assert refused.status_code == 404
     assert "add the `branch`" in refused.json()["hint"]
     body["branch"] = "main"
-    with client_of(server, new_token(replica, "guest", Rights(move=("topic",)))) as guest:
+    with client_of(url, new_token(replica, "guest", Rights(move=("topic",)))) as guest:
         assert guest.post("documents/board.json", json=body).status_code == 403
 
     answer = ada.post("documents/board.json", json=body).json()
@@ -393,7 +400,7 @@ def test_only_the_origins_that_were_named_may_use_the_server(replica: Replica) -
     }
     with (
         Server(root_of(replica), "--allow-origin", "http://App.example:5173/") as server,
-        client_of(server, new_token(replica)) as ada,
+        client_of(server.url, new_token(replica)) as ada,
     ):
         for site, allowed in ((ours, ours["origin"]), (other, None)):
             responses = [

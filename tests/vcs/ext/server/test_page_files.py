@@ -5,8 +5,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import httpx
-from people import ADA, new_repository, root_of
-from servers import Server
+from people import ADA, new_repository
+from servers import serving
 
 from pyvcs.operations.commit_changes import commit_changes
 
@@ -14,7 +14,7 @@ from pyvcs.operations.commit_changes import commit_changes
 def test_the_page_has_a_strict_policy_and_no_other_files_are_public(tmp_path: Path) -> None:
     notes = new_repository(tmp_path / "notes")
     commit_changes(notes, "first", {"a.json": b"{}"}, author=ADA)
-    with Server(root_of(notes)) as server:
-        page = httpx.get(server.url, headers={"accept": "text/html"})
-        assert httpx.get(f"{server.url}notes/.pyvcs/refs").status_code == 404
+    with serving(notes) as url:
+        page = httpx.get(url, headers={"accept": "text/html"})
+        assert httpx.get(f"{url}notes/.pyvcs/refs").status_code == 404
     assert "unsafe" not in page.headers["content-security-policy"]

@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 from people import commit, files_in, new_repository, root_of
 from ports import reserved_ports
-from servers import Server, new_token
+from servers import Server, new_token, serving
 from terminal import Terminal
 from waiting import wait_until
 from wires import Wire
@@ -92,8 +92,8 @@ def test_who_may_only_read_tells_and_learns_nothing_of_peers(tmp_path: Path) -> 
     commit(there, {"a": "1"})
     add_peer(there, "https://there.example/")
     add_peer(here, "https://here.example/")
-    with Server(root_of(there), "--public-read") as server:
-        sync(here, server.url, push=False)
+    with serving(there, public_read=True) as url:
+        sync(here, url, push=False)
     assert branches.tip(here) == branches.tip(there)
     assert peers_of(there) == ["https://there.example/"]
     assert peers_of(here) == ["https://here.example/"]
@@ -263,29 +263,29 @@ def test_one_secret_lets_a_group_of_peers_meet(team: list[Replica]) -> None:
     secret = "a-secret-of-all-three"
     for replica in team[:3]:
         replica.config.set(GROUP_SECRET, secret)
-    with Server(root_of(team[1])) as first, Server(root_of(team[2])) as second:
-        for server in (first, second):
-            add_peer(team[0], server.url)
-        sync(team[0], first.url)  # as by hand
+    with serving(team[1]) as first, serving(team[2]) as second:
+        for url in (first, second):
+            add_peer(team[0], url)
+        sync(team[0], first)  # as by hand
         commit(team[0], {"news": "1"})
         gossip = Gossip(opener(team[0]), random.Random(1))
         while not tip(team[0]) == tip(team[1]) == tip(team[2]):
             [meeting] = gossip.step()
             assert not meeting.error
         with pytest.raises(Refused, match="unknown"):
-            sync(team[3], first.url, token=secret[:-1])
+            sync(team[3], first, token=secret[:-1])
         team[1].config.set(GROUP_SECRET, "short")
         with pytest.raises(Refused, match="unknown"):  # it could be guessed
-            sync(team[3], first.url, token="short")
+            sync(team[3], first, token="short")
 
 
 def test_our_token_is_for_peers_that_somebody_named_here(tmp_path: Path) -> None:
     there = new_repository(tmp_path / "there")
     commit(there, {"depth.txt": "3 m\n"})
-    with Server(root_of(there)) as server:
+    with serving(there) as url:
         token = new_token(there)
         named, learned = (new_repository(tmp_path / name) for name in ("named", "learned"))
-        add_peer(named, server.url)
+        add_peer(named, url)
         sync(named, learned)
         learned.config.set("gossip.learn", "http://127.0.0.1:*")
         [met] = Gossip(opener(named), random.Random(1), token=token).step()
