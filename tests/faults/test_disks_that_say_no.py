@@ -20,6 +20,7 @@ import pytest
 from git_histories import GitHistory
 from servers import Server, new_token
 from terminal import Done, Terminal
+from waiting import PATIENCE_SECONDS
 
 from pyvcs.cli import exit_codes
 from pyvcs.objects import codec
@@ -129,11 +130,13 @@ def test_a_page_saves_its_edit_once_there_is_room(terminal: Terminal, disk: Path
     with Server(terminal.folder) as server:
         url, headers = f"{server.url}api/documents/d/1", {"authorization": f"Bearer {token}"}
         fill(disk)
-        refused = httpx.post(url, headers=headers, json=edit)
+        refused = httpx.post(url, headers=headers, json=edit, timeout=PATIENCE_SECONDS)
         assert refused.status_code == 503
         assert "No space left on device" in refused.json()["error"]
         (disk / "filler").unlink()
-        assert httpx.post(url, headers=headers, json=edit).status_code == 200
+        assert (
+            httpx.post(url, headers=headers, json=edit, timeout=PATIENCE_SECONDS).status_code == 200
+        )
     assert terminal.run("cat", "main:d/1").out == "x" * KIB
     assert "Traceback" not in "".join(server.said)
 

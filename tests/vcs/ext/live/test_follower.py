@@ -96,7 +96,9 @@ def test_a_follower_only_syncs_if_either_side_has_news(
     with serving(there, limits=Limits(per_minute=15)) as url:
         mine.follow(url, token=new_token(there))
         asyncio.run(work())
-        assert httpx.get(url + "api/documents").status_code == 401  # not 429
+        assert (
+            httpx.get(url + "api/documents", timeout=PATIENCE_SECONDS).status_code == 401
+        )  # not 429
 
 
 def test_a_follower_warns_once_and_catches_up_when_the_server_is_back(

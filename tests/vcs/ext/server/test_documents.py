@@ -147,7 +147,9 @@ def test_documents_are_created_and_deleted_once(tmp_path: Path) -> None:
     def send(method: str, path: str, token: str = ada, **body: Any) -> Any:
         headers = {"authorization": f"Bearer {token}", "content-type": "application/json"}
         target, content = f"{url}api/documents/{path}", json.dumps({"id": "1", **body})
-        response = httpx.request(method, target, content=content, headers=headers)
+        response = httpx.request(
+            method, target, content=content, headers=headers, timeout=PATIENCE_SECONDS
+        )
         return response.json() if response.is_success else response.status_code
 
     with serving(replica) as url:
@@ -340,7 +342,7 @@ def test_rights_are_those_of_the_token(replica: Replica, url: str, ada: httpx.Cl
         assert guest.get(f"commits/{hidden}").status_code == 404
         share_branch(replica, "secret")
         assert guest.get(f"commits/{hidden}").status_code == 200
-    assert httpx.get(url + "api/documents").status_code == 401
+    assert httpx.get(url + "api/documents", timeout=PATIENCE_SECONDS).status_code == 401
 
 
 def test_an_edit_goes_to_the_branch_that_its_page_shows(
@@ -406,8 +408,10 @@ def test_only_the_origins_that_were_named_may_use_the_server(replica: Replica) -
             responses = [
                 ada.options("documents/board.json", headers=site | asking),
                 ada.get("documents/board.json", headers=site),
-                httpx.get(server.url + "api/documents", headers=site),  # a page must see the 401
-                httpx.get(server.url + "live.js", headers=site),
+                httpx.get(
+                    server.url + "api/documents", headers=site, timeout=PATIENCE_SECONDS
+                ),  # a page must see the 401
+                httpx.get(server.url + "live.js", headers=site, timeout=PATIENCE_SECONDS),
             ]
             assert responses[0].is_success == bool(allowed)
             assert {r.headers.get("access-control-allow-origin") for r in responses} == {allowed}

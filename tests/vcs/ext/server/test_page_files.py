@@ -7,6 +7,7 @@ from pathlib import Path
 import httpx
 from people import ADA, new_repository
 from servers import serving
+from waiting import PATIENCE_SECONDS
 
 from pyvcs.operations.commit_changes import commit_changes
 
@@ -15,6 +16,6 @@ def test_the_page_has_a_strict_policy_and_no_other_files_are_public(tmp_path: Pa
     notes = new_repository(tmp_path / "notes")
     commit_changes(notes, "first", {"a.json": b"{}"}, author=ADA)
     with serving(notes) as url:
-        page = httpx.get(url, headers={"accept": "text/html"})
-        assert httpx.get(f"{url}notes/.pyvcs/refs").status_code == 404
+        page = httpx.get(url, headers={"accept": "text/html"}, timeout=PATIENCE_SECONDS)
+        assert httpx.get(f"{url}notes/.pyvcs/refs", timeout=PATIENCE_SECONDS).status_code == 404
     assert "unsafe" not in page.headers["content-security-policy"]

@@ -70,4 +70,7 @@ def test_a_client_that_never_reads_loses_its_connection(there: Replica, route: s
     with connected(there, Limits(idle_seconds=0.1, connections=2)) as (url, client):
         client.sendall(f"GET /api/{route}/long HTTP/1.1\r\nhost: localhost\r\n\r\n".encode())
         assert client.recv(1)
-        wait_until(lambda: httpx.get(url + "healthz").is_success, "room for another connection")
+        wait_until(
+            lambda: httpx.get(url + "healthz", timeout=PATIENCE_SECONDS).is_success,
+            "room for another connection",
+        )

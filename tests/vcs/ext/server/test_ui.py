@@ -11,7 +11,7 @@ import httpx
 import pytest
 from people import commit, files_in, merged_branches, new_repository, root_of, write
 from servers import Ui, new_token
-from waiting import wait_until
+from waiting import PATIENCE_SECONDS, wait_until
 
 from pyvcs.conflicts.open_conflicts import conflicts, open_conflicts
 from pyvcs.operations.branch import switch
@@ -47,9 +47,16 @@ def test_only_the_browser_that_it_opens_gets_in(
         assert owner.get("raw/plan").content == b"mine"
         for token in (None, "\xe4".encode(), new_token(replica).encode()):
             headers = {} if token is None else {b"authorization": b"Bearer " + token}
-            assert httpx.get(ui.url + "api/raw/plan", headers=headers).status_code == 401
+            assert (
+                httpx.get(
+                    ui.url + "api/raw/plan", headers=headers, timeout=PATIENCE_SECONDS
+                ).status_code
+                == 401
+            )
         asking = {"origin": "http://evil.test", "access-control-request-method": "POST"}
-        allowed = httpx.options(ui.url + "api/conflicts", headers=asking).headers
+        allowed = httpx.options(
+            ui.url + "api/conflicts", headers=asking, timeout=PATIENCE_SECONDS
+        ).headers
         assert "access-control-allow-origin" not in allowed
     assert ui.process.returncode == 0
     assert not opened.exists()
