@@ -66,6 +66,7 @@ def plant_locally(person: Terminal) -> None:
         person.write(f".pyvcs/{name}", pack.read_bytes())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("words", [["--text"], PATHS], ids=["text", "paths"])
 @pytest.mark.extension
 def test_no_file_has_the_secret_afterwards(tmp_path: Path, words: list[str]) -> None:

@@ -24,6 +24,7 @@ pytestmark = pytest.mark.skipif(
 SIZE, ROUNDS, AT_ONCE = (16, 20, 1000) if "PYVCS_SOAK" in os.environ else (3, 8, 8)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("way", "most"), [("gossip", 2 + 2 * ceil(log2(SIZE))), ("ring", SIZE - 1)]
 )

@@ -41,11 +41,17 @@ def simulate(*words: str, hash_seed: str = "random") -> str:
     return done.stdout
 
 
+def test_nothing_goes_wrong_in_a_short_run() -> None:
+    assert "faults: 0" in simulate(str(HOT), "--steps", "40")
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS)
 def test_nothing_goes_wrong(seed: int) -> None:
     assert "faults: 0" in simulate(str(seed))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("planted", ["merge_forgets_a_side", "edit_closes_a_conflict"])
 def test_a_planted_loss_is_found(planted: str) -> None:
     options = ["--ignore", "closed-by-edit"]  # the law itself must find it
@@ -55,6 +61,7 @@ def test_a_planted_loss_is_found(planted: str) -> None:
     assert ": lost-" in done.stdout, done.stderr
 
 
+@pytest.mark.slow
 @pytest.mark.extension
 def test_a_seed_gives_the_same_commands_and_commits_each_time() -> None:
     first, second = (

@@ -85,6 +85,7 @@ def test_only_a_proxy_that_was_named_tells_who_calls(
         assert [line.split()[2] for line in server.said if "POST" in line] == [shown]
 
 
+@pytest.mark.slow
 def test_clients_that_never_read_do_not_keep_the_server_from_stopping(there: Replica) -> None:
     long = json.dumps(["x" * 16_000_000])  # more than the buffers of a connection hold
     commit(there, {"long.json": long})
@@ -99,6 +100,7 @@ def test_clients_that_never_read_do_not_keep_the_server_from_stopping(there: Rep
         assert not any("timeout graceful shutdown" in line for line in server.said)
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux has /proc/PID/status")
 def test_blocks_that_unpack_to_much_more_share_the_memory(there: Replica) -> None:
     """Eight clients send 2 KB each, which become 63 MiB each, and 660 MiB if all come at once."""

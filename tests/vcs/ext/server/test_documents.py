@@ -281,6 +281,7 @@ def test_a_hundred_listeners_hear_of_an_edit(ada: httpx.Client) -> None:
     assert asyncio.run(asyncio.wait_for(edit_among(100), PATIENCE_SECONDS)) == ["A"] * 100
 
 
+@pytest.mark.slow
 def test_a_document_of_10_mb_is_edited(ada: httpx.Client, replica: Replica) -> None:
     text = "The harbour is full. " * 500_000
     content = json.dumps({"title": "Harbour", "text": text}).encode()

@@ -9,6 +9,7 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import pytest
 from drawn_edits import edits_made, edits_told, first_files, make_edit
 from lossy_link import LOOPBACK, LossyLink
 from people import ADA
@@ -110,6 +111,7 @@ def settle(members: list[Member]) -> int:
     return rounds
 
 
+@pytest.mark.slow
 def test_a_fleet_of_servers_settles_and_loses_no_edit(tmp_path: Path) -> None:
     rng = random.Random(7)
     faults: Counter[str] = Counter()

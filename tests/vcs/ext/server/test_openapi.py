@@ -7,9 +7,11 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
+import schemathesis
 from hypothesis import HealthCheck, given, settings
 from people import ADA, new_repository, root_of
 from project_files import ROOT
+from schemathesis.specs.openapi import checks
 from servers import Server, new_token
 
 from pyvcs.operations.commit_changes import commit_changes
@@ -17,8 +19,8 @@ from pyvcs.operations.fsck import check
 from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
 
-schemathesis = pytest.importorskip("schemathesis")
-checks = pytest.importorskip("schemathesis.specs.openapi.checks")
+pytestmark = pytest.mark.slow
+
 SCHEMA = json.loads((ROOT / "vcs/ext/server/page/openapi.json").read_text(encoding="utf-8"))
 # Otherwise, hardly any request would find a file and a revision.
 PARTS = SCHEMA["components"]

@@ -64,6 +64,7 @@ def test_returns_free_memory_to_the_system() -> None:
     assert int(run(FREED_BEFORE_THE_LAST).stdout) > 40_000
 
 
+@pytest.mark.slow
 @pytest.mark.posix
 def test_ends_soon_even_if_a_request_never_finishes(tmp_path: Path) -> None:
     replica = new_repository(tmp_path / "notes")

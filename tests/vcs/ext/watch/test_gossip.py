@@ -218,6 +218,7 @@ def ports() -> Iterator[list[int]]:
         yield ports
 
 
+@pytest.mark.slow
 def test_a_chain_of_servers_keeps_in_step_and_learns_of_all(
     team: list[Replica], ports: list[int]
 ) -> None:
