@@ -31,7 +31,7 @@ test-all: test test-slow test-core test-s3 test-azure test-windows
 # What `make test` leaves out, except for the tests beside a service or under wine.
 test-slow: .venv/with-dev
 	git --version > /dev/null
-	$(PYTEST) -rfEs -m '(slow or root or needs) and not (storage or wine)' $(TESTS)
+	$(PYTEST) -rfEs -m '(slow or root or needs) and not (storage or wine)'
 	$(PYTEST) -m hypothesis --hypothesis-profile=thorough
 
 # The core must work without the extensions. tests/project is about the whole project.

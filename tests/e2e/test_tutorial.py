@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
 from project_files import ROOT
 from terminal import IDENTITY, Terminal
 from transcripts import check
 
 
+@pytest.mark.posix
 def test_the_tutorial_runs_as_it_is_shown(tmp_path: Path) -> None:
     newcomer = Terminal(tmp_path / "home")
     for name in IDENTITY:

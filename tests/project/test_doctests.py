@@ -15,6 +15,7 @@ import pyvcs
 from pyvcs.ext.live import open_document
 
 MODULES = [name for name in load_product() if name != "pyvcs.__main__"]
+PACKAGES = {".".join(name.split(".")[:2]) for name in MODULES}
 NEEDS_THE_FIRST_EXAMPLE = re.compile(r"(?<!from )\b(repository|pyvcs)\.")
 
 
@@ -34,7 +35,9 @@ def examples_in(name: str) -> list[doctest.DocTest]:
     return [docstring for docstring in found if docstring.examples]
 
 
-@pytest.mark.parametrize("package", sorted({".".join(name.split(".")[:2]) for name in MODULES}))
+@pytest.mark.parametrize(
+    "package", [*sorted(PACKAGES - {"pyvcs.ext"}), pytest.param("pyvcs.ext", marks=pytest.mark.git)]
+)
 def test_the_examples_in_docstrings_are_true(
     package: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -20,6 +20,8 @@ from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 from pyvcs.sync.sync import sync
 
+pytestmark = pytest.mark.git
+
 Files = dict[str, bytes | None]
 
 BASE: Files = {
@@ -123,7 +125,6 @@ def test_three_sides_and_a_virtual_base(tmp_path: Path) -> None:
     assert_same_elsewhere(ada, exported(ada, tmp_path / "ada.git"), tmp_path)
 
 
-@pytest.mark.git
 def test_what_was_imported_from_git_and_conflicts_here(tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "git")
     git.commit({name: content for name, content in BASE.items() if content is not None})

@@ -17,6 +17,8 @@ from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.tree import MAX_DEPTH
 from pyvcs.replica import Replica
 
+pytestmark = pytest.mark.git
+
 
 def test_git_reads_objects_of_every_size(tmp_path: Path) -> None:
     sizes = (0, 1, 15, 16, 2047, 2048, 2**18 - 1, 2**18)
@@ -31,7 +33,6 @@ def test_git_reads_objects_of_every_size(tmp_path: Path) -> None:
         assert [objects.read(name, "blob") for name in names] == contents
 
 
-@pytest.mark.git
 def test_folders_without_end_are_refused(tmp_path: Path) -> None:
     git = GitHistory(tmp_path / "git")
     with TemporaryFile() as file:
