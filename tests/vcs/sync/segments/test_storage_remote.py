@@ -8,6 +8,7 @@ import os
 import shlex
 from collections.abc import Collection
 from pathlib import Path
+from random import Random
 from typing import Any
 
 import pytest
@@ -82,8 +83,10 @@ def requests_of(replica: Replica, storage: CountingStorage) -> int:
 
 @sample_sizes("commits", quick=120, full=960)
 def test_syncs_take_few_requests_however_long_the_history_is(
-    ada: Replica, storage: CountingStorage, commits: int
+    ada: Replica, storage: CountingStorage, commits: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    # The requests of a clone depend on the last compaction, whose moment is random.
+    monkeypatch.setattr("pyvcs.sync.segments.remote.random", Random(1))
     remote = StorageRemote(ada, StorageFiles(storage))
     remote.pull()
     for number in range(commits):
