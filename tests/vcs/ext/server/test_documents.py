@@ -228,8 +228,8 @@ def test_a_page_settles_a_deletion_against_an_edit(ada: httpx.Client, replica: R
 def test_listeners_hear_of_edits_commits_and_people(replica: Replica, server: Server) -> None:
     heard: list[Any] = []
 
-    def listen() -> None:
-        with ada.stream("GET", "events/board.json", params={"id": "a"}) as stream:
+    def listen(client: httpx.Client) -> None:
+        with client.stream("GET", "events/board.json", params={"id": "a"}) as stream:
             lines = (line for line in stream.iter_lines() if line.startswith("data: "))
             heard.extend(json.loads(line[6:]) for line in lines)
 
@@ -237,7 +237,7 @@ def test_listeners_hear_of_edits_commits_and_people(replica: Replica, server: Se
         return [event[key] for event in heard if key in event]
 
     with client_of(server.url, new_token(replica)) as ada:
-        listener = threading.Thread(target=listen)
+        listener = threading.Thread(target=listen, args=[ada])
         listener.start()
         wait_until(lambda: news("value") == [BOARD] and bool(news("people")), "the document")
         edit(ada, "1", news("rev")[0], replace("/title", "Harbours"))

@@ -28,7 +28,7 @@ PARTS["parameters"]["path"]["schema"] = {"anyOf": [{"enum": ["data", "text"]}, {
 PARTS["schemas"]["Request"]["properties"]["rev"] = {
     "anyOf": [{"const": "main"}, {"type": "string"}]
 }
-API = schemathesis.openapi.from_dict(SCHEMA)
+API: Any = schemathesis.openapi.from_dict(SCHEMA)
 OPERATIONS = {
     found.ok().label: found.ok()
     for found in API.get_all_operations()
