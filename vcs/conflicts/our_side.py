@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
 from itertools import islice
 
 from pyvcs.conflicts import open_conflicts
@@ -11,9 +12,12 @@ from pyvcs.conflicts.uncommitted_side import is_own_edit, is_uncommitted
 from pyvcs.merge.conflicts.conflict import Conflict, Form
 from pyvcs.merge.conflicts.labels import commit_prefixes
 from pyvcs.merge.conflicts.names import parse_conflict_name, short_id
+from pyvcs.merge.conflicts.value_places import decode_value, document_value
+from pyvcs.merge.json.address import locate
+from pyvcs.merge.json.equality import equal_values
 from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.tree_files import commit_differences, content_at, file_at
+from pyvcs.objects.store.tree_files import File, commit_differences, content_at, file_at
 from pyvcs.queries.side_commits import commits_of_side
 from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.replica import Replica
@@ -27,11 +31,23 @@ _THE_FILE, _THE_COPY = range(2)
 _WANTS_THE_NAME = 1
 
 
+@dataclass(frozen=True, slots=True)
+class _Checkout:
+    """A move of the working tree: the commit that it left, and the edited files that it merged."""
+
+    old_commit: Oid
+    old_edits: Mapping[bytes, File | None]
+
+
 def our_sides(replica: Replica, conflicts: Collection[Conflict]) -> list[int | None]:
     """Return for each conflict the index of our side in `place.sides`, or None if none is ours."""
-    checked_out = _checked_out(replica) if conflicts else []
+    checkouts = _recent_checkouts(replica) if conflicts else []
+    checked_out = _checked_out(replica, checkouts)
     edits = _our_edits(replica, conflicts)
-    ours = {conflict: _our_side(replica, conflict, checked_out, edits) for conflict in conflicts}
+    ours = {
+        conflict: _our_side(replica, conflict, checked_out, edits, checkouts)
+        for conflict in conflicts
+    }
     our_files = {conflict.path for conflict, index in ours.items() if index is not None}
     for conflict, index in ours.items():
         # Our version may have joined a file after that had stepped aside for a folder.
@@ -46,7 +62,7 @@ def closest_sides(replica: Replica, conflicts: Collection[Conflict]) -> list[int
 
     If somebody went on with our change, the side is theirs, but it still has our work.
     """
-    checked_out = _checked_out(replica) if conflicts else []
+    checked_out = _checked_out(replica, _recent_checkouts(replica)) if conflicts else []
     return [
         _most_familiar_side(replica, conflict, checked_out) if index is None else index
         for conflict, index in zip(conflicts, our_sides(replica, conflicts), strict=True)
@@ -90,7 +106,11 @@ def _labels(conflicts: Collection[Conflict]) -> set[str]:
 
 
 def _our_side(
-    replica: Replica, conflict: Conflict, checked_out: Sequence[Oid], our_edits: Collection[str]
+    replica: Replica,
+    conflict: Conflict,
+    checked_out: Sequence[Oid],
+    our_edits: Collection[str],
+    checkouts: Sequence[_Checkout],
 ) -> int | None:
     """Go back through the commits that were checked out, until one contains only one side."""
     if conflict.form is Form.COPY:
@@ -98,6 +118,8 @@ def _our_side(
     for index, side in enumerate(conflict.place.sides):
         if side.label in our_edits:
             return index
+    if _edit_agreed_with_merge(replica, conflict, checkouts):
+        return conflict.place.contents.index(conflict.place.shown)
     sides = [commits_of_side(replica, side) for side in conflict.place.sides]
     made_here = [
         index
@@ -120,6 +142,45 @@ def _our_side(
         if len(contained) == 1 and not _has_conflict(replica, head, conflict):
             return contained[0]
     return made_here[0] if made_here else None
+
+
+def _edit_agreed_with_merge(
+    replica: Replica, conflict: Conflict, checkouts: Sequence[_Checkout]
+) -> bool:
+    """Return whether we had edited the place to the side that is shown, before the conflict came.
+
+    Such an edit merges cleanly, so it leaves no label. Only the operation log knows of it.
+    """
+    if conflict.place.shown not in conflict.place.contents:
+        return False
+    store = replica.store
+    for checkout in checkouts:
+        if _has_conflict(replica, checkout.old_commit, conflict):
+            continue
+        edited = checkout.old_edits.get(conflict.path)
+        if edited is None:
+            return False
+        _, blob = edited
+        if not store.has(blob) or store.is_stub(blob):
+            return False
+        committed = content_at(store, store.commit(checkout.old_commit).tree, conflict.path) or b""
+        was_committed = _has_shown_side(committed, conflict)
+        return not was_committed and _has_shown_side(store.blob(blob), conflict)
+    return False
+
+
+def _has_shown_side(content: bytes, conflict: Conflict) -> bool:
+    """Return whether a version of a file has the value or the lines that the merge shows."""
+    place = conflict.place
+    if conflict.form is Form.VALUES:
+        document = document_value(conflict.path, content, place.format)
+        location = locate(document, decode_value(place.address))
+        return equal_values(location.value, decode_value(place.shown))
+    if conflict.form is not Form.LINES:
+        return False
+    # The same lines may also be elsewhere in the file, so those of the other side must be gone.
+    sides_found = [side for side in place.contents if b"\n" + side in b"\n" + content]
+    return sides_found == [place.shown]
 
 
 def _has_conflict(replica: Replica, commit: Oid, conflict: Conflict) -> bool:
@@ -154,12 +215,22 @@ def _our_version(replica: Replica, conflict: Conflict, checked_out: Sequence[Oid
     return None
 
 
-def _checked_out(replica: Replica) -> list[Oid]:
-    """Return the commits that were checked out, latest first, and the current branch before all."""
-    position = replica.refs.position
-    operations = islice(replica.ref_store.operations(), MAX_OPERATIONS)
-    heads = [operation.before.get("head", {}) for operation in operations]
-    heads.sort(key=lambda head: head.get("branch") != position.branch)
-    commits = (Oid.from_hex(head["commit"]) for head in heads if head.get("commit"))
-    earlier = list(islice(filter(replica.store.has, commits), MAX_CHECKED_OUT))
-    return [position.commit, *earlier] if position.commit else earlier
+def _recent_checkouts(replica: Replica) -> list[_Checkout]:
+    """Return the moves of the working tree, latest first, and the current branch's before all."""
+    branch = replica.refs.position.branch
+    recent = islice(replica.ref_store.operations(), MAX_OPERATIONS)
+    moves = [operation for operation in recent if operation.before.get("head", {}).get("commit")]
+    moves.sort(key=lambda move: move.before["head"].get("branch") != branch)
+    checkouts = (
+        _Checkout(Oid.from_hex(move.before["head"]["commit"]), move.files(before=True))
+        for move in moves
+    )
+    available = (checkout for checkout in checkouts if replica.store.has(checkout.old_commit))
+    return list(islice(available, MAX_CHECKED_OUT))
+
+
+def _checked_out(replica: Replica, checkouts: Sequence[_Checkout]) -> list[Oid]:
+    """Return the commit that is checked out, and then those that some checkouts have left."""
+    current = replica.refs.position.commit
+    earlier = [checkout.old_commit for checkout in checkouts]
+    return [current, *earlier] if current else earlier

@@ -111,3 +111,24 @@ def test_ours_has_our_edit_of_an_item_that_one_deletes_and_another_edits(tmp_pat
         resolve(replica, b"l.json", take="ours")
         [_, ours] = json.loads(files_in(tmp_path / str(number))["l.json"])
         assert ours["berth"] == 5
+
+
+@pytest.mark.parametrize("path", ["book.json", "book.txt"])
+def test_ours_is_the_side_that_our_uncommitted_edit_agreed_with(tmp_path: Path, path: str) -> None:
+    """We commit one version, change our mind without a commit, and then merge the other one."""
+    versions = {name: json.dumps({"by": name}) + "\n" for name in ("ada", "bob")}
+    replica = new_repository(tmp_path)
+    commit(replica, {path: '{"by": "nobody"}\n'}, "base")
+    for name, version in versions.items():
+        switch(replica, name, create=True)
+        commit(replica, {path: version}, name)
+        switch(replica, "main")
+    merge(replica, *versions)
+    shown = files_in(tmp_path)[path].decode()
+    [hidden] = [name for name, version in versions.items() if version != shown]
+
+    switch(replica, hidden)
+    write(tmp_path, {path: shown})
+    merge(replica, "main")
+    resolve(replica, path.encode(), take="ours")
+    assert files_in(tmp_path)[path].decode() == shown
