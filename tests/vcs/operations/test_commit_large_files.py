@@ -1,0 +1,34 @@
+"""A commit reads a large file piece by piece, also while it looks for conflict markers."""
+
+from __future__ import annotations
+
+import tracemalloc
+from pathlib import Path
+
+import pytest
+from people import new_repository
+
+from pyvcs.errors import Refused
+from pyvcs.operations.commit import commit_worktree
+
+MIB = 1024 * 1024
+
+
+def test_a_large_file_is_never_in_memory_as_a_whole(tmp_path: Path) -> None:
+    replica = new_repository(tmp_path)
+    (tmp_path / "video").write_bytes(bytes(48 * MIB))
+    tracemalloc.start()
+    try:
+        commit_worktree(replica, "Add a video")
+        _, peak = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+    assert peak < 24 * MIB
+
+
+def test_a_marker_is_found_where_one_piece_ends_and_the_next_begins(tmp_path: Path) -> None:
+    replica = new_repository(tmp_path)
+    marker = b"<<<<<<< ours [conflict 0123456789]\n"
+    (tmp_path / "log").write_bytes(b"\n" * (4 * MIB - len(marker) // 2) + marker)
+    with pytest.raises(Refused, match="still has conflict markers"):
+        commit_worktree(replica, "Add a log")
