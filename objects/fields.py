@@ -66,7 +66,7 @@ def _field(line: bytes) -> Field:
     return key.decode("ascii"), value
 
 
-class FieldReader:
+class HeaderReader:
     """Reads fields in the order of the format. `rest` returns all others."""
 
     def __init__(self, fields: list[Field], what: str) -> None:

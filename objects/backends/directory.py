@@ -21,7 +21,7 @@ from typing import IO
 from pyvcs.errors import NoLocks, ObjectMissing
 from pyvcs.objects.backends.base import BackendWriter, View, check_key, is_key
 from pyvcs.objects.backends.file_lock import locked, try_lock
-from pyvcs.objects.backends.files_in_use import CAN_MAP, patiently, unless_in_use
+from pyvcs.objects.backends.files_in_use import CAN_MAP, retry_if_in_use, unless_in_use
 from pyvcs.objects.backends.flush import flush_file, flush_folder, flush_paths
 
 _ABSENT = (FileNotFoundError, IsADirectoryError, NotADirectoryError)
@@ -155,7 +155,7 @@ class DirectoryBackend:
         """Remove `key` if it exists."""
         path = self._path(key)
         with suppress(*_ABSENT):
-            patiently(os.unlink, path)
+            retry_if_in_use(os.unlink, path)
         with suppress(*_ABSENT):
             self.flush_folder(os.path.dirname(path))
 
@@ -191,7 +191,7 @@ class DirectoryBackend:
         folder = os.path.dirname(path)
         self._make_folder(folder)
         with unless_in_use() if os.path.exists(path) else nullcontext():
-            patiently(os.replace, file, path)
+            retry_if_in_use(os.replace, file, path)
         self.flush_folder(folder)
 
     def flush(self, descriptor: int) -> None:
@@ -211,7 +211,7 @@ class DirectoryBackend:
             flush_paths([*filter(os.path.getsize, paths), folder])  # lock files are empty
 
     def _open(self, key: str) -> FileIO:
-        return patiently(FileIO, self._path(key))
+        return retry_if_in_use(FileIO, self._path(key))
 
     def _path(self, key: str) -> str:
         return os.path.join(self.root, check_key(key))
@@ -275,7 +275,7 @@ class _DirectoryWriter:
     def replace(self, path: str) -> None:
         """Flush the stream, and replace a file by it atomically."""
         self._finish()
-        patiently(os.replace, self._path, path)
+        retry_if_in_use(os.replace, self._path, path)
         self._backend.flush_folder(os.path.dirname(path))
 
     def close(self) -> None:
@@ -283,7 +283,7 @@ class _DirectoryWriter:
         with suppress(OSError):  # errors while writing don't matter any more
             self._file.close()
         with suppress(FileNotFoundError), unless_in_use():
-            patiently(os.unlink, self._path)
+            retry_if_in_use(os.unlink, self._path)
 
     def _finish(self) -> None:
         try:
@@ -316,7 +316,7 @@ def _removed_if_left_behind(path: str) -> bool:
     with suppress(FileNotFoundError), open(path, "rb") as file:
         if try_lock(file.fileno()):
             _close_for_windows(file)
-            patiently(os.unlink, path)
+            retry_if_in_use(os.unlink, path)
             return True
     return False
 

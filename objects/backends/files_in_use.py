@@ -23,7 +23,7 @@ _RETRIES, _PAUSE = 500, 0.002  # often, to get between two reads of a busy serve
 _SHARING_VIOLATION = 32
 
 
-def patiently(call: Callable[_P, _T], *arguments: _P.args, **options: _P.kwargs) -> _T:
+def retry_if_in_use(call: Callable[_P, _T], *arguments: _P.args, **options: _P.kwargs) -> _T:
     """Open, rename or remove a file, and retry for a second while it is open elsewhere.
 
     After that, raises an OSError with EBUSY and the path of that file.

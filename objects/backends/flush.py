@@ -7,7 +7,7 @@ import sys
 from collections.abc import Collection
 from contextlib import suppress
 
-from pyvcs.objects.backends.files_in_use import patiently
+from pyvcs.objects.backends.files_in_use import retry_if_in_use
 
 if sys.platform == "darwin":
     import fcntl
@@ -48,7 +48,7 @@ def flush_paths(paths: Collection[bytes]) -> None:
 
 
 def _open(path: bytes) -> int:
-    return patiently(os.open, path, os.O_RDWR if os.name == "nt" else os.O_RDONLY)
+    return retry_if_in_use(os.open, path, os.O_RDWR if os.name == "nt" else os.O_RDONLY)
 
 
 def _send_to_drive(path: bytes) -> None:

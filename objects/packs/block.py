@@ -37,11 +37,11 @@ BLOCK = struct.Struct("<4sIII")
 """Tag, encoding, stored length, length of the content."""
 
 BLOCK_TAG = b"BLCK"
-AS_IT_IS, ZSTD, AFTER = 0, 1, 2
+UNCOMPRESSED, ZSTD, AFTER = 0, 1, 2
 """Encodings: uncompressed, one zstd frame, or one that is compressed after a base."""
 
 BASE = struct.Struct("<QII")
-"""The fields of a `Base`, before the frame."""
+"""The fields of a `BlockBase`, before the frame."""
 
 CACHE_BYTES = 32 * 1024 * 1024
 """Size of the cache of decompressed blocks."""
@@ -50,7 +50,7 @@ BASES_BYTES = (MAX_STEPS + 1) * BLOCK_BYTES
 """Size of a cache that is enough to read a pack in its order: one block, and its bases."""
 
 
-class Base(NamedTuple):
+class BlockBase(NamedTuple):
     """The object that a block is compressed after.
 
     The fields are the distance in bytes back to the object's block, and the object's start and
@@ -100,7 +100,7 @@ class BlockCache:
 def encode_block(
     content: bytes | bytearray,
     *,
-    after: tuple[Base, bytes] | None = None,
+    after: tuple[BlockBase, bytes] | None = None,
     quick: bool = False,
 ) -> bytes:
     """Return a block with its header. It is compressed if that makes it smaller.
@@ -112,11 +112,11 @@ def encode_block(
     else:
         encoding, stored = AFTER, BASE.pack(*after[0]) + compressed(content, after[1], quick=quick)
     if len(stored) >= len(content):
-        encoding, stored = AS_IT_IS, bytes(content)
+        encoding, stored = UNCOMPRESSED, bytes(content)
     return StoredBlock(encoding, len(content), stored).encoded()
 
 
-def block_after(base: Base, frame: bytes, length: int) -> bytes:
+def block_after(base: BlockBase, frame: bytes, length: int) -> bytes:
     """Return a block from a frame that was compressed after `base`."""
     return StoredBlock(AFTER, length, BASE.pack(*base) + frame).encoded()
 
@@ -131,14 +131,14 @@ def block_lengths(head: bytes, name: str) -> tuple[int, int, int]:
     return encoding, stored, length
 
 
-def split_base(block: StoredBlock, name: str) -> tuple[StoredBlock, Base | None]:
+def split_base(block: StoredBlock, name: str) -> tuple[StoredBlock, BlockBase | None]:
     """Split the base from the payload of a block, if it has one."""
     if block.encoding != AFTER:
         return block, None
     if len(block.payload) < BASE.size:
         raise Corrupt(f"a block of the pack {name} is truncated")
     frame = block.payload[BASE.size :]
-    return StoredBlock(AFTER, block.length, frame), Base(*BASE.unpack_from(block.payload))
+    return StoredBlock(AFTER, block.length, frame), BlockBase(*BASE.unpack_from(block.payload))
 
 
 def read_block(
@@ -148,7 +148,7 @@ def read_block(
 
     `stored_at` returns the stored block at an offset. Raises Corrupt for a damaged block or base.
     """
-    waiting: list[tuple[int, StoredBlock, Base]] = []
+    waiting: list[tuple[int, StoredBlock, BlockBase]] = []
     content = cache.get(name, offset)
     while content is None:
         block, base = split_base(stored_at(offset), name)
@@ -173,7 +173,7 @@ def read_block(
 
 def open_block(block: StoredBlock, name: str, before: bytes = b"") -> bytes:
     """Return the content of a block whose payload is only a frame, compressed after `before`."""
-    if block.encoding != AS_IT_IS:
+    if block.encoding != UNCOMPRESSED:
         what = f"a block of the pack {name}"
         return decompressed(block.payload, block.length, before, name=what)
     if len(block.payload) != block.length:

@@ -27,7 +27,7 @@ from pyvcs.objects.packs.block import (
     CACHE_BYTES,
     MAX_BLOCK_BYTES,
     MAX_STEPS,
-    Base,
+    BlockBase,
     BlockCache,
     StoredBlock,
     block_after,
@@ -42,9 +42,9 @@ from pyvcs.objects.packs.pack_index import (
     KINDS,
     NO_CLOSURE,
     Closure,
-    Order,
     PackEntry,
     PackIndex,
+    PackOrder,
     encode_index,
     index_length,
     pack_name,
@@ -149,8 +149,8 @@ class PackWriter:
         self._write(block_after(self._base_at(found), frame, length), objects)
         return True
 
-    def _base_at(self, entry: PackEntry) -> Base:
-        return Base(self._offset - entry.block, entry.start, entry.length)
+    def _base_at(self, entry: PackEntry) -> BlockBase:
+        return BlockBase(self._offset - entry.block, entry.start, entry.length)
 
     def _steps_to(self, offset: int) -> int:
         """Return how many blocks a reader opens before the one at `offset`."""
@@ -207,7 +207,9 @@ class PackWriter:
         """Return the blocks that were written so far as the closure of some heads."""
         return Closure(tuple(heads), self._offset, after, self._hash.digest())
 
-    def finish(self, *, order: Order = Order.AS_WRITTEN, closure: Closure = NO_CLOSURE) -> str:
+    def finish(
+        self, *, order: PackOrder = PackOrder.AS_WRITTEN, closure: Closure = NO_CLOSURE
+    ) -> str:
         """Write the remaining blocks and the index; return the pack's name, a hash of its index.
 
         After that, nothing can be added, because more bytes would damage the pack. `order` and

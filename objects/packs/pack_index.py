@@ -68,7 +68,7 @@ class PackEntry(NamedTuple):
         return self.chunked and self.length == STUB_BYTES
 
 
-class Order(IntEnum):
+class PackOrder(IntEnum):
     """How the objects of a pack are arranged."""
 
     AS_WRITTEN = 0
@@ -100,7 +100,7 @@ def encode_index(
     entries: Mapping[Oid, PackEntry],
     offset: int,
     *,
-    order: Order = Order.AS_WRITTEN,
+    order: PackOrder = PackOrder.AS_WRITTEN,
     closure: Closure = NO_CLOSURE,
 ) -> bytes:
     """Return index and footer of a pack whose blocks end at `offset`."""
@@ -150,7 +150,7 @@ class PackIndex:
             raise Corrupt(f"the pack {name} is truncated: it has {len(view)} bytes")
         magic, count, order, _, offset, self.digest = FOOTER.unpack(view[-FOOTER.size :])
         self.order: int = order
-        """A value of `Order`."""
+        """A value of `PackOrder`."""
         self._count: int = count
         self.offset: int = offset
         """The end of the blocks in the whole pack."""

@@ -12,7 +12,7 @@ from pyvcs.objects.backends.files_in_use import unless_in_use
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BASES_BYTES, BlockCache
 from pyvcs.objects.packs.pack import PackReader, PackWriter, decode_chunk_list
-from pyvcs.objects.packs.pack_index import CHUNK_LIST, CODES, STUB_BYTES, Order
+from pyvcs.objects.packs.pack_index import CHUNK_LIST, CODES, STUB_BYTES, PackOrder
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import MANY_PACKS, pack_key
@@ -56,7 +56,9 @@ def packs_out_of_order(store: ObjectStore) -> list[str]:
     """Return which packs a gc should merge: small ones, and those that are not in path order."""
     sizes = {key: len(pack.index) for key, pack in store.packs.items()}
     small = packs_to_merge(sizes, max_packs=0)
-    return [key for key in sizes if key in small or store.packs[key].index.order != Order.BY_PATH]
+    return [
+        key for key in sizes if key in small or store.packs[key].index.order != PackOrder.BY_PATH
+    ]
 
 
 def merge_packs(
@@ -178,7 +180,7 @@ class _Merge:
             last = after[-1].index.digest if after else None
             closure = writer.closure(heads if is_closed else (), last)
             self._add_rows(writer, order.rest(), progress)
-            key = pack_key(writer.finish(order=Order.BY_PATH, closure=closure))
+            key = pack_key(writer.finish(order=PackOrder.BY_PATH, closure=closure))
             out.publish(key)
         return key
 

@@ -16,7 +16,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs import block, pack
 from pyvcs.objects.packs.block import BlockCache
 from pyvcs.objects.packs.pack import PackReader
-from pyvcs.objects.packs.pack_index import CODES, FOOTER, Order, pack_name
+from pyvcs.objects.packs.pack_index import CODES, FOOTER, PackOrder, pack_name
 from pyvcs.objects.store import store_writer
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import pack_key
@@ -153,6 +153,6 @@ def test_a_writer_makes_the_bytes_of_the_example_of_a_pack() -> None:
             (named,) = (oid for oid, place in objects[0] if place.start == base.start)
             records = {oid: (p.start, p.length, p.kind, p.chunked) for oid, p in inside}
             assert writer.add_after(named, frame.payload, frame.length, records)
-        assert writer.finish(order=Order.BY_PATH) == name
+        assert writer.finish(order=PackOrder.BY_PATH) == name
         out.publish("again")
     assert backend.read("again") == content

@@ -18,7 +18,7 @@ from pyvcs.history.closures import closures_within
 from pyvcs.history.commit_history import CommitHistory
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.pack import PackReader
-from pyvcs.objects.packs.pack_index import Order
+from pyvcs.objects.packs.pack_index import PackOrder
 from pyvcs.objects.progress import Progress
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.repack import in_closures, merge_packs, packs_out_of_order, packs_to_merge
@@ -37,7 +37,7 @@ class Repacker:
         """Merge packs of similar size if there are many, and sort those that a sync inflated."""
         packs = self.store.packs
         small = packs_to_merge({key: len(pack.index) for key, pack in packs.items()})
-        inflated = [key for key, pack in packs.items() if pack.index.order == Order.INFLATED]
+        inflated = [key for key, pack in packs.items() if pack.index.order == PackOrder.INFLATED]
         self._merge({*small, *inflated})
 
     def repack(self) -> None:

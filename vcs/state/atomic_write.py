@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from io import BufferedWriter, FileIO, UnsupportedOperation
 from typing import IO
 
-from pyvcs.objects.backends.files_in_use import patiently
+from pyvcs.objects.backends.files_in_use import retry_if_in_use
 from pyvcs.objects.backends.flush import flush_file
 
 STDOUT = "/dev/stdout"
@@ -49,7 +49,7 @@ def replacing_file(path: str, *, is_private: bool = False) -> Iterator[IO[bytes]
             flush_file(file.fileno())
         if mode is not None and not is_private:
             os.chmod(aside, stat.S_IMODE(mode))
-        patiently(os.replace, aside, target)
+        retry_if_in_use(os.replace, aside, target)
     except OSError as error:
         raise OSError(error.errno, error.strerror, path) from None
     finally:

@@ -16,7 +16,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import (
     AFTER,
     MAX_STEPS,
-    Base,
+    BlockBase,
     block_after,
     compressed,
     encode_block,
@@ -86,13 +86,13 @@ def forged(*blocks: bytes, records: list[bytes]) -> ObjectStore:
 def test_a_base_that_is_not_there_is_refused(distance: int | None, start: int, length: int) -> None:
     old, new = versions(2)
     first = encode_block(old)
-    base = Base(len(first) if distance is None else distance, start, length)
+    base = BlockBase(len(first) if distance is None else distance, start, length)
     frame = compressed(new, old[:2000])
     store = forged(first, block_after(base, frame, len(new)), records=[old, new])
     with pytest.raises(Corrupt):
         store.canonical(oid_of(new))
     assert store.canonical(oid_of(old)) == old
-    right = block_after(Base(len(first), 0, 2000), frame, len(new))
+    right = block_after(BlockBase(len(first), 0, 2000), frame, len(new))
     assert forged(first, right, records=[old, new]).canonical(oid_of(new)) == new
 
 
@@ -100,7 +100,7 @@ def test_a_row_that_is_too_long_is_refused_whatever_is_asked_for_first() -> None
     records = versions(MAX_STEPS + 2)
     blocks = [encode_block(records[0])]
     for before, record in pairwise(records):
-        base = Base(len(blocks[-1]), 0, len(before))
+        base = BlockBase(len(blocks[-1]), 0, len(before))
         blocks.append(encode_block(record, after=(base, before)))
     with pytest.raises(Corrupt):
         forged(*blocks, records=records).canonical(oid_of(records[-1]))
@@ -109,7 +109,7 @@ def test_a_row_that_is_too_long_is_refused_whatever_is_asked_for_first() -> None
 
 def test_a_payload_without_room_for_a_base_is_refused() -> None:
     content = encode(NOISE)
-    short = block_after(Base(1, 1, 1), b"", len(content))[:-1]
+    short = block_after(BlockBase(1, 1, 1), b"", len(content))[:-1]
     short = short[:8] + (15).to_bytes(4, "little") + short[12:]
     with pytest.raises(Corrupt):
         forged(short, records=[content]).canonical(oid_of(content))

@@ -96,7 +96,7 @@ class StorageRemote:
         """The segments that can't be read, each with a message that says why."""
         self.too_large: set[str] = set()
         """The segments that were skipped because our disk is full."""
-        self.is_set_back = False
+        self.is_rolled_back = False
         """Whether the storage lacks commits or refs that it had at the pull before."""
 
     # -- pulling ---------------------------------------------------------------------------------
@@ -124,7 +124,7 @@ class StorageRemote:
             if not self.skipped():
                 break
             before = self._listing
-        self.is_set_back = self._has_lost(self._cache.segments)
+        self.is_rolled_back = self._has_lost(self._cache.segments)
         self._update_cache()
         return self._join(each.header.refs for each in self._live())
 

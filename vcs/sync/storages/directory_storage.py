@@ -15,7 +15,7 @@ from contextlib import contextmanager, suppress
 
 from pyvcs.errors import NotFound, Refused
 from pyvcs.objects.backends.base import check_key
-from pyvcs.objects.backends.files_in_use import patiently
+from pyvcs.objects.backends.files_in_use import retry_if_in_use
 from pyvcs.objects.backends.flush import flush_file, flush_folder
 from pyvcs.sync.storages.storage import FileInfo, check_size, folder_of
 
@@ -86,7 +86,7 @@ class DirectoryStorage:
                 paths = [self._path(name) for name in names if folder_of(name) == folder]
                 for path in [*paths, *self._abandoned(folder)]:
                     with suppress(*_ABSENT):
-                        patiently(os.unlink, path)
+                        retry_if_in_use(os.unlink, path)
                 with suppress(*_ABSENT):
                     _flush(os.path.join(self.name, folder))
 
@@ -151,7 +151,7 @@ def _write(path: str, content: bytes) -> None:
         if os.path.isfile(path):  # of two machines that create a storage, the first sets its id
             os.unlink(temporary)
         else:
-            patiently(os.replace, temporary, path)
+            retry_if_in_use(os.replace, temporary, path)
     except BaseException:
         with suppress(OSError):
             os.unlink(temporary)

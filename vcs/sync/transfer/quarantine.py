@@ -37,7 +37,7 @@ from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import AFTER, StoredBlock, encode_block, open_block
 from pyvcs.objects.packs.pack import PackWriter, Record, decode_chunk_list
-from pyvcs.objects.packs.pack_index import NO_CLOSURE, STUB_BYTES, Closure, Order
+from pyvcs.objects.packs.pack_index import NO_CLOSURE, STUB_BYTES, Closure, PackOrder
 from pyvcs.objects.progress import Progress
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import PARTIAL_PREFIX, PartialPacks, pack_key
@@ -333,7 +333,9 @@ class ObjectReceiver:
             self._add_stubs()
             if not self._pack.is_empty:
                 order = (
-                    Order.INFLATED if 2 * self._inflation > self._pack.size else Order.AS_WRITTEN
+                    PackOrder.INFLATED
+                    if 2 * self._inflation > self._pack.size
+                    else PackOrder.AS_WRITTEN
                 )
                 self._pack.out.publish(pack_key(self._pack.finish(order=order, closure=closure)))
             self._store.refresh()
