@@ -53,7 +53,7 @@ def clone_command(session: Session, source: str, directory: str | None, bare: bo
     unresolved = conflicts(replica) if tip(replica) else ()
     for line in conflict_lines(replica, unresolved, tip(replica)):
         write_warning(f"Conflict: {line}")
-    write_notes(replica.take_notes())
+    write_notes(replica.take_warnings())
     return CONFLICTS if skipped or unresolved or has_legacy_tip(replica) else DONE
 
 

@@ -20,7 +20,7 @@ from pyvcs.worktree.path_text import from_here
 if TYPE_CHECKING:
     from pyvcs.merge.conflicts.conflict import Conflict
     from pyvcs.replica import Replica
-    from pyvcs.worktree.changes import Change
+    from pyvcs.worktree.changes import ChangedFile
 
 
 def _revisions(session: Session, beginning: str) -> Iterable[str]:
@@ -53,7 +53,7 @@ def _settings(session: Session, _beginning: str) -> Iterable[str]:
     return [*plain, *(key for key, _ in session.replica.config.items())]
 
 
-def _paths(items: Iterable[Change | Conflict]) -> list[str]:
+def _paths(items: Iterable[ChangedFile | Conflict]) -> list[str]:
     return [_text(from_here(each.path)) for each in items]
 
 

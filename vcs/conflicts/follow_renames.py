@@ -9,11 +9,11 @@ from pyvcs.merge.conflicts.names import moved_conflict_path, parse_conflict_name
 from pyvcs.objects.store.tree_files import Changes
 from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.replica import Replica
-from pyvcs.worktree.changes import Change
+from pyvcs.worktree.changes import ChangedFile
 
 
 def follow_renames(
-    replica: Replica, snapshot: WorktreeSnapshot, changes: Iterable[Change]
+    replica: Replica, snapshot: WorktreeSnapshot, changes: Iterable[ChangedFile]
 ) -> Changes:
     """Plan the moves that keep conflict files beside the files that `changes` rename.
 

@@ -34,13 +34,13 @@ def warn_of_legacy_conflicts(replica: Replica, branches: Iterable[str]) -> None:
                 f"{branch} has open conflicts from pyvcs 0.2.0, which this version can't list."
                 f" {_advice(replica.store, tip)}"
             )
-            if note not in replica.notes:
-                replica.notes.append(note)
+            if note not in replica.warnings:
+                replica.warnings.append(note)
 
 
 def warn_of_closed_conflicts(replica: Replica, parent: Oid) -> None:
     """Add the note that a new commit on top of `parent` closes such conflicts."""
-    replica.notes.append(
+    replica.warnings.append(
         "this commit closes the conflicts from pyvcs 0.2.0, and keeps the files as they are."
         f" To see both sides, run {_diff_commands(replica.store, parent)}"
     )

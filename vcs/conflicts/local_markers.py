@@ -29,7 +29,7 @@ def write_markers(replica: Replica, tx: Transaction, conflicts: Collection[Confl
     files = PlannedFiles(replica)
     in_these_files = open_conflicts(replica, paths={conflict.path for conflict in conflicts})
     plan_markers(files, in_these_files)
-    tx.commit(tx.refs, "write markers", replica.updater.plan_files(files.commit, files.changes))
+    tx.commit(tx.refs, "write markers", replica.planner.plan_files(files.commit, files.changes))
     for path in files.changes:
         _warn_of_unmarked(files, path, in_these_files)
 
@@ -40,7 +40,7 @@ def _warn_of_unmarked(files: PlannedFiles, path: bytes, conflicts: Iterable[Conf
     unmarked = without_markers(path, files.read(path) or b"", conflict_files)
     places = {conflict.place.id for conflict in conflicts if conflict.path == path}
     if unmarked is not None and places - unmarked.places:
-        files.replica.notes.append(
+        files.replica.warnings.append(
             f"the markers in {in_quotes(path)} don't show all its conflicts; `pyvcs conflicts` does"
         )
 

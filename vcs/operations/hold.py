@@ -26,7 +26,7 @@ from pyvcs.worktree.held_files import (
 from pyvcs.worktree.obstacles import Obstacle, find_obstacles
 from pyvcs.worktree.plan_checkout import file_has_markers
 from pyvcs.worktree.repeated_folders import checkout_differences
-from pyvcs.worktree.update import FileUpdate
+from pyvcs.worktree.update import UpdatePlan
 
 
 class Holds:
@@ -49,10 +49,10 @@ class Holds:
         self._incoming = {difference.path: difference for difference in incoming}
         self._hold(self._blocked(incoming))
 
-    def add_for_plan(self, update: FileUpdate) -> bool:
+    def add_for_plan(self, update: UpdatePlan) -> bool:
         """Hold what is in the way of a plan, and the edits whose merge can't be written."""
-        if update.in_the_way:
-            return self._hold(filter(self._stays_in_the_way, update.in_the_way))
+        if update.blocking_paths:
+            return self._hold(filter(self._stays_in_the_way, update.blocking_paths))
         side_effects = [
             Difference(path, before, after)
             for path, _, before, after in update.replacements
@@ -64,7 +64,7 @@ class Holds:
         if self._hold(blocked):
             return True
         # No incoming path is tied to them, so they come from merging an edit, as after a rename.
-        return self._hold(update.merged)
+        return self._hold(update.merged_paths)
 
     def add_for_error(self, error: OSError) -> bool:
         """Hold the file of the working tree that could not be read or written."""
@@ -132,7 +132,7 @@ def hold_old_copies(replica: Replica, tx: Transaction, tip: Oid) -> None:
     if held:
         with replica.ref_store.one_command():
             refs = replace(tx.refs, held={**tx.refs.held, **held})
-            tx.commit(refs, "recognize old copies", FileUpdate([], unchanged))
+            tx.commit(refs, "recognize old copies", UpdatePlan([], unchanged))
 
 
 def _files_unlike(replica: Replica, tip: Oid) -> dict[bytes, Oid]:

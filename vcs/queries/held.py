@@ -6,14 +6,14 @@ import os
 import shutil
 
 from pyvcs.replica import Replica
-from pyvcs.worktree.held_files import Base, base_differences, new_sizes
+from pyvcs.worktree.held_files import WorktreeBase, base_differences, new_sizes
 from pyvcs.worktree.obstacles import Obstacle, find_obstacles
 
 
 def held_files(replica: Replica) -> dict[bytes, str]:
     """Return the held paths in order, each with the reason why it is not updated."""
     cache = replica.stat_cache(replica.refs.position.commit)
-    waiting = base_differences(replica.store, cache.base, Base(cache.commit, {})).found
+    waiting = base_differences(replica.store, cache.base, WorktreeBase(cache.commit, {})).found
     obstacles = find_obstacles(replica.worktree, cache, waiting)
     for path, size in new_sizes(replica.store, waiting).items():
         if size > shutil.disk_usage(os.fsdecode(replica.worktree.root)).free:

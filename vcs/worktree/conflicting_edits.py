@@ -19,7 +19,7 @@ from pyvcs.objects.store.tree_files import File, apply_changes, differences, fil
 from pyvcs.objects.tree import Tree
 from pyvcs.refs.operation_log import FileChanges
 from pyvcs.refs.ref import Held
-from pyvcs.worktree.changes import Change, changes
+from pyvcs.worktree.changes import ChangedFile, changes
 from pyvcs.worktree.files import Worktree, is_below
 from pyvcs.worktree.held_files import TiedPaths, held_versions
 from pyvcs.worktree.marked_files import unmarked_content
@@ -71,7 +71,7 @@ def merge_conflicting_edits(
     return {path: (file, file_at(draft, merged.tree, path)) for path, file in on_disk.items()}
 
 
-def _related(edits: list[Change], paths: Collection[bytes]) -> list[Change]:
+def _related(edits: list[ChangedFile], paths: Collection[bytes]) -> list[ChangedFile]:
     """Return the edits at, above or below some paths, with those of their conflict files.
 
     If one of them is a deletion, the file may have been renamed, so all new files count, too.

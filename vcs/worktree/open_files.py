@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from contextlib import suppress
 from stat import S_IWUSR
 
-from pyvcs.worktree.changes import Change
+from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.path_text import path_text, some_of
 
@@ -41,7 +41,7 @@ def is_open_database(worktree: Worktree, path: bytes) -> bool:
     return any(_header(worktree, journal)) and database_of(worktree, journal) is not None
 
 
-def unfinished_database_files(worktree: Worktree, changes: Iterable[Change]) -> list[bytes]:
+def unfinished_database_files(worktree: Worktree, changes: Iterable[ChangedFile]) -> list[bytes]:
     """Return the changed files that are open databases, or journals.
 
     A merge could pair them with the files of another machine, which damages the database.

@@ -23,7 +23,7 @@ from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
 from pyvcs.sync.sync import sync
-from pyvcs.worktree.changes import Change
+from pyvcs.worktree.changes import ChangedFile
 
 
 @pytest.fixture
@@ -163,7 +163,7 @@ def test_a_refused_amend_of_a_shared_commit_moves_no_conflict_file(
 def test_a_conflict_file_moves_in_the_commit_that_records_the_rename(
     replica: Replica, tmp_path: Path, chosen: list[bytes], subject: bytes
 ) -> None:
-    def choose(changes: list[Change], _skipped: Mapping[bytes, str]) -> Contents:
+    def choose(changes: list[ChangedFile], _skipped: Mapping[bytes, str]) -> Contents:
         return {change.path: change.found for change in changes if change.path in chosen}
 
     diverge(replica, tmp_path, first="tea", work="soup")

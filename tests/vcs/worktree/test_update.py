@@ -45,7 +45,7 @@ def repository(
 def change_files(repository: Replica, files: dict[bytes, File | None]) -> dict[bytes, File | None]:
     """Replace files in a transaction, and return the old ones."""
     with repository.transaction("test") as tx:
-        update = repository.updater.plan_files(tx.refs.position.commit, files)
+        update = repository.planner.plan_files(tx.refs.position.commit, files)
         tx.commit(tx.refs, "test", update)
     return update.old_files
 
@@ -114,7 +114,7 @@ def replace_and_die(repository: Replica, files: dict[bytes, File | None]) -> Non
     """Let another process replace files, and end before it updates the refs."""
     if not os.fork():
         refs, updater = repository.refs, repository.updater
-        update = updater.plan_files(refs.position.commit, files)
+        update = repository.planner.plan_files(refs.position.commit, files)
         with updater.applying(update, lambda: refs.operation):
             os._exit(0)
     os.wait()

@@ -27,7 +27,7 @@ from pyvcs.operations.status import check_rules, status
 from pyvcs.queries.diff import diff_changes
 from pyvcs.replica import Replica
 from pyvcs.state.config import machine_name
-from pyvcs.worktree.changes import Change
+from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.held_files import TiedPaths
 from pyvcs.worktree.open_files import unfinished_database_files, unfinished_warning
@@ -37,7 +37,7 @@ from pyvcs.worktree.unwanted_files import MANY_FILES, is_secret, new_files_by_fo
 MAX_NEW_BYTES = 100 * 1024 * 1024
 """A larger new file needs a person: it stays in every history, and may fill a stick."""
 
-_Group: TypeAlias = tuple[Change, ...]
+_Group: TypeAlias = tuple[ChangedFile, ...]
 """The changes of a file and of its conflict files. They are committed together, or not at all."""
 
 _log = logging.getLogger(__name__)
@@ -77,7 +77,7 @@ class AutoCommitter:
         """What the last poll did not commit, and why; and what looked like an accident."""
         self._hooks = hooks
         self._with_hint = with_hint
-        self._seen: list[Change] = []
+        self._seen: list[ChangedFile] = []
         self._renamed: set[bytes] = set()
         self._failed: dict[_Group, str] = {}
         self._question = question
@@ -139,7 +139,7 @@ class AutoCommitter:
                 " connect their drive, or run `pyvcs restore .`",
             )
 
-    def _tied_to_held(self, replica: Replica, changes: list[Change]) -> set[bytes]:
+    def _tied_to_held(self, replica: Replica, changes: list[ChangedFile]) -> set[bytes]:
         """Return the edits that wait for the release of a held file, which may have a new name."""
         tied = TiedPaths(replica.refs.held)
         paths = {change.path for change in changes if change.path in tied}
@@ -172,11 +172,11 @@ class AutoCommitter:
             self._commit_or_split(replica, groups[:middle])
             self._commit_or_split(replica, groups[middle:])
 
-    def _commit(self, replica: Replica, changes: list[Change]) -> None:
+    def _commit(self, replica: Replica, changes: list[ChangedFile]) -> None:
         paths, deleted = [change.path for change in changes], _deleted(changes)
         is_all = len(changes) == len(self._seen)
 
-        def choose(found: list[Change], _skipped: Mapping[bytes, str]) -> Contents:
+        def choose(found: list[ChangedFile], _skipped: Mapping[bytes, str]) -> Contents:
             """Take the files as the hook left them, but no deletion that is new."""
             wanted = set(paths)
             chosen = [each for each in found if each.path in wanted]
@@ -225,30 +225,30 @@ def _loss_warnings(vanished: VanishedContent, commit: Oid | None) -> list[str]:
     return [warning]
 
 
-def _deleted(changes: Collection[Change]) -> set[bytes]:
+def _deleted(changes: Collection[ChangedFile]) -> set[bytes]:
     return {change.path for change in changes if change.found is None}
 
 
-def _grouped(changes: list[Change]) -> list[_Group]:
-    by_file: dict[bytes, list[Change]] = {}
+def _grouped(changes: list[ChangedFile]) -> list[_Group]:
+    by_file: dict[bytes, list[ChangedFile]] = {}
     for change in changes:
         by_file.setdefault(subject_of(change.path), []).append(change)
     return [tuple(group) for group in by_file.values()]
 
 
-def _settled(changes: list[Change], before: list[Change]) -> list[Change]:
+def _settled(changes: list[ChangedFile], before: list[ChangedFile]) -> list[ChangedFile]:
     """Return the changes that were there before. Deletions settle together: `rm -r` takes time."""
     known, is_deleting = set(before), _deleted(changes) != _deleted(before)
     return [each for each in changes if each in known and (each.found or not is_deleting)]
 
 
-def _renamed_paths(replica: Replica, changes: list[Change]) -> set[bytes]:
+def _renamed_paths(replica: Replica, changes: list[ChangedFile]) -> set[bytes]:
     """Return the old and new paths of renamed files. These have neither vanished, nor are new."""
     renames = _renames(replica, changes)
     return {*renames.keys(), *renames.values()}
 
 
-def _renames(replica: Replica, changes: list[Change]) -> dict[bytes, bytes]:
+def _renames(replica: Replica, changes: list[ChangedFile]) -> dict[bytes, bytes]:
     """Return the new path of each renamed file, by its old path."""
     candidates = [each for each in changes if each.before is None or each.found is None]
     if len(_deleted(changes)) in (0, len(candidates)):
@@ -260,7 +260,7 @@ def _renames(replica: Replica, changes: list[Change]) -> dict[bytes, bytes]:
     return {file.source: file.path for file in files if file.source}
 
 
-def _doubts(added: list[Change], *, is_first: bool) -> Iterator[tuple[str, list[bytes]]]:
+def _doubts(added: list[ChangedFile], *, is_first: bool) -> Iterator[tuple[str, list[bytes]]]:
     """Yield a warning and its paths for new files that people often add by mistake."""
     folders = {} if is_first else new_files_by_folder([change.path for change in added])
     crowded = tuple(folder for folder, count in folders.items() if count >= MANY_FILES)
@@ -276,7 +276,9 @@ def _doubts(added: list[Change], *, is_first: bool) -> Iterator[tuple[str, list[
             yield _doubt(change.path, f"is larger than {MAX_NEW_BYTES >> 20} MiB"), [change.path]
 
 
-def _open_databases(worktree: Worktree, changes: list[Change]) -> Iterator[tuple[str, list[bytes]]]:
+def _open_databases(
+    worktree: Worktree, changes: list[ChangedFile]
+) -> Iterator[tuple[str, list[bytes]]]:
     """Yield a warning and its paths for the files of databases that commits leave out."""
     if paths := unfinished_database_files(worktree, changes):
         yield unfinished_warning(paths), paths
@@ -287,7 +289,7 @@ def _doubt(path: bytes, why: str) -> str:
     return f"not committed: {path_text(path)} {why}; run `{command}`, or list it in .pyvcsignore"
 
 
-def _message(changes: list[Change], renames: Mapping[bytes, bytes], machine: str) -> str:
+def _message(changes: list[ChangedFile], renames: Mapping[bytes, bytes], machine: str) -> str:
     """Return the message of a commit. It names the machine, as one person may have several."""
     paths = sorted({subject_of(change.path) for change in changes})
     deleted = _deleted(changes)

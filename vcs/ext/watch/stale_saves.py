@@ -19,7 +19,7 @@ from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import Difference, File, commit_differences
 from pyvcs.refs.ref_codec import decode_held, decode_position
 from pyvcs.replica import Replica
-from pyvcs.worktree.held_files import Base, base_differences
+from pyvcs.worktree.held_files import WorktreeBase, base_differences
 from pyvcs.worktree.path_text import path_text
 
 RECENT_MS = 60 * 60 * 1000
@@ -73,8 +73,8 @@ def _recent_arrivals(replica: Replica) -> Iterator[Difference]:
                 yield from differences
 
 
-def _base(head: Mapping[str, Any]) -> Base:
-    return Base(decode_position(head).commit, decode_held(head))
+def _base(head: Mapping[str, Any]) -> WorktreeBase:
+    return WorktreeBase(decode_position(head).commit, decode_held(head))
 
 
 def _is_stale(objects: ObjectReader, *, old: File, arrived: File, saved: File) -> bool:

@@ -10,7 +10,7 @@ from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.merge.file_format import BINARY_PROBE, is_binary
 from pyvcs.objects.oid import Oid
 from pyvcs.replica import Replica
-from pyvcs.worktree.changes import Change
+from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.files import WorktreeEntry
 
 
@@ -34,7 +34,7 @@ class VanishedContent:
         return 2 * self.lost_bytes > self.total_bytes
 
 
-def vanished_content(replica: Replica, changes: Iterable[Change]) -> VanishedContent:
+def vanished_content(replica: Replica, changes: Iterable[ChangedFile]) -> VanishedContent:
     """Find the files that were deleted, cut to less than half, or overwritten with garbage."""
     lost: dict[bytes, int] = {}
     for change in changes:
