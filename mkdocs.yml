@@ -59,6 +59,7 @@ nav:
           - Folders and buckets: docs/formats/storage.md
           - Git histories: docs/formats/git.md
   - Explanations:
+      - Laws: docs/laws.md
       - Ideas: docs/ideas.md
       - Architecture: docs/architecture.md
       - Decisions: docs/decisions.md

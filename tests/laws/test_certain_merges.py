@@ -1,4 +1,4 @@
-"""A clean merge of documents is certain (laws.md 6), judged on merges with a known result.
+"""A clean merge of documents is certain (docs/laws.md 6), judged on merges with a known result.
 
 No merge can be always right: a replaced record may look like an edited one. So the limits are
 shares. They are those of large samples; `make oracle` prints the table for any seed and size.
