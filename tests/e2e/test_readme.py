@@ -89,7 +89,7 @@ def test_git_keeps_both_dependencies_only_with_the_driver(tmp_path: Path) -> Non
     terminal.environ |= {**git.environ, "PATH": terminal.environ["PATH"]}
     assert terminal.type_line("git merge search").code == 1
     git.git("merge", "--abort")
-    [install] = re.findall(r"^(pyvcs .*?) +#", section("As git's merge driver"), re.MULTILINE)
+    [install] = re.findall(r"^(pyvcs .*?) +#", section("Extensions"), re.MULTILINE)
     assert terminal.type_line(install).code == 0
     assert terminal.type_line("git merge search").code == 0
     assert {"helmet", "lunr"} <= set(re.findall(r"\w+", terminal.read("package.json")))
