@@ -76,7 +76,7 @@ class PrivateStubs:
         """Return the commits and tags that a sync offers, and the heads of what it has sent."""
         tags = {oid for ref in refs.tags.values() for oid in ref.heads}
         if not self._is_bare:
-            tags -= self._shared.held_back(refs)
+            tags -= self._shared.unpublished_tag_heads(refs)
         return {*_shared_tips(refs), *tags, *self._shared.heads()}
 
     def _contents(self, roots: Iterable[Oid]) -> set[Oid]:

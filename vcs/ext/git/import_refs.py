@@ -62,7 +62,9 @@ def import_git(
         tx.record(_follow_head(old, new, source), "git import")
         # Git may have tags on no branch. They are shared, like all that comes from there.
         theirs = {name: ref for name, ref in new.tags.items() if TAGS + name in found}
-        replica.shared.add(replica.shared.held_back(replace(new, tags=theirs, private=frozenset())))
+        replica.shared.add(
+            replica.shared.unpublished_tag_heads(replace(new, tags=theirs, private=frozenset()))
+        )
         replica.repacker.repack()
         index_packs(replica.store)  # now, so that the next command need not
     heads, tags = (
