@@ -19,7 +19,7 @@ from terminal import Terminal
 from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.objects.codec import encode, oid_of
 from pyvcs.operations.commit import commit_worktree
-from pyvcs.operations.follow import WorktreeUpdate, update_worktree
+from pyvcs.operations.follow import FollowResult, update_worktree
 from pyvcs.operations.merge import MergeKind, merge
 from pyvcs.operations.resolve import resolve
 from pyvcs.operations.status import status
@@ -52,7 +52,7 @@ def test_edits_elsewhere_in_the_file_stay_edits_on_top_of_what_came(tmp_path: Pa
     )
     report = sync(here, there)
     assert report.followed
-    assert report.following == WorktreeUpdate(tip, carried=(b"a", b"d.json"))
+    assert report.following == FollowResult(tip, merged_edits=(b"a", b"d.json"))
     assert here.refs.position.commit == tip
     assert files_in(tmp_path / "here") == {
         "a": LINES.replace("one", "ONE").replace("seven", "SEVEN").encode(),
@@ -107,7 +107,7 @@ def test_an_ignored_file_in_the_way_keeps_everything_as_it_was(tmp_path: Path) -
     commit(there, {"a": "theirs\n", "local": "theirs\n"})
     write(tmp_path / "here", {"a": "mine\n", ".pyvcsignore": "local\n", "local": "secret\n"})
     files = files_in(tmp_path / "here")
-    assert sync(here, there).following.in_the_way == (b"local",)
+    assert sync(here, there).following.blocking == (b"local",)
     assert files_in(tmp_path / "here") == files
 
 
@@ -155,7 +155,7 @@ def test_without_merge_the_heads_stay_apart_and_the_refs_are_the_same(tmp_path: 
     theirs, ours = commit(there, {"b": "1"}), commit(here, {"c": "1"})
     before = files_in(tmp_path / "here")
     report = sync(here, there, merge=False)
-    assert report.following.is_apart
+    assert report.following.is_diverged
     assert not report.followed
     assert report.pulled.moved[0].heads == tuple(sorted({ours, theirs}))
     assert here.refs.position.commit == ours
@@ -175,8 +175,8 @@ def test_without_merge_one_head_is_followed(tmp_path: Path) -> None:
     assert here.refs.position.commit == tip
     tip = commit(there, {"a": LINES.replace("one", "2")})
     write(tmp_path / "here", {"a": LINES.replace("one", "1") + "eight\n"})
-    assert sync(here, there, merge=False).following.in_the_way == (b"a",)
-    assert sync(here, there).following.carried == (b"a",)
+    assert sync(here, there, merge=False).following.blocking == (b"a",)
+    assert sync(here, there).following.merged_edits == (b"a",)
     assert here.refs.position.commit == tip
 
 
@@ -235,10 +235,10 @@ def test_nothing_that_was_not_committed_is_ever_lost(
         assert (after, here.refs.position.commit) == (before, position)
         return
     assert here.refs.position.commit == tip(here)
-    for name in edited - {path.decode() for path in report.following.carried}:
+    for name in edited - {path.decode() for path in report.following.merged_edits}:
         assert after.get(name) == before.get(name)
     left = {change.path.decode() for change in status(here).changes}
-    assert left <= edited | {path.decode() for path in report.following.carried}
+    assert left <= edited | {path.decode() for path in report.following.merged_edits}
 
 
 def test_a_crash_while_edits_are_carried_can_be_gone_on_from(tmp_path: Path) -> None:
@@ -276,7 +276,7 @@ def test_a_file_saved_while_a_sync_writes_is_merged_too(tmp_path: Path) -> None:
             write(tmp_path / "here", {"a": saved})
 
     here.progress = save
-    assert sync(here, there).following.carried == (b"a",)
+    assert sync(here, there).following.merged_edits == (b"a",)
     assert files_in(tmp_path / "here") == {"a": saved.replace("one", "ONE").encode(), "b": b"B"}
 
 

@@ -17,7 +17,7 @@ from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.merge import merge
 from pyvcs.operations.resolve import resolve
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick, revert
-from pyvcs.operations.rewrite.pick import Picked
+from pyvcs.operations.rewrite.pick import ReplayedCommit
 from pyvcs.operations.status import status
 from pyvcs.operations.undo import undo
 from pyvcs.queries.revision import resolve_commit
@@ -39,12 +39,12 @@ def replica(tmp_path: Path) -> Replica:
     return made
 
 
-def pick(replica: Replica, revision: str) -> Picked:
-    return cherry_pick(replica, revision).made[0]
+def pick(replica: Replica, revision: str) -> ReplayedCommit:
+    return cherry_pick(replica, revision).created[0]
 
 
-def take_out(replica: Replica, revision: str, *, parent: int | None = None) -> Picked:
-    return revert(replica, revision, parent=parent).made[0]
+def take_out(replica: Replica, revision: str, *, parent: int | None = None) -> ReplayedCommit:
+    return revert(replica, revision, parent=parent).created[0]
 
 
 def test_a_commit_is_applied_with_its_message_and_author(replica: Replica, tmp_path: Path) -> None:
@@ -121,9 +121,9 @@ def row(replica: Replica, *names: str) -> list[Oid]:
 def test_a_row_of_commits_is_one_operation(replica: Replica, tmp_path: Path) -> None:
     before = resolve_commit(replica, "HEAD")
     picking = cherry_pick(replica, *row(replica, "topic~1", "topic"))
-    assert [each.source for each in picking.made] == row(replica, "topic~1", "topic")
-    assert [each.oid for each in picking.made] == row(replica, "HEAD~1", "HEAD")
-    assert (picking.skipped, picking.left) == ((), ())
+    assert [each.source for each in picking.created] == row(replica, "topic~1", "topic")
+    assert [each.oid for each in picking.created] == row(replica, "HEAD~1", "HEAD")
+    assert (picking.skipped, picking.remaining) == ((), ())
     assert files_in(tmp_path) == {"a": LINES.replace("1", "one").encode(), "b": b"b\n"}
     clocks = [replica.store.commit(oid).clock for oid in row(replica, "HEAD~1", "HEAD")]
     assert clocks == sorted(set(clocks))
@@ -136,20 +136,20 @@ def test_what_is_there_already_is_skipped_in_a_row(replica: Replica) -> None:
     pick(replica, "topic~1")
     picking = cherry_pick(replica, *row(replica, "topic~1", "topic"))
     assert picking.skipped == (resolve_commit(replica, "topic~1"),)
-    assert [each.source for each in picking.made] == row(replica, "topic")
+    assert [each.source for each in picking.created] == row(replica, "topic")
 
 
 def test_a_conflict_ends_a_row_and_the_rest_is_left(replica: Replica, tmp_path: Path) -> None:
     commit(replica, {"a": LINES.replace("1", "uno")})
     sources = row(replica, "topic~1", "topic")
     picking = cherry_pick(replica, *sources)
-    assert [each.source for each in picking.made] == sources[:1]
-    assert picking.made[0].conflicts
-    assert picking.left == (sources[1],)
+    assert [each.source for each in picking.created] == sources[:1]
+    assert picking.created[0].conflicts
+    assert picking.remaining == (sources[1],)
     assert "b" not in files_in(tmp_path)
     resolve(replica, "a")
     commit(replica, {"a": LINES.replace("1", "both")})
-    assert cherry_pick(replica, *picking.left).left == ()
+    assert cherry_pick(replica, *picking.remaining).remaining == ()
     assert files_in(tmp_path) == {"a": LINES.replace("1", "both").encode(), "b": b"b\n"}
 
 

@@ -65,12 +65,12 @@ def test_keeps_authors_and_edits_and_is_one_operation(replica: Replica, here: Pa
     before = commit(replica, {"new": "2\n"}, "two")
     write(here, {"f": text(d="one", g="edit")})
     done = rebase(replica, "main")
-    new = read_commit(replica, done.made[0].oid)
+    new = read_commit(replica, done.created[0].oid)
     assert line(replica) == ["base", "main", "one", "two"]
     assert (new.author, new.authored) == (BOB, old.authored)
     assert new.committer != BOB
     assert (here / "f").read_text() == text(a="main", d="one", g="edit")
-    assert rebase(replica, "main").made == ()
+    assert rebase(replica, "main").created == ()
     undo(replica)
     assert (tip(replica), (here / "f").read_text()) == (before, text(d="one", g="edit"))
 
@@ -86,7 +86,7 @@ def test_an_edit_in_the_way_changes_nothing(replica: Replica, here: Path) -> Non
 def test_skips_what_is_there_already(replica: Replica) -> None:
     same = commit(replica, {"f": text(a="main")})
     done = rebase(replica, "main")
-    assert (done.made, done.skipped, done.tip) == ((), (same,), tip(replica, "main"))
+    assert (done.created, done.skipped, done.tip) == ((), (same,), tip(replica, "main"))
 
 
 def test_builds_on_a_commit_that_is_there_already(replica: Replica, here: Path) -> None:
@@ -102,7 +102,7 @@ def test_later_commits_change_a_conflict_and_ours_is_mine(replica: Replica) -> N
     commit(replica, {"f": text(a="second try")}, "two")
     commit(replica, {"new": "3\n"}, "three")
     done = rebase(replica, "main")
-    assert len(done.made[0].conflicts) == len(done.conflicts) == 1
+    assert len(done.created[0].conflicts) == len(done.conflicts) == 1
     resolve(replica, "f", take="ours")
     assert read_file(replica, commit_worktree(replica, "resolve"), "f").decode() == text(
         a="second try"
@@ -113,7 +113,7 @@ def test_a_later_commit_can_end_a_conflict(replica: Replica, here: Path) -> None
     commit(replica, {"f": text(a="try")})
     commit(replica, {"f": text(d="instead")})
     done = rebase(replica, "main")
-    assert (len(done.made[0].conflicts), done.conflicts) == (1, ())
+    assert (len(done.created[0].conflicts), done.conflicts) == (1, ())
     assert (here / "f").read_text() == text(a="main", d="instead")
 
 
@@ -169,7 +169,7 @@ def test_squash_moves_a_fix_back(replica: Replica, here: Path) -> None:
     before = commit(replica, {"new": "typo\n"}, "fix")
     write(here, {"new": "edit\n"})
     files = files_in(here)
-    first, _ = squash(replica, into="HEAD~2").made
+    first, _ = squash(replica, into="HEAD~2").created
     assert (line(replica), files_in(here)) == (["base", "one", "two"], files)
     assert read_file(replica, first.oid, "new") == b"typo\n"
     assert read_commit(replica, first.oid).author == BOB
@@ -180,10 +180,10 @@ def test_squash_moves_a_fix_back(replica: Replica, here: Path) -> None:
 def test_squash_resolves_a_conflict_of_a_rebase_where_it_began(replica: Replica) -> None:
     commit(replica, {"f": text(a="topic")}, "one")
     commit(replica, {"f": text(a="topic", g="two")}, "two")
-    first, _ = rebase(replica, "main").made
+    first, _ = rebase(replica, "main").created
     resolve(replica, "f")
     commit(replica, {"f": text(a="both", g="two")}, "resolve")
-    one, two = squash(replica, into=first.oid).made
+    one, two = squash(replica, into=first.oid).created
     assert read_file(replica, one.oid, "f").decode() == text(a="both")
     assert [conflicts(replica, picked.oid) for picked in (one, two)] == [(), ()]
 
@@ -192,7 +192,7 @@ def test_squash_keeps_the_files_even_if_it_conflicts(replica: Replica) -> None:
     for name in ("one", "two", "fix"):
         commit(replica, {"f": text(a=name)}, name)
     done = squash(replica, into="HEAD~2")
-    assert (len(done.made[0].conflicts), done.conflicts) == (1, ())
+    assert (len(done.created[0].conflicts), done.conflicts) == (1, ())
     assert line(replica) == ["base", "one", "two"]
     assert read_file(replica, done.tip, "f").decode() == text(a="fix")
 

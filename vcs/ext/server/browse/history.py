@@ -11,7 +11,7 @@ from pyvcs.merge.json.value import Json
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
-from pyvcs.operations.follow import edits_in_the_way
+from pyvcs.operations.follow import blocking_edits
 from pyvcs.queries.log import Step, walk
 from pyvcs.queries.revision import commit_or_tip
 from pyvcs.queries.snapshot import WorktreeSnapshot
@@ -59,7 +59,7 @@ def _worktree(replica: Replica) -> Json:
         "changed": len(snapshot.changes),
         "in_conflict": [*map(path_json, sorted(uncommitted))],
         "behind": refs.is_behind,
-        "in_the_way": [*map(path_json, edits_in_the_way(replica) if refs.is_behind else ())],
+        "in_the_way": [*map(path_json, blocking_edits(replica) if refs.is_behind else ())],
     }
 
 
