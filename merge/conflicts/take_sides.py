@@ -18,9 +18,9 @@ from pyvcs.merge.documents.document import Document, replace_value
 from pyvcs.merge.documents.read_document import parse_document
 from pyvcs.merge.json.address import Addresses, IndexedList, locate
 from pyvcs.merge.json.equality import equal_values, identical_values
-from pyvcs.merge.json.marks import Choice, Mark, take
 from pyvcs.merge.json.merge_json import merge_values
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
+from pyvcs.merge.json.value_conflict import Choice, ValueConflict, take
 from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.sequence.myers import common_prefix, common_suffix
 from pyvcs.merge.text.lines import LF, line_ending
@@ -132,7 +132,7 @@ def content_with_value(document: Document, value: Json, like: Iterable[bytes]) -
 def choice_at(
     addresses: Addresses, place: Place, side: bytes, *, overwrite: bool = False
 ) -> Choice | None:
-    """Return the change that takes a side, for `marks.take`. Returns None if the answer stops."""
+    """Return the change that takes a side, for `take`. Returns None if the answer stops."""
     path, now = addresses.locate(decode_value(place.address))
     if now is ABSENT:
         return None
@@ -140,7 +140,7 @@ def choice_at(
         order = _indices_in(now, side)
         if order is None:
             return None
-        return Mark(path, place.kind, [], (order, order)), order
+        return ValueConflict(path, place.kind, [], (order, order)), order
     chosen = decode_value(side)
     known = place.shown, *place.contents
     is_edited = not any(equal_values(now, decode_value(content)) for content in known)
@@ -152,7 +152,7 @@ def choice_at(
         if merged.conflicts:
             return None
         chosen = merged.value
-    return Mark(path, ConflictKind.VALUE, now, (now, chosen)), chosen
+    return ValueConflict(path, ConflictKind.VALUE, now, (now, chosen)), chosen
 
 
 def order_in(document: SideValue, place: Place, side: bytes) -> list[int] | None:

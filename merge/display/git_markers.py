@@ -15,8 +15,8 @@ from pyvcs.merge.display.narrow_conflicts import narrow
 from pyvcs.merge.display.notebook_markers import is_notebook, notebook_with_markers
 from pyvcs.merge.documents.document import replace_value
 from pyvcs.merge.documents.read_document import parse_document
-from pyvcs.merge.json.marks import Marks
 from pyvcs.merge.json.value import ABSENT
+from pyvcs.merge.json.value_conflict import ValueConflicts
 from pyvcs.merge.result import Chunk
 from pyvcs.merge.text.conflict_markers import Block, Labels, Style, Text, as_block, write_markers
 from pyvcs.merge.text.merge_text import merge_blocks
@@ -46,7 +46,7 @@ class GitMarkers:
         return self.around_blocks(text)
 
     def around_items(
-        self, path: bytes, merged: bytes, marks: Marks, versions: Sequence[bytes]
+        self, path: bytes, merged: bytes, marks: ValueConflicts, versions: Sequence[bytes]
     ) -> bytes | None:
         """Return a merged document with markers at its marks; a notebook stays valid.
 

@@ -14,8 +14,8 @@ from typing import Any, NamedTuple
 
 from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.name_items import name_items
-from pyvcs.merge.json.marks import Mark, Marks, by_step, take
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, members_of
+from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts, by_step, take
 from pyvcs.merge.json.value_rules import NO_RULE
 from pyvcs.merge.sequence.diff3 import diff3
 
@@ -38,11 +38,11 @@ class Narrowed(NamedTuple):
     conflicts: Sequence[Sequence[Span]] | None
 
 
-def narrow(merged: Json, marks: Marks, base: SideValue) -> Narrowed:
+def narrow(merged: Json, marks: ValueConflicts, base: SideValue) -> Narrowed:
     """Return the sides of a merged value. `base` is its real base.
 
-    >>> from pyvcs.merge.json.marks import ConflictKind
-    >>> order = Mark((), ConflictKind.ORDER, [], ([1], [2]))
+    >>> from pyvcs.merge.json.value_conflict import ConflictKind
+    >>> order = ValueConflict((), ConflictKind.ORDER, [], ([1], [2]))
     >>> narrow(["a", "b", "c"], (order,), ["a"]).values
     [['a'], ['a', 'b'], ['a', 'c']]
     """
@@ -63,7 +63,7 @@ def narrow(merged: Json, marks: Marks, base: SideValue) -> Narrowed:
     return _joined(merged, members, orders, reordered)
 
 
-def _choices(marks: Sequence[Mark]) -> list[list[tuple[Mark, Any]]]:
+def _choices(marks: Sequence[ValueConflict]) -> list[list[tuple[ValueConflict, Any]]]:
     """Return the answers that take base, those that take ours, and those that take theirs."""
     return [[(mark, (mark.base, *mark.sides)[n]) for mark in marks] for n in range(3)]
 
@@ -78,7 +78,9 @@ def _in_base(merged: dict[str, Json] | list[Json], base: SideValue) -> list[Side
     return [by_name.get(name, ABSENT) for name in found.names[1]]
 
 
-def _order(choices: Sequence[tuple[Mark, Any]], olds: Sequence[SideValue]) -> list[int | None]:
+def _order(
+    choices: Sequence[tuple[ValueConflict, Any]], olds: Sequence[SideValue]
+) -> list[int | None]:
     """Return the indices of the members in one side's order; None for those it doesn't have."""
     others = {n for mark, side in choices for n in mark.items - set(side)}
     order: Any = take([*range(len(olds))], choices)

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
-from pyvcs.merge.json.marks import take
 from pyvcs.merge.json.merge_json import merge_json, merge_values
+from pyvcs.merge.json.value_conflict import take
 from pyvcs.merge.sequence.diff3 import diff3
 
 Lists = Sequence[list[Any]]
@@ -30,8 +30,10 @@ def outcome_of(lists: Lists) -> Outcome:
     final = merge_json(base=base, ours=ours, theirs=theirs) if merged.conflicts else merged
     if not final.conflicts:
         return Outcome(True, final.value, final.value, final.value)
-    with_ours = take(merged.value, [(mark, mark.sides[0]) for mark in merged.conflicts])
-    with_theirs = take(merged.value, [(mark, mark.sides[1]) for mark in merged.conflicts])
+    with_ours = take(merged.value, [(conflict, conflict.sides[0]) for conflict in merged.conflicts])
+    with_theirs = take(
+        merged.value, [(conflict, conflict.sides[1]) for conflict in merged.conflicts]
+    )
     return Outcome(False, merged.value, with_ours, with_theirs)
 
 

@@ -15,7 +15,7 @@ from functools import partial
 from pyvcs.errors import InvalidConfig, InvalidRules
 from pyvcs.merge.driver import merge_versions
 from pyvcs.merge.file_format import RULES_PATH
-from pyvcs.merge.json.marks import Mark, Marks
+from pyvcs.merge.json.value_conflict import ValueConflict, ValueConflicts
 from pyvcs.merge.json.value_rules import FileRules
 from pyvcs.merge.merged_file import FileConflict, MergedFile, MergedVersion
 from pyvcs.merge.result import TEXT_KINDS, ConflictKind
@@ -93,9 +93,9 @@ def merge_for_git(
     if merged.format == "binary":
         return MergedForGit(None, merged, errors)
     markers = GitMarkers(_labels(labels), style or conflict_style(top), marker_size)
-    if done.marks:
-        marks = tuple(_after_accepting(done.marks, merged.conflicts, accepted))
-        if content := markers.around_items(name, merged.content, marks, versions):
+    if done.value_conflicts:
+        value_conflicts = tuple(_after_accepting(done.value_conflicts, merged.conflicts, accepted))
+        if content := markers.around_items(name, merged.content, value_conflicts, versions):
             return MergedForGit(content, rest, errors, accepted)
     # Only the original lines can show the conflicts, so all stay open.
     if merged.conflicts[0].kind in TEXT_KINDS:
@@ -114,15 +114,17 @@ def _merge(
 
 
 def _after_accepting(
-    marks: Marks, conflicts: Sequence[FileConflict], accepted: Sequence[FileConflict]
-) -> Iterator[Mark]:
-    """Yield the marks of some conflicts. All sides of an accepted one are its suggestion."""
-    for mark, conflict in zip(marks, conflicts, strict=True):
+    value_conflicts: ValueConflicts,
+    conflicts: Sequence[FileConflict],
+    accepted: Sequence[FileConflict],
+) -> Iterator[ValueConflict]:
+    """Yield the conflicts to show. All sides of an accepted one are its suggestion."""
+    for value_conflict, conflict in zip(value_conflicts, conflicts, strict=True):
         if conflict.suggestion is None or conflict not in accepted:
-            yield mark
-        elif not mark.is_order:  # its list already shows the suggestion
+            yield value_conflict
+        elif not value_conflict.is_order:  # its list already shows the suggestion
             side = conflict.suggestion.value
-            yield mark._replace(base=side, sides=(side, side))
+            yield value_conflict._replace(base=side, sides=(side, side))
 
 
 def _accepted_names(top: str) -> tuple[frozenset[str], tuple[str, ...]]:

@@ -15,9 +15,9 @@ from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.merge.conflicts.take_sides import choice_at
 from pyvcs.merge.conflicts.value_places import decode_value
 from pyvcs.merge.json.address import Addresses
-from pyvcs.merge.json.marks import take
 from pyvcs.merge.json.pointer import resolve_pointer
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
+from pyvcs.merge.json.value_conflict import take
 from pyvcs.merge.result import ConflictKind, Suggestion
 from pyvcs.merge.tree.directory_cache import folder_of
 from pyvcs.operations.commit_answer import conflict_id

@@ -1,4 +1,4 @@
-"""Marks: the conflicts that a merge of values has found.
+"""ValueConflicts: the conflicts that a merge of values has found.
 
 The value itself stays plain JSON, and shows one side of each conflict. There are three kinds:
 
@@ -19,7 +19,7 @@ from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.result import ConflictKind
 
 
-class Mark(NamedTuple):
+class ValueConflict(NamedTuple):
     """A conflict. `path` has the keys and indices that lead to it, all as strings.
 
     `sides` are the values of ours and theirs. A version without a value there has ABSENT.
@@ -51,38 +51,38 @@ class Mark(NamedTuple):
         return {index for side in self.sides for index in side}
 
 
-Marks: TypeAlias = tuple[Mark, ...]
-Choice: TypeAlias = tuple[Mark, Any]
+ValueConflicts: TypeAlias = tuple[ValueConflict, ...]
+Choice: TypeAlias = tuple[ValueConflict, Any]
 """A mark, and the side to take."""
 
 
-def by_step(marks: Iterable[Mark]) -> dict[str, Marks]:
+def by_step(marks: Iterable[ValueConflict]) -> dict[str, ValueConflicts]:
     """Return the marks inside the members or items of a container, by key or index."""
-    found: dict[str, list[Mark]] = {}
+    found: dict[str, list[ValueConflict]] = {}
     for mark in marks:
         if mark.path:
             found.setdefault(mark.path[0], []).append(mark._replace(path=mark.path[1:]))
     return {step: tuple(inner) for step, inner in found.items()}
 
 
-def below(path: Sequence[str | int], marks: Iterable[Mark]) -> Marks:
+def below(path: Sequence[str | int], marks: Iterable[ValueConflict]) -> ValueConflicts:
     """Return the marks of a value as those of the document that has the value at `path`."""
     steps = tuple(map(str, path))
     return tuple(mark._replace(path=steps + mark.path) for mark in marks)
 
 
-def inside(path: Sequence[str | int], marks: Iterable[Mark]) -> Marks:
+def inside(path: Sequence[str | int], marks: Iterable[ValueConflict]) -> ValueConflicts:
     """Return the marks of the value at `path`, from those of the document."""
     steps, depth = tuple(map(str, path)), len(path)
     return tuple(m._replace(path=m.path[depth:]) for m in marks if m.path[:depth] == steps)
 
 
-def shown_at(document: Json, mark: Mark) -> SideValue:
+def shown_at(document: Json, mark: ValueConflict) -> SideValue:
     """Return the value that a document shows for a mark, or ABSENT."""
     return resolve_pointer(document, join_pointer(mark.path))
 
 
-def value_of(side: Any, mark: Mark, document: Json) -> Any:
+def value_of(side: Any, mark: ValueConflict, document: Json) -> Any:
     """Return the value of a side: for an order, its items instead of their indices."""
     shown = shown_at(document, mark) if mark.is_order else None
     return [shown[n] for n in side] if isinstance(shown, list) else side
@@ -104,7 +104,7 @@ def take(value: Json, choices: Sequence[Choice]) -> SideValue:
     An answer to a conflict of order only permutes its items. Any other answer replaces the value,
     and then the answers inside that value don't count.
 
-    >>> order = Mark((), ConflictKind.ORDER, [], ([0], [2]))
+    >>> order = ValueConflict((), ConflictKind.ORDER, [], ([0], [2]))
     >>> take(["a", "x", "b"], [(order, order.sides[1])])
     ['b', 'x', 'a']
     """
