@@ -53,7 +53,7 @@ def json_value(path: bytes, content: bytes) -> Any:
     try:
         return with_plain_numbers(parse_document(path, content).value)
     except NotJson as error:
-        raise NotJson(f"{display(path)} is not JSON: {error}") from None
+        raise NotJson(f"cannot read {display(path)}: {error}") from None
 
 
 def json_file(path: bytes, value: Json, old: bytes | None = None) -> bytes:

@@ -65,4 +65,4 @@ async def read_json(request: Request) -> Json:
     try:
         return parse_json(body.getvalue()).value
     except NotJson as error:
-        raise Usage(f"the request is not JSON: {error}") from None
+        raise Usage(f"cannot read the request: {error}") from None
