@@ -186,7 +186,7 @@ def _indented(
         levels = sum(margin.count(old) for margin in _MARGIN.findall(text))
         check_size(len(text) + levels * (len(new) - len(old)))
         text = _MARGIN.sub(lambda margin: margin[0].replace(old, new), text)
-    elif own.indent != style.indent and form.name == "json" and not form.marks(text):
+    elif own.indent != style.indent and form.name == "json" and not form.trivia(text):
         # one of them is on a single line
         plain = replace(style, newline="\n", ending=own.ending, bom=False)
         text = dump_document(value, plain).decode()

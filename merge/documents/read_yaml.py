@@ -274,7 +274,7 @@ def _scalar(event: Event) -> Json:
     return _PLAIN[value] if value in _PLAIN else number_or_text(value)
 
 
-def _yaml_marks(text: str) -> Counter[str]:
+def _yaml_trivia(text: str) -> Counter[str]:
     """Count comments, anchors and tags, which values don't contain."""
     return Counter(mark.rstrip(" \t") for mark in _MARK.findall(text))
 
@@ -308,4 +308,4 @@ def _reads_as(text: str, value: Json) -> bool:
         return False
 
 
-YAML = node_format("yaml", read_yaml, _yaml_marks, _format_yaml_value, _check_directives)
+YAML = node_format("yaml", read_yaml, _yaml_trivia, _format_yaml_value, _check_directives)

@@ -12,7 +12,7 @@ Idea.        Match base with ours, and base with theirs. A chunk that both match
 
 Invariant.   The chunks so far add up to a prefix of base, of ours and of theirs.
 Cost.        Two matchings, and a walk over their runs.
-Result.      A Merged. Swapping ours and theirs swaps them in the result, too.
+Result.      A MergedSequence. Swapping ours and theirs swaps them in the result, too.
 Source.      Khanna, Kunal, Pierce, A Formal Investigation of Diff3, FSTTCS 2007.
 Not handled. Moves: an element that moved is a deletion in one place and an insertion in another.
 """
@@ -22,7 +22,7 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from typing import TypeAlias, TypeVar
 
-from pyvcs.merge.result import Chunk, ChunkKind, Merged
+from pyvcs.merge.result import Chunk, ChunkKind, MergedSequence
 from pyvcs.merge.sequence.matching import interned, matched_runs
 from pyvcs.merge.sequence.myers import Run
 
@@ -31,7 +31,7 @@ T = TypeVar("T", bound=Hashable)
 Matcher: TypeAlias = Callable[[list[int], list[int]], list[Run]]
 
 
-def diff3(*, base: Sequence[T], ours: Sequence[T], theirs: Sequence[T]) -> Merged[T]:
+def diff3(*, base: Sequence[T], ours: Sequence[T], theirs: Sequence[T]) -> MergedSequence[T]:
     """Merge two sequences that both come from `base`.
 
     Items must be hashable. The result has `conflicts`, or else the merged items in `result`.
@@ -40,10 +40,10 @@ def diff3(*, base: Sequence[T], ours: Sequence[T], theirs: Sequence[T]) -> Merge
     >>> "".join(merged.result)
     'aBcdE'
     """
-    return Merged(tuple(_chunks(base, ours, theirs, _match_from_side)))
+    return MergedSequence(tuple(_chunks(base, ours, theirs, _match_from_side)))
 
 
-def diff3_as_git(*, base: Sequence[T], ours: Sequence[T], theirs: Sequence[T]) -> Merged[T]:
+def diff3_as_git(*, base: Sequence[T], ours: Sequence[T], theirs: Sequence[T]) -> MergedSequence[T]:
     """Merge like `diff3`, but resolve ties between equally good matchings as git does.
 
     If two blocks of equal length changed places, git keeps the second one in place, and the paper's
@@ -52,7 +52,7 @@ def diff3_as_git(*, base: Sequence[T], ours: Sequence[T], theirs: Sequence[T]) -
     >>> "".join(diff3_as_git(base="12abc", ours="abc12", theirs="12abc").result)
     'abc12'
     """
-    return Merged(tuple(_chunks(base, ours, theirs, matched_runs)))
+    return MergedSequence(tuple(_chunks(base, ours, theirs, matched_runs)))
 
 
 def _chunks(

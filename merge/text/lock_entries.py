@@ -19,7 +19,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain
 from typing import TypeAlias
 
-from pyvcs.merge.result import Chunk, ChunkKind, Merged
+from pyvcs.merge.result import Chunk, ChunkKind, MergedSequence
 from pyvcs.merge.sequence.diff3 import diff3, diff3_as_git
 from pyvcs.merge.text.lines import LF, line_ending, split_lines
 from pyvcs.merge.text.merge_text import resolve_conflicts
@@ -39,7 +39,7 @@ _Parts: TypeAlias = Sequence[bytes]
 """The entries, names or lines of one version."""
 
 
-def merge_lock_entries(*, base: _Parts, ours: _Parts, theirs: _Parts) -> Merged[bytes]:
+def merge_lock_entries(*, base: _Parts, ours: _Parts, theirs: _Parts) -> MergedSequence[bytes]:
     r"""Merge the lines of a lock file by its entries; `merge_blocks` takes this instead of diff3.
 
     A file merges by lines if it has no base, or irregular line endings.
@@ -55,7 +55,7 @@ def merge_lock_entries(*, base: _Parts, ours: _Parts, theirs: _Parts) -> Merged[
     heads, entries, tails = zip(*(_split(blank + text) for text in texts), strict=True)
     packages = chain.from_iterable(map(_merge_package, _by_name(entries, _package_name)))
     chunks = chain(_by_lines(*heads), packages, _by_lines(*tails))
-    return Merged(tuple(_without_first_line(chunks)))
+    return MergedSequence(tuple(_without_first_line(chunks)))
 
 
 def _split(text: bytes) -> tuple[bytes, list[bytes], bytes]:
@@ -142,7 +142,7 @@ def _merge_family(family: Chunk[bytes]) -> _Parts | None:
         return family.result
     if not _keeps_pins(family):
         return None
-    lines = Merged(_by_lines(*family.base, *family.ours, *family.theirs))
+    lines = MergedSequence(_by_lines(*family.base, *family.ours, *family.theirs))
     return [b"".join(lines.result)] if lines.is_clean else None
 
 
@@ -169,7 +169,7 @@ def _merge_dependencies(*sides: list[bytes]) -> list[bytes] | None:
     names = {line: found[1] for line in chain(*sides) if (found := _DEPENDENCY.match(line))}
     if any(line not in names for line in chain(*sides)):
         return None
-    merged = Merged(tuple(_by_name(sides, names.__getitem__)))
+    merged = MergedSequence(tuple(_by_name(sides, names.__getitem__)))
     return [*merged.result] if merged.is_clean else None
 
 

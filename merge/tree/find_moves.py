@@ -16,7 +16,7 @@ from pyvcs.merge.conflicts.names import parse_conflict_name, path_before_aside
 from pyvcs.merge.tree.directory_cache import DirectoryCache, Entries, entries_of, file_of, is_folder
 from pyvcs.merge.tree.renamed_folders import following_files
 from pyvcs.merge.tree.renames_of_side import MAX_CHANGED, renames_of_side
-from pyvcs.merge.tree.side import Objects, Side
+from pyvcs.merge.tree.side import MergeStore, TreeSide
 from pyvcs.objects.tree import is_too_deep
 
 
@@ -29,12 +29,12 @@ class Moves(NamedTuple):
 
 
 def find_moves(
-    objects: Objects,
+    objects: MergeStore,
     folders: DirectoryCache,
     *,
-    base: Side,
-    ours: Side,
-    theirs: Side,
+    base: TreeSide,
+    ours: TreeSide,
+    theirs: TreeSide,
     also_changed: Collection[bytes],
 ) -> tuple[Moves, Moves]:
     """Return the moves of ours and of theirs. The files in `also_changed` count as edited."""
@@ -62,7 +62,7 @@ class _Deletions:
     The other side changed these `files`, and added files to these `folders`.
     """
 
-    def __init__(self, cache: DirectoryCache, side: Side) -> None:
+    def __init__(self, cache: DirectoryCache, side: TreeSide) -> None:
         self._cache = cache
         self.side = side
         self.root = entries_of(side.tree)

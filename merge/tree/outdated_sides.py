@@ -16,14 +16,14 @@ from pyvcs.merge.conflicts.conflict_file import load_conflict_file
 from pyvcs.merge.conflicts.find_files import find_conflict_files
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.merge.tree.new_conflicts import NewConflicts
-from pyvcs.merge.tree.side import Objects
+from pyvcs.merge.tree.side import MergeStore
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File, apply_changes
 
 
 def without_outdated(
-    objects: Objects, new: NewConflicts, subjects: Collection[bytes], *, base: Oid, merged: Oid
+    objects: MergeStore, new: NewConflicts, subjects: Collection[bytes], *, base: Oid, merged: Oid
 ) -> Oid:
     """Return the merged tree without the conflicts that the `new` ones replace.
 

@@ -26,19 +26,19 @@ BASE, OURS, THEIRS = range(3)
 """The sides as indices into (base, ours, theirs)."""
 
 
-class Version(NamedTuple):
+class FileVersion(NamedTuple):
     """A file on one side, with its path there."""
 
     path: bytes
     entry: TreeEntry
 
 
-class Versions(NamedTuple):
+class FileVersions(NamedTuple):
     """The three versions of one file."""
 
-    base: Version | None = None
-    ours: Version | None = None
-    theirs: Version | None = None
+    base: FileVersion | None = None
+    ours: FileVersion | None = None
+    theirs: FileVersion | None = None
 
 
 class Claim(NamedTuple):
@@ -59,17 +59,17 @@ class RenamePlan:
     def __init__(self, folders: DirectoryCache, roots: Sequence[Entries]) -> None:
         self._folders = folders
         self._roots = roots
-        self.placed: dict[bytes, Versions] = {}
+        self.placed: dict[bytes, FileVersions] = {}
         self.names: dict[bytes, set[bytes]] = {}
         self.claims: dict[bytes, Claim] = {}
         self.moved: tuple[dict[bytes, bytes], ...] = ({}, {}, {})
 
-    def versions_at(self, path: bytes) -> Versions:
+    def versions_at(self, path: bytes) -> FileVersions:
         """Return the versions to merge at a path."""
         if path in self.placed:
             return self.placed[path]
         entries = [self._folders.file_at(root, path) for root in self._roots]
-        return Versions(*(Version(path, entry) if entry else None for entry in entries))
+        return FileVersions(*(FileVersion(path, entry) if entry else None for entry in entries))
 
     def new_path(self, side: int, path: bytes) -> bytes:
         """Return where the file that a side has at `path` is placed."""
@@ -91,7 +91,9 @@ class RenamePlan:
             if following[side][old] == old or parse_conflict_name(old):
                 continue
             if version := self._take(side, old):
-                files.append(Versions(ours=version) if side == OURS else Versions(theirs=version))
+                files.append(
+                    FileVersions(ours=version) if side == OURS else FileVersions(theirs=version)
+                )
         for file in files:
             self._put_down(file, following, conflicts)
 
@@ -108,13 +110,15 @@ class RenamePlan:
         """Give the base of the file at a path another content."""
         base = self.versions_at(path).base
         assert base is not None
-        self._set(BASE, path, Version(base.path, base.entry._replace(oid=blob)))
+        self._set(BASE, path, FileVersion(base.path, base.entry._replace(oid=blob)))
 
-    def _take_renamed(self, old: bytes, *, ours: bytes | None, theirs: bytes | None) -> Versions:
+    def _take_renamed(
+        self, old: bytes, *, ours: bytes | None, theirs: bytes | None
+    ) -> FileVersions:
         """Take the versions of a file from their paths, given the new path on each side, if any."""
         base = self._take(BASE, old)
 
-        def take(side: int, new: bytes | None) -> Version | None:
+        def take(side: int, new: bytes | None) -> FileVersion | None:
             if new is not None:
                 return self._take(side, new)
             stayed = self.versions_at(old)[side]
@@ -123,11 +127,11 @@ class RenamePlan:
                 return self._take(side, ours or theirs or old)
             return self._take(side, old)
 
-        return Versions(base, take(OURS, ours), take(THEIRS, theirs))
+        return FileVersions(base, take(OURS, ours), take(THEIRS, theirs))
 
     def _put_down(
         self,
-        file: Versions,
+        file: FileVersions,
         following: Mapping[int, Mapping[bytes, bytes]],
         conflicts: NewConflicts,
     ) -> None:
@@ -161,7 +165,7 @@ class RenamePlan:
                 shown=claim.path,
             )
 
-    def _note_move(self, file: Versions, path: bytes) -> None:
+    def _note_move(self, file: FileVersions, path: bytes) -> None:
         for side, version in enumerate(file):
             if version and version.path != path:
                 self.moved[side][version.path] = path
@@ -169,17 +173,17 @@ class RenamePlan:
             if file.base and not self._folders.entry_at(self._roots[side], file.base.path):
                 self.moved[side][file.base.path] = path
 
-    def _take(self, side: int, path: bytes) -> Version | None:
+    def _take(self, side: int, path: bytes) -> FileVersion | None:
         version = self.versions_at(path)[side]
         self._set(side, path, None)
         return version
 
-    def _set(self, side: int, path: bytes, version: Version | None) -> None:
+    def _set(self, side: int, path: bytes, version: FileVersion | None) -> None:
         versions = list(self.versions_at(path))
         versions[side] = version
-        self._place(path, Versions(*versions))
+        self._place(path, FileVersions(*versions))
 
-    def _place(self, path: bytes, versions: Versions) -> None:
+    def _place(self, path: bytes, versions: FileVersions) -> None:
         self.placed[path] = versions
         for folder in folders_above(path):
             self.names.setdefault(folder, set()).add(base_name(path))

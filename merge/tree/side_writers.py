@@ -11,7 +11,7 @@ from collections.abc import Collection
 from functools import lru_cache
 
 from pyvcs.merge.conflicts.labels import commits_named, writer_label
-from pyvcs.merge.tree.side import MAX_MERGE_BYTES, Objects
+from pyvcs.merge.tree.side import MAX_MERGE_BYTES, MergeStore
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import entry_at, file_at
 
@@ -21,7 +21,7 @@ MAX_CACHED_VERSIONS = 64
 class SideWriters:
     """Labels the sides in one merge. `heads` are the ids of a side's commits, joined by `+`."""
 
-    def __init__(self, objects: Objects) -> None:
+    def __init__(self, objects: MergeStore) -> None:
         self._objects = objects
         self._cached_counts = lru_cache(MAX_CACHED_VERSIONS)(self._line_counts)
 

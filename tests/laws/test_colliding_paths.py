@@ -14,7 +14,7 @@ from people import commit, files_in, new_repository, root_of
 
 from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.merge.tree.merge_trees import merge_trees
-from pyvcs.merge.tree.side import Side
+from pyvcs.merge.tree.side import TreeSide
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import switch
 from pyvcs.operations.merge import merge
@@ -28,7 +28,7 @@ def missing(wanted: Iterable[str], text: str) -> set[str]:
 
 def merge_both_ways(drawing: Drawing, *trees: Oid) -> Oid:
     """Merge base, ours and theirs; check that the sides can swap, and all conflicts are listed."""
-    base, ours, theirs = (Side(drawing.objects.tree(tree), tree.short()) for tree in trees)
+    base, ours, theirs = (TreeSide(drawing.objects.tree(tree), tree.short()) for tree in trees)
     merged = merge_trees(drawing.objects, base=base, ours=ours, theirs=theirs)
     assert merged == merge_trees(drawing.objects, base=base, ours=theirs, theirs=ours)
     assert set(merged.new_conflict_files) <= {

@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.merge.tree.merge_trees import merge_trees
-from pyvcs.merge.tree.side import MAX_MERGE_BYTES, Side
+from pyvcs.merge.tree.side import MAX_MERGE_BYTES, TreeSide
 from pyvcs.merge.virtual_bases import side_of
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.draft import Draft
@@ -56,11 +56,11 @@ def merge_conflicting_edits(
                 return None
             on_disk[change.path] = change.found.mode, put_file(draft, draft, content)
             edits[change.path] = change.found.mode, put_file(draft, draft, unmarked)
-    base = side_of(draft, cache.commit) if cache.commit else Side(Tree(), "nothing")
+    base = side_of(draft, cache.commit) if cache.commit else TreeSide(Tree(), "nothing")
     base_tree = apply_changes(draft, draft, draft.put(base.tree), held_versions(draft, cache.held))
     base = replace(base, tree=draft.tree(base_tree))
     our_tree = apply_changes(draft, draft, base_tree, edits)
-    ours = Side(draft.tree(our_tree), label)
+    ours = TreeSide(draft.tree(our_tree), label)
     merged = merge_trees(draft, base=base, ours=ours, theirs=side_of(draft, to))
     if draft.missed:
         return None

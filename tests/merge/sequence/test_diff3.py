@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import pytest
 
-from pyvcs.merge.result import Chunk, ChunkKind, Merged
+from pyvcs.merge.result import Chunk, ChunkKind, MergedSequence
 from pyvcs.merge.sequence.diff3 import diff3
 
 STABLE, OURS, THEIRS, BOTH, CONFLICT = ChunkKind
 
 
-def drawn(merged: Merged[str]) -> str:
+def drawn(merged: MergedSequence[str]) -> str:
     """Chunks as text: stable ones as they are, changes in brackets as base>ours|theirs."""
     return "".join(
         "".join(chunk.base)

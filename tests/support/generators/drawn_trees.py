@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from pyvcs.conflicts.open_conflicts import conflicts_in_tree
 from pyvcs.merge.conflicts.conflict import Conflict
 from pyvcs.merge.tree.merge_trees import MergedTree, merge_trees
-from pyvcs.merge.tree.side import Side
+from pyvcs.merge.tree.side import TreeSide
 from pyvcs.objects.backends.memory import MemoryBackend
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
@@ -33,9 +33,9 @@ class Drawing:
             changes[path.encode()] = (mode, self.objects.put(content.encode()))
         return apply_changes(self.objects, self.objects, None, changes)
 
-    def side(self, files: Files, label: str) -> Side:
+    def side(self, files: Files, label: str) -> TreeSide:
         """One side of a merge."""
-        return Side(self.objects.tree(self.tree(files)), label)
+        return TreeSide(self.objects.tree(self.tree(files)), label)
 
     def merge(self, base: Files, ours: Files, theirs: Files) -> MergedTree:
         """The merge of two trees over a base."""
