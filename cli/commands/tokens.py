@@ -36,8 +36,8 @@ def token_command(session: Session, as_json: bool) -> None:
         write_json([_token_shape(token) for token in tokens])
         return
     for token in tokens:
-        moves = " ".join(token.rights.move) or "nothing"
-        write(f"{token.name}\tmoves {moves}{_expiry_column(token)}")
+        patterns = " ".join(token.rights.move) or "nothing"
+        write(f"{token.name}\twrites {patterns}{_expiry_column(token)}")
 
 
 def _expiry_column(token: Token) -> str:
@@ -51,7 +51,8 @@ def _expiry_column(token: Token) -> str:
 @token_command.command("add")
 @click.argument("name")
 @click.option(
-    "--move",
+    "--write",
+    "patterns",
     multiple=True,
     metavar="PATTERN",
     help="Branches that it may change (default: all).",
@@ -62,7 +63,7 @@ def _expiry_column(token: Token) -> str:
 def add_command(
     session: Session,
     name: str,
-    move: tuple[str, ...],
+    patterns: tuple[str, ...],
     read_only: bool,
     days: int | None,
 ) -> None:
@@ -73,13 +74,13 @@ def add_command(
 
     \b
     Example:
-      pyvcs token add laptop --move 'topic/*' --days 90
+      pyvcs token add laptop --write 'topic/*' --days 90
     """
-    if read_only and move:
-        raise Usage("use either --read-only or --move")
-    if not move and not read_only:
-        move = ("*",)
-    write(add_token(session.replica, name, move=move, days=days))
+    if read_only and patterns:
+        raise Usage("use either --read-only or --write")
+    if not patterns and not read_only:
+        patterns = ("*",)
+    write(add_token(session.replica, name, move=patterns, days=days))
     info("Copy the secret now: pyvcs doesn't show it again. On the client, set PYVCS_TOKEN to it,")
     info("or run `pyvcs config remote.NAME.token TOKEN`.")
 

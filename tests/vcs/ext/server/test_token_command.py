@@ -11,7 +11,7 @@ from terminal import Terminal
 
 @pytest.mark.parametrize(
     ("options", "move"),
-    [([], ["*"]), (["--read-only"], []), (["--move", "boats/*"], ["boats/*"])],
+    [([], ["*"]), (["--read-only"], []), (["--write", "boats/*"], ["boats/*"])],
 )
 def test_options_say_which_branches_a_token_may_move(
     tmp_path: Path, options: list[str], move: list[str]

@@ -122,7 +122,7 @@ def test_a_token_that_is_revoked_is_of_no_use(
     at_server = Terminal(root_of(there))
     token = at_server.run("token", "add", "boat").out.strip()
     sync(here, url, token=token)
-    assert at_server.run("token").out == "boat\tmoves *\n"
+    assert at_server.run("token").out == "boat\twrites *\n"
     at_server.run("token", "revoke", "boat")
     with pytest.raises(Refused, match="unknown, revoked or expired"):
         sync(here, url, token=token)
