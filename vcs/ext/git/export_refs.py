@@ -8,9 +8,10 @@ from dataclasses import dataclass
 
 from pyvcs.errors import NotFound, Refused
 from pyvcs.ext.git.export_commits import CommitExport, exporting
-from pyvcs.ext.git.git_objects import HEADS, TAGS, Sha
+from pyvcs.ext.git.git_objects import Sha
 from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.oid import Oid
+from pyvcs.refs.names import HEADS, TAGS
 from pyvcs.refs.ref import ERASED_BRANCH, Refs
 from pyvcs.replica import Replica
 

@@ -11,9 +11,6 @@ from pyvcs.errors import InvalidObject
 from pyvcs.objects.commit import Identity, Timestamp
 from pyvcs.objects.partial_decode import PIECE_ENTRIES
 
-HEADS = "refs/heads/"
-TAGS = "refs/tags/"
-
 Sha: TypeAlias = str
 """The hash of a git object: 40 hex digits."""
 

@@ -19,8 +19,6 @@ from pyvcs.ext.git.git_commits import (
 )
 from pyvcs.ext.git.git_ids import GitIds
 from pyvcs.ext.git.git_objects import (
-    HEADS,
-    TAGS,
     GitCommit,
     Sha,
     message_of,
@@ -34,6 +32,7 @@ from pyvcs.objects.commit import CommitFacts, Tag
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.refs.names import HEADS, TAGS
 from pyvcs.refs.ref import check_ref_name
 from pyvcs.replica import Replica
 

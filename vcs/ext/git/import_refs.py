@@ -7,11 +7,12 @@ from dataclasses import dataclass, replace
 
 from pyvcs.errors import NotFound, Refused
 from pyvcs.ext.git.git_ids import GitIds, index_packs
-from pyvcs.ext.git.git_objects import HEADS, TAGS, Sha
+from pyvcs.ext.git.git_objects import Sha
 from pyvcs.ext.git.import_commits import importing
 from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.heads import rewritten
+from pyvcs.refs.names import HEADS, TAGS
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.sync.transfer.merge_refs import are_related, unrelated
