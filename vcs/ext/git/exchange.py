@@ -57,7 +57,7 @@ def _import(
 ) -> Imported:
     with replica.ref_store.one_command():
         imported = import_git(replica, git, branches=branches, allow_unrelated=allow_unrelated)
-        return replace(imported, in_the_way=update_worktree(replica).blocking)
+        return replace(imported, blocking=update_worktree(replica).blocking)
 
 
 def import_from_git(

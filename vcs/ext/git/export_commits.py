@@ -9,11 +9,11 @@ from tempfile import TemporaryFile
 
 from pyvcs.errors import ContentAbsent, Corrupt, InvalidObject
 from pyvcs.ext.git.git_commits import (
-    Change,
-    oddities,
+    MergedParent,
     sha_of,
     to_git,
     tree_in_both,
+    tree_overrides,
 )
 from pyvcs.ext.git.git_ids import GitIds
 from pyvcs.ext.git.git_objects import (
@@ -28,7 +28,7 @@ from pyvcs.ext.git.git_pack import PackStream
 from pyvcs.ext.git.git_trees import (
     GIT_MODES,
     Converted,
-    Oddity,
+    TreeOverride,
     TreePair,
     add_to_cache,
     is_link,
@@ -88,10 +88,10 @@ class CommitExport:
     new: set[Oid] = field(default_factory=set)
     """Commits that git did not have."""
     _pairs: dict[Oid, TreePair] = field(default_factory=dict)
-    _trees: dict[tuple[Oid, tuple[Oddity, ...]], bytes] = field(default_factory=dict)
+    _trees: dict[tuple[Oid, tuple[TreeOverride, ...]], bytes] = field(default_factory=dict)
     _blobs: dict[Oid, bytes] = field(default_factory=dict)
-    _pieces: dict[tuple[bytes, tuple[Oddity, ...]], Converted] = field(default_factory=dict)
-    _links: dict[Oid, tuple[Oddity, ...]] = field(default_factory=dict)
+    _pieces: dict[tuple[bytes, tuple[TreeOverride, ...]], Converted] = field(default_factory=dict)
+    _links: dict[Oid, tuple[TreeOverride, ...]] = field(default_factory=dict)
 
     def commit(self, oid: Oid) -> None:
         """Export a commit, unless git has it. Its parents must be exported already."""
@@ -101,9 +101,9 @@ class CommitExport:
         self._links[oid] = self._submodules(commit)
         if sha is None or sha not in self.there:
             parents = [self.sha(parent) for parent in commit.parents]
-            odd = oddities(commit) or self._links[oid]
+            overrides = tree_overrides(commit) or self._links[oid]
             try:
-                tree = self._tree(commit.tree, odd, self._tree_before(commit)).hex()
+                tree = self._tree(commit.tree, overrides, self._tree_before(commit)).hex()
             except RecursionError:
                 raise InvalidObject(
                     f"the commit {oid} has folders that are nested more than {MAX_DEPTH} deep",
@@ -145,29 +145,33 @@ class CommitExport:
         first = commit.parents[:1]
         return self._in_both(first[0]) if first and first[0] not in self.new else None
 
-    def _links_of(self, oid: Oid) -> tuple[Oddity, ...]:
+    def _links_of(self, oid: Oid) -> tuple[TreeOverride, ...]:
         """Return the submodules in a commit that git already has."""
         if oid not in self._links:
-            self._links[oid] = _links_in(self._in_both(oid).odd)
+            self._links[oid] = _links_in(self._in_both(oid).overrides)
         return self._links[oid]
 
-    def _submodules(self, commit: Commit) -> tuple[Oddity, ...]:
+    def _submodules(self, commit: Commit) -> tuple[TreeOverride, ...]:
         """Return the submodules in a commit: those from git, or those of its parents."""
         if sha_of(commit) is not None:
-            return _links_in(oddities(commit))
+            return _links_in(tree_overrides(commit))
         store = self.replica.store
-        links = {odd.path: odd for parent in commit.parents for odd in self._links_of(parent)}
+        links = {
+            overrides.path: overrides
+            for parent in commit.parents
+            for overrides in self._links_of(parent)
+        }
         return tuple(
-            Oddity(path, GITLINK)
+            TreeOverride(path, GITLINK)
             for path in sorted(links)
             if (entry := entry_at(store, commit.tree, path)) is not None
             and entry.mode is Mode.FILE
             and is_link(real_content(store, entry.oid))
         )
 
-    def _merged(self, commit: Commit) -> list[Change]:
+    def _merged(self, commit: Commit) -> list[MergedParent]:
         store = self.replica.store
-        return [Change.of(store.commit(oid)) for oid in commit.parents if commit.is_canonical]
+        return [MergedParent.of(store.commit(oid)) for oid in commit.parents if commit.is_canonical]
 
     def refs(self, refs: Mapping[str, Oid], haves: Collection[Oid] = ()) -> dict[str, Sha]:
         """Export the commits and tags that refs point to; return their hashes by the same names.
@@ -215,13 +219,17 @@ class CommitExport:
         return target if self.replica.store.kind(target) is Kind.COMMIT else None
 
     def _tree(
-        self, oid: Oid, odd: tuple[Oddity, ...], before: TreePair | None, name: bytes = b""
+        self,
+        oid: Oid,
+        overrides: tuple[TreeOverride, ...],
+        before: TreePair | None,
+        name: bytes = b"",
     ) -> bytes:
         """Export a tree with everything in it; return the 20 bytes of its hash."""
-        found = self._trees.get((oid, odd))
+        found = self._trees.get((oid, overrides))
         if found is None:
-            body = self._body(oid, odd, {} if before is None else self._shared(before))
-            found = self._trees[oid, odd] = bytes.fromhex(self.pack.add("tree", body, name))
+            body = self._body(oid, overrides, {} if before is None else self._shared(before))
+            found = self._trees[oid, overrides] = bytes.fromhex(self.pack.add("tree", body, name))
         return found
 
     def _shared(self, before: TreePair) -> dict[bytes, TreePair]:
@@ -230,38 +238,43 @@ class CommitExport:
         for entry, pair in before.entries(self.git, self.replica.store):
             if entry.mode is Mode.TREE:
                 folders[entry.name] = pair
-                self._trees[pair.oid, pair.odd] = pair.sha
+                self._trees[pair.oid, pair.overrides] = pair.sha
             else:
                 self._blobs[pair.oid] = pair.sha
         return folders
 
-    def _body(self, oid: Oid, odd: tuple[Oddity, ...], before: Mapping[bytes, TreePair]) -> bytes:
+    def _body(
+        self, oid: Oid, overrides: tuple[TreeOverride, ...], before: Mapping[bytes, TreePair]
+    ) -> bytes:
         """Return the bytes of a git tree, after exporting everything in it.
 
         A nested folder takes three calls, so that Python can make those for MAX_DEPTH folders.
         """
         pieces = []
         for raw in tree_pieces(self.replica.store.canonical(oid)):
-            piece = self._pieces.get((raw, odd))
+            piece = self._pieces.get((raw, overrides))
             if piece is None:
                 piece = []
                 for row in entries_from(raw):
-                    there = self._entry(entry_of(row), odd, before)
+                    there = self._entry(entry_of(row), overrides, before)
                     piece.append((rank(there), b"%s %s\0%s" % there))
-                add_to_cache(self._pieces, (raw, odd), piece, MAX_PIECES)
+                add_to_cache(self._pieces, (raw, overrides), piece, MAX_PIECES)
             pieces.append(piece)
-        original = next((each.raw for each in odd if not each.path and each.raw), None)
+        original = next((each.raw for each in overrides if not each.path and each.raw), None)
         return original or join_entries(pieces)
 
     def _entry(
-        self, entry: TreeEntry, odd: tuple[Oddity, ...], before: Mapping[bytes, TreePair]
+        self,
+        entry: TreeEntry,
+        overrides: tuple[TreeOverride, ...],
+        before: Mapping[bytes, TreePair],
     ) -> Row:
         name, mode, oid = entry
-        own = next((each for each in odd if each.path == name and not each.raw), None)
+        own = next((each for each in overrides if each.path == name and not each.raw), None)
         git_mode = GIT_MODES[mode] if own is None or not own.mode else own.mode
         git_name = name if own is None or not own.name else own.name
         if mode is Mode.TREE:
-            below = tuple(found for each in odd if (found := each.inside(name)) is not None)
+            below = tuple(found for each in overrides if (found := each.inside(name)) is not None)
             return git_mode, git_name, self._tree(oid, below, before.get(name), name)
         if git_mode == GITLINK:
             text = real_content(self.replica.store, oid)
@@ -278,8 +291,8 @@ class CommitExport:
         return found
 
 
-def _links_in(odd: Sequence[Oddity]) -> tuple[Oddity, ...]:
-    return tuple(each for each in odd if each.mode == GITLINK)
+def _links_in(overrides: Sequence[TreeOverride]) -> tuple[TreeOverride, ...]:
+    return tuple(each for each in overrides if each.mode == GITLINK)
 
 
 def tag_to_git(tag: Tag, target: Sha) -> bytes:

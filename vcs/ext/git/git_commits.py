@@ -28,7 +28,7 @@ from pyvcs.ext.git.git_objects import (
     write_commit,
     write_person,
 )
-from pyvcs.ext.git.git_trees import Oddity, TreePair
+from pyvcs.ext.git.git_trees import TreeOverride, TreePair
 from pyvcs.ext.git.run_git import GitReader, GitRepository
 from pyvcs.merge.canonical import MESSAGE
 from pyvcs.objects import codec
@@ -50,7 +50,7 @@ _LEGACY_HEADER = re.compile(rb"\npyvcs-objects .*(?:\n .*)*")
 """The header in which pyvcs 0.2.0 exported its conflict objects. An import skips it."""
 
 
-class Change(NamedTuple):
+class MergedParent(NamedTuple):
     """A parent of a merge: the time of the commit, its author, and its subject."""
 
     seconds: int
@@ -58,14 +58,14 @@ class Change(NamedTuple):
     subject: str
 
     @classmethod
-    def of(cls, commit: Commit) -> Change:
+    def of(cls, commit: Commit) -> MergedParent:
         """Return the data of one of our commits."""
         if commit.author is None:
             return cls(commit.committed.seconds, NOBODY, "")
         return cls(commit.committed.seconds, commit.author, commit.subject)
 
     @classmethod
-    def of_git(cls, git: GitCommit) -> Change:
+    def of_git(cls, git: GitCommit) -> MergedParent:
         """Return the data of a git commit."""
         author, _ = read_person(git.first(b"author"), git.encoding)
         committer, committed = read_person(git.first(b"committer"), git.encoding)
@@ -74,7 +74,7 @@ class Change(NamedTuple):
         return cls(committed.seconds, author, subject_of(message_of(git.message, git.encoding)))
 
 
-def _author_of_merge(changes: Sequence[Change]) -> Identity:
+def _author_of_merge(changes: Sequence[MergedParent]) -> Identity:
     """Return the author of the latest change.
 
     A canonical merge has no author, but git's log should show who changed what. Both are computed
@@ -83,11 +83,11 @@ def _author_of_merge(changes: Sequence[Change]) -> Identity:
     return max(changes, key=lambda change: change.seconds).author
 
 
-def _message_of_merge(changes: Sequence[Change]) -> str:
+def _message_of_merge(changes: Sequence[MergedParent]) -> str:
     r"""Return a message that lists the changes and their authors.
 
     >>> ada, bob = Identity("Ada", "a@x"), Identity("Bob", "b@x")
-    >>> _message_of_merge([Change(1, ada, "more guests"), Change(2, bob, "it is leek")])
+    >>> _message_of_merge([MergedParent(1, ada, "more guests"), MergedParent(2, bob, "it is leek")])
     'Merge changes by Ada and Bob\n\n* more guests (Ada)\n* it is leek (Bob)\n'
     """
     names = [change.author.name or change.author.email for change in changes]
@@ -118,7 +118,7 @@ def to_ours(
         clock=tick(last, now_ms=1000 * committed.seconds),
         author=author,
         committer=committer,
-        extra=((SHA, sha.encode()), *map(_field, tree.odd)),
+        extra=((SHA, sha.encode()), *map(_field, tree.overrides)),
     )
     plain = _headers(commit, git.tree, [*dict.fromkeys(git.parents)])
     if write_commit(plain, commit.message.encode()) == raw:
@@ -126,7 +126,9 @@ def to_ours(
     return replace(commit, extra=(*commit.extra, (RAW, raw)))
 
 
-def to_git(commit: Commit, tree: Sha, parents: Sequence[Sha], merged: Sequence[Change]) -> bytes:
+def to_git(
+    commit: Commit, tree: Sha, parents: Sequence[Sha], merged: Sequence[MergedParent]
+) -> bytes:
     """Return the bytes of the git commit for one of ours.
 
     `merged` are the parents of a canonical merge.
@@ -153,38 +155,42 @@ def _extra_of(commit: Commit, key: str) -> bytes | None:
     return next((value for known, value in commit.extra if known == key), None)
 
 
-def oddities(commit: Commit) -> tuple[Oddity, ...]:
+def tree_overrides(commit: Commit) -> tuple[TreeOverride, ...]:
     """Return the parts of the git tree that our tree can't express."""
-    found: list[Oddity] = []
+    found: list[TreeOverride] = []
     for key, value in commit.extra:
         if key == ENTRY:
             mode, _, rest = value.partition(b" ")
             path, _, name = rest.partition(b"\0")
-            found.append(Oddity(path, mode, name))
+            found.append(TreeOverride(path, mode, name))
         elif key == RAW_TREE:
             path, _, body = value.partition(b"\0")
-            found.append(Oddity(path, raw=body))
+            found.append(TreeOverride(path, raw=body))
     return tuple(found)
 
 
 def tree_in_both(git: GitRepository, reader: GitReader, sha: Sha, commit: Commit) -> TreePair:
     """Return the tree of a commit that git has as `sha`, together with git's own tree."""
     tree = read_commit(reader.read(sha, "commit")).tree
-    odd = oddities(commit) if sha_of(commit) is not None else tuple(_submodules(git, sha))
-    return TreePair(bytes.fromhex(tree), commit.tree, odd)
+    overrides = (
+        tree_overrides(commit) if sha_of(commit) is not None else tuple(_submodules(git, sha))
+    )
+    return TreePair(bytes.fromhex(tree), commit.tree, overrides)
 
 
-def _submodules(git: GitRepository, sha: Sha) -> Iterator[Oddity]:
+def _submodules(git: GitRepository, sha: Sha) -> Iterator[TreeOverride]:
     """Yield the submodules in a git commit."""
     for row in git.run("ls-tree", "-r", "-z", sha).split(b"\0"):
         if row.startswith(GITLINK):
-            yield Oddity(row.partition(b"\t")[2], GITLINK)
+            yield TreeOverride(row.partition(b"\t")[2], GITLINK)
 
 
-def _field(odd: Oddity) -> tuple[str, bytes]:
-    if odd.raw:
-        return RAW_TREE, odd.path + b"\0" + odd.raw
-    return ENTRY, odd.mode + b" " + odd.path + (b"\0" + odd.name if odd.name else b"")
+def _field(overrides: TreeOverride) -> tuple[str, bytes]:
+    if overrides.raw:
+        return RAW_TREE, overrides.path + b"\0" + overrides.raw
+    return ENTRY, overrides.mode + b" " + overrides.path + (
+        b"\0" + overrides.name if overrides.name else b""
+    )
 
 
 def _headers(
@@ -200,7 +206,11 @@ def _headers(
 
 
 def exported_commit(
-    raw: bytes, git: GitCommit, tree: TreePair, parents: Sequence[Oid], merged: Sequence[Change]
+    raw: bytes,
+    git: GitCommit,
+    tree: TreePair,
+    parents: Sequence[Oid],
+    merged: Sequence[MergedParent],
 ) -> Commit | None:
     """Return the commit that a git commit was exported from, or None.
 

@@ -1,7 +1,7 @@
 """Convert trees from git, and record what ours can't express: some modes, names and orders.
 
 A submodule becomes a file that names its commit. Names that our trees don't allow are replaced.
-These changes, and unusual modes, are recorded as `Oddity` values in the commit, so that an export
+The commit records each such change, and each unusual mode, as a `TreeOverride`, so that an export
 restores the original tree. Trees are converted in pieces, each only once: see `tree_pieces`.
 """
 
@@ -51,7 +51,7 @@ Converted: TypeAlias = list[tuple[bytes, bytes]]
 
 
 @dataclass(frozen=True, slots=True)
-class Oddity:
+class TreeOverride:
     """What git has at a path: its mode and name there, or the raw bytes of a whole tree."""
 
     path: bytes
@@ -59,12 +59,12 @@ class Oddity:
     name: bytes = b""
     raw: bytes = b""
 
-    def below(self, folder: bytes) -> Oddity:
-        """Return the oddity with its path relative to the parent folder."""
+    def below(self, folder: bytes) -> TreeOverride:
+        """Return the override with its path relative to the parent folder."""
         return replace(self, path=folder + b"/" + self.path if self.path else folder)
 
-    def inside(self, folder: bytes) -> Oddity | None:
-        """Return the oddity with its path relative to a folder, or None if it is elsewhere."""
+    def inside(self, folder: bytes) -> TreeOverride | None:
+        """Return the override with its path relative to a folder, or None if it is elsewhere."""
         if self.path == folder and self.raw:
             return replace(self, path=b"")
         if not self.path.startswith(folder + b"/"):
@@ -74,11 +74,11 @@ class Oddity:
 
 @dataclass(frozen=True, slots=True)
 class TreePair:
-    """A git tree or file, by its 20 bytes, and our version of it with the oddities in it."""
+    """A git tree or file, by its 20 bytes, and our version of it with the overrides in it."""
 
     sha: bytes
     oid: Oid
-    odd: tuple[Oddity, ...] = ()
+    overrides: tuple[TreeOverride, ...] = ()
 
     def entries(
         self, git: GitReader, objects: ObjectReader
@@ -88,16 +88,20 @@ class TreePair:
         for mode, name, sha in read_tree(git.read(self.sha.hex(), "tree")):
             entry = ours.get(name)
             if entry is not None and mode_from_git(mode) is entry.mode:
-                inside = tuple(each for odd in self.odd if (each := odd.inside(name)) is not None)
+                inside = tuple(
+                    each
+                    for overrides in self.overrides
+                    if (each := overrides.inside(name)) is not None
+                )
                 yield entry, TreePair(sha, entry.oid, inside)
 
 
 class _Piece(NamedTuple):
-    """Some entries of a git tree: their modes and names there, our entries, and the oddities."""
+    """Some entries of a git tree: their modes and names there, our entries, and the overrides."""
 
     listing: bytes
     entries: Converted
-    odd: list[Oddity]
+    overrides: list[TreeOverride]
 
 
 class TreeImport:
@@ -150,10 +154,10 @@ class TreeImport:
             rows = read_tree(body)
             pieces = [self._convert(rows, allowed_names(_names(rows)), depth, before)]
             if not are_in_order(rows):
-                pieces[0].odd.append(Oddity(b"", raw=body))
+                pieces[0].overrides.append(TreeOverride(b"", raw=body))
         ours = join_entries([piece.entries for piece in pieces])
         oid = self._writer.put_canonical(Kind.TREE, codec.header(Kind.TREE, len(ours)) + ours)
-        return TreePair(sha, oid, tuple([each for piece in pieces for each in piece.odd]))
+        return TreePair(sha, oid, tuple([each for piece in pieces for each in piece.overrides]))
 
     def _is_regular(self, body: bytes, pieces: Sequence[_Piece]) -> bool:
         """Return whether a git tree is in order, and ours can have all its names."""
@@ -175,21 +179,21 @@ class TreeImport:
     ) -> _Piece:
         """Import some entries with everything in them, under these names."""
         entries: list[tuple[bytes, Mode, Oid]] = []
-        odd: list[Oddity] = []
+        overrides: list[TreeOverride] = []
         for (mode, name, sha), own in zip(rows, names, strict=True):
             kind = mode_from_git(mode)
             if kind is Mode.TREE:
                 found = self.tree(sha, depth + 1, before.get(name))
                 entries.append((own, kind, found.oid))
-                odd += [each.below(own) for each in found.odd]
+                overrides += [each.below(own) for each in found.overrides]
             elif kind is None:
                 entries.append((own, Mode.FILE, self._writer.put(LINK_TEXT % sha.hex().encode())))
             else:
                 entries.append((own, kind, self._blobs.get(sha) or self._blob(sha)))
             if mode not in _USUAL_MODES or name != own:
-                odd.append(Oddity(own, mode, name if name != own else b""))
+                overrides.append(TreeOverride(own, mode, name if name != own else b""))
         listing = b"".join([b"%s %s\0" % row[:2] for row in rows])
-        return _Piece(listing, [*zip(names, codec.encode_entries(entries), strict=True)], odd)
+        return _Piece(listing, [*zip(names, codec.encode_entries(entries), strict=True)], overrides)
 
     def _blob(self, sha: bytes) -> Oid:
         """Import a file; return its oid. Large files are copied in pieces."""

@@ -10,7 +10,7 @@ from functools import cached_property
 from pyvcs.errors import InvalidObject, ObjectMissing, Refused, Usage
 from pyvcs.ext.git.export_commits import RAW_TAG, TAG_SIGNATURE, tag_to_git
 from pyvcs.ext.git.git_commits import (
-    Change,
+    MergedParent,
     exported_commit,
     is_canonical,
     sha_of,
@@ -167,10 +167,10 @@ class CommitImport:
         first = self.replica.store.commit(parents[0])
         return tree_in_both(self.source, self.git, git.parents[0], first)
 
-    def _merged(self, git: GitCommit) -> list[Change]:
+    def _merged(self, git: GitCommit) -> list[MergedParent]:
         """Return the parents of a canonical merge that was exported, otherwise []."""
         shas = git.parents if is_canonical(git) else ()
-        return [Change.of_git(read_commit(self.git.read(sha, "commit"))) for sha in shas]
+        return [MergedParent.of_git(read_commit(self.git.read(sha, "commit"))) for sha in shas]
 
     def refs(self, refs: Mapping[str, Sha]) -> tuple[dict[str, Oid], list[str]]:
         """Return the oids of refs of git, by full name, and a note for each that can't exist here.

@@ -29,7 +29,7 @@ class Imported:
     branches: tuple[str, ...]
     tags: tuple[str, ...]
     notes: tuple[str, ...] = ()
-    in_the_way: tuple[bytes, ...] = ()
+    blocking: tuple[bytes, ...] = ()
     """Edited files because of which the working tree was not updated."""
 
 

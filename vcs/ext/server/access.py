@@ -34,7 +34,7 @@ _log = logging.getLogger(__name__)
 
 
 @dataclass(frozen=True, slots=True)
-class Client:
+class AdmittedClient:
     """An authenticated client: the name of its token, or its address, and its rights."""
 
     name: str
@@ -67,7 +67,7 @@ class Access:
         """Surround the commits of pages. A server leaves the working tree alone."""
         yield
 
-    async def admit(self, request: Request) -> Client:
+    async def admit(self, request: Request) -> AdmittedClient:
         """Count a request, and return its client. Raises HTTPException to refuse it."""
         address = address_of(request.scope)
         if not self._rate.allows(address, time.monotonic()):
@@ -76,7 +76,7 @@ class Access:
         event_of(request.scope).client = client.name
         return client
 
-    def authenticate(self, headers: Headers, address: str) -> Client:
+    def authenticate(self, headers: Headers, address: str) -> AdmittedClient:
         """Return the client for a token, or raise HTTPException. This reads the repository."""
         authorization = headers.get("authorization")
         if authorization is None:
@@ -84,7 +84,7 @@ class Access:
                 raise HTTPException(401, "this repository needs a token", _CHALLENGE)
             if not self._is_own(headers.get("host", "")):
                 raise HTTPException(421, _OTHER_NAME)
-            return Client(address, READ_ONLY)
+            return AdmittedClient(address, READ_ONLY)
         scheme, _, secret = authorization.partition(" ")
         try:
             token = find_client(open_replica(self._folder), secret.strip())
@@ -93,7 +93,7 @@ class Access:
             raise HTTPException(503, UNREADABLE) from None
         if scheme.lower() != "bearer" or token is None:
             raise HTTPException(401, "this token is unknown, revoked or expired", _CHALLENGE)
-        return Client(token.name, token.rights)
+        return AdmittedClient(token.name, token.rights)
 
     def _is_own(self, host: str) -> bool:
         """Return whether a request is for this server, not for a website with our IP address.
@@ -132,8 +132,8 @@ class OwnerAccess(Access):
                 with suppress(PyvcsError, OSError):
                     update_worktree(replica)
 
-    def authenticate(self, headers: Headers, address: str) -> Client:  # noqa: ARG002
+    def authenticate(self, headers: Headers, address: str) -> AdmittedClient:  # noqa: ARG002
         """Return the owner, or raise HTTPException. The tokens of the repository don't count."""
         if not compare_digest(headers.get("authorization", "").encode(), self._authorization):
             raise HTTPException(401, "follow the link that `pyvcs ui` printed", _CHALLENGE)
-        return Client("you", Rights(is_owner=True))
+        return AdmittedClient("you", Rights(is_owner=True))

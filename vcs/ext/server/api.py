@@ -32,7 +32,7 @@ from pyvcs.errors import (
     Usage,
 )
 from pyvcs.ext.live.document_version import DocumentReader
-from pyvcs.ext.server.access import Access, Client
+from pyvcs.ext.server.access import Access, AdmittedClient
 from pyvcs.ext.server.browse import conflicts
 from pyvcs.ext.server.browse.routes import VIEWS, read_conflicts
 from pyvcs.ext.server.documents import Documents, problem
@@ -97,7 +97,7 @@ class Api:
     def __init__(self, access: Access, look_seconds: float = LOOK_SECONDS) -> None:
         self._access = access
         self._threads = ThreadPoolExecutor(AT_ONCE, "documents")
-        self._edits: list[tuple[Client, Request, Json, asyncio.Future[Json]]] = []
+        self._edits: list[tuple[AdmittedClient, Request, Json, asyncio.Future[Json]]] = []
         self._editor: asyncio.Task[None] | None = None
         self.events = EventStreams(access, self._in_thread, look_seconds)
         self.routes = [
@@ -146,12 +146,12 @@ class Api:
         self.events.look()
         return json_response(content)
 
-    def _resolve(self, client: Client, body: Json) -> Json:
+    def _resolve(self, client: AdmittedClient, body: Json) -> Json:
         documents = Documents(self._reader(), client.rights, client.name)
         with self._access.committing(documents.replica):
             return conflicts.resolve(documents, body)
 
-    async def _edit(self, client: Client, request: Request, body: Json) -> Json:
+    async def _edit(self, client: AdmittedClient, request: Request, body: Json) -> Json:
         """Commit an edit, together with all that arrive while others are committed."""
         response: asyncio.Future[Json] = asyncio.get_running_loop().create_future()
         self._edits.append((client, request, body, response))
@@ -176,7 +176,7 @@ class Api:
                     waiting.set_result(response)
         self._editor = None
 
-    def _edit_together(self, edits: list[tuple[Client, Request, Json, Any]]) -> list[Any]:
+    def _edit_together(self, edits: list[tuple[AdmittedClient, Request, Json, Any]]) -> list[Any]:
         reader = self._reader()
         requests = [
             EditRequest(

@@ -17,7 +17,7 @@ from starlette.types import Receive, Scope, Send
 
 from pyvcs.errors import PyvcsError, Usage
 from pyvcs.ext.live.document_version import DocumentReader
-from pyvcs.ext.server.access import Access, Client
+from pyvcs.ext.server.access import Access, AdmittedClient
 from pyvcs.ext.server.documents import Documents, problem
 from pyvcs.ext.server.listeners import LOOK_SECONDS, Listener, Listeners
 from pyvcs.ext.server.page_files import HEADERS
@@ -60,7 +60,7 @@ class EventStreams:
         self._is_stopping = True
         self._listeners.wake()
 
-    def move(self, client: Client, request: Request, body: Json) -> None:
+    def move(self, client: AdmittedClient, request: Request, body: Json) -> None:
         """Record which value a page is editing, as its other readers see it."""
         at = body.get("at") if isinstance(body, dict) else ...
         if not isinstance(at, str | None) or len(at or "") > MAX_POINTER:
@@ -72,7 +72,7 @@ class EventStreams:
         """Send changes of a document, and who has it open; without a path, the tips of a branch."""
         return _EventResponse(self._listen(await self._access.admit(request), request))
 
-    async def _listen(self, client: Client, request: Request) -> AsyncGenerator[bytes]:
+    async def _listen(self, client: AdmittedClient, request: Request) -> AsyncGenerator[bytes]:
         listener = Listener(file_path(request), _name(client, request))
         key = request.query_params.get("id", "") or str(id(listener))
         seen, sent = request.query_params.get("rev") or None, b""  # "" is the tip of no branch
@@ -102,7 +102,7 @@ class EventStreams:
         finally:
             self._listeners.leave(key, listener)
 
-    def _state(self, client: Client, request: Request, path: bytes) -> bytes:
+    def _state(self, client: AdmittedClient, request: Request, path: bytes) -> bytes:
         """Return who has a document open, or the tip of a branch. A hidden one seems missing."""
         if not path:
             branch = request.query_params.get("branch", "")
@@ -134,7 +134,7 @@ class _EventResponse(StreamingResponse):
             await super().__call__(scope, receive, send)
 
 
-def _name(client: Client, request: Request) -> str:
+def _name(client: AdmittedClient, request: Request) -> str:
     """Return the name that other readers see. It is never an address."""
     return client.name if "authorization" in request.headers else "guest"
 

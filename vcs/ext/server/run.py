@@ -31,7 +31,7 @@ class Tls:
     key: str | None = None
 
 
-class Server(uvicorn.Server):
+class StoppableServer(uvicorn.Server):
     """A server that stops soon. It calls `end_streams`, as they never finish by themselves."""
 
     def __init__(self, config: uvicorn.Config, end_streams: Callable[[], None]) -> None:
@@ -114,7 +114,7 @@ def prepare(
     limits: Limits,
     tls: Tls | None,
     proxies: Collection[str],
-) -> Server:
+) -> StoppableServer:
     """Return a server, ready to run. Raises OSError, with the file name, for a bad certificate.
 
     Forwarded headers, which name the client of a proxy, are only trusted from `proxies`.
@@ -145,4 +145,4 @@ def prepare(
     except OSError as error:
         name = None if tls is None else tls.certificate
         raise OSError(error.errno, error.strerror, name) from None
-    return Server(config, end_streams)
+    return StoppableServer(config, end_streams)

@@ -12,7 +12,7 @@ from pyvcs.errors import INSTALL, Refused
 from pyvcs.ext.server.limits import Limits
 from pyvcs.ext.server.tokens import has_tokens
 from pyvcs.ext.watch.background import in_background
-from pyvcs.ext.watch.gossip import EVERY_SECONDS, Gossip, Meeting, patterns_of
+from pyvcs.ext.watch.gossip import EVERY_SECONDS, Gossip, SyncAttempt, patterns_of
 from pyvcs.objects.arguments import FilePath, check_several, path_bytes
 from pyvcs.state.location import is_bucket
 from pyvcs.sync.open_replica import open_replica
@@ -90,7 +90,9 @@ class HttpServer:
         self.url = run.url_of(self._socket, tls)
         self.is_private = tls is not None or run.is_loopback(self._socket)
 
-    def run(self, after_round: Callable[[list[Meeting]], None] = lambda _meetings: None) -> None:
+    def run(
+        self, after_round: Callable[[list[SyncAttempt]], None] = lambda _attempts: None
+    ) -> None:
         """Serve until `stop`, or in the main thread until SIGINT or SIGTERM; then close the port.
 
         Every few seconds, `after_round` gets the syncs with the peers that were due.

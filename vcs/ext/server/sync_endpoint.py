@@ -21,7 +21,7 @@ from starlette.responses import StreamingResponse
 from starlette.types import Receive, Scope, Send
 
 from pyvcs.errors import ConnectionLost, PyvcsError
-from pyvcs.ext.server.access import Access, Client
+from pyvcs.ext.server.access import Access, AdmittedClient
 from pyvcs.ext.server.limits import Limits
 from pyvcs.ext.server.request import read_body
 from pyvcs.ext.server.request_log import Event, event_of
@@ -67,7 +67,7 @@ class SyncEndpoint:
                     scope, receive, send
                 )
 
-    async def _receive(self, client: Client, request: Request, body: IO[bytes]) -> None:
+    async def _receive(self, client: AdmittedClient, request: Request, body: IO[bytes]) -> None:
         if self._arriving[client.name] >= self._limits.per_client:
             raise HTTPException(429, "too many requests at the same time", _LATER)
         self._arriving[client.name] += 1
@@ -89,7 +89,7 @@ class SyncEndpoint:
         finally:
             self._slots.release()
 
-    def _answer(self, client: Client, body: IO[bytes], event: Event) -> Generator[bytes]:
+    def _answer(self, client: AdmittedClient, body: IO[bytes], event: Event) -> Generator[bytes]:
         """Yield the response to a request. Errors are sent to the client."""
         try:
             replica = self._access.open_replica()

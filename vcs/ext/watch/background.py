@@ -9,7 +9,7 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext, supp
 from functools import partial
 
 from pyvcs.errors import PyvcsError, Refused
-from pyvcs.ext.watch.gossip import EVERY_SECONDS, Gossip, Meeting, patterns_of
+from pyvcs.ext.watch.gossip import EVERY_SECONDS, Gossip, SyncAttempt, patterns_of
 from pyvcs.operations.follow import update_worktree
 from pyvcs.operations.status import WATCHER
 from pyvcs.replica import Replica
@@ -29,7 +29,7 @@ def watch(
     allow_unrelated: bool = False,
     before_round: Callable[[], object] = lambda: None,
     around_sync: Callable[[str], AbstractContextManager[object]] = nullcontext,
-    after_round: Callable[[list[Meeting]], None] = lambda _meetings: None,
+    after_round: Callable[[list[SyncAttempt]], None] = lambda _attempts: None,
 ) -> AbstractContextManager[None]:
     """Keep syncing with `remote`, or with all peers and remotes, during a `with` block.
 

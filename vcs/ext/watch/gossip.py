@@ -5,11 +5,11 @@ Idea.        At random intervals, a replica syncs with a random peer that it kno
              failure, a peer is left alone for a while. The pause doubles with each failure, but the
              attempts never end, so a peer that returns catches up. Folders on this machine cost
              no request, so every round looks at all of them: a stick may be there only briefly.
-Invariant.   A meeting is a sync, so it may be lost, repeated or overtaken. The choice of peers
+Invariant.   A sync may be lost, repeated or overtaken. The choice of peers
              affects how fast changes spread, never the final state of the replicas.
 Cost.        One sync per interval for each replica. Changes reach all N of them after about
              log2(N) + ln(N) intervals (Pittel, "On spreading a rumor", 1987).
-Result.      A `Meeting` for each sync: what was exchanged, or why it failed.
+Result.      A `SyncAttempt` for each sync: what was exchanged, or why it failed.
 Source.      Demers et al., "Epidemic algorithms for replicated database maintenance" (PODC
              1987), anti-entropy by push and pull.
 Not handled. Addresses that came from other peers are only used if they match a pattern in
@@ -44,7 +44,7 @@ from pyvcs.sync.report import SyncReport
 from pyvcs.sync.sync import sync
 
 EVERY_SECONDS = 5.0
-"""The average pause between two meetings."""
+"""The average pause between two rounds."""
 
 MAX_BACKOFF_SECONDS = 60.0
 LEARN_KEY = "gossip.learn"
@@ -57,7 +57,7 @@ _IP_PATTERN = re.compile(r"[0-9][0-9.*]*")
 
 
 @dataclass(frozen=True, slots=True)
-class Meeting:
+class SyncAttempt:
     """One attempt to sync with a peer: the report, or the error message and its hint.
 
     `address` is "" if no peer could be tried, because of this repository. `fatal` is the error if
@@ -71,13 +71,13 @@ class Meeting:
     fatal: PyvcsError | None = None
 
 
-def _failure(address: str, error: Exception) -> Meeting:
+def _failure(address: str, error: Exception) -> SyncAttempt:
     if os.path.isabs(address) and isinstance(error, NotARepository):
         hint = "connect its drive; if it is new, `pyvcs init --folder PATH` sets it up"
-        return Meeting(address, None, f"there is nothing to sync with at {address}", hint)
+        return SyncAttempt(address, None, f"there is nothing to sync with at {address}", hint)
     if isinstance(error, OSError) and error.filename is not None:
-        return Meeting(address, None, f"{os.fsdecode(error.filename)}: {error.strerror}")
-    return Meeting(address, None, str(error), getattr(error, "hint", ""))
+        return SyncAttempt(address, None, f"{os.fsdecode(error.filename)}: {error.strerror}")
+    return SyncAttempt(address, None, str(error), getattr(error, "hint", ""))
 
 
 def _sync(replica: Replica, address: str, token: str | None) -> SyncReport:
@@ -113,14 +113,14 @@ class Gossip:
         self._records: dict[str, PeerRecord] = {}
         self._failed_permanently: set[str] = set()
 
-    def run(self, stop: Event, after_round: Callable[[list[Meeting]], None]) -> None:
+    def run(self, stop: Event, after_round: Callable[[list[SyncAttempt]], None]) -> None:
         """Sync with peers until `stop`, and report each round."""
         pause = 0.0
         while not stop.wait(pause):
             after_round(self.step())
             pause = self._random.uniform(0.5, 1.5) * self._every
 
-    def step(self) -> list[Meeting]:
+    def step(self) -> list[SyncAttempt]:
         """Sync with each folder, and with one peer in the network if one is due."""
         try:
             replica = self._open()
@@ -162,7 +162,7 @@ class Gossip:
             return True
         return now_ms - record.tried_ms >= 1000 * backoff_seconds(record.failures, self._every)
 
-    def _sync_with(self, replica: Replica, address: str) -> Meeting:
+    def _sync_with(self, replica: Replica, address: str) -> SyncAttempt:
         before = self._records.get(address, PeerRecord())
         self._failed_permanently.discard(address)
         try:
@@ -170,19 +170,19 @@ class Gossip:
             record = before.met(
                 replica.now_ms(), behind=report.pushed.commits, ahead=report.pulled.commits
             )
-            meeting = Meeting(address, report)
+            attempt = SyncAttempt(address, report)
         except (PyvcsError, OSError) as error:
             record = before.failed(replica.now_ms(), str(error))
-            meeting = _failure(address, error)
+            attempt = _failure(address, error)
             if isinstance(error, _PERMANENT_ERRORS):
                 self._failed_permanently.add(address)
                 if self._failed_permanently.issuperset(self._addresses(replica)):
-                    meeting = replace(meeting, fatal=error)
+                    attempt = replace(attempt, fatal=error)
         self._records[address] = record
         store = PeerStore(replica.backend)
         if address in store.addresses():
             store.note(address, lambda old: replace(record, is_named=old.is_named))
-        return meeting
+        return attempt
 
     def _token_for(self, replica: Replica, address: str) -> str | None:
         """Return the given token if a person added this peer here, as `pyvcs sync` would."""

@@ -7,7 +7,7 @@ import os
 from contextlib import AbstractContextManager
 
 from pyvcs.ext.watch import background
-from pyvcs.ext.watch.gossip import EVERY_SECONDS, Meeting
+from pyvcs.ext.watch.gossip import EVERY_SECONDS, SyncAttempt
 from pyvcs.repository import Repository, StrPath, replica_of
 from pyvcs.results import sync_warnings
 
@@ -39,8 +39,8 @@ def watch(
     )
 
 
-def _log_problems(meetings: list[Meeting]) -> None:
-    for meeting in meetings:
-        problems = [meeting.error] if meeting.report is None else sync_warnings(meeting.report)
+def _log_problems(attempts: list[SyncAttempt]) -> None:
+    for attempt in attempts:
+        problems = [attempt.error] if attempt.report is None else sync_warnings(attempt.report)
         for problem in problems:
-            _log.warning("sync with %s: %s", meeting.address or "the remotes", problem)
+            _log.warning("sync with %s: %s", attempt.address or "the remotes", problem)

@@ -16,7 +16,7 @@ from pyvcs.sync.clone import clone
 from pyvcs.sync.sync import sync
 
 
-def test_requests_have_a_line_with_time_and_level_and_empty_meetings_none(tmp_path: Path) -> None:
+def test_requests_have_a_line_with_time_and_level_and_empty_syncs_none(tmp_path: Path) -> None:
     there = new_repository(tmp_path / "there")
     commit(there, {"a": "1"})
     token = new_token(there, "laptop")

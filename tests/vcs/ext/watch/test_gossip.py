@@ -104,8 +104,8 @@ def test_a_peer_that_fails_is_left_alone_and_told_of(tmp_path: Path) -> None:
     address = "http://127.0.0.1:1/"
     add_peer(here, address)
     gossip = Gossip(opener(here), random.Random(1), every=3600.0)
-    [meeting] = gossip.step()
-    assert "cannot be reached" in meeting.error
+    [attempt] = gossip.step()
+    assert "cannot be reached" in attempt.error
     assert gossip.step() == []
     shown = json.loads(Terminal(tmp_path / "here").run("peers", "--json").out)
     assert (shown[0]["address"], shown[0]["failures"], shown[0]["seen"]) == (address, 1, None)
@@ -146,9 +146,9 @@ def test_addresses_that_others_told_are_met_only_where_the_settings_allow_it(
 
 def met_by(replica: Replica, seed: int) -> str:
     """The address that a new gossip would meet first."""
-    [meeting] = Gossip(opener(replica), random.Random(seed)).step()
-    assert meeting.error
-    return meeting.address
+    [attempt] = Gossip(opener(replica), random.Random(seed)).step()
+    assert attempt.error
+    return attempt.address
 
 
 @pytest.mark.parametrize(
@@ -182,12 +182,12 @@ def test_what_is_no_pattern_is_refused(text: str) -> None:
         AddressPattern.parse(text)
 
 
-def test_meetings_are_recorded(tmp_path: Path) -> None:
+def test_attempts_are_recorded(tmp_path: Path) -> None:
     here, there = new_repository(tmp_path / "here"), new_repository(tmp_path / "there")
     commit(there, {"a": "1"})
     add_peer(here, os.fspath(tmp_path / "there"))
-    [meeting] = Gossip(opener(here), random.Random(1)).step()
-    assert meeting.report is not None
+    [attempt] = Gossip(opener(here), random.Random(1)).step()
+    assert attempt.report is not None
     record = PeerStore(here.backend).records()[os.fspath(tmp_path / "there")]
     assert (record.ahead, record.behind, record.error, record.failures) == (1, 0, "", 0)
     assert record.seen_ms is not None
@@ -271,8 +271,8 @@ def test_one_secret_lets_a_group_of_peers_meet(team: list[Replica]) -> None:
         commit(team[0], {"news": "1"})
         gossip = Gossip(opener(team[0]), random.Random(1))
         while not tip(team[0]) == tip(team[1]) == tip(team[2]):
-            [meeting] = gossip.step()
-            assert not meeting.error
+            [attempt] = gossip.step()
+            assert not attempt.error
         with pytest.raises(Refused, match="unknown"):
             sync(team[3], first, token=secret[:-1])
         team[1].config.set(GROUP_SECRET, "short")

@@ -16,7 +16,7 @@ from moto_service import moto_bucket
 from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.errors import NotARepository, Refused
 from pyvcs.ext.watch.background import watch
-from pyvcs.ext.watch.gossip import Meeting
+from pyvcs.ext.watch.gossip import SyncAttempt
 from pyvcs.ext.watch.watched_folder import prepare_watch
 from pyvcs.objects.commit import Identity
 from pyvcs.operations.commit import commit_worktree
@@ -137,7 +137,7 @@ def test_a_new_watcher_joins_the_first_history_that_it_meets_and_no_other() -> N
     folder = prepare_watch("a", "stick")
     machine("b", {"b.md": ""})
     machine("stranger", {"other.md": ""}, "other stick")
-    here, rounds = Replica.open(folder.root), Queue[list[Meeting]]()
+    here, rounds = Replica.open(folder.root), Queue[list[SyncAttempt]]()
 
     def swap_sticks() -> None:
         Path("stick").rename("away")

@@ -12,7 +12,7 @@ from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.operations.follow import blocking_edits
-from pyvcs.queries.log import Step, walk
+from pyvcs.queries.log import WalkStep, walk
 from pyvcs.queries.revision import commit_or_tip
 from pyvcs.queries.snapshot import WorktreeSnapshot
 from pyvcs.refs.ref import ERASED_BRANCH, Refs
@@ -102,12 +102,14 @@ def log(documents: Documents, revision: str, path: bytes, skip: int) -> Json:
     return {"commits": rows, "next": skip + PAGE_ROWS if len(page) > PAGE_ROWS else None}
 
 
-def _runs(objects: ObjectReader, steps: Iterable[Step], named: set[Oid]) -> Iterator[list[Step]]:
+def _runs(
+    objects: ObjectReader, steps: Iterable[WalkStep], named: set[Oid]
+) -> Iterator[list[WalkStep]]:
     """Group consecutive live edits of any author, and their merges. Other commits stay alone.
 
     A run descends from all its commits, and only its first one may be `named` by a branch or tag.
     """
-    run: list[Step] = []
+    run: list[WalkStep] = []
     parents: set[Oid] = set()
     for step in steps:
         is_live = _is_live(objects, step.oid)
@@ -133,7 +135,7 @@ def _is_typing(commit: Commit) -> bool:
     return commit.is_live_edit and commit.message.startswith("edit ")
 
 
-def _row(documents: Documents, run: list[Step], awaited: set[Oid]) -> Json:
+def _row(documents: Documents, run: list[WalkStep], awaited: set[Oid]) -> Json:
     row = documents.entry(run[0].oid)
     shown = (documents.replica.store.commit(step.oid) for step in run if step.is_shown)
     edits = [commit for commit in shown if not commit.is_automatic]
