@@ -222,7 +222,7 @@ def _recent_checkouts(replica: Replica) -> list[_Checkout]:
     moves = [operation for operation in recent if operation.before.get("head", {}).get("commit")]
     moves.sort(key=lambda move: move.before["head"].get("branch") != branch)
     checkouts = (
-        _Checkout(Oid.from_hex(move.before["head"]["commit"]), move.files(before=True))
+        _Checkout(Oid.from_hex(move.before["head"]["commit"]), move.files_before())
         for move in moves
     )
     available = (checkout for checkout in checkouts if replica.store.has(checkout.old_commit))

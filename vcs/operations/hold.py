@@ -16,8 +16,8 @@ from pyvcs.transaction import Transaction
 from pyvcs.worktree.changes import oid_of_file
 from pyvcs.worktree.disk import is_out_of_space
 from pyvcs.worktree.held_files import (
-    Base,
     TiedPaths,
+    WorktreeBase,
     base_differences,
     base_file,
     new_sizes,
@@ -45,7 +45,7 @@ class Holds:
         self._worktree = replica.worktree
         self._cache = replica.stat_cache(replica.refs.position.commit)
         self._held_before = TiedPaths(self._cache.held)
-        incoming = base_differences(replica.store, self._cache.base, Base(tip, {})).found
+        incoming = base_differences(replica.store, self._cache.base, WorktreeBase(tip, {})).found
         self._incoming = {difference.path: difference for difference in incoming}
         self._hold(self._blocked(incoming))
 

@@ -25,7 +25,7 @@ from pyvcs.merge.json.address import locate
 from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.arguments import FilePath
 from pyvcs.operations.resolve import Resolved, resolve, select_conflicts
-from pyvcs.refs.operation_log import logged_command
+from pyvcs.refs.operation_log import command_text
 from pyvcs.replica import Replica
 from pyvcs.worktree.path_text import in_quotes
 
@@ -103,7 +103,7 @@ def _ask_file(replica: Replica, group: Sequence[Conflict], tool: Tool) -> bool:
             files.write(path, result)
             close_places(files, group)
         update = replica.planner.plan_files(files.commit, files.changes)
-        tx.commit(tx.refs, logged_command("resolve", [path]), update)
+        tx.commit(tx.refs, command_text("resolve", [path]), update)
     return True
 
 

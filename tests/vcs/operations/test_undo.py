@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -20,6 +22,9 @@ from pyvcs.operations.status import status
 from pyvcs.operations.undo import redo, restore_operation, undo
 from pyvcs.queries.branches import heads, tip
 from pyvcs.queries.revision import resolve_commit
+from pyvcs.refs.ref_codec import add_checksum, encode_refs, remove_checksum
+from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
 
 
 def test_a_commit_is_taken_back_and_its_changes_are_uncommitted_again(tmp_path: Path) -> None:
@@ -360,3 +365,46 @@ def test_redo_does_not_bring_back_markers_that_you_removed(tmp_path: Path) -> No
     here.run("undo")
     here.run("redo")
     assert files_in(tmp_path) == before
+
+
+def test_a_command_of_several_operations_is_reported_in_one_line(tmp_path: Path) -> None:
+    ada = Terminal.init(tmp_path / "ada")
+    ada.commit("first", {"a": "1\n"})
+    ada.run("switch", "-c", "topic")
+    ada.commit("theirs", {"a": "2\n"})
+    ada.run("switch", "main")
+    ada.commit("ours", {"a": "3\n"})
+    ada.run("merge", "topic", check=False)
+    assert "write markers" in ada.run("op", "log").out
+    for command in ("undo", "redo"):
+        report, _position = ada.run(command).out.splitlines()
+        assert report.endswith(": merge topic")
+
+
+def remove_kinds_from_log(replica: Replica, folder: Path) -> None:
+    """Rewrite the operation log as pyvcs 0.2.0 would have written it."""
+    log = b""
+    for line in (folder / "operations").read_bytes().splitlines(keepends=True)[:-1]:
+        document = json.loads(remove_checksum(line))
+        del document["kind"]
+        document.pop("restores", None)
+        log += add_checksum(json.dumps(document).encode() + b"\n")
+    refs = encode_refs(replace(replica.refs, log_bytes=len(log)))
+    (folder / "operations").write_bytes(log + refs)
+    (folder / "refs").write_bytes(refs)
+
+
+def test_a_log_without_kinds_means_the_same(tmp_path: Path) -> None:
+    origin = new_repository(tmp_path / "origin")
+    commit(origin, {"a": "1"})
+    replica = new_repository(tmp_path / "copy")
+    sync(replica, origin)
+    second = commit(replica, {"a": "2"})
+    undo(replica)
+    redo(replica)
+    undo(replica)
+    operations = list(replica.ref_store.operations())
+    remove_kinds_from_log(replica, tmp_path / "copy" / ".pyvcs")
+    assert list(replica.ref_store.operations()) == operations
+    redo(replica)
+    assert tip(replica) == second

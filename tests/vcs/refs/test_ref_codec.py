@@ -14,6 +14,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.heads import merge_branch
+from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.ref import Position, Ref
 from pyvcs.refs.ref_codec import decode_refs, encode_refs, remove_checksum
 from pyvcs.refs.ref_store import LOG_KEY, RefStore
@@ -23,14 +24,15 @@ from pyvcs.state.location import REFS_KEY
 
 OID = b"480a34a1cc536f7f44a42660f81f63979ceec944e22ee806f015d5afab7ef3bf"
 REFS = (
-    b'{"checksum":"797d7c517de4918a","branches": {"main": {"deleted": {}, "heads": {"OID": '
+    b'{"checksum":"777a52640089cede","branches": {"main": {"deleted": {}, "heads": {"OID": '
     b'0}}, "old": {"deleted": {"OID": 0}, "heads": {}}}, "format": 1, "head": {"branch": '
-    b'"main", "commit": "OID", "resolved": []}, "log_bytes": 225, "operation": 1, "tags": {}, '
+    b'"main", "commit": "OID", "resolved": []}, "log_bytes": 243, "operation": 1, "tags": {}, '
     b'"tips": {"main": "OID"}}\n'
 ).replace(b"OID", OID)
 OPERATION = (
-    b'{"checksum":"57d78ad0ef97de73","operation": 1, "time": 1700000000200, "command": "commit'
-    b' Say hello", "before": {"head": {"branch": "main", "commit": null, "resolved": []}, '
+    b'{"checksum":"a8a417ba8a527e03","operation": 1, "time": 1700000000200, "command": "commit'
+    b' Say hello", "kind": "commit", '
+    b'"before": {"head": {"branch": "main", "commit": null, "resolved": []}, '
     b'"branches": {"main": null}, "tips": {"main": null}}}\n'
 ).replace(b"OID", OID)
 
@@ -59,7 +61,8 @@ def test_a_change_writes_the_line_of_the_example() -> None:
     backend = MemoryBackend()
     store = RefStore(backend)
     store.create(old)
-    assert store.swap(old, new, command="commit Say hello", now_ms=1_700_000_000_200) == new
+    command = LoggedCommand("commit Say hello", OperationKind.COMMIT)
+    assert store.swap(old, new, command=command, now_ms=1_700_000_000_200) == new
     assert backend.read(LOG_KEY) == OPERATION + encode_refs(new)
 
 

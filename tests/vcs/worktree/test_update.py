@@ -102,7 +102,7 @@ def test_an_edit_is_named_in_the_operation_log(repository: Replica, tmp_path: Pa
     (tmp_path / "here/link").symlink_to("target")
     old = change_files(repository, {b"a": None, b"link": None})
     operation = next(repository.ref_store.operations())
-    assert operation.files(before=True) == old
+    assert operation.files_before() == old
     contents = [repository.store.blob(file[1]) for file in old.values() if file is not None]
     assert contents == [b"edited", b"target"]
     undo(repository)
@@ -136,7 +136,7 @@ def test_the_next_command_restores_the_files_of_a_killed_one_but_not_later_edits
     after = {"a": b"a later edit", "d/b": b"another edit", "d/c": b"three", "z": b"four"}
     assert files_in(tmp_path / "here") == after
     _, interrupted, *_ = repository.ref_store.operations()
-    [old] = interrupted.files(before=True).values()
+    [old] = interrupted.files_before().values()
     assert old is not None
     assert repository.store.blob(old[1]) == b"an edit"
 
@@ -180,7 +180,7 @@ def test_what_took_the_place_of_a_removed_file_blocks_no_command(
     after = {"a/new": b"a folder", "d": b"a file", "z": b"four"}
     assert files_in(tmp_path / "here") == after
     _, interrupted, *_ = repository.ref_store.operations()
-    assert interrupted.files(before=True).keys() == {b"a", b"d/b", b"d/c"}
+    assert interrupted.files_before().keys() == {b"a", b"d/b", b"d/c"}
 
 
 @pytest.mark.git

@@ -13,6 +13,7 @@ from pyvcs.ext.git.run_git import GitRepository
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.heads import rewritten
 from pyvcs.refs.names import HEADS, TAGS
+from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
 from pyvcs.sync.transfer.merge_refs import are_related, unrelated
@@ -60,7 +61,7 @@ def import_git(
         ):
             raise unrelated()
         new, kept = _with_refs_of_git(replica, old, found)
-        tx.record(_follow_head(old, new, source), "git import")
+        tx.record(_follow_head(old, new, source), LoggedCommand("git import", OperationKind.ADOPT))
         # Git may have tags on no branch. They are shared, like all that comes from there.
         theirs = {name: ref for name, ref in new.tags.items() if TAGS + name in found}
         replica.shared.add(

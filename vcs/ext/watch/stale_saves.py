@@ -17,6 +17,7 @@ from pyvcs.merge.file_format import is_binary
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import Difference, File, commit_differences
+from pyvcs.refs.operation_log import OperationKind
 from pyvcs.refs.ref_codec import decode_held, decode_position
 from pyvcs.replica import Replica
 from pyvcs.worktree.held_files import WorktreeBase, base_differences
@@ -65,7 +66,7 @@ def _recent_arrivals(replica: Replica) -> Iterator[Difference]:
     for operation in islice(replica.ref_store.operations(), MAX_OPERATIONS):
         if operation.milliseconds < oldest_ms:
             return
-        if operation.command.startswith("follow ") and "head" in operation.before:
+        if operation.kind is OperationKind.FOLLOW and "head" in operation.before:
             before = _base(operation.before["head"])
             after = _base(operation.after["head"])
             if before.commit is not None:
