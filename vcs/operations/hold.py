@@ -23,10 +23,10 @@ from pyvcs.worktree.held_files import (
     new_sizes,
     tied_among,
 )
+from pyvcs.worktree.marked_files import file_has_markers
 from pyvcs.worktree.obstacles import Obstacle, find_obstacles
-from pyvcs.worktree.plan_checkout import file_has_markers
+from pyvcs.worktree.plan_update import UpdatePlan
 from pyvcs.worktree.repeated_folders import checkout_differences
-from pyvcs.worktree.update import UpdatePlan
 
 
 class Holds:

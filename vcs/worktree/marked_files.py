@@ -12,6 +12,16 @@ if TYPE_CHECKING:
     from pyvcs.merge.conflicts.conflict_file import ConflictFile
 
 
+def file_has_markers(worktree: Worktree, path: bytes) -> bool:
+    """Return whether an ordinary file has conflict markers that pyvcs wrote."""
+    entry = worktree.look(path)
+    if entry is None or parse_conflict_name(path):
+        return False
+    from pyvcs.merge.tree.side import MAX_MERGE_BYTES
+
+    return entry.stat.size <= MAX_MERGE_BYTES and has_markers(worktree.content(entry))
+
+
 def unmarked_content(worktree: Worktree, path: bytes, content: bytes) -> bytes | None:
     """Return the content of a file without its markers; None if that would drop an edit."""
     if not has_markers(content) or parse_conflict_name(path):

@@ -1,0 +1,74 @@
+"""Merge one edited file of the working tree with another version of it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import TYPE_CHECKING
+
+from pyvcs.objects.store.draft import Draft
+from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
+from pyvcs.objects.store.placeholder import put_file
+from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.objects.store.tree_files import File
+from pyvcs.objects.tree import TreeEntry
+from pyvcs.refs.operation_log import blobs_of
+from pyvcs.worktree.files import Worktree, WorktreeEntry
+from pyvcs.worktree.marked_files import unmarked_content
+from pyvcs.worktree.replace_files import Replacement
+
+if TYPE_CHECKING:
+    from pyvcs.merge.json.value_rules import FileRules
+
+
+_LABELS = ("the working tree", "what came in")
+
+
+def merge_edit(
+    draft: Draft,
+    worktree: Worktree,
+    edited: WorktreeEntry,
+    *,
+    base: File | None,
+    theirs: File,
+    rules: FileRules | None = None,
+) -> Replacement | None:
+    """Merge an edited file with `theirs`, and put both that file and the result into `draft`.
+
+    Returns None if there is a conflict, if the file is too large, or if it has edits between
+    conflict markers. Without `rules`, the built-in ones apply.
+    """
+    from pyvcs.merge.rules.rules import BUILTIN, rules_for_path
+    from pyvcs.merge.tree.merge_entries import EntryMerge
+    from pyvcs.merge.tree.new_conflicts import NewConflicts
+    from pyvcs.merge.tree.side import MAX_MERGE_BYTES, Heads
+
+    if edited.stat.size > MAX_MERGE_BYTES:
+        return None
+    committed_mode, _ = base or theirs
+    edited = worktree.with_mode(edited, committed_mode)
+    content = worktree.content(edited)
+    unmarked = unmarked_content(worktree, edited.path, content)
+    if unmarked is None:
+        return None
+    on_disk = edited.mode, put_file(draft, draft, content)
+    ours = edited.mode, put_file(draft, draft, unmarked)
+    name = edited.path.rpartition(b"/")[2]
+    base_entry = None if base is None else TreeEntry(name, *base)
+    rules = rules or rules_for_path(BUILTIN, edited.path)
+    conflicts = NewConflicts(draft, Heads(*_LABELS))
+    merge = EntryMerge(draft, conflicts, edited.path, rules)
+    merged = merge.merge(
+        base=base_entry, ours=TreeEntry(name, *ours), theirs=TreeEntry(name, *theirs)
+    )
+    if conflicts.paths or merged is None:
+        return None
+    return Replacement(edited.path, edited, on_disk, (merged.mode, merged.oid))
+
+
+def save_files(store: ObjectStore, draft: ObjectReader, files: Iterable[File | None]) -> None:
+    """Copy the content of some files from a draft into the store."""
+    with StoreWriter(store) as writer:
+        for oid in blobs_of(files):
+            if not draft.is_stub(oid):
+                writer.put(draft.blob(oid))
+        writer.publish()

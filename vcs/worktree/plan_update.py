@@ -1,0 +1,229 @@
+"""Plan a change of the working tree. No file changes until `update.py` applies the plan."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from functools import partial
+
+from pyvcs.errors import WouldOverwrite
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.objects.store.tree_files import File, commit_differences
+from pyvcs.objects.tree import folded
+from pyvcs.refs.operation_log import NO_FILES, FileChanges
+from pyvcs.refs.ref import Held
+from pyvcs.worktree.changes import store_file, version_of
+from pyvcs.worktree.disk import Limit
+from pyvcs.worktree.files import Worktree, is_below, parts
+from pyvcs.worktree.held_files import check_not_held
+from pyvcs.worktree.ignore import Ignore, local_excludes
+from pyvcs.worktree.path_text import in_quotes
+from pyvcs.worktree.plan_checkout import CheckoutPlan, plan_checkout
+from pyvcs.worktree.replace_files import Replacement, same_name
+from pyvcs.worktree.stat_cache import StatCache
+
+
+@dataclass(frozen=True, slots=True)
+class UpdatePlan:
+    """A planned change of the working tree. Pass it to `Transaction.commit`."""
+
+    replacements: Sequence[Replacement]
+    """The files to write or remove."""
+    logged: FileChanges
+    """The uncommitted versions that the operation log must record for `undo`."""
+    moves: Sequence[tuple[bytes, bytes]] = ()
+    """Old and new paths. If there are any, renaming them carries out all `replacements`."""
+    checkout: CheckoutPlan | None = None
+    """The details of a move to another commit; None if the working tree stays on its commit."""
+
+    @property
+    def blocking_paths(self) -> tuple[bytes, ...]:
+        """The uncommitted files because of which a checkout can't be applied."""
+        return () if self.checkout is None else self.checkout.blocking_paths
+
+    @property
+    def merged_paths(self) -> tuple[bytes, ...]:
+        """The edited files that a checkout merges with the new commit."""
+        return () if self.checkout is None else tuple(self.checkout.merged_edits)
+
+    @property
+    def old_files(self) -> dict[bytes, File | None]:
+        """The files that are replaced, by path. They are in the store."""
+        return {replacement.path: replacement.before for replacement in self.replacements}
+
+
+class UpdatePlanner:
+    """Turns what a command wants to do with the files into an `UpdatePlan`.
+
+    Only `plan_checkout` moves the working tree to another commit. With the other plans, the new
+    files are uncommitted edits. They differ in what happens to a file that you have edited:
+
+        plan_checkout   switch, merge, sync   it blocks the plan, or is merged
+        plan_edits      applying a stash      it is merged, or else refused
+        plan_files      restore, resolve      it is saved for `undo`, and overwritten
+        plan_moves      moving files          it moves with its edits
+        plan_undo       undo, redo            it is refused
+
+    `stat_cache` returns the stat cache for a commit.
+    """
+
+    def __init__(
+        self, store: ObjectStore, worktree: Worktree, stat_cache: Callable[[Oid | None], StatCache]
+    ) -> None:
+        self._store = store
+        self._worktree = worktree
+        self._stat_cache = stat_cache
+
+    def plan_checkout(
+        self,
+        before: Oid | None,
+        after: Oid | None,
+        *,
+        merge: bool = False,
+        conflict_label: str | None = None,
+        known: FileChanges = NO_FILES,
+        held: Held | None = None,
+    ) -> UpdatePlan:
+        """Plan to move from one commit to another. `plan_checkout.py` explains the options."""
+        cache = self._stat_cache(before)
+        self._worktree.listings.forget()
+        checkout = plan_checkout(
+            self._store,
+            self._worktree,
+            cache,
+            after,
+            merge=merge,
+            conflict_label=conflict_label,
+            known=known,
+            held=held,
+        )
+        return UpdatePlan(
+            replacements=[step.replacement for step in checkout.steps],
+            logged={**checkout.redundant_edits, **checkout.merged_edits},
+            checkout=checkout,
+        )
+
+    def plan_edits(self, commit: Oid, to: Oid) -> UpdatePlan:
+        """Plan to make the changes from `commit` to `to` as edits: `commit` stays checked out.
+
+        Other edits are merged with them. Raises WouldOverwrite if one can't be merged, and Refused
+        if a held file would change.
+        """
+        plan = self.plan_checkout(commit, to, merge=True)
+        assert plan.checkout is not None
+        edited = (difference.path for difference in commit_differences(self._store, commit, to))
+        check_not_held(plan.checkout.cache.held, edited)
+        plan.checkout.check_not_blocked(self._worktree)
+        plan.checkout.save_merged_edits(self._store)
+        return UpdatePlan(plan.replacements, logged=_file_changes(plan.replacements))
+
+    def plan_files(self, commit: Oid | None, files: Mapping[bytes, File | None]) -> UpdatePlan:
+        """Plan to overwrite files (None removes one), and save the current ones to the store.
+
+        `commit` is the one that is checked out. Raises WouldOverwrite if the disk can't tell a new
+        path from another one.
+        """
+        cache = self._stat_cache(commit)
+        self._worktree.listings.forget()
+        replacements = []
+        with StoreWriter(self._store) as writer:
+            for path, after in files.items():
+                cached = cache.get(path)
+                entry = self._worktree.look(path, None if cached is None else cached.mode)
+                if entry is None:
+                    before = None
+                elif cached is not None and cached.stat == entry.stat:
+                    before = cached.file
+                else:
+                    before = entry.mode, store_file(self._worktree, writer, entry)
+                replacements.append(Replacement(path, entry, before, after))
+            writer.publish()
+        _check_spellings(self._worktree, replacements)
+        return UpdatePlan(replacements, logged=_file_changes(replacements))
+
+    def plan_moves(
+        self, commit: Oid | None, moves: Sequence[tuple[bytes, bytes]], paths: Iterable[bytes]
+    ) -> UpdatePlan:
+        """Plan to move files or directories to free paths. `paths` are all files in them."""
+        removals = self.plan_files(commit, dict.fromkeys(paths)).replacements
+        replacements = []
+        for removal in removals:
+            new_path = next(
+                target + removal.path.removeprefix(source)
+                for source, target in moves
+                if is_below(removal.path, source)
+            )
+            replacements.append(removal)
+            replacements.append(Replacement.creating(new_path, removal.before))
+        _check_spellings(self._worktree, replacements)
+        return UpdatePlan(replacements, logged=_file_changes(replacements), moves=moves)
+
+    def plan_undo(self, files: FileChanges) -> UpdatePlan:
+        """Plan to change each file from the first version to the second. Both are in the store.
+
+        Raises WouldOverwrite if a file has other content. Files that already have the second
+        version are logged, so `redo` leaves them.
+        """
+        replacements = []
+        already_undone = []
+        for path, (expected, wanted) in files.items():
+            replacement = plan_replacement(self._worktree, path, expected=expected, wanted=wanted)
+            if replacement.before not in (None, expected, wanted):
+                raise WouldOverwrite(
+                    f"{in_quotes(path)} was changed since, and this edit would be lost",
+                    hint="move it away, and try again",
+                )
+            replacements.append(replacement)
+            if replacement.found is not None and replacement.before == wanted:
+                already_undone.append(replacement)
+        return UpdatePlan(replacements, logged=_file_changes(already_undone))
+
+
+def plan_replacement(
+    worktree: Worktree, path: bytes, *, expected: File | None, wanted: File | None
+) -> Replacement:
+    """Plan to replace whatever is at a path with the `wanted` version.
+
+    The result's `before` is the version on disk. The caller decides what to do if that is not the
+    `expected` one, because then it may not be in the store.
+    """
+    entry = worktree.look(path)
+    current = None if entry is None else version_of(worktree, entry, expected, wanted)
+    return Replacement(path, entry, current, wanted)
+
+
+def _file_changes(replacements: Iterable[Replacement]) -> FileChanges:
+    return {path: (before, after) for path, _, before, after in replacements}
+
+
+def _check_spellings(worktree: Worktree, replacements: Sequence[Replacement]) -> None:
+    """Raise WouldOverwrite if the disk confuses a new path with another new one, or one that stays.
+
+    Ignored files in a folder don't count.
+    """
+    new_paths = [file.path for file in replacements if file.is_creation]
+    if Limit.SPELLING in worktree.limits:
+        _check_spelled_alike(new_paths)
+    removed_paths = {file.path for file in replacements if file.after is None}
+    ignore = Ignore(worktree.read, partial(local_excludes, worktree.aside))
+    clashes = {clash for path in new_paths if (clash := worktree.clash(path))}
+    for wanted, existing in sorted(clashes):
+        if worktree.is_folder(existing):
+            files = worktree.all_files(existing)
+            occupants = [path for path in files if not ignore.is_ignored(path, is_dir=False)]
+        else:
+            occupants = [existing]
+        if not removed_paths.issuperset(occupants):
+            raise same_name(wanted, existing)
+
+
+def _check_spelled_alike(paths: Iterable[bytes]) -> None:
+    """Raise WouldOverwrite if the paths spell one file or folder in two ways."""
+    spellings: dict[str, bytes] = {}
+    for path in paths:
+        for part in parts(path):
+            first_spelling = spellings.setdefault(folded(part), part)
+            if part != first_spelling:
+                raise same_name(part, first_spelling)
