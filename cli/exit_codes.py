@@ -6,7 +6,9 @@ from pyvcs import errors
 
 DONE = 0
 CONFLICTS = 1
-"""Done, but look at the result: conflicts, differences, or nothing to commit."""
+"""The command is done, and there are conflicts to resolve."""
+ANSWER_IS_NO = 1
+"""For commands that answer a question, as in git: not equal, no match, not set, no ancestor."""
 USAGE = 2
 NOT_A_REPOSITORY = 3
 NOT_FOUND = 4
@@ -20,7 +22,6 @@ INTERRUPTED = 130
 BROKEN_PIPE = 141
 
 CODES: dict[type[errors.PyvcsError], int] = {
-    errors.NothingToCommit: CONFLICTS,
     errors.Usage: USAGE,
     errors.NotARepository: NOT_A_REPOSITORY,
     errors.NotFound: NOT_FOUND,

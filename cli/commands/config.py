@@ -6,7 +6,7 @@ from fnmatch import fnmatchcase
 
 import click
 
-from pyvcs.cli.exit_codes import CONFLICTS, DONE
+from pyvcs.cli.exit_codes import ANSWER_IS_NO, DONE
 from pyvcs.cli.parser import git_hints
 from pyvcs.cli.parser.completion import complete
 from pyvcs.cli.parser.parameters import git_defaults
@@ -73,7 +73,7 @@ def config_command(
             write_json({"key": key, "value": found})
         elif found is not None:
             write(_text(found))
-        return DONE if found is not None else CONFLICTS
+        return DONE if found is not None else ANSWER_IS_NO
     return DONE
 
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 
 import click
 
-from pyvcs.cli.exit_codes import CONFLICTS, DONE
+from pyvcs.cli.exit_codes import ANSWER_IS_NO, DONE
 from pyvcs.cli.format.json import path_shape
 from pyvcs.cli.format.text import counted, some_paths
 from pyvcs.cli.session import Session
@@ -119,7 +119,7 @@ def driver_status_command(session: Session, as_json: bool) -> int:
             info("hint: run `pyvcs git install-driver`")
         elif not status.files:
             info("hint: `pyvcs git install-driver --private` sets patterns for all commits")
-    return DONE if status.is_active else CONFLICTS
+    return DONE if status.is_active else ANSWER_IS_NO
 
 
 def _status_lines(status: DriverStatus) -> Iterator[str]:

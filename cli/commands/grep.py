@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import click
 
-from pyvcs.cli.exit_codes import CONFLICTS, DONE
+from pyvcs.cli.exit_codes import ANSWER_IS_NO, DONE
 from pyvcs.cli.format.colour import Paint, color_option, paint_for
 from pyvcs.cli.format.json import path_shape
 from pyvcs.cli.format.text import left_out_lines
@@ -88,7 +88,7 @@ def grep_command(
                 for line in lines
             ]
         )
-        return DONE if lines else CONFLICTS
+        return DONE if lines else ANSWER_IS_NO
     with pager(session):
         if names:
             return _print_names(found, paint)
@@ -112,11 +112,11 @@ def _print_names(found: Iterable[FoundLine], paint: Paint) -> int:
     names = dict.fromkeys(line.path for line in found)
     for name in names:
         write(paint("place", path_text(name)))
-    return DONE if names else CONFLICTS
+    return DONE if names else ANSWER_IS_NO
 
 
 def _print_lines(found: Iterable[FoundLine], paint: Paint) -> int:
-    code = CONFLICTS
+    code = ANSWER_IS_NO
     for line in found:
         code = DONE
         name = paint("place", path_text(line.path))

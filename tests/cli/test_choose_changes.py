@@ -55,7 +55,7 @@ def test_some_lines_are_recorded_and_the_file_stays(person: Terminal) -> None:
 def test_leaving_out_everything_is_not_called_a_lack_of_changes(person: Terminal) -> None:
     person.write("text", "new\n")
     done = commit(person, "n")
-    assert done.code == 1
+    assert done.code == 5
     assert "nothing to commit: you left out all changes" in done.err
 
 

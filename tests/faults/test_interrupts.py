@@ -98,7 +98,8 @@ def test_an_interrupted_command_did_all_or_nothing(tmp_path: Path, name: str) ->
             assert content in (before.get(path), after.get(path)), (moment, path)
         assert "no problem" in terminal.run("fsck").out
         again = terminal.run(*scene.words, check=False)
-        assert again.code in (exit_codes.DONE, exit_codes.CONFLICTS), (moment, again)
+        was_done = again.code == exit_codes.REFUSED and "error: nothing to " in again.err
+        assert was_done or again.code in (exit_codes.DONE, exit_codes.CONFLICTS), (moment, again)
         assert files_in(terminal.folder) == after, moment
 
 

@@ -96,7 +96,7 @@ def test_what_is_here_already_is_skipped_and_said(terminal: Terminal) -> None:
     done = terminal.run("cherry-pick", "main..topic")
     assert re.fullmatch(r"skipped \w+ edit 9: its changes are already here\n", done.err)
     assert subjects(terminal)[:4] == ["edit 21", "edit 15", "edit 3", "edit 9"]
-    assert terminal.run("cherry-pick", "main..topic", check=False).code == 1
+    assert terminal.run("cherry-pick", "main..topic", check=False).code == 5
     done = terminal.run("cherry-pick", "topic..topic", check=False)
     assert (done.code, done.err.splitlines()[0]) == (
         2,

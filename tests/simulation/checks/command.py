@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
-from pyvcs.cli.exit_codes import CONFLICTS
+from pyvcs.cli.exit_codes import CONFLICTS, REFUSED
 from simulation.checks.erased import check_erased
 from simulation.checks.files import check_files, check_new_markers
 from simulation.checks.history import check_new_commits, check_nothing_made_up
@@ -28,8 +28,9 @@ class Outcome:
 
     @property
     def has_run(self) -> bool:
-        """Whether the command was neither refused nor killed."""
-        return self.done.code <= CONFLICTS
+        """Whether the command was done, or found nothing to do."""
+        had_nothing_to_do = self.done.code == REFUSED and "error: nothing to " in self.done.err
+        return self.done.code <= CONFLICTS or had_nothing_to_do
 
     @property
     def is_logged(self) -> bool:
