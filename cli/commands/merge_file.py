@@ -21,7 +21,8 @@ from pyvcs.merge.documents.merge_document import merge_by_value
 from pyvcs.merge.driver import merge_file
 from pyvcs.merge.file_format import format_of
 from pyvcs.merge.json.value_rules import FileRules
-from pyvcs.merge.merged_file import MergedFile
+from pyvcs.merge.merged_file import FileConflict, MergedFile
+from pyvcs.merge.result import ConflictKind
 from pyvcs.merge.rules.rules import BUILTIN, Rules, rules_for_path
 from pyvcs.merge.rules.rules_file import read_rules
 from pyvcs.merge.suggestions.checks import with_checks
@@ -29,6 +30,16 @@ from pyvcs.merge.suggestions.names import is_changelog
 from pyvcs.merge.text.conflict_markers import Labels, Style
 from pyvcs.state.atomic_write import replace_file
 from pyvcs.worktree.path_text import printable
+
+_SENTENCES = {
+    ConflictKind.CONTENTS: "Both sides changed the same lines in {}",
+    ConflictKind.ADD_ADD: "Both sides added {}",
+    ConflictKind.VALUE_DELETE: "One side changed {}, but the other deleted it",
+    ConflictKind.ORDER: "Both sides added or moved items of {}, so their order is unclear",
+    ConflictKind.KEY: "Both sides wrote the same key in {}",
+    ConflictKind.REVIEW: "Both sides changed {}, and the merged result needs a review",
+    ConflictKind.CHECK: "The merge of {} fails a check",
+}
 
 
 @click.command("merge-file")
@@ -111,8 +122,7 @@ def merge_three_files_command(
     for settled in () if as_json else merged.settled:
         info(f"note: {settled.rule} resolved {settled.pointer}")
     for conflict in () if as_json else merged.conflicts:
-        place = f" at {conflict.pointer}" if conflict.pointer else ""
-        info(f"Conflict: {conflict.kind}: {output or ours}{place}")
+        info(f"Conflict: {_conflict_sentence(conflict, output or ours)}")
         if conflict.reason:
             info(f"  {printable(conflict.reason)}")
         if conflict.suggestion:
@@ -124,6 +134,12 @@ def merge_three_files_command(
         ]:
             info(hint)
     return CONFLICTS if merged.conflicts else DONE
+
+
+def _conflict_sentence(conflict: FileConflict, path: str) -> str:
+    """Return a sentence like `Both sides changed /price in menu.json`. Files have no authors."""
+    place = f"{conflict.pointer} in {path}" if conflict.pointer else path
+    return _SENTENCES.get(conflict.kind, "Both sides changed {}").format(place)
 
 
 def _name(paths: tuple[str | None, ...]) -> bytes:

@@ -204,7 +204,7 @@ def test_an_absent_side_is_never_the_shown_one(team: list[Person]) -> None:
     ben.commit("empty", {FILE: ""})
     erase(ben, "main")
     ben.run("merge", "main")
-    assert "missed 1 blob" in ben.run("log", "-1").out
+    assert "merged without 1 missing file version" in ben.run("log", "-1").out
     assert ben.has_conflicts("empty")
     assert ben.read(FILE) == ""
 

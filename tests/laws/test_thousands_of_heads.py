@@ -90,10 +90,10 @@ def test_merge_combines_more_heads_than_a_tip_merges(tmp_path: Path, identity: N
     ada.commit("start", {"a": "1"})
     add_heads(Replica.open(os.fspath(tmp_path / "ada")), MAX_HEADS + 30)
     ada.commit("ours", {"b": "1"})
-    assert f"has {MAX_HEADS + 31} heads, and its tip merges the 100 oldest; run `pyvcs merge`" in (
+    assert f"100 of {MAX_HEADS + 31} concurrent commits are merged; run `pyvcs merge`" in (
         ada.run("status").out
     )
     ada.run("merge")
     assert len(files_in(tmp_path / "ada")) == MAX_HEADS + 32
     assert len(heads(Replica.open(os.fspath(tmp_path / "ada")))) == 32
-    assert "heads" in ada.run("status").out
+    assert len(ada.run("heads").out.splitlines()) > 1

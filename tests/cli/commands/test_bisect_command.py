@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import sys
 from pathlib import Path
 
@@ -28,12 +29,12 @@ def test_by_hand(terminal: Terminal) -> None:
     assert "a good commit" in terminal.run("bisect", "bad").out
     out = terminal.run("bisect", "good", "v1").out
     tests = 0
-    while "first bad" not in out:
+    while "First bad" not in out:
         assert out.startswith("To test: ")
         word = "bad" if terminal.read("state") == "bug\n" else "good"
         out = terminal.run("bisect", word).out
         tests += 1
-    assert out.endswith(" commit 8 is the first bad commit\n")
+    assert re.fullmatch(r"First bad commit: \w+ commit 8\n", out)
     assert tests <= 4
     assert "can't be both good and bad" in terminal.run("bisect", "good", check=False).err
     shape = json.loads(terminal.run("bisect", "status", "--json").out)
@@ -47,7 +48,7 @@ def test_by_a_command(terminal: Terminal) -> None:
     terminal.run("bisect", "start", "main", "v1")
     code = "import sys; sys.exit(open('state').read() == 'bug\\n')"
     done = terminal.run("bisect", "run", sys.executable, "-c", code)
-    assert done.out.endswith(" commit 8 is the first bad commit\n")
+    assert re.search(r"First bad commit: \w+ commit 8\n$", done.out)
     assert "is bad" in done.err
     assert "is good" in done.err
 

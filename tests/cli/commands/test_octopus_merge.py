@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from pathlib import Path
 
 import pytest
@@ -23,16 +24,14 @@ def terminal(tmp_path: Path) -> Terminal:
 
 def test_several_branches_are_merged_at_once(terminal: Terminal) -> None:
     done = terminal.run("merge", "one", "two", "three")
-    assert done.out.startswith("Merged into ")
+    assert done.out == "Merged one, two, three into main\n"
     assert sorted(os.listdir(terminal.folder)) == [".pyvcs", "base", "one", "three", "two"]
-    assert "(3 heads)" in terminal.run("branch").out
+    assert len(terminal.run("heads").out.splitlines()) == 3
     drawn = terminal.run("log", "--graph", "--oneline").out.splitlines()
     assert drawn[0].startswith("o     ")
     assert drawn[1] == "├─┬─╮"
     assert {line.rpartition(" ")[2] for line in drawn} >= {"one", "two", "three", "base"}
-    assert terminal.run("merge", "one", "three").out == (
-        f"Already up to date {terminal.run('rev-parse', 'HEAD').out[:12]}\n"
-    )
+    assert terminal.run("merge", "one", "three").out == ("Already up to date\n")
     assert terminal.run("undo").code == 0
     assert sorted(os.listdir(terminal.folder)) == [".pyvcs", "base"]
 
@@ -90,3 +89,12 @@ def test_a_quiet_merge_still_names_conflicts(tmp_path: Path) -> None:
     merged = terminal.run("merge", "--quiet", "moon", check=False)
     assert (merged.code, merged.out) == (1, "")
     assert "Conflict: Two commits by Ada changed the same lines in tide\n" in merged.err
+
+
+def test_everyday_commands_use_no_internal_terms(terminal: Terminal) -> None:
+    terminal.run("merge", "one", "two")
+    for command in ("status", "log", "log --oneline", "show", "branch -v", "merge", "conflicts"):
+        for words in (command.split(), [*command.split(), "--help"]):
+            done = terminal.run(*words)
+            assert not re.search("heads|canonical|blob", done.out + done.err), words
+    assert terminal.run("log", "-1", "--format=%s").out == "Merge of concurrent heads\n"
