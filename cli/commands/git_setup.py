@@ -38,7 +38,6 @@ _where = click.option(
 )
 @click.option(
     "--pattern",
-    "--patterns",
     "patterns",
     multiple=True,
     metavar="PATTERN",
