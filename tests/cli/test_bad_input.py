@@ -81,7 +81,7 @@ CASES: list[tuple[list[str], int, str]] = [
     (["sync"], 3, "there is no remote 'origin' to sync with"),
     (["sync", "nowhere"], 3, "pyvcs remote add"),
     (["resolve", "a", "--ours", "--theirs"], 2, "use only one of --ours"),
-    (["switch", "--create", "x", "--detach"], 2, "use START only with --create"),
+    (["switch", "--create", "x", "--detach"], 2, "use either --create or --detach"),
     (["switch", "main", "HEAD~0"], 2, "use START only with --create"),
     (["branch", "x", "main", "y"], 2, "only a NAME and a START"),
     (["diff", "../outside"], 4, "outside the repository"),

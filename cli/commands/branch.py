@@ -1,0 +1,236 @@
+"""`pyvcs branch`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Any
+
+import click
+
+from pyvcs.cli.format.json import Shape, oid_shape
+from pyvcs.cli.format.status import some_commits
+from pyvcs.cli.format.text import counted, subject_text
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.parameters import git_defaults, quiet_option
+from pyvcs.cli.session import Session
+from pyvcs.cli.terminal.output import info, write, write_json
+from pyvcs.errors import Corrupt, ObjectMissing, Usage
+from pyvcs.objects.oid import Oid
+from pyvcs.operations.branch import (
+    create_branch,
+    delete_branch,
+    rename_branch,
+    restore_branch,
+    share_branch,
+)
+from pyvcs.queries.branches import Branch, head, list_branches
+from pyvcs.queries.commit_files import read_commit
+from pyvcs.replica import Replica
+
+
+@dataclass(frozen=True, kw_only=True)
+class _BranchOptions:
+    """The options of `pyvcs branch`. As in git, they choose what the command does."""
+
+    delete: bool
+    force_delete: bool
+    force: bool
+    share: bool
+    restore: bool
+    move: bool
+    verbose: bool
+    merged: bool | None
+    contains: str | None
+    show_current: bool
+    as_json: bool
+
+    @property
+    def deletes(self) -> bool:
+        """Whether -d or -D was given."""
+        return self.delete or self.force_delete
+
+    def check(self, names: Sequence[str]) -> None:
+        """Raise Usage if the options contradict each other, or if there are too many names."""
+        actions = [self.deletes, self.share, self.restore, self.move]
+        if actions.count(True) > 1:
+            raise Usage("use only one of --delete, --share, --restore and --move")
+        if self.force and not self.deletes:
+            raise Usage("--force needs --delete")
+        prints_only_text = self.share or self.restore or self.show_current
+        if self.as_json and prints_only_text:
+            raise Usage("--json can't be combined with --share, --restore or --show-current")
+        takes_many_names = self.deletes or self.share or self.restore
+        if len(names) > 2 and not takes_many_names:
+            raise Usage("give only a NAME and a START")
+
+
+@click.command("branch")
+@click.argument(
+    "names", nargs=-1, metavar="[NAME] [START]", shell_complete=complete("branches", "revisions")
+)
+@click.option("-d", "--delete", is_flag=True, help="Delete one or more branches.")
+@click.option("-D", "force_delete", is_flag=True, help="The same as --delete --force.")
+@click.option("--force", is_flag=True, help="Delete shared commits that no other branch has.")
+@click.option("--share", is_flag=True, help="Share private branches, by default the current one.")
+@click.option("--restore", is_flag=True, help="Bring back the commits that were removed from NAME.")
+@click.option("-m", "--move", is_flag=True, help="Rename the branch; arguments: [OLD] NEW.")
+@click.option("-v", "--verbose", is_flag=True, help="Show the subject of each tip.")
+@click.option(
+    "--merged/--no-merged",
+    default=None,
+    help="List the branches that are merged into NAME (or HEAD), or those that are not.",
+)
+@click.option(
+    "--contains",
+    metavar="REV",
+    shell_complete=complete("revisions"),
+    help="List the branches with REV.",
+)
+@click.option("--show-current", is_flag=True, help="Print the name of the current branch.")
+@quiet_option
+@click.option("--json", "as_json", is_flag=True, help="Print the branches as JSON.")
+@git_defaults("--all", "-a")
+@click.pass_obj
+def branch_command(session: Session, /, names: tuple[str, ...], **typed: Any) -> None:
+    """List, create, rename or delete branches.
+
+    NAME is created at START (HEAD by default). It is private until you share it. Deletions and
+    renames of shared branches are synced. If someone commits to a branch before they receive its
+    deletion, the branch comes back.
+
+    \b
+    Example:
+      pyvcs branch topic main~2
+      pyvcs branch --move topic done
+    """
+    replica = session.replica
+    options = _BranchOptions(**typed)
+    options.check(names)
+    if options.deletes:
+        _delete(replica, names, options)
+    elif options.share:
+        _share(replica, names or [current_branch(replica)])
+    elif options.restore:
+        restore_refs(replica, names or [current_branch(replica)])
+    elif options.move:
+        _rename(replica, names, options)
+    elif options.merged is not None:
+        _list_by_merge(replica, names, options)
+    elif options.contains is not None:
+        _print_branches(replica, list_branches(replica, contains=options.contains), options)
+    elif options.show_current:
+        write(head(replica).branch or "")
+    elif names:
+        _create(replica, names, options)
+    else:
+        _print_branches(replica, list_branches(replica), options)
+
+
+def current_branch(replica: Replica) -> str:
+    """Return the name of the current branch. Raises Usage if you are on none."""
+    branch = head(replica).branch
+    if branch is None:
+        raise Usage("you are not on a branch; name one")
+    return branch
+
+
+def _create(replica: Replica, names: Sequence[str], options: _BranchOptions) -> None:
+    """Run `pyvcs branch NAME [START]`."""
+    name = names[0]
+    start = names[1] if len(names) == 2 else None
+    tip = create_branch(replica, name, start or "HEAD")
+    if options.as_json:
+        write_json({"name": name, "tip": str(tip), "deleted": False})
+    else:
+        write(f"Created branch {name} at {tip.short()}")
+
+
+def _share(replica: Replica, names: Sequence[str]) -> None:
+    """Run `pyvcs branch --share NAME...`."""
+    share_branch(replica, *names)
+    them = "it" if len(names) == 1 else "them"
+    write(f"Shared {', '.join(names)}: the next sync sends {them}")
+
+
+def restore_refs(replica: Replica, names: Sequence[str]) -> None:
+    """Bring back what was removed from branches, or from tags (`tag:NAME`), and print it."""
+    for name in names:
+        removal = restore_branch(replica, name)
+        commits = some_commits(replica, removal.commits)
+        if removal.tag:
+            write(f"Restored the tag {removal.tag}: {commits}")
+        else:
+            write(f"Restored {counted(len(removal.commits), 'commit')} of {name}: {commits}")
+    if replica.root and head(replica).is_behind:
+        info("hint: `pyvcs sync` updates your files, and tells the other replicas")
+    else:
+        info("hint: `pyvcs sync` tells the other replicas")
+
+
+def _delete(replica: Replica, names: Sequence[str], options: _BranchOptions) -> None:
+    """Run `pyvcs branch --delete NAME...`."""
+    if not names:
+        raise Usage("name the branch to delete")
+    old_tips = delete_branch(replica, *names, force=options.force or options.force_delete)
+    for name, tip in old_tips.items():
+        if options.as_json:
+            write_json({"name": name, "tip": str(tip), "deleted": True})
+        else:
+            write(f"Deleted branch {name} (it was {tip.short()})")
+
+
+def _rename(replica: Replica, names: Sequence[str], options: _BranchOptions) -> None:
+    """Run `pyvcs branch --move [OLD] NEW`."""
+    if not names:
+        raise Usage("--move takes [OLD] NEW")
+    old = names[0] if len(names) == 2 else current_branch(replica)
+    new = names[-1]
+    tip = rename_branch(replica, old, new)
+    if options.as_json:
+        write_json({"name": new, "tip": oid_shape(tip), "before": old})
+    else:
+        write(f"Renamed branch {old} to {new}")
+
+
+def _list_by_merge(replica: Replica, names: Sequence[str], options: _BranchOptions) -> None:
+    """Run `pyvcs branch --merged [NAME]`, or the same with `--no-merged`."""
+    target = names[0] if names else "HEAD"
+    if options.merged:
+        branches = list_branches(replica, merged=target)
+    else:
+        branches = list_branches(replica, no_merged=target)
+    _print_branches(replica, branches, options)
+
+
+def _print_branches(replica: Replica, branches: Sequence[Branch], options: _BranchOptions) -> None:
+    current = head(replica).branch
+    if options.as_json:
+        write_json([_branch_shape(branch, current) for branch in branches])
+        return
+    for branch in branches:
+        star = "*" if branch.name == current else " "
+        words = [star, branch.name, branch.tip.short()]
+        if branch.is_private:
+            words.append("(private)")
+        if options.verbose:
+            words.append(_subject(replica, branch.tip))
+        write(" ".join(words))
+
+
+def _branch_shape(branch: Branch, current: str | None) -> Shape:
+    return {
+        "name": branch.name,
+        "tip": str(branch.tip),
+        "heads": [str(oid) for oid in branch.heads],
+        "current": branch.name == current,
+        "private": branch.is_private,
+    }
+
+
+def _subject(replica: Replica, tip: Oid) -> str:
+    """Return the subject of a commit. If it is damaged, the other branches are still listed."""
+    try:
+        return subject_text(read_commit(replica, tip))
+    except (Corrupt, ObjectMissing) as error:
+        return f"(error: {error.message})"
