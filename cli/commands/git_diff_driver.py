@@ -5,7 +5,7 @@ from __future__ import annotations
 import click
 
 from pyvcs.cli.format.colour import paint_for
-from pyvcs.cli.format.diff import Form, print_files
+from pyvcs.cli.format.diff import OutputFormat, print_files
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import write
 from pyvcs.errors import Usage
@@ -29,6 +29,6 @@ def diff_driver_command(session: Session, words: tuple[str, ...], color: str | N
     before, after = (special.get(mode, Mode.FILE) for mode in (old_mode, new_mode))
     names = path, renamed[0] if renamed else path
     if found := diff_files(old, new, names=names, modes=(before, after)):
-        print_files([found], Form(), paint_for(session, color or "never"))
+        print_files([found], OutputFormat(), paint_for(session, color or "never"))
     elif renamed:
         write(f"diff --git a/{path} b/{names[1]}\nrename from {path}\nrename to {names[1]}")

@@ -48,6 +48,7 @@ CASES: list[tuple[list[str], int, str]] = [
     (["completion"], 2, "bash, zsh, fish"),
     (["log", "--format", "%h %aZ"], 2, "unknown placeholder %aZ"),
     (["commit", "-m", " "], 2, "the message is empty"),
+    (["log", "--format=%x"], 2, "unknown placeholder %x"),
     (["commit"], 5, "nothing to commit"),
     (["commit", "-m", "x", "nowhere"], 4, "neither in the commit nor in the working tree"),
     (["commit", "nowhere"], 4, "'nowhere' exists neither in the commit"),
