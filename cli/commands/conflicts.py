@@ -6,7 +6,9 @@ import os
 import subprocess
 import tempfile
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from functools import partial
+from typing import Any
 
 import click
 
@@ -26,7 +28,8 @@ from pyvcs.conflicts.sentences import place_name
 from pyvcs.errors import Refused, Usage
 from pyvcs.merge.conflicts.conflict import Conflict
 from pyvcs.operations.merge_tool import resolve_with_tool
-from pyvcs.operations.resolve import edit_conflicts, resolve
+from pyvcs.operations.resolve import Resolved, edit_conflicts, resolve
+from pyvcs.replica import Replica
 from pyvcs.state.programs import shell_command
 from pyvcs.worktree.path_text import path_text
 
@@ -48,13 +51,63 @@ def conflicts_command(session: Session, paths: tuple[str, ...], as_json: bool) -
       pyvcs conflicts package.json
     """
     replica = session.replica
-    found = describe_conflicts(replica, open_conflicts(replica, paths=session.paths(paths)))
+    conflicts = describe_conflicts(replica, open_conflicts(replica, paths=session.paths(paths)))
     if as_json:
-        write_json([details_shape(details) for details in found])
+        write_json([details_shape(details) for details in conflicts])
     else:
-        for details in found:
+        for details in conflicts:
             write("\n".join(detail_lines(details)))
-    return CONFLICTS if found or has_legacy_tip(replica) else DONE
+    return CONFLICTS if conflicts or has_legacy_tip(replica) else DONE
+
+
+@dataclass(frozen=True, kw_only=True)
+class _ResolveOptions:
+    """The options of `pyvcs resolve`: which conflicts to resolve, and in which way."""
+
+    pointer: str | None
+    place_id: str | None
+    ours: bool
+    theirs: bool
+    side: int | None
+    base: bool
+    both: bool
+    suggested: bool
+    value: str | None
+    tool: str | None
+    edit: bool
+    as_json: bool
+
+    def check(self) -> None:
+        """Raise Usage if the options contradict each other."""
+        ways = {
+            "--ours": self.ours,
+            "--theirs": self.theirs,
+            "--side": self.side is not None,
+            "--base": self.base,
+            "--both": self.both,
+            "--suggested": self.suggested,
+            "--value": self.value is not None,
+            "--tool": self.tool is not None,
+            "--edit": self.edit,
+        }
+        chosen = [option for option, is_given in ways.items() if is_given]
+        if len(chosen) > 1:
+            raise Usage(f"use only one of {', '.join(ways)}")
+        if self.place_id is not None and (self.suggested or self.edit):
+            raise Usage("--id doesn't work with --suggested or --edit", hint="name only the file")
+
+    @property
+    def side_to_take(self) -> Answer | None:
+        """The name or number of the chosen side, or None if no side was chosen."""
+        if self.ours:
+            return "ours"
+        if self.theirs:
+            return "theirs"
+        if self.base:
+            return "base"
+        if self.both:
+            return "both"
+        return self.side
 
 
 @click.command("resolve")
@@ -74,22 +127,7 @@ def conflicts_command(session: Session, paths: tuple[str, ...], as_json: bool) -
 @click.option("--edit", is_flag=True, help="Write markers into the file, with ours on top.")
 @click.option("--json", "as_json", is_flag=True, help="Print the resolved conflicts as JSON.")
 @click.pass_obj
-def resolve_command(
-    session: Session,
-    paths: tuple[str, ...],
-    ours: bool,
-    theirs: bool,
-    side: int | None,
-    base: bool,
-    both: bool,
-    suggested: bool,
-    pointer: str | None,
-    place_id: str | None,
-    value: str | None,
-    tool: str | None,
-    edit: bool,
-    as_json: bool,
-) -> int:
+def resolve_command(session: Session, /, paths: tuple[str, ...], **typed: Any) -> int:
     """Mark conflicts as resolved, or take one side.
 
     `pyvcs conflicts` shows all sides. Taking a side changes only the part in conflict, not the
@@ -105,43 +143,35 @@ def resolve_command(
     Example:
       pyvcs resolve package.json --pointer /version --theirs
     """
-    flags: dict[Answer, bool] = {"ours": ours, "theirs": theirs, "base": base, "both": both}
-    sides = [name for name, taken in flags.items() if taken]
-    if side is not None:
-        sides.append(side)
-    other_ways = [value is not None, tool is not None, edit, suggested]
-    if len(sides) + other_ways.count(True) > 1:
-        raise Usage(
-            "use only one of --ours, --theirs, --side, --base, --both, --suggested, --value,"
-            " --tool, --edit"
-        )
-    if place_id is not None and (suggested or edit):
-        raise Usage("--id doesn't work with --suggested or --edit", hint="name only the file")
-    if suggested:
-        return accept_suggested(session, paths, pointer, as_json=as_json)
-    if not paths and place_id is None:
+    options = _ResolveOptions(**typed)
+    options.check()
+    if options.suggested:
+        return accept_suggested(session, paths, options.pointer, as_json=options.as_json)
+    if not paths and options.place_id is None:
         raise Usage("name a PATH, or `.` for all", hint="`pyvcs conflicts` lists the conflicts")
-    replica = session.replica
-    asked = session.paths(paths)
-    if edit:
-        _tell_markers(edit_conflicts(replica, *asked))
+    if options.edit:
+        _print_markers(edit_conflicts(session.replica, *session.paths(paths)))
         return DONE
-    take = sides[0] if sides else None
-    if tool is None:
-        content = None if value is None else value.encode("utf-8", "surrogateescape")
-        resolved = resolve(
-            replica, *asked, pointer=pointer, place_id=place_id, take=take, value=content
-        )
-    else:
-        resolved = resolve_with_tool(
-            replica, *asked, pointer=pointer, place_id=place_id, tool=partial(_run_tool, tool)
-        )
-    _tell_done(resolved.done, as_json=as_json)
-    _tell_left(resolved.left, resolved.missing_sides)
+    resolved = _resolve(session.replica, session.paths(paths), options)
+    _print_resolved(resolved.done, as_json=options.as_json)
+    _print_still_open(resolved.left, resolved.missing_sides)
     return CONFLICTS if resolved.left else DONE
 
 
-def _tell_markers(paths: Sequence[bytes]) -> None:
+def _resolve(replica: Replica, paths: Sequence[bytes], options: _ResolveOptions) -> Resolved:
+    """Resolve conflicts with a tool, a side or a value. Without any, keep the files as they are."""
+    pointer = options.pointer
+    place_id = options.place_id
+    if options.tool is not None:
+        tool = partial(_run_tool, options.tool)
+        return resolve_with_tool(replica, *paths, pointer=pointer, place_id=place_id, tool=tool)
+    value = None if options.value is None else options.value.encode("utf-8", "surrogateescape")
+    return resolve(
+        replica, *paths, pointer=pointer, place_id=place_id, take=options.side_to_take, value=value
+    )
+
+
+def _print_markers(paths: Sequence[bytes]) -> None:
     for path in paths:
         write(f"Wrote markers into {path_text(path)}")
     if not paths:
@@ -149,23 +179,23 @@ def _tell_markers(paths: Sequence[bytes]) -> None:
     info("hint: edit the file, then run `pyvcs resolve FILE`")
 
 
-def _tell_done(done: Sequence[Conflict], *, as_json: bool) -> None:
+def _print_resolved(resolved: Sequence[Conflict], *, as_json: bool) -> None:
     if as_json:
-        write_json([conflict_shape(conflict) for conflict in done])
-    elif done:
-        for place in dict.fromkeys(map(place_name, done)):
+        write_json([conflict_shape(conflict) for conflict in resolved])
+    elif resolved:
+        for place in dict.fromkeys(map(place_name, resolved)):
             write(f"Resolved {place}")
         info("hint: `pyvcs commit` records it")
 
 
-def _tell_left(left: Sequence[Conflict], reasons: Mapping[Conflict, str]) -> None:
+def _print_still_open(still_open: Sequence[Conflict], reasons: Mapping[Conflict, str]) -> None:
     """Say why some conflicts are still open, and what to do about them."""
-    for conflict in left:
+    for conflict in still_open:
         reason = reasons.get(conflict, "the answer doesn't fit the file as it is now")
         info(f"Still open: {place_name(conflict)} (id {conflict.place.id}), because {reason}")
     if reasons:
         info("hint: `pyvcs conflicts` shows the sides; `pyvcs resolve --id ID --side N` takes one")
-    if len(left) > len(reasons):
+    if len(still_open) > len(reasons):
         info("hint: `pyvcs conflicts` shows the sides; edit FILE, then run `pyvcs resolve FILE`")
 
 
@@ -177,9 +207,10 @@ def _run_tool(tool: str, conflict: Conflict, contents: Mapping[str, bytes]) -> b
     """
     name = conflict.path.rpartition(b"/")[2].decode(errors="replace")
     suffix = os.path.splitext(name)[1] if conflict.pointer is None else ".json"
-    suffix = suffix if suffix[1:].isalnum() else ""  # a batch file would run what follows `&`
+    if not suffix[1:].isalnum():
+        suffix = ""  # A batch file would run whatever follows an `&` in the name.
     with tempfile.TemporaryDirectory(prefix="pyvcs-") as folder:
-        files = {name: os.path.join(folder, name.lower() + suffix) for name in contents}
+        files = {side: os.path.join(folder, side.lower() + suffix) for side in contents}
         for side, content in contents.items():
             with open(files[side], "wb") as file:
                 file.write(content)
