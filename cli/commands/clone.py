@@ -14,7 +14,8 @@ from pyvcs.cli.parser.parameters import quiet_option
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_notes, write_warning
 from pyvcs.conflicts.open_conflicts import conflicts
-from pyvcs.operations.remotes import DEFAULT_REMOTE, is_git_url, is_url, remote_warnings
+from pyvcs.operations.remote_tracking import remote_warnings
+from pyvcs.operations.remotes import DEFAULT_REMOTE, is_git_url, is_url
 from pyvcs.queries.branches import tip
 from pyvcs.sync.clone import clone
 

@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 
 from pyvcs.errors import ConnectionLost, PyvcsError
+from pyvcs.operations.remote_tracking import record_remote
 from pyvcs.operations.remotes import address_of, is_url, open_remote
-from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.state.location import is_storage
 from pyvcs.sync.client import Client
-from pyvcs.sync.report import FetchResult, SyncOptions
+from pyvcs.sync.report import ExchangeResult, SyncOptions
 from pyvcs.sync.segments.connect import open_files_for
 from pyvcs.sync.segments.exchange import exchange_with_storage
 from pyvcs.sync.segments.keys import check_never_encrypted, remember_encryption
@@ -27,25 +28,34 @@ def exchange(
     notes: list[str],
     *,
     token: str | None = None,
-) -> tuple[FetchResult, FetchResult, Refs]:
-    """Pull and push; return what both sides received, and the refs of the other side afterwards.
+) -> ExchangeResult:
+    """Pull and push, and record what the remote has afterwards.
 
     `remote` is a name, a path, a URL, or an open replica. Adds messages for the report to `notes`.
     """
-    if isinstance(remote, str):
-        url = address_of(replica, remote)
-        if is_storage(url):
-            files = open_files_for(replica, url)
-            remember_encryption(replica, url, files)
-            results = exchange_with_storage(replica, StorageRemote(replica, files), options, notes)
-            remember_encryption(replica, url, files)  # the push may have been the first one
-            return results
-        if is_url(url):
-            with open_transport(replica, url, token=token) as transport:
-                return Client(replica, transport, options).run()
-        remote = open_remote(replica, remote)
-        check_never_encrypted(replica, url)
-    return Client(replica, LocalTransport(remote), options).run()
+    if not isinstance(remote, str):
+        return Client(replica, LocalTransport(remote), options).run()
+    address = address_of(replica, remote)
+    if is_storage(address):
+        return _exchange_through_storage(replica, address, options, notes)
+    if is_url(address):
+        with open_transport(replica, address, token=token) as transport:
+            return Client(replica, transport, options).run()
+    peer = open_remote(replica, remote)
+    check_never_encrypted(replica, address)
+    return Client(replica, LocalTransport(peer), options).run()
+
+
+def _exchange_through_storage(
+    replica: Replica, address: str, options: SyncOptions, notes: list[str]
+) -> ExchangeResult:
+    files = open_files_for(replica, address)
+    remember_encryption(replica, address, files)
+    result = exchange_with_storage(replica, StorageRemote(replica, files), options, notes)
+    remember_encryption(replica, address, files)  # the push may have been the first one
+    absolute_address = address if is_url(address) else os.path.abspath(address)
+    record_remote(replica, absolute_address, result.theirs, notes=notes)
+    return result
 
 
 class LocalTransport:
@@ -57,15 +67,15 @@ class LocalTransport:
 
     def exchange(self, request: Iterable[bytes]) -> Iterator[bytes]:
         """Let the other replica answer a request."""
-        ours: list[Exception] = []
+        our_errors: list[Exception] = []
 
-        def sent() -> Iterator[bytes]:
+        def request_until_error() -> Iterator[bytes]:
             try:
                 yield from request
             except (PyvcsError, OSError) as error:
-                ours.append(error)
+                our_errors.append(error)
 
         with suppress(ConnectionLost):  # if our request broke off
-            yield from Server(self._there).answer(sent())
-        if ours:
-            raise ours[0]
+            yield from Server(self._there).answer(request_until_error())
+        if our_errors:
+            raise our_errors[0]

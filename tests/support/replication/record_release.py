@@ -88,7 +88,7 @@ def record_sessions(folder: Path) -> None:
     team.commit(0, {"notes.txt": b"ONE\nTWO\n"})
     team.commit(1, {"d/data.json": b'{"a": 1}\n'})
     stranger = Replica(here.backend, None, now_ms=here.now_ms)
-    for key in list(here.backend.keys("peer-cache/")):
+    for key in list(here.backend.keys("remotes/")):
         here.backend.delete(key)
     _write(folder / "strangers.json", run_session(stranger, there))
 

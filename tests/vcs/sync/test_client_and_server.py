@@ -21,8 +21,8 @@ from pyvcs.operations.tag import create_tag
 from pyvcs.queries.branches import tip
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
+from pyvcs.state.remote_state import PREFIX
 from pyvcs.sync.client import Client
-from pyvcs.sync.peer_cache import PREFIX
 from pyvcs.sync.report import SyncOptions
 from pyvcs.sync.server import Server
 

@@ -116,14 +116,14 @@ def test_refs_that_may_not_be_ours_are_refused_and_not_noted(pull: bool, push: b
     before = (
         here.refs,
         there.backend.read("refs"),
-        here.backend.read("remote-branches"),
+        [here.backend.read(key) for key in here.backend.keys("remotes/")],
     )
     with pytest.raises(InvalidObject, match="the other side sent a ref with a bad name"):
         sync(here, there, pull=pull, push=push)
     after = (
         here.refs,
         there.backend.read("refs"),
-        here.backend.read("remote-branches"),
+        [here.backend.read(key) for key in here.backend.keys("remotes/")],
     )
     assert after == before
 

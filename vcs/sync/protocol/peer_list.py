@@ -166,7 +166,7 @@ def _problems(peers: Peers) -> Iterator[str]:
 class KnownPeers:
     """The digest of a list of peers, and the entries that the other side lacks.
 
-    The client sends entries newer than the digest in its peer cache. The server sends entries newer
+    The client sends entries newer than the digest of the last sync. The server sends entries newer
     than the digest in the request. So only changes are sent, in one round trip.
     """
 

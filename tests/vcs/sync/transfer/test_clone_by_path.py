@@ -20,8 +20,8 @@ from pyvcs.operations.branch import create_branch, share_branch
 from pyvcs.operations.gc import collect
 from pyvcs.queries.branches import heads, tip
 from pyvcs.replica import Replica
+from pyvcs.state.remote_state import RemoteState
 from pyvcs.sync.clone import clone
-from pyvcs.sync.peer_cache import PeerCache
 from pyvcs.sync.peers import PeerStore, add_peer
 
 
@@ -43,10 +43,11 @@ def test_both_ends_remember_the_other_as_after_a_sync(tmp_path: Path) -> None:
     add_peer(ada, "https://peer.example", "peer")
     bob = clone_by_path(tmp_path / "ada")
     address = os.fspath(tmp_path / "ada")
-    copied = PeerCache.load(bob.backend, address)
+    copied = RemoteState.load(bob.backend, address)
     assert PeerStore(bob.backend).read() == PeerStore(ada.backend).read()
     assert copied is not None
-    assert {*copied.heads} == {tip(ada)}
+    assert copied.negotiation is not None
+    assert {*copied.negotiation.heads} == {tip(ada)}
     latest = tip(ada)
     assert latest is not None
     assert ada.shared.among([latest])

@@ -1,0 +1,117 @@
+"""RemoteState: what a remote had at the end of the last sync, in one file for each address.
+
+`status` reads it so that it needs no network, and the next sync reads it to save a round trip. It
+is a cache: if it is lost or outdated, the next sync writes it again.
+
+Whether a commit may still be rewritten must not depend on a cache, and a server has no addresses of
+its clients. So `SharedCommits` answers that question, and not this record.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Any
+
+from blake3 import blake3
+
+from pyvcs.objects.backends.base import Backend
+from pyvcs.objects.clock import Clock, ReplicaId
+from pyvcs.objects.oid import Oid
+from pyvcs.state.state_file import StateFile
+
+PREFIX = "remotes/"
+
+
+@dataclass(frozen=True, slots=True)
+class Negotiation:
+    """What a sync with a peer has found out, so that the next one need not ask again.
+
+    `heads` are the newest commits that both sides have. `buckets` are the digests of the peer's
+    refs, if they are known. `peers` is the digest of its list of peers.
+    """
+
+    heads: tuple[Oid, ...]
+    buckets: tuple[bytes, ...]
+    peers: Mapping[ReplicaId, Clock]
+
+
+@dataclass(frozen=True, slots=True)
+class RemoteState:
+    """What a remote had at the time `seen_ms`, in milliseconds since 1970 UTC.
+
+    `branches` has the heads of each branch, or none if the remote has lost its commits. `tags` are
+    the names of its tags. `notes` say which files of a storage had to be skipped. Only a peer has a
+    `negotiation`, because a storage does not answer.
+    """
+
+    seen_ms: int
+    branches: Mapping[str, tuple[Oid, ...]]
+    tags: frozenset[str]
+    notes: tuple[str, ...] = ()
+    negotiation: Negotiation | None = None
+
+    @classmethod
+    def load(cls, backend: Backend, address: str) -> RemoteState | None:
+        """Return the state of the remote at a URL or absolute path, or None if it is unknown."""
+        return _file(address).read(backend)
+
+    def save(self, backend: Backend, address: str) -> None:
+        """Record this as the state of the remote at a URL or absolute path."""
+        with suppress(OSError):  # A replica on a full disk must still be able to push.
+            _file(address).write_cache(backend, self)
+
+
+def forget_remote(backend: Backend, address: str) -> None:
+    """Delete the recorded state of a remote, if there is one."""
+    backend.delete(_file(address).key)
+
+
+def _file(address: str) -> StateFile[RemoteState | None]:
+    if os.path.isabs(address):
+        # All paths that lead to one folder share a record.
+        address = os.path.realpath(os.path.normpath(address))
+    name = blake3(address.encode("utf-8", "surrogateescape")).hexdigest(16)
+    return StateFile(PREFIX + name, _to_json, _from_json, lambda: None)
+
+
+def _to_json(state: RemoteState | None) -> dict[str, Any]:
+    assert state is not None
+    document: dict[str, Any] = {
+        "seen": state.seen_ms,
+        "branches": {name: [str(oid) for oid in heads] for name, heads in state.branches.items()},
+        "tags": sorted(state.tags),
+        "notes": state.notes,
+    }
+    if state.negotiation is not None:
+        document["negotiation"] = {
+            "heads": [str(oid) for oid in state.negotiation.heads],
+            "buckets": [digest.hex() for digest in state.negotiation.buckets],
+            "peers": {replica: str(clock) for replica, clock in state.negotiation.peers.items()},
+        }
+    return document
+
+
+def _from_json(document: dict[str, Any]) -> RemoteState:
+    negotiation = document.get("negotiation")
+    return RemoteState(
+        seen_ms=int(document["seen"]),
+        branches={name: _parse_oids(heads) for name, heads in document["branches"].items()},
+        tags=frozenset(document["tags"]),
+        notes=tuple(str(note) for note in document["notes"]),
+        negotiation=None if negotiation is None else _parse_negotiation(negotiation),
+    )
+
+
+def _parse_negotiation(document: dict[str, Any]) -> Negotiation:
+    return Negotiation(
+        heads=_parse_oids(document["heads"]),
+        buckets=tuple(bytes.fromhex(digest) for digest in document["buckets"]),
+        peers={ReplicaId(name): Clock.parse(clock) for name, clock in document["peers"].items()},
+    )
+
+
+def _parse_oids(texts: list[str]) -> tuple[Oid, ...]:
+    return tuple(Oid.from_hex(text) for text in texts)
