@@ -15,7 +15,7 @@ from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_notes, write_warning
 from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.operations.remote_tracking import remote_warnings
-from pyvcs.operations.remotes import DEFAULT_REMOTE, is_git_url, is_url
+from pyvcs.operations.remotes import DEFAULT_REMOTE, is_git_url, is_url, ssh_url
 from pyvcs.queries.branches import tip
 from pyvcs.sync.clone import clone
 
@@ -29,7 +29,7 @@ from pyvcs.sync.clone import clone
 def clone_command(session: Session, source: str, directory: str | None, bare: bool) -> int:
     """Copy a repository, with its history and all shared branches.
 
-    SOURCE is a repository, a place in object storage, or a plain folder. The clone has
+    SOURCE is a path, a URL, or HOST:PATH for ssh, as for `pyvcs sync`. The clone has
     SOURCE as its remote `origin`. Exits with 1 if its current branch has conflicts, or if commits
     had to be skipped because SOURCE is damaged. You keep the clone in both cases.
 
@@ -60,9 +60,10 @@ def clone_command(session: Session, source: str, directory: str | None, bare: bo
 
 def _name_of_clone(source: str) -> str:
     """Return the default name for the folder of a clone: the last part of its source."""
+    source = ssh_url(source) or source
     if is_url(source):
         source = source.partition("?")[0]
-    elif is_git_url(source):
-        source = source.partition(":")[2]
+        # A folder named `~` would be dangerous to remove, so use the name of the host.
+        source = source.removesuffix("/~/.")
     name = os.path.basename(os.path.abspath(source))
     return name.removesuffix(".git") or name

@@ -10,13 +10,14 @@ import pytest
 from people import new_repository
 
 from pyvcs.errors import NotARepository
-from pyvcs.operations.remotes import add_remote, address_of, open_remote, remove_remote
+from pyvcs.operations.remotes import add_remote, address_of, open_remote, remove_remote, ssh_url
 
 
 @pytest.mark.parametrize(
     ("url", "address"),
     [
         ("https://example.org/notes", "https://example.org/notes"),
+        ("ada@host:notes", "ada@host:notes"),
         ("s3://shelf/notes", "s3://shelf/notes"),
         ("../other", "{here}{sep}../other"),
         (os.path.abspath("/srv/notes"), os.path.abspath("/srv/notes")),
@@ -47,3 +48,25 @@ def test_a_new_remote_does_not_inherit_the_token_of_a_removed_one(tmp_path: Path
     remove_remote(here, "origin")
     add_remote(here, "origin", "https://example.com/notes")
     assert here.config.get("remote.origin.token") is None
+
+
+@pytest.mark.parametrize(
+    ("address", "url"),
+    [
+        ("host:~/notes", "ssh://host/~/notes"),
+        ("host:", "ssh://host/~/."),
+        ("host:2024-notes", "ssh://host/~/2024-notes"),
+        ("ada@[::1]:/a:b", "ssh://ada@[::1]/a:b"),
+        ("c:/notes", None),
+        ("C:notes", None),
+        (r"\\?\C:\notes", None),
+        ("folder/a:b", None),
+        ("localhost:8080", None),
+        ("[::1]:8080/", None),
+        ("https:notes", None),
+        ("S3:/shelf", None),
+        ("git+ssh://host/notes", None),
+    ],
+)
+def test_which_addresses_with_a_colon_mean_ssh(address: str, url: str | None) -> None:
+    assert ssh_url(address) == url

@@ -5,14 +5,13 @@ from __future__ import annotations
 from contextlib import AbstractContextManager
 
 from pyvcs.errors import InvalidConfig, Usage
-from pyvcs.operations.remotes import remotes
+from pyvcs.operations.remotes import remotes, ssh_url
 from pyvcs.replica import Replica
 from pyvcs.sync.peers import PeerStore
 from pyvcs.sync.transports.base import SILENT_SECONDS, Transport
 from pyvcs.sync.transports.pipe import PipeTransport, SshUrl
 
 GROUP_SECRET_KEY = "gossip.token"
-_SSH = "ssh://"
 _A_DAY = 24 * 60 * 60.0
 _HTTP = ("http://", "https://")
 
@@ -21,8 +20,8 @@ def open_transport(
     replica: Replica, url: str, *, token: str | None = None
 ) -> AbstractContextManager[Transport]:
     """Return a context with the transport to a URL. A server receives the token of `token_for`."""
-    if url.startswith(_SSH):
-        command = SshUrl.parse(url).command(replica.environ)
+    if full_url := ssh_url(url):
+        command = SshUrl.parse(full_url).command(replica.environ)
         seconds = _timeout_seconds(replica)
         return PipeTransport(command, url, environ=replica.environ, seconds=seconds)
     if is_http(url):

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 from people import commit, files_in, new_repository, root_of
+from terminal import Terminal
 from transport_contract import Reach, TransportContract
 
 from pyvcs.errors import ConnectionLost, InvalidConfig, NotARepository, Usage
@@ -162,3 +163,20 @@ def test_an_unknown_scheme_is_refused(tmp_path: Path) -> None:
     here = new_repository(tmp_path / "here")
     with pytest.raises(Usage, match="gopher"):
         sync(here, "gopher://host/path")
+
+
+@pytest.mark.usefixtures("ssh_stand_in")
+def test_host_and_path_are_cloned_and_synced_over_ssh(tmp_path: Path) -> None:
+    source = new_repository(tmp_path / "far" / "notes")
+    commit(source, {"a": "1"})
+    Terminal(tmp_path).run("clone", f"ada@somewhere:{root_of(source)}")
+    cloned = Replica.open(tmp_path / "notes")
+    latest = commit(cloned, {"b": "2"})
+    sync(cloned, "origin")
+    assert tip(source) == latest
+
+
+@pytest.mark.parametrize("address", ["-oProxyCommand=id:x", "ada@-p:x", "-l@host:x", "$(id):x"])
+def test_a_host_before_a_colon_is_never_an_option_of_ssh(tmp_path: Path, address: str) -> None:
+    with pytest.raises(Usage, match="not a valid ssh address"):
+        sync(new_repository(tmp_path), address)
