@@ -296,7 +296,7 @@ def test_of_two_merges_that_should_be_equal_each_keeps_its_own(
     said = [way(ann, ben).err + way(ben, ann).err]
     files = sorted(ann.folder.parent.glob("drop/*/*"))
     said.append(way(ann, ben).err + way(ben, ann).err)
-    assert all("another merge of the same heads" in each for each in said)
+    assert all("another merge of the same commits" in each for each in said)
     assert (ann.tip(), ben.tip()) == tips
     assert sorted(ann.folder.parent.glob("drop/*/*")) == files
     assert "->" not in ben.run("sync").out

@@ -190,7 +190,7 @@ def _healthy(command: str, done: Done) -> Done:
         raise Fault("crash", f"{command}: {done.err}")
     if "pyvcs failed to merge" in done.err:
         raise Fault("crash", f"{command}: {done.err}")
-    if "another merge of the same heads" in done.err:
+    if "another merge of the same commits" in done.err:
         raise Fault("diverged", f"{command}: {done.err}")
     if command == "fsck" and done.code:
         raise Fault("fsck", done.out + done.err)

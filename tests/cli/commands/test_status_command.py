@@ -143,7 +143,7 @@ def test_a_branch_that_a_remote_lacks_and_a_folder_as_remote(terminal: Terminal)
     terminal.run("branch", "--share")
     line = "stick does not have this branch; `pyvcs sync stick` sends it\n"
     assert line in terminal.run("status").out
-    assert terminal.run("sync", "stick", "--pull").out == "pulled 0 commits from stick\n"
+    assert terminal.run("sync", "stick", "--pull").out == "Up to date with stick\n"
     assert line in terminal.run("status").out
     terminal.run("sync", "stick")
     assert "Up to date with stick" in terminal.run("status").out

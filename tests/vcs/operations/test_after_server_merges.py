@@ -83,7 +83,7 @@ def test_without_merging_the_files_stay_and_the_heads_of_people_are_listed(
     ada = Terminal(tmp_path / "ada")
     stays = ada.run("sync", "../server", "--no-merge", check=False)
     assert stays.code == 1
-    assert "Heads of main:" in stays.out
+    assert "Commits to merge on main:" in stays.out
     assert "theirs" in stays.out
     assert "ours" in stays.out
     assert not (tmp_path / "ada" / "b").exists()

@@ -195,7 +195,7 @@ def test_the_terminal_says_what_happened_and_what_to_run(tmp_path: Path) -> None
     bob.commit("more", {"b": "1"})
     apart = ada.run("sync", "../there", "--no-merge", check=False)
     assert apart.code == 1
-    assert "Heads of main:" in apart.out
+    assert "Commits to merge on main:" in apart.out
     assert "louder" in apart.out
     assert "`pyvcs merge`" in apart.err
     assert ada.run("merge").out.startswith("Fast-forward to")

@@ -193,7 +193,7 @@ def test_new_branches_are_shared_by_a_setting_and_without_a_working_tree(ada: Re
     hub = Replica.in_memory()
     ada.config.set("branch.share", True)
     create_branch(ada, "open", "main")
-    assert sync(ada, hub).held_back == ("secret-tag",)
+    assert sync(ada, hub).unpublished_tags == ("secret-tag",)
     create_branch(hub, "bare")
     sync(ada, hub)
     assert branches(hub) == ["bare", "main", "open"]
@@ -209,7 +209,7 @@ def test_a_tag_of_an_automatic_merge_of_shared_commits_is_sent(ada: Replica) -> 
     sync(ada, ben)
     create_tag(ada, "v1")
     assert len(heads(ada)) == 2
-    assert sync(ada, ben).held_back == ("secret-tag",)
+    assert sync(ada, ben).unpublished_tags == ("secret-tag",)
     assert resolve_commit(ben, "v1") == tip(ada)
 
 

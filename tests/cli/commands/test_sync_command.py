@@ -1,0 +1,42 @@
+"""`pyvcs sync`: what it says about commits and tags."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from people import commit, new_repository
+from terminal import Terminal
+
+
+@pytest.fixture(params=["--bare", "--folder"])
+def ada(tmp_path: Path, request: pytest.FixtureRequest) -> Terminal:
+    """Ada's repository, synced with a peer or a storage at ../hub."""
+    commit(new_repository(tmp_path / "ada"), {"a": "1"})
+    ada = Terminal(tmp_path / "ada")
+    ada.run("init", request.param, "../hub")
+    ada.run("remote", "add", "origin", "../hub")
+    ada.run("sync")
+    return ada
+
+
+def test_a_new_tag_is_mentioned_once_on_each_side(ada: Terminal, tmp_path: Path) -> None:
+    ada.run("clone", "../hub", "../bob")
+    bob = Terminal(tmp_path / "bob")
+    for name in ("v1", "v2"):
+        ada.run("tag", name)
+        assert ada.run("sync").out == f"pushed to origin\n  new tag: {name}\n"
+    assert bob.run("sync").out == "pulled from origin\n  new tags: v1, v2\n"
+    assert ada.run("sync").out == "Up to date with origin\n"
+    assert bob.run("sync").out == "Up to date with origin\n"
+
+
+def test_status_knows_of_a_sync_by_another_path_to_the_remote(ada: Terminal) -> None:
+    ada.commit("second", {"a": "2"})
+    ada.run("sync", "../ada/../hub/")
+    assert "Up to date with origin" in ada.run("status").out
+
+
+def test_status_does_not_compare_with_an_earlier_address(ada: Terminal) -> None:
+    ada.run("config", "remote.origin.url", "../elsewhere")
+    assert "Up to date" not in ada.run("status").out
