@@ -21,7 +21,11 @@ from heapq import heapify, heappop, heappush
 from pyvcs.objects.graph.commit_graph import CommitGraph
 from pyvcs.objects.oid import Oid
 
-_OURS, _THEIRS, _BOTH, _STALE = 1, 2, 3, 7  # bits, so that `|` adds a colour; STALE has them all
+# Colours are bits, so that `|` adds one. No colour that is added changes a stale node.
+_OURS = 0b001
+_THEIRS = 0b010
+_BOTH = 0b011
+_STALE = 0b111
 
 
 def merge_bases_of_commits(
@@ -33,8 +37,8 @@ def merge_bases_of_commits(
     merge bases changes the result of a merge.
     """
     sides = [[graph.ensure(oid) for oid in side] for side in (ours, theirs)]
-    found = merge_bases(graph.parents_for_a_walk(), *sides)
-    return tuple(sorted(map(graph.oid, found)))
+    bases = merge_bases(graph.parents_for_a_walk(), *sides)
+    return tuple(sorted(map(graph.oid, bases)))
 
 
 def merge_bases(
@@ -81,24 +85,25 @@ def _paint(parents: Callable[[int], Sequence[int]], colours: dict[int, int]) -> 
 
     `colours` is the frontier, and is used up.
     """
-    heap = [-number for number in colours]
+    heap = [-node for node in colours]
     heapify(heap)
     count = [0] * 8  # how many nodes of each colour are in the frontier
     for colour in colours.values():
         count[colour] += 1
-    found = []
+    bases = []
     while count[_BOTH] or (count[_OURS] and count[_THEIRS]):
-        number = -heappop(heap)
-        colour = colours.pop(number)
+        node = -heappop(heap)
+        colour = colours.pop(node)
         count[colour] -= 1
         if colour == _BOTH:
-            found.append(number)
+            bases.append(node)
             colour = _STALE
         if not heap:
             break  # with only one colour left, the sides can't meet any more
         next_in_line = -heap[0]
-        next_parents = parents(number)
-        while len(next_parents) == 1 and next_parents[0] > next_in_line:  # would be popped next
+        next_parents = parents(node)
+        # An only parent that is newer than the whole frontier would be popped next: skip the heap.
+        while len(next_parents) == 1 and next_parents[0] > next_in_line:
             next_parents = parents(next_parents[0])
         for parent in next_parents:
             old = colours.get(parent, 0)
@@ -109,7 +114,7 @@ def _paint(parents: Callable[[int], Sequence[int]], colours: dict[int, int]) -> 
                 colours[parent] = new
                 count[old] -= 1  # nodes without a colour are in count[0], which is never read
                 count[new] += 1
-    return found
+    return bases
 
 
 def _descend(
@@ -127,19 +132,19 @@ def _descend(
     landed: set[int] = set()
     stack = list(starts)
     while stack:
-        number = stack.pop()
-        while number > floor and number not in seen:
-            next_parents = parents(number)
+        node = stack.pop()
+        while node > floor and node not in seen:
+            next_parents = parents(node)
             if not next_parents:
                 break
             if len(next_parents) > 1:
-                seen.add(number)
+                seen.add(node)
                 stack += next_parents[1:]
             elif stack:  # otherwise no path is left that could come here again
-                seen.add(number)
-            number = next_parents[0]
-        if number <= floor:
-            landed.add(number)
-            if stop_there and number == floor:
+                seen.add(node)
+            node = next_parents[0]
+        if node <= floor:
+            landed.add(node)
+            if stop_there and node == floor:
                 break
     return landed

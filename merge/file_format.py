@@ -77,10 +77,14 @@ def format_of(path: bytes, *contents: bytes | None) -> FileFormat | None:
     'json'
     """
     name = _without_case(path.rpartition(b"/")[2])
-    found = _FORMATS.get(name) or _FORMATS.get(b"*" + b"".join(name.rpartition(b".")[1:]))
+    _, dot, suffix = name.rpartition(b".")
+    by_name = _FORMATS.get(name) or _FORMATS.get(b"*" + dot + suffix)
+    if by_name not in (None, "json"):
+        return by_name
     versions = [content for content in contents if content]
-    if found not in (None, "json") or not versions or not all(map(_begins_as_json, versions)):
-        return found
+    looks_like_json = bool(versions) and all(map(_begins_as_json, versions))
+    if not looks_like_json:
+        return by_name
     return "jsonl" if any(map(_SECOND_RECORD.match, versions)) else "json"
 
 
