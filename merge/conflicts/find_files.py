@@ -24,37 +24,37 @@ def find_conflict_files(
     Folders that are equal in both trees are not opened. A folder without conflict files is opened
     only once, however often the tree repeats it.
     """
-    found: dict[bytes, TreeEntry] = {}
-    fruitless: set[tuple[Oid, Oid | None]] = set()
+    files: dict[bytes, TreeEntry] = {}
+    without_conflicts: set[tuple[Oid, Oid | None]] = set()
 
     def search(prefix: bytes, folder: Oid, known: Oid | None) -> None:
-        if folder == known or (folder, known) in fruitless or is_too_deep(prefix):
+        if folder == known or (folder, known) in without_conflicts or is_too_deep(prefix):
             return
-        count_before = len(found)
+        count_before = len(files)
         known_rows = set(tree_entries(objects.canonical(known))) if known else set()
         known_folders = {name: oid for letter, name, oid in known_rows if letter == FOLDER}
         for row in tree_entries(objects.canonical(folder)):
-            if row in known_rows or len(found) >= MAX_CONFLICT_FILES:
+            if row in known_rows or len(files) >= MAX_CONFLICT_FILES:
                 continue
             letter, name, oid = row
             if letter == FOLDER:
                 known_below = Oid(known_folders[name]) if name in known_folders else None
                 search(prefix + name + b"/", Oid(oid), known_below)
             elif parse_conflict_name(name):
-                found[prefix + name] = entry_of(row)
-        if len(found) == count_before:
-            fruitless.add((folder, known))
+                files[prefix + name] = entry_of(row)
+        if len(files) == count_before:
+            without_conflicts.add((folder, known))
 
     search(b"", tree, unless_in)
-    return found
+    return files
 
 
 def folder_entries(
     objects: ObjectReader, tree: Oid, folder: bytes
 ) -> Iterator[tuple[bytes, TreeEntry]]:
     """Yield the path and the entry of everything directly in a folder, if the tree has it."""
-    found = entry_at(objects, tree, folder)
-    if found is not None and found.mode is Mode.TREE:
+    folder_entry = entry_at(objects, tree, folder)
+    if folder_entry is not None and folder_entry.mode is Mode.TREE:
         prefix = folder + b"/" if folder else b""
-        for entry in objects.tree(found.oid):
+        for entry in objects.tree(folder_entry.oid):
             yield prefix + entry.name, entry

@@ -63,10 +63,13 @@ def side_label(objects: ObjectReader, heads: str) -> str:
 def writer_label(
     objects: ObjectReader, heads: str, holders: Collection[Oid], look: Callable[[Oid], object]
 ) -> str:
-    """Return the label of the commit that wrote a side, which `look` finds in the `holders`.
+    """Return the label of the commit that wrote a side of a conflict.
 
-    If that is not the only head, ` via ` and the abbreviated ids of the `heads` follow, because
-    they tell whose side it is. Without holders, return the label of the heads.
+    `heads` are the ids of the side's commits, joined by `+`, and `holders` are those of them that
+    have its content. `look` returns what a commit has at the place of the conflict.
+
+    If the writer is not the only head, ` via ` and the abbreviated ids of the heads follow, because
+    they tell whose side it is. If there is no writer, return the label of the heads.
     """
     if not holders:
         return side_label(objects, heads)

@@ -54,21 +54,29 @@ def assign_names(prefix: bytes, candidates: Sequence[Candidate], conflicts: NewC
         conflicts.follow(files=moved_files, folders=moved_folders)
     for name, candidate in stepped_aside.items():
         holder = holders[folded(candidate.wanted)]
-        are_alike = is_folder(holder) == is_folder(candidate.entry)
-        aside = prefix + name
-        wanted = prefix + candidate.wanted
-        conflicts.add_paths(
-            aside,
-            ConflictKind.NAME if are_alike else ConflictKind.FILE_DIRECTORY,
-            base=b"",
-            ours=wanted if candidate.is_ours else aside,
-            theirs=aside if candidate.is_ours else wanted,
-            shown=aside,
-        )
+        _add_name_conflict(conflicts, prefix, name, candidate, holder)
     return Tree.of(holders.values())
 
 
+def _add_name_conflict(
+    conflicts: NewConflicts, prefix: bytes, name: bytes, candidate: Candidate, holder: TreeEntry
+) -> None:
+    """Add the conflict of a candidate that got `name`, because `holder` has the one it wanted."""
+    are_alike = is_folder(holder) == is_folder(candidate.entry)
+    aside = prefix + name
+    wanted = prefix + candidate.wanted
+    conflicts.add_paths(
+        aside,
+        ConflictKind.NAME if are_alike else ConflictKind.FILE_DIRECTORY,
+        base=b"",
+        ours=wanted if candidate.is_ours else aside,
+        theirs=aside if candidate.is_ours else wanted,
+        shown=aside,
+    )
+
+
 def _priority(candidate: Candidate) -> tuple[bool, bool, bool, bytes]:
+    """Return a sort key by which the candidate that keeps a name comes first."""
     entry = candidate.entry
     is_file = not is_folder(entry)
     is_conflict_file = parse_conflict_name(entry.name) is not None

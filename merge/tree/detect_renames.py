@@ -57,7 +57,7 @@ def detect_renames(contents: Contents, deleted: Files, added: Files) -> Renames:
     search.by_name()
     search.by_similarity()
     search.by_spelling()
-    return search.found
+    return search.renames
 
 
 class _Search:
@@ -67,18 +67,18 @@ class _Search:
         self.contents = contents
         self.deleted = dict(deleted)
         self.added = dict(added)
-        self.found: Renames = {}
+        self.renames: Renames = {}
         self.spans: dict[Oid, Spans | None] = {}
 
     def pair(self, old: bytes, new: bytes) -> None:
         """Record that a file was renamed."""
-        self.found[new] = old
+        self.renames[new] = old
         del self.deleted[old], self.added[new]
 
     def folder_moves(self) -> dict[bytes, bytes]:
         """Return the folder that most renamed files of each folder moved to, by old folder."""
         votes: dict[bytes, Counter[bytes]] = {}
-        for new, old in self.found.items():
+        for new, old in self.renames.items():
             before, after = moved_folder(old, new)
             if before:
                 votes.setdefault(before, Counter())[after] += 1
@@ -86,10 +86,12 @@ class _Search:
 
     def by_spelling(self) -> None:
         """Pair files whose paths a tree can't hold together, however their contents differ."""
-        olds = {folded(old): old for old in self.deleted} if self.added else {}
-        for new in list(self.added) if olds else ():
-            old = olds.get(folded(new), new)
-            if old != new and old in self.deleted:
+        if not self.deleted or not self.added:
+            return
+        deleted_by_folded_path = {folded(old): old for old in self.deleted}
+        for new in list(self.added):
+            old = deleted_by_folded_path.get(folded(new))
+            if old is not None and old != new and old in self.deleted:
                 self.pair(old, new)
 
     def by_content(self) -> None:
@@ -99,17 +101,25 @@ class _Search:
         """
         for with_name in (True, False):
             groups = self._equal_files(with_name=with_name)
-            for olds, news in groups:
-                if len(olds) == len(news) == 1:
-                    self.pair(olds[0], news[0])
+            for old_paths, new_paths in groups:
+                if len(old_paths) == len(new_paths) == 1:
+                    self.pair(old_paths[0], new_paths[0])
             moves = self.folder_moves()
-            for olds, news in groups:
-                if len(olds) > 1 or len(news) > 1:
-                    free = set(news)
-                    expected = {old: moved_path(old, moves) for old in olds}
-                    near = {old: new if new in free else old for old, new in expected.items()}
-                    for old, new in nearest_pairs(near, news):
-                        self.pair(old, new)
+            for old_paths, new_paths in groups:
+                if len(old_paths) > 1 or len(new_paths) > 1:
+                    self._pair_nearest(old_paths, new_paths, moves)
+
+    def _pair_nearest(
+        self, old_paths: list[bytes], new_paths: list[bytes], folder_moves: Mapping[bytes, bytes]
+    ) -> None:
+        """Pair files of one content. Each is expected where its folder went, if one is there."""
+        candidates = set(new_paths)
+        expected = {}
+        for old in old_paths:
+            with_folder = moved_path(old, folder_moves)
+            expected[old] = with_folder if with_folder in candidates else old
+        for old, new in nearest_pairs(expected, new_paths):
+            self.pair(old, new)
 
     def _equal_files(self, *, with_name: bool) -> list[tuple[list[bytes], list[bytes]]]:
         """Return the deleted and added paths of each content that was both deleted and added."""
@@ -118,41 +128,47 @@ class _Search:
             mode, oid = file
             return oid, mode.is_file, base_name(path) if with_name else None
 
-        olds: dict[Hashable, list[bytes]] = {}
+        old_paths: dict[Hashable, list[bytes]] = {}
         for old, file in self.deleted.items():
-            olds.setdefault(key(old, file), []).append(old)
-        news: dict[Hashable, list[bytes]] = {}
+            old_paths.setdefault(key(old, file), []).append(old)
+        new_paths: dict[Hashable, list[bytes]] = {}
         for new, file in self.added.items():
-            if key(new, file) in olds and file[1] != _EMPTY:
-                news.setdefault(key(new, file), []).append(new)
-        return [(olds[each], paths) for each, paths in news.items()]
+            _, oid = file
+            if key(new, file) in old_paths and oid != _EMPTY:
+                new_paths.setdefault(key(new, file), []).append(new)
+        return [(old_paths[content], paths) for content, paths in new_paths.items()]
 
     def by_name(self) -> None:
         """Pair files whose name is unique among the deleted and added files, if clearly similar."""
         if not self.deleted or not self.added:
             return
-        old_names, new_names = _names(self.deleted), _names(self.added)
+        old_names, new_names = _paths_by_name(self.deleted), _paths_by_name(self.added)
         moves = self.folder_moves()
         for old in list(self.deleted):
             name = base_name(old)
-            olds, news = old_names[name], new_names.get(name, ())
-            new = news[0] if len(olds) == len(news) == 1 else moved_path(old, moves)
-            if new in self.added and self._alike(old, new) >= MIN_BASENAME_SCORE:
+            is_unique = len(old_names[name]) == len(new_names.get(name, ())) == 1
+            new = new_names[name][0] if is_unique else moved_path(old, moves)
+            if new in self.added and self._similarity(old, new) >= MIN_BASENAME_SCORE:
                 self.pair(old, new)
 
     def by_similarity(self) -> None:
         """Pair the most similar files."""
-        for *_, old, new in most_similar(self._measured(self.deleted), self._measured(self.added)):
-            if old in self.deleted and new in self.added:
-                self.pair(old, new)
+        old_spans = self._spans_by_path(self.deleted)
+        new_spans = self._spans_by_path(self.added)
+        for similar in most_similar(old_spans, new_spans):
+            if similar.old_path in self.deleted and similar.new_path in self.added:
+                self.pair(similar.old_path, similar.new_path)
 
-    def _alike(self, old: bytes, new: bytes) -> int:
-        one, other = self._spans(self.deleted[old]), self._spans(self.added[new])
-        return 0 if one is None or other is None else similarity(one, other, MIN_BASENAME_SCORE)
+    def _similarity(self, old: bytes, new: bytes) -> int:
+        old_spans = self._spans(self.deleted[old])
+        new_spans = self._spans(self.added[new])
+        if old_spans is None or new_spans is None:
+            return 0
+        return similarity(old_spans, new_spans, MIN_BASENAME_SCORE)
 
-    def _measured(self, files: Files) -> dict[bytes, Spans]:
-        found = ((path, self._spans(file)) for path, file in files.items())
-        return {path: spans for path, spans in found if spans is not None}
+    def _spans_by_path(self, files: Files) -> dict[bytes, Spans]:
+        measured = ((path, self._spans(file)) for path, file in files.items())
+        return {path: spans for path, spans in measured if spans is not None}
 
     def _spans(self, file: File) -> Spans | None:
         """Return the spans of a file; None if it is a symlink, empty or very large."""
@@ -165,8 +181,8 @@ class _Search:
         return self.spans[oid]
 
 
-def _names(paths: Iterable[bytes]) -> dict[bytes, Sequence[bytes]]:
-    found: dict[bytes, list[bytes]] = {}
+def _paths_by_name(paths: Iterable[bytes]) -> dict[bytes, Sequence[bytes]]:
+    by_name: dict[bytes, list[bytes]] = {}
     for path in paths:
-        found.setdefault(base_name(path), []).append(path)
-    return dict(found)
+        by_name.setdefault(base_name(path), []).append(path)
+    return dict(by_name)

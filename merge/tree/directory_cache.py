@@ -27,10 +27,10 @@ class DirectoryCache:
         """Return the entries of a folder; none if the entry is not a folder."""
         if entry is None or entry.mode is not Mode.TREE:
             return NOTHING
-        found = self._opened.get(entry.oid)
-        if found is None:
-            found = self._opened[entry.oid] = entries_of(self._objects.tree(entry.oid))
-        return found
+        entries = self._opened.get(entry.oid)
+        if entries is None:
+            entries = self._opened[entry.oid] = entries_of(self._objects.tree(entry.oid))
+        return entries
 
     def entry_at(self, root: Entries, path: bytes) -> TreeEntry | None:
         """Return the entry at a path below a root, or None."""
@@ -62,7 +62,7 @@ class DirectoryCache:
 
 def entries_of(tree: Tree) -> Entries:
     """Return the entries of a tree, by name."""
-    return {entry[0]: entry for entry in tree.entries}
+    return {entry.name: entry for entry in tree.entries}
 
 
 def is_folder(entry: TreeEntry | None) -> bool:

@@ -21,8 +21,10 @@ from pyvcs.objects.tree import is_too_deep
 
 
 class Moves(NamedTuple):
-    """New paths by old path: of the files that a side `renamed`, and of those of its files that
-    are `following` a folder which the other side renamed."""
+    """The files of one side that get new paths. Both fields have the new paths by old path.
+
+    The side has `renamed` some itself. Others are `following` a folder that the other side renamed.
+    """
 
     renamed: Mapping[bytes, bytes]
     following: Mapping[bytes, bytes]
@@ -71,14 +73,16 @@ class _Deletions:
 
     def look_at(self, prefix: bytes, *, base: Entries, own: Entries, opposite: Entries) -> None:
         """Add the deletions in one folder, given its entries on this side and the opposite one."""
+        folder = prefix.removesuffix(b"/")  # empty for the root, which can't be renamed
         keeps_a_file = any(file_of(base[name]) and name in own for name in base)
-        may_be_renamed = bool(prefix) and not keeps_a_file and _has_new_file(base, opposite)
-        if may_be_renamed and self._has_deleted(prefix[:-1], own):
-            self.folders.add(prefix[:-1])
+        may_be_renamed = bool(folder) and not keeps_a_file and _has_new_file(base, opposite)
+        if may_be_renamed and self._has_deleted(folder, own):
+            self.folders.add(folder)
             self.add_all(prefix, base, own)  # its files show where it went
         stepped_aside = {path_before_aside(name) for name in own.keys() - base.keys()}
         for name, old in base.items():
-            if old in (own.get(name), opposite.get(name)) or is_folder(old):
+            is_changed_by_both = old not in (own.get(name), opposite.get(name))
+            if is_folder(old) or not is_changed_by_both:
                 continue
             may_have_moved = file_of(own.get(name)) is None or name in stepped_aside
             if may_have_moved and not parse_conflict_name(name):

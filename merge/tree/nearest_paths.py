@@ -4,54 +4,65 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from pyvcs.merge.tree.directory_cache import folders_above
+from pyvcs.merge.sequence.myers import common_prefix, common_suffix
+from pyvcs.merge.tree.directory_cache import base_name, folder_of, folders_above
 
 MAX_NAMES = 16
 """Names to compare at each end of a path: a limit for very deep trees."""
 
 
-def names_in_common(one: bytes, other: bytes) -> int:
+def names_in_common(old: bytes, new: bytes) -> int:
     """Return how many names two paths have in common at the beginning and at the end.
 
     >>> names_in_common(b"apps/web/src/a.py", b"apps/shop/src/a.py")
     3
     """
-    ones, others = one.split(b"/"), other.split(b"/")
-    most = min(len(ones), len(others))
-    first = next((n for n in range(most) if ones[n] != others[n]), most)
-    rest = range(most - first)
-    return first + next((n for n in rest if ones[-1 - n] != others[-1 - n]), len(rest))
+    old_names = old.split(b"/")
+    new_names = new.split(b"/")
+    leading = common_prefix(old_names, new_names)
+    return leading + common_suffix(old_names[leading:], new_names[leading:])
 
 
 def nearest_pairs(
-    expected: Mapping[bytes, bytes], news: Sequence[bytes]
+    expected: Mapping[bytes, bytes], new_paths: Sequence[bytes]
 ) -> Iterator[tuple[bytes, bytes]]:
     """Pair old paths with new ones, the nearest first.
 
     `expected` maps each old path to the path where it should be now. Linear in the paths.
     """
-    olds = {old: path.split(b"/") for old, path in expected.items()}
-    left = {new: new.split(b"/") for new in news}
-    longest = min(MAX_NAMES, max(map(len, (*olds.values(), *left.values()))))
-    for shared in range(longest, -1, -1):
-        for last in range(shared, -1, -1):
-            first = shared - last
-            waiting: dict[tuple[bytes, ...], list[bytes]] = {}
-            for old, names in reversed(olds.items()):
-                if len(names) >= shared:
-                    waiting.setdefault(_ends(names, first, last), []).append(old)
-            for new, names in list(left.items()):
-                same = waiting.get(_ends(names, first, last)) if len(names) >= shared else None
-                if same:
-                    old = same.pop()
-                    del olds[old], left[new]
-                    yield old, new
-            if not olds or not left:
+    unpaired_old = {old: path.split(b"/") for old, path in expected.items()}
+    unpaired_new = {new: new.split(b"/") for new in new_paths}
+    longest = max(len(names) for names in (*unpaired_old.values(), *unpaired_new.values()))
+    for in_common in range(min(longest, MAX_NAMES), -1, -1):
+        for trailing in range(in_common, -1, -1):
+            leading = in_common - trailing
+            for old, new in _pairs_with_equal_ends(unpaired_old, unpaired_new, leading, trailing):
+                del unpaired_old[old], unpaired_new[new]
+                yield old, new
+            if not unpaired_old or not unpaired_new:
                 return
 
 
-def _ends(names: list[bytes], first: int, last: int) -> tuple[bytes, ...]:
-    return (*names[:first], *names[len(names) - last :])
+def _pairs_with_equal_ends(
+    old_paths: dict[bytes, list[bytes]],
+    new_paths: dict[bytes, list[bytes]],
+    leading: int,
+    trailing: int,
+) -> list[tuple[bytes, bytes]]:
+    """Pair the paths that agree in so many leading and trailing names, in their order."""
+
+    def ends(names: list[bytes]) -> tuple[bytes, ...]:
+        return (*names[:leading], *names[len(names) - trailing :])
+
+    old_by_ends: dict[tuple[bytes, ...], list[bytes]] = {}
+    for old, names in reversed(old_paths.items()):  # so that `pop` returns the first
+        if len(names) >= leading + trailing:
+            old_by_ends.setdefault(ends(names), []).append(old)
+    pairs = []
+    for new, names in new_paths.items():
+        if len(names) >= leading + trailing and (candidates := old_by_ends.get(ends(names))):
+            pairs.append((candidates.pop(), new))
+    return pairs
 
 
 def moved_folder(old: bytes, new: bytes) -> tuple[bytes, bytes]:
@@ -60,8 +71,9 @@ def moved_folder(old: bytes, new: bytes) -> tuple[bytes, bytes]:
     >>> moved_folder(b"apps/web/src/a.py", b"apps/shop/src/a.py")
     (b'apps/web', b'apps/shop')
     """
-    while old and new and old.rpartition(b"/")[2] == new.rpartition(b"/")[2]:
-        old, new = old.rpartition(b"/")[0], new.rpartition(b"/")[0]
+    while old and new and base_name(old) == base_name(new):
+        old = folder_of(old)
+        new = folder_of(new)
     return old, new
 
 
@@ -69,6 +81,7 @@ def moved_path(path: bytes, moves: Mapping[bytes, bytes]) -> bytes:
     """Return the path of a file after its folder moved; the same path if it didn't."""
     for folder in folders_above(path):
         if folder in moves:
-            above, rest = moves[folder], path[len(folder) + bool(folder) :]
-            return above + b"/" + rest if above else rest
+            new_folder = moves[folder]
+            rest = path.removeprefix(folder + b"/")
+            return new_folder + b"/" + rest if new_folder else rest
     return path

@@ -51,16 +51,18 @@ class Claim(NamedTuple):
 class RenamePlan:
     """The paths at which a merge uses other versions than the three trees have there.
 
-    `placed` has these versions, and `names` lists the names in each folder that lead to them.
-    `claims` has an entry for each file that moved, by the path where it is placed. `moved` has the
-    new paths by old path, for base, ours and theirs.
+    Attributes:
+        placed: The versions to merge at each of these paths.
+        names_by_folder: The names that lead to these paths, so that the merge visits them.
+        claims: What each moved file asked for, by the path where it is placed.
+        moved: For base, ours and theirs, the new paths by old path.
     """
 
     def __init__(self, folders: DirectoryCache, roots: Sequence[Entries]) -> None:
         self._folders = folders
         self._roots = roots
         self.placed: dict[bytes, FileVersions] = {}
-        self.names: dict[bytes, set[bytes]] = {}
+        self.names_by_folder: dict[bytes, set[bytes]] = {}
         self.claims: dict[bytes, Claim] = {}
         self.moved: tuple[dict[bytes, bytes], ...] = ({}, {}, {})
 
@@ -100,6 +102,7 @@ class RenamePlan:
     def move_versions(self, side: int, moves: Mapping[bytes, bytes]) -> None:
         """Move files of one side only. A file stays if this side has another at its new path."""
         waiting = dict(sorted(moves.items()))
+        # One move can free the target of another, so repeat until no file can move.
         while free := [old for old, new in waiting.items() if not self.versions_at(new)[side]]:
             for old in free:
                 new = waiting.pop(old)
@@ -145,6 +148,7 @@ class RenamePlan:
         if not wanted:
             return
         claims = [Claim(path, side) for side, path in wanted.items()]
+        # A new name wins over the old one. Of two new names, the greater wins, whoever chose it.
         claim = max(claims, key=lambda claim: (claim.path != old, claim.path))
         path = claim.path
         if any(self.versions_at(path)):
@@ -154,7 +158,9 @@ class RenamePlan:
         self._note_move(file, path)
         is_deleted = file.base is not None and len(wanted) == 1
         has_two_names = len(set(wanted.values()) - {old}) == 2
-        self._place(path, file._replace(base=None) if is_deleted else file)
+        if is_deleted:  # without a base, the file counts as added, so the merge keeps it
+            file = file._replace(base=None)
+        self._place(path, file)
         if is_deleted or has_two_names:
             conflicts.add_paths(
                 path,
@@ -174,6 +180,7 @@ class RenamePlan:
                 self.moved[side][file.base.path] = path
 
     def _take(self, side: int, path: bytes) -> FileVersion | None:
+        """Remove the version that a side has at a path from the plan, and return it."""
         version = self.versions_at(path)[side]
         self._set(side, path, None)
         return version
@@ -186,5 +193,5 @@ class RenamePlan:
     def _place(self, path: bytes, versions: FileVersions) -> None:
         self.placed[path] = versions
         for folder in folders_above(path):
-            self.names.setdefault(folder, set()).add(base_name(path))
+            self.names_by_folder.setdefault(folder, set()).add(base_name(path))
             path = folder

@@ -61,8 +61,9 @@ def _renamed_folders(gone: Collection[bytes], renames: Paths) -> Paths:
             before, after = folder_of(before), folder_of(after)
     moves = {}
     for folder, targets in votes.items():
-        (best, most), *others = targets.most_common(2)
-        moves[folder] = folder if others and others[0][1] == most else best
+        most_votes = max(targets.values())
+        winners = [target for target, count in targets.items() if count == most_votes]
+        moves[folder] = winners[0] if len(winners) == 1 else folder
     return moves
 
 
@@ -70,15 +71,18 @@ def _following(
     folders: DirectoryCache, base: Entries, side: Entries, moves: Paths, own_moves: Paths
 ) -> Paths:
     """Return the new paths of the new files of a side, after the `moves` of the other side."""
+    if not moves:
+        return {}
     wanted = {}
-    for path, old, _ in folders.changes(base, side) if moves else ():
-        folder = next((each for each in folders_above(path) if each in moves), None)
-        if old is None and folder is not None and moves[folder] not in own_moves:
+    for path, old, _ in folders.changes(base, side):
+        is_added = old is None
+        renamed_folder = next((folder for folder in folders_above(path) if folder in moves), None)
+        if is_added and renamed_folder is not None and moves[renamed_folder] not in own_moves:
             wanted[path] = moved_path(path, moves)
-    files = Counter(wanted.values())
+    times_wanted = Counter(wanted.values())
 
     def is_free(path: bytes) -> bool:
-        found = folders.entry_at(base, path) or folders.entry_at(side, path)
-        return files[path] == 1 and found is None and not is_too_deep(path)
+        holder = folders.entry_at(base, path) or folders.entry_at(side, path)
+        return times_wanted[path] == 1 and holder is None and not is_too_deep(path)
 
     return {path: new if is_free(new) else path for path, new in wanted.items()}

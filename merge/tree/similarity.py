@@ -16,6 +16,7 @@ import re
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass
+from typing import NamedTuple
 
 from pyvcs.merge.file_format import is_binary
 from pyvcs.merge.tree.directory_cache import base_name
@@ -42,9 +43,6 @@ MAX_COMPARED = 50
 CANDIDATES = 4
 """Old files to remember for each new one, in case the better ones are taken."""
 
-Scored = tuple[int, bool, int, bytes, bytes]
-"""Score, whether the names are equal, number of shared folders, old path, new path."""
-
 _SPAN = rb"[^\n]{0,63}\n|[^\n]{1,64}"
 
 
@@ -54,6 +52,16 @@ class Spans:
 
     size: int
     counts: Counter[bytes]
+
+
+class Scored(NamedTuple):
+    """A pair of similar files. `nearness` counts the names that their paths have in common."""
+
+    score: int
+    has_same_name: bool
+    nearness: int
+    old_path: bytes
+    new_path: bytes
 
 
 def spans_of(content: bytes) -> Spans:
@@ -86,28 +94,36 @@ def most_similar(old: Mapping[bytes, Spans], new: Mapping[bytes, Spans]) -> list
     Pairs with equal scores are ordered: first those with the same name, then those with the nearest
     paths, then by the order of `new` and `old`.
     """
-    paths = list(old)
-    having: dict[bytes, list[int]] = {}
-    for number, spans in enumerate(old.values()):
+    old_paths = list(old)
+    files_by_span: dict[bytes, list[int]] = {}
+    for index, spans in enumerate(old.values()):
         for span in spans.counts:
-            having.setdefault(span, []).append(number)
-    found: list[Scored] = []
-    for path, spans in new.items():
-        shared: dict[int, int] = {}
-        for span in spans.counts:
-            numbers = having.get(span, ())
-            for number in numbers if len(numbers) <= COMMON else ():
-                shared[number] = shared.get(number, 0) + len(span)
-        closest = sorted(shared, key=lambda number: (-shared[number], number))[:MAX_COMPARED]
-        scored: list[Scored] = []
-        for number in sorted(closest):
-            at = paths[number]
-            if (score := similarity(old[at], spans)) >= MIN_SCORE:
-                names = names_in_common(at, path)
-                scored.append((score, base_name(at) == base_name(path), names, at, path))
-        found += sorted(scored, key=_rank)[:CANDIDATES]
-    return sorted(found, key=_rank)
+            files_by_span.setdefault(span, []).append(index)
+    best_pairs: list[Scored] = []
+    for new_path, spans in new.items():
+        pairs = []
+        for index in _files_to_compare(spans, files_by_span):
+            old_path = old_paths[index]
+            score = similarity(old[old_path], spans)
+            if score >= MIN_SCORE:
+                has_same_name = base_name(old_path) == base_name(new_path)
+                nearness = names_in_common(old_path, new_path)
+                pairs.append(Scored(score, has_same_name, nearness, old_path, new_path))
+        best_pairs += sorted(pairs, key=_rank)[:CANDIDATES]
+    return sorted(best_pairs, key=_rank)
+
+
+def _files_to_compare(spans: Spans, files_by_span: Mapping[bytes, list[int]]) -> list[int]:
+    """Return the sorted indices of the old files that share the most rare spans with a new one."""
+    shared_bytes: dict[int, int] = {}
+    for span in spans.counts:
+        files = files_by_span.get(span, ())
+        if len(files) <= COMMON:
+            for index in files:
+                shared_bytes[index] = shared_bytes.get(index, 0) + len(span)
+    closest_first = sorted(shared_bytes, key=lambda index: (-shared_bytes[index], index))
+    return sorted(closest_first[:MAX_COMPARED])
 
 
 def _rank(scored: Scored) -> tuple[int, bool, int]:
-    return -scored[0], not scored[1], -scored[2]
+    return -scored.score, not scored.has_same_name, -scored.nearness

@@ -77,7 +77,7 @@ def all_pairs(old: dict[bytes, Spans], new: dict[bytes, Spans]) -> list[Scored]:
     found = []
     for path, spans in new.items():
         scored = [
-            (
+            Scored(
                 similarity(other, spans),
                 base_name(at) == base_name(path),
                 names_in_common(at, path),
