@@ -1,4 +1,4 @@
-"""ValueConflicts: the conflicts that a merge of values has found.
+"""The conflicts that a merge of values has found, and how to take one of their sides.
 
 The value itself stays plain JSON, and shows one side of each conflict. There are three kinds:
 
@@ -53,39 +53,46 @@ class ValueConflict(NamedTuple):
 
 ValueConflicts: TypeAlias = tuple[ValueConflict, ...]
 Choice: TypeAlias = tuple[ValueConflict, Any]
-"""A mark, and the side to take."""
+"""A conflict, and the side to take."""
 
 
-def by_step(marks: Iterable[ValueConflict]) -> dict[str, ValueConflicts]:
-    """Return the marks inside the members or items of a container, by key or index."""
-    found: dict[str, list[ValueConflict]] = {}
-    for mark in marks:
-        if mark.path:
-            found.setdefault(mark.path[0], []).append(mark._replace(path=mark.path[1:]))
-    return {step: tuple(inner) for step, inner in found.items()}
+def by_step(conflicts: Iterable[ValueConflict]) -> dict[str, ValueConflicts]:
+    """Return the conflicts inside the members or items of a container, by key or index."""
+    grouped: dict[str, list[ValueConflict]] = {}
+    for conflict in conflicts:
+        if conflict.path:
+            grouped.setdefault(conflict.path[0], []).append(
+                conflict._replace(path=conflict.path[1:])
+            )
+    return {step: tuple(inner) for step, inner in grouped.items()}
 
 
-def below(path: Sequence[str | int], marks: Iterable[ValueConflict]) -> ValueConflicts:
-    """Return the marks of a value as those of the document that has the value at `path`."""
+def below(path: Sequence[str | int], conflicts: Iterable[ValueConflict]) -> ValueConflicts:
+    """Return the conflicts of a value as those of the document that has the value at `path`."""
     steps = tuple(map(str, path))
-    return tuple(mark._replace(path=steps + mark.path) for mark in marks)
+    return tuple(conflict._replace(path=steps + conflict.path) for conflict in conflicts)
 
 
-def inside(path: Sequence[str | int], marks: Iterable[ValueConflict]) -> ValueConflicts:
-    """Return the marks of the value at `path`, from those of the document."""
-    steps, depth = tuple(map(str, path)), len(path)
-    return tuple(m._replace(path=m.path[depth:]) for m in marks if m.path[:depth] == steps)
+def inside(path: Sequence[str | int], conflicts: Iterable[ValueConflict]) -> ValueConflicts:
+    """Return the conflicts of the value at `path`, from those of the document."""
+    steps = tuple(map(str, path))
+    depth = len(steps)
+    return tuple(
+        conflict._replace(path=conflict.path[depth:])
+        for conflict in conflicts
+        if conflict.path[:depth] == steps
+    )
 
 
-def shown_at(document: Json, mark: ValueConflict) -> SideValue:
-    """Return the value that a document shows for a mark, or ABSENT."""
-    return resolve_pointer(document, join_pointer(mark.path))
+def shown_at(document: Json, conflict: ValueConflict) -> SideValue:
+    """Return the value that a document shows for a conflict, or ABSENT."""
+    return resolve_pointer(document, join_pointer(conflict.path))
 
 
-def value_of(side: Any, mark: ValueConflict, document: Json) -> Any:
+def value_of(side: Any, conflict: ValueConflict, document: Json) -> Any:
     """Return the value of a side: for an order, its items instead of their indices."""
-    shown = shown_at(document, mark) if mark.is_order else None
-    return [shown[n] for n in side] if isinstance(shown, list) else side
+    shown = shown_at(document, conflict) if conflict.is_order else None
+    return [shown[index] for index in side] if isinstance(shown, list) else side
 
 
 def in_order(side: Sequence[int], shown: Sequence[int]) -> list[int]:
@@ -95,7 +102,9 @@ def in_order(side: Sequence[int], shown: Sequence[int]) -> list[int]:
     [2, 0, 1]
     """
     own, present = set(side), set(shown)
-    return [n for n in side if n in present] + [n for n in shown if n not in own]
+    return [index for index in side if index in present] + [
+        index for index in shown if index not in own
+    ]
 
 
 def take(value: Json, choices: Sequence[Choice]) -> SideValue:
@@ -108,37 +117,42 @@ def take(value: Json, choices: Sequence[Choice]) -> SideValue:
     >>> take(["a", "x", "b"], [(order, order.sides[1])])
     ['b', 'x', 'a']
     """
-    inner: dict[str, list[Choice]] = {}
+    choices_by_step: dict[str, list[Choice]] = {}
     orders: list[Choice] = []
-    for mark, side in sorted(choices, key=lambda choice: choice[0].is_review):
-        if mark.path:
-            inner.setdefault(mark.path[0], []).append((mark._replace(path=mark.path[1:]), side))
-        elif mark.is_order:
-            orders.append((mark, side))
-        elif not (mark.hides_sides and equal_values(side, value)):
-            taken: SideValue = side
-            return taken
+    # Reviews come last: an answer about the value itself takes precedence over them.
+    for conflict, side in sorted(choices, key=lambda choice: choice[0].is_review):
+        if conflict.path:
+            inner_conflict = conflict._replace(path=conflict.path[1:])
+            choices_by_step.setdefault(conflict.path[0], []).append((inner_conflict, side))
+        elif conflict.is_order:
+            orders.append((conflict, side))
+        else:
+            is_already_shown = conflict.hides_sides and equal_values(side, value)
+            if not is_already_shown:
+                replacement: SideValue = side
+                return replacement
 
-    def member(step: str, shown: Json) -> SideValue:
-        return take(shown, inner[step]) if step in inner else shown
+    def resolved(step: str, child: Json) -> SideValue:
+        return take(child, choices_by_step[step]) if step in choices_by_step else child
 
     if isinstance(value, dict):
-        members = {key: member(key, shown) for key, shown in value.items()}
-        return {key: each for key, each in members.items() if each is not ABSENT}
+        members = {key: resolved(key, member) for key, member in value.items()}
+        return {key: member for key, member in members.items() if member is not ABSENT}
     if isinstance(value, list):
-        items = (member(str(n), value[n]) for n in _permuted(len(value), orders))
-        return [each for each in items if each is not ABSENT]
+        items = (resolved(str(index), value[index]) for index in _permuted(len(value), orders))
+        return [item for item in items if item is not ABSENT]
     return value
 
 
 def _permuted(length: int, choices: Iterable[Choice]) -> list[int]:
-    """Return all indices of a list, with the marked ones permuted among their positions."""
+    """Return all indices of a list, with those in conflict permuted among their positions."""
     order = list(range(length))
-    for mark, side in choices:
-        marked = mark.items
-        slots = [at for at, index in enumerate(order) if index in marked]
-        for at, index in zip(slots, in_order(side, [order[at] for at in slots]), strict=True):
-            order[at] = index
+    for conflict, side in choices:
+        in_conflict = conflict.items
+        positions = [position for position, index in enumerate(order) if index in in_conflict]
+        shown = [order[position] for position in positions]
+        for position, index in zip(positions, in_order(side, shown), strict=True):
+            order[position] = index
     return order
 
 

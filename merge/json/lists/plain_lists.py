@@ -87,13 +87,13 @@ def may_be_vectors(versions: Sequence[Values]) -> bool:
 def name_values(versions: Sequence[Values]) -> ItemNames | None:
     """Return names for the items of base, ours and theirs, or None if the whole lists conflict.
 
-    The `doubtful` names are those of the chunks that stay in conflict.
+    The `ambiguous` names are those of the chunks that stay in conflict.
 
-    >>> name_values(["abc", "xb", "ybc"]).doubtful
+    >>> name_values(["abc", "xb", "ybc"]).ambiguous
     frozenset({0})
     """
     base, ours, theirs = versions
-    is_ambiguous = has_repeats(versions) and not may_be_vectors(versions)
+    has_lookalikes = has_repeats(versions) and not may_be_vectors(versions)
     our_names: list[Hashable] = []
     their_names: list[Hashable] = []
     in_conflict: set[Hashable] = set()
@@ -104,13 +104,13 @@ def name_values(versions: Sequence[Values]) -> ItemNames | None:
         our_names += our_side.names
         their_names += their_side.names
         end = start + len(chunk.base)
-        is_unclear = is_ambiguous and chunk.is_conflict and len(chunk.base) > 0
+        is_unclear = has_lookalikes and chunk.is_conflict and len(chunk.base) > 0
         if is_unclear or not _can_combine(our_side.edits, their_side.edits):
             in_conflict.update(range(start, end), our_side.names, their_side.names)
         start = end
     names = [range(len(base)), our_names, their_names]
-    found = ItemNames(names, whole=frozenset(), doubtful=frozenset(in_conflict))
-    return None if _splits_a_move(versions, found) else found
+    naming = ItemNames(names, ambiguous=frozenset(in_conflict))
+    return None if _splits_a_move(versions, naming) else naming
 
 
 def _read_side(chunk: Chunk[Hashable], side: Values, start: int) -> _ChunkSide:
@@ -158,14 +158,14 @@ def _can_combine(ours: Edits, theirs: Edits) -> bool:
     return ours.items() <= theirs.items() or theirs.items() <= ours.items()
 
 
-def _splits_a_move(versions: Sequence[Values], found: ItemNames) -> bool:
+def _splits_a_move(versions: Sequence[Values], naming: ItemNames) -> bool:
     """Return whether a side moved a value that the other changed, or into or out of a conflict.
 
     An answer could then keep only one half of the move, and so lose or double the value.
     """
     repeated: set[Hashable] = set()
     names_by_value = []
-    for values, names in zip(versions, found.names, strict=True):
+    for values, names in zip(versions, naming.names, strict=True):
         repeated.update(value for value, times in Counter(values).items() if times > 1)
         names_by_value.append(dict(zip(values, names, strict=True)))
     base, ours, theirs = names_by_value
@@ -175,6 +175,6 @@ def _splits_a_move(versions: Sequence[Values], found: ItemNames) -> bool:
             if new_name == old_name or value in repeated:
                 continue
             is_contradicted = opposite.get(value) not in (old_name, new_name)
-            if is_contradicted or not found.doubtful.isdisjoint((old_name, new_name)):
+            if is_contradicted or not naming.ambiguous.isdisjoint((old_name, new_name)):
                 return True
     return False

@@ -79,11 +79,11 @@ def test_one_side_may_include_the_edits_of_the_other() -> None:
         pytest.param([*"a1b1c1"], [*"b1c1d1"], [*"a1b9c1"], id="options shift"),
     ],
 )
-def test_a_list_with_two_readings_is_in_conflict(base: Any, ours: Any, theirs: Any) -> None:
+def test_a_list_with_two_matchings_is_in_conflict(base: Any, ours: Any, theirs: Any) -> None:
     assert not merged_both_ways(base, ours, theirs).is_clean
 
 
-def test_a_set_has_one_reading() -> None:
+def test_a_set_has_one_matching() -> None:
     merged = merged_both_ways([*"abc"], [*"axyc"], [*"ac"], {"": {"order": "free"}})
     assert (merged.is_clean, merged.value) == (True, [*"axyc"])
 

@@ -1,0 +1,172 @@
+"""Report values that a merge would duplicate or bring back, although each path merges cleanly.
+
+Idea.        This happens if both sides moved a value, if one moved it and the other deleted it, or
+             if each gave the next free id to a new item. So compare what the merge took from only
+             one side, and what neither side kept. A value is recognized by its *name*: its identity
+             if it has one, and else its content. Names that a version has twice don't count.
+Result.      A conflict at each path of such a value; each side has it at one of them. There is none
+             for what came with a value around it: for what a moved value contains, and for the tags
+             of a new item.
+Not handled. Values without an identity that were also edited. Similar values are too often
+             unrelated, such as the outputs of two notebook cells.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
+from typing import NamedTuple, TypeAlias, TypeGuard
+
+from pyvcs.merge.json.equality import ValueKeys
+from pyvcs.merge.json.lists.match_items import ID_FIELDS, identity_of
+from pyvcs.merge.json.lists.moved_items import is_inside_any
+from pyvcs.merge.json.pointer import join_pointer
+from pyvcs.merge.json.value import ABSENT, Json, SideValue, all_values, members_of
+from pyvcs.merge.json.value_merge import ValueAt, ValueMerge, is_list_item
+from pyvcs.merge.json.value_rules import Path
+from pyvcs.merge.result import ConflictKind
+
+_ByName: TypeAlias = dict[Hashable, ValueAt]
+
+_NumericId: TypeAlias = tuple[str, int]
+"""The name of an item whose id is an integer, such as ("id", 7)."""
+
+
+class _Destination(NamedTuple):
+    """A path at which one side has put a value. The other side is ABSENT."""
+
+    path: Path
+    ours: SideValue = ABSENT
+    theirs: SideValue = ABSENT
+
+
+def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -> None:
+    """Add conflicts for those clean changes of a finished merge that contradict each other."""
+    versions = (base, ours, theirs)
+    removed = _by_name(merge, merge.changes.removed_from_base)
+    by_ours = _by_name(merge, merge.changes.changed_by_ours)
+    by_theirs = _by_name(merge, merge.changes.changed_by_theirs)
+
+    moved = [name for name in removed if name in by_ours or name in by_theirs]
+    added_by_both = (by_ours.keys() & by_theirs.keys()) - removed.keys()
+    clashing_ids = _next_free_ids(added_by_both, versions, merge.keys)
+    if not moved and not clashing_ids:
+        return
+
+    counts = [_count_names(version, merge.keys) for version in versions]
+    contested = [name for name in moved if all(count[name] < 2 for count in counts)]
+    contested += clashing_ids
+    by_ours = _outermost(by_ours, contested, names_in_base=counts[0])
+    by_theirs = _outermost(by_theirs, contested, names_in_base=counts[0])
+
+    reported = {join_pointer(conflict.path) for conflict in merge.conflicts if conflict.hides_sides}
+    for name in contested:
+        base_value: SideValue = removed[name].value if name in removed else ABSENT
+        for path, our_value, their_value in _destinations(by_ours.get(name), by_theirs.get(name)):
+            merge.forbids_line_merge = True
+            if join_pointer(path) not in reported:
+                merge.add_conflict(
+                    ConflictKind.VALUE_DELETE, path, base_value, our_value, their_value
+                )
+            base_value = ABSENT  # Base had the value once, so only the first conflict offers it.
+
+
+def _destinations(ours: ValueAt | None, theirs: ValueAt | None) -> list[_Destination]:
+    """Return where the sides have put a value, sorted by pointer."""
+    destinations = []
+    if ours is not None:
+        destinations.append(_Destination(ours.path, ours=ours.value))
+    if theirs is not None:
+        destinations.append(_Destination(theirs.path, theirs=theirs.value))
+    return sorted(destinations, key=lambda destination: join_pointer(destination.path))
+
+
+def _next_free_ids(
+    names: Collection[Hashable], versions: Sequence[Json], keys: ValueKeys
+) -> list[_NumericId]:
+    """Return those names that are numeric ids above all ids in base, which is the first version."""
+    candidates = [name for name in names if _is_numeric_id(name)]
+    if not candidates:
+        return []
+    highest_in_base = max(_numeric_ids(versions[0], keys), default=("id", 0))
+    new_ids = sorted(name for name in candidates if name > highest_in_base)
+    if not new_ids:
+        return []
+    for version in versions:
+        ids = list(_numeric_ids(version, keys))
+        if len(set(ids)) < len(ids):
+            return []  # Each list counts its own items, so equal ids do no harm.
+    return new_ids
+
+
+def _numeric_ids(document: Json, keys: ValueKeys) -> Iterator[_NumericId]:
+    """Yield the names of all list items whose id is an integer."""
+    lists = (value for value in all_values(document) if isinstance(value, list))
+    for items in lists:
+        for item in items:
+            name = identity_of(item, keys)
+            if _is_numeric_id(name):
+                yield name
+
+
+def _outermost(
+    side: _ByName, contested: Collection[Hashable], names_in_base: Collection[Hashable]
+) -> _ByName:
+    """Return the contested values of a side, except those that came with a value around them."""
+    contested_paths = {side[name].path for name in contested if name in side}
+    new_records = {
+        part.path for name, part in side.items() if _is_identity(name) and name not in names_in_base
+    }
+    outermost = {}
+    for name, part in side.items():
+        if part.path not in contested_paths:
+            continue
+        has_moved_along = is_inside_any(part.path, contested_paths)
+        belongs_to_new_record = not _is_identity(name) and is_inside_any(part.path, new_records)
+        if not has_moved_along and not belongs_to_new_record:
+            outermost[name] = part
+    return outermost
+
+
+def _by_name(merge: ValueMerge, changes: Iterable[ValueAt]) -> _ByName:
+    """Return what may have moved in some changes: list items, and added or deleted members."""
+    by_name: _ByName = {}
+    for path, value in _items_and_containers(changes):
+        may_have_moved = is_list_item(path) or path in merge.changes.added_or_deleted
+        if may_have_moved and (name := _name_of(path, value, merge.keys)):
+            by_name[name] = ValueAt(path, value)
+    return by_name
+
+
+def _count_names(document: Json, keys: ValueKeys) -> Counter[Hashable]:
+    """Count how often a document has each list item and each container."""
+    parts = _items_and_containers([ValueAt((), document)])
+    return Counter(_name_of(path, value, keys) for path, value in parts)
+
+
+def _items_and_containers(roots: Iterable[ValueAt]) -> Iterator[tuple[Path, Json]]:
+    """Yield the list items and containers among some values and inside them, with their paths."""
+    stack: list[tuple[Path, Json]] = list(roots)
+    while stack:
+        path, value = stack.pop()
+        if isinstance(value, (dict, list)):
+            yield path, value
+            stack.extend(((*path, step), child) for step, child in members_of(value))
+        elif is_list_item(path):
+            yield path, value
+
+
+def _name_of(path: Path, value: Json, keys: ValueKeys) -> Hashable:
+    """Return the name of a value, or None if it is too common to recognize, like `[]` or `true`."""
+    if not value or value is True:
+        return None
+    identity = identity_of(value, keys) if is_list_item(path) else None
+    return identity or keys.of(value)
+
+
+def _is_identity(name: Hashable) -> bool:
+    return isinstance(name, tuple) and name[0] in ID_FIELDS
+
+
+def _is_numeric_id(name: Hashable) -> TypeGuard[_NumericId]:
+    return isinstance(name, tuple) and name[0] == "id" and isinstance(name[1], int)
