@@ -81,13 +81,13 @@ class PrivateStubs:
 
     def _contents(self, roots: Iterable[Oid]) -> set[Oid]:
         """Return all that some objects refer to, directly or not, without opening other commits."""
-        found = set(roots)
-        waiting = [oid for oid in found if self._store.has(oid)]
+        reached = set(roots)
+        waiting = [oid for oid in reached if self._store.has(oid)]
         while waiting:
-            links = set(references(self._store.value(waiting.pop()))) - found
-            found |= links
+            links = set(references(self._store.value(waiting.pop()))) - reached
+            reached |= links
             waiting += [oid for oid in links if self._store.local_kind(oid) not in _NOT_OPENED]
-        return found
+        return reached
 
     def _with_listed(self, refs: Refs, stubs: Collection[Oid], now_ms: int) -> Refs:
         """Return `refs` with these stubs on the list. The new commit asks nobody to erase them."""

@@ -39,8 +39,8 @@ class RefComparison:
 
     def removals(self, before: Refs, after: Refs) -> list[Removal]:
         """Return what the shared branches and the tags have lost, sorted by name."""
-        found = (self.removal(name, old.oids, after) for name, old, _ in changed(before, after))
-        return [removal for removal in found if removal.commits]
+        losses = (self.removal(name, old.oids, after) for name, old, _ in changed(before, after))
+        return [removal for removal in losses if removal.commits]
 
     def removal(self, name: str, heads: Collection[Oid], refs: Refs) -> Removal:
         """Return which commits a branch or tag had with these heads, and has lost in `refs`.
@@ -60,20 +60,21 @@ class RefComparison:
 
     def returns(self, before: Refs, after: Refs) -> list[Removal]:
         """Return the commits that were removed in `before`, and that are back in `after`."""
-        gained = (
-            (self.removal(name, new.oids, before), old)
-            for name, old, new in changed(before, after)
-            if old.deleted
-        )
-        found = [Removal(each.name, self._named(each.commits, old)) for each, old in gained]
-        return [removal for removal in found if removal.commits]
+        returned = []
+        for name, old, new in changed(before, after):
+            if not old.deleted:
+                continue
+            gained = self.removal(name, new.oids, before).commits  # what going back would remove
+            if commits := self._deleted_by_name(gained, old):
+                returned.append(Removal(name, commits))
+        return returned
 
     def revivals(self, *, ours: Refs, theirs: Refs) -> list[Removal]:
         """Return the commits that `theirs` have deleted, and that our newer commits bring back.
 
         Deletions that `ours` already know of don't count, nor do commits of other shared branches.
         """
-        found = []
+        revived = []
         for name, their_branch in sorted(theirs.branches.items()):
             our_branch = ours.shared(name)
             if not their_branch.has_deleted_more_than(our_branch):
@@ -82,12 +83,14 @@ class RefComparison:
             if not newer_commits:
                 continue
             other_heads = ours.with_branch(name, Ref(), None).shared_heads()
-            commits = self._named(self.only_in(our_branch.oids, other_heads), their_branch)
+            commits = self._deleted_by_name(
+                self.only_in(our_branch.oids, other_heads), their_branch
+            )
             if commits:
-                found.append(Removal(name, commits))
-        return found
+                revived.append(Removal(name, commits))
+        return revived
 
-    def _named(self, commits: Iterable[Oid], ref: Ref) -> tuple[Oid, ...]:
+    def _deleted_by_name(self, commits: Iterable[Oid], ref: Ref) -> tuple[Oid, ...]:
         deleted = set(self.store.commits_of(ref.deleted))
         return tuple(oid for oid in commits if oid in deleted)
 
@@ -95,15 +98,16 @@ class RefComparison:
         """Return the commits that `heads` reach and `others` don't, as in a Removal."""
         if not heads:
             return ()
-        found = self.history.missing(
+        commits = self.history.missing(
             wants=self.store.commits_of(heads), haves=self.store.commits_of(others)
         )
-        return tuple(oid for oid in reversed(found) if not self.history.graph.is_automatic(oid))
+        return tuple(oid for oid in reversed(commits) if not self.history.graph.is_automatic(oid))
 
 
 def changed(before: Refs, after: Refs) -> Iterator[tuple[str, Ref, Ref]]:
     """Yield the shared branches and the tags whose heads differ: name, ref before, ref after."""
     for name in sorted({*before.names(), *after.names()}):
-        old, new = before.shared(name), after.shared(name)
+        old = before.shared(name)
+        new = after.shared(name)
         if old.heads.keys() != new.heads.keys():
             yield name, old, new
