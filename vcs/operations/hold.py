@@ -52,7 +52,7 @@ class Holds:
     def add_for_plan(self, update: UpdatePlan) -> bool:
         """Hold what is in the way of a plan, and the edits whose merge can't be written."""
         if update.blocking_paths:
-            return self._hold(filter(self._stays_in_the_way, update.blocking_paths))
+            return self._hold(filter(self._keeps_blocking, update.blocking_paths))
         side_effects = [
             Difference(path, before, after)
             for path, _, before, after in update.replacements
@@ -90,8 +90,8 @@ class Holds:
                 self.in_use.add(path)
         return list(obstacles)
 
-    def _stays_in_the_way(self, path: bytes) -> bool:
-        """Return False for an edit that the next commit records, and so gets out of the way."""
+    def _keeps_blocking(self, path: bytes) -> bool:
+        """Return whether a blocking file would still block after the next commit."""
         is_untracked = self._cache.get(path) is None
         if is_untracked or path in self._held_before:
             return True
@@ -110,23 +110,24 @@ class Holds:
 def hold_old_copies(replica: Replica, tx: Transaction, tip: Oid) -> None:
     """Before the first checkout, hold each old copy on the commit that wrote its content.
 
-    Such a file is no edit then, and the checkout updates or removes it. This compares each commit
-    of the branch with its first parent, at worst.
+    An old copy is a file that was in the folder already, and equals an earlier version on the
+    branch. Once held, it no longer counts as an edit, so the checkout updates or removes it.
+    At worst, this compares each commit of the branch with its first parent.
     """
     store = replica.store
-    unknown = _files_unlike(replica, tip)
+    unmatched = _files_unlike(replica, tip)
     held: dict[bytes, Oid] = {}
     unchanged: dict[bytes, tuple[File, File]] = {}  # so that `undo` doesn't remove them
     for commit in replica.history.latest_first([tip]):
-        if not unknown:
+        if not unmatched:
             break
         parent = next(iter(store.commit(commit).parents), None)
         for path, _, file in checkout_differences(store, parent, commit).found:
             if file is None:
                 continue
             _, blob = file
-            if blob == unknown.get(path) and not store.is_stub(blob):
-                del unknown[path]
+            if blob == unmatched.get(path) and not store.is_stub(blob):
+                del unmatched[path]
                 held[path] = commit
                 unchanged[path] = file, file
     if held:

@@ -123,7 +123,7 @@ def test_a_refused_amend_moves_no_conflict_file(replica: Replica, tmp_path: Path
     diverge(replica, tmp_path, first="tea", work="soup")
     merge(replica, "first")
     (tmp_path / "menu.json").rename(tmp_path / "card.json")
-    with pytest.raises(Refused, match="canonical merge"):
+    with pytest.raises(Refused, match="is an automatic merge"):
         commit_worktree(replica, "rename", amend=True)
     assert (tmp_path / "menu.json.conflict").exists()
 

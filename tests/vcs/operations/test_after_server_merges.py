@@ -65,7 +65,7 @@ def test_fsck_finds_a_server_merge_that_is_not_the_merge_of_its_parents(server: 
 
 def test_log_marks_it_and_ranges_and_amend_leave_it_alone(server: Replica) -> None:
     merge(server)
-    with pytest.raises(Refused, match="is a server merge"):
+    with pytest.raises(Refused, match="is an automatic merge"):
         amendable(server, server.refs)
     assert server.location is not None
     terminal = Terminal(Path(os.fsdecode(server.location.folder)).parent)

@@ -63,7 +63,7 @@ def test_is_refused_where_it_would_split(tmp_path: Path) -> None:
     write(tmp_path / "here", {"b": "2"})
     commit_worktree(repository, "still mine", amend=True)
     sync(repository, str(tmp_path / "there"))
-    with pytest.raises(Refused, match="canonical merge"):
+    with pytest.raises(Refused, match="is an automatic merge"):
         commit_worktree(repository, "x", amend=True)
 
 
