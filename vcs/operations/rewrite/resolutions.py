@@ -30,7 +30,8 @@ class Resolutions:
     """The conflicts that are gone in a commit with one parent, and what it made of their files."""
 
     def __init__(self, replica: Replica, commit: Oid) -> None:
-        self._store = store = replica.store
+        store = replica.store
+        self._store = store
         self._after = store.commit(commit).tree
         self._before = store.commit(store.commit(commit).parents[0]).tree
         self._still_open = {_key(conflict) for conflict in conflicts_in_tree(store, self._after)}
@@ -42,6 +43,7 @@ class Resolutions:
         keys = {_key(conflict) for conflict in resolved}
         changes: dict[bytes, File | None] = {}
         for path in {path for conflict in resolved for path in conflict.paths}:
+            # These conflicts begin in later commits, so their resolutions don't belong here.
             later = [
                 conflict
                 for conflict in self._answered
@@ -49,7 +51,7 @@ class Resolutions:
             ]
             file = file_at(draft, tree, path)
             closed = {conflict.place.id for conflict in resolved if conflict.file == path}
-            if closed:
+            if closed:  # the path is that of a conflict file
                 rest = self._conflict_file(tree, path).without(closed)
                 changes[path] = (Mode.FILE, draft.put(rest.encode())) if rest.places else None
             elif (new := self._resolved_file(draft, path, file, later)) != file:
@@ -82,7 +84,8 @@ class Resolutions:
             return file
         for conflict in later:
             base = self._without_resolution(conflict, base)
-            theirs = self._without_resolution(conflict, theirs) if conflict.pointer else theirs
+            if conflict.pointer:
+                theirs = self._without_resolution(conflict, theirs)
         return file[0], draft.put(_merge_or_keep(path, base=base, ours=ours, theirs=theirs))
 
     def _without_resolution(self, conflict: Conflict, content: bytes) -> bytes:
