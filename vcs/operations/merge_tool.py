@@ -116,8 +116,9 @@ def _versions(replica: Replica, group: Sequence[Conflict]) -> dict[str, bytes] |
         content = files.read(path) or b""
     if group[0].form is Form.COPY:
         sides = [content, files.read(group[0].file) or b""]
-        own = sides.pop(ours[group[0]] or 0)
-        return {"BASE": b"", "OURS": own, "THEIRS": sides[0], "MERGED": content}
+        our_content = sides.pop(ours[group[0]] or 0)
+        [their_content] = sides
+        return {"BASE": b"", "OURS": our_content, "THEIRS": their_content, "MERGED": content}
     files.write(path, content)
     plan_markers(files, group)
     versions = {"MERGED": files.read(path) or b""}
