@@ -1,0 +1,111 @@
+"""`pyvcs stash`."""
+
+from __future__ import annotations
+
+import click
+
+from pyvcs.cli.exit_codes import CONFLICTS, DONE
+from pyvcs.cli.format.json import Shape, time_shape
+from pyvcs.cli.format.text import MARKERS_HINT, conflict_lines
+from pyvcs.cli.parser.completion import complete
+from pyvcs.cli.parser.groups import Group
+from pyvcs.cli.parser.parameters import git_defaults, quiet_option
+from pyvcs.cli.session import Session
+from pyvcs.cli.terminal.output import info, write, write_json, write_warning
+from pyvcs.operations.rewrite.stash import Stash, drop_stash, pop_stash, stash, stashes
+
+_message_option = click.option("-m", "--message", metavar="MSG", help="Say what the changes are.")
+_stash_argument = click.argument(
+    "name", metavar="[STASH]", required=False, shell_complete=complete("stashes")
+)
+
+
+@click.group("stash", cls=Group, invoke_without_command=True)
+@_message_option
+@quiet_option
+@git_defaults("--include-untracked", "-u")
+@click.pass_context
+def stash_command(context: click.Context, message: str | None) -> None:
+    """Put your uncommitted changes aside, or bring them back.
+
+    Without a command, this is `pyvcs stash push`. A stash is a commit on a private branch, such
+    as stash/1: no sync sends it, and `pyvcs show stash/1` shows it.
+
+    \b
+    Example:
+      pyvcs stash -m "half a menu"
+      pyvcs stash pop
+    """
+    if context.invoked_subcommand is None:
+        context.invoke(stash_push_command, message=message)
+    elif message is not None:
+        raise click.UsageError("write -m after `push`, or without a command")
+
+
+@stash_command.command("push")
+@_message_option
+@quiet_option
+@git_defaults("--include-untracked", "-u")
+@click.pass_obj
+def stash_push_command(session: Session, message: str | None) -> None:
+    """Put all changes aside, including new files."""
+    write(f"Saved {_stash_line(stash(session.replica, message))}")
+
+
+@stash_command.command("list")
+@click.option("--json", "as_json", is_flag=True, help="Print the stashes as JSON.")
+@click.pass_obj
+def stash_list_command(session: Session, as_json: bool) -> None:
+    """List the stashes, newest first."""
+    found = stashes(session.replica)
+    if as_json:
+        write_json([_stash_shape(each) for each in found])
+        return
+    for each in found:
+        write(_stash_line(each))
+
+
+@stash_command.command("pop")
+@_stash_argument
+@quiet_option
+@click.pass_obj
+def stash_pop_command(session: Session, name: str | None) -> int:
+    """Apply a stash (by default the newest), and delete it.
+
+    If the changes conflict with your last commit, your files get markers, and the exit code is 1.
+    Nothing is committed.
+    """
+    popped = pop_stash(session.replica, name, markers=True)
+    write(f"Popped {_stash_line(popped.stash)}")
+    if not popped.conflicts:
+        return DONE
+    for line in conflict_lines(session.replica, popped.conflicts, commit=None):
+        write_warning(f"Conflict: {line}")
+    info(MARKERS_HINT)
+    return CONFLICTS
+
+
+@stash_command.command("drop")
+@_stash_argument
+@quiet_option
+@click.pass_obj
+def stash_drop_command(session: Session, name: str | None) -> None:
+    """Delete a stash (by default the newest)."""
+    dropped = drop_stash(session.replica, name)
+    write(f"Dropped {_stash_line(dropped)}")
+    info(f"hint: it was {dropped.oid.short()}; `pyvcs undo` brings it back")
+
+
+def _stash_line(stash: Stash) -> str:
+    subject = stash.message.partition("\n")[0]
+    return f"{stash.name} (on {stash.branch or 'no branch'}): {subject}"
+
+
+def _stash_shape(stash: Stash) -> Shape:
+    return {
+        "name": stash.name,
+        "id": str(stash.oid),
+        "branch": stash.branch,
+        "message": stash.message,
+        "time": time_shape(stash.time),
+    }
