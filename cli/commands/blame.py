@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -27,7 +28,16 @@ if TYPE_CHECKING:
     from pyvcs.replica import Replica
 
 
-_LINES = re.compile(r"(\d{0,9})(?:,(\+?)(\d{0,9}))?")
+_LINES = re.compile(r"(?P<first>\d{0,9})(?:,(?P<plus>\+?)(?P<second>\d{0,9}))?")
+
+
+@dataclass(frozen=True, slots=True)
+class _Row:
+    """A line with its number as `position`, or a value with its pointer, and its origin."""
+
+    position: int | str
+    content: Any
+    origin: Blamed[Any]
 
 
 @click.command("blame")
@@ -60,29 +70,29 @@ def blame_command(
       pyvcs blame soup.json --pointer /steps
     """
     replica = session.replica
-    commit, path = _file(session, arguments)
+    commit, path = _commit_and_path(session, arguments)
     if pointer is not None and lines is not None:
         raise Usage("use either -L or --pointer")
     paint = paint_for(session, color)
     if pointer is not None:
         values = blame_values(replica, path, pointer, commit)
-        found: list[tuple[Any, Any, Blamed[Any]]] = list(values)
+        rows = [_Row(position, value, origin) for position, value, origin in values]
     else:
-        numbered = enumerate(blame_lines(replica, path, commit), 1)
-        found = [
-            (number, line.decode("utf-8", "surrogateescape").rstrip("\r\n"), blamed)
-            for number, (line, blamed) in numbered
-        ]
-        found = found[_slice(lines, len(found))]
+        rows = []
+        for number, (line, origin) in enumerate(blame_lines(replica, path, commit), start=1):
+            text = line.decode("utf-8", "surrogateescape").rstrip("\r\n")
+            rows.append(_Row(number, text, origin))
+        if lines is not None:
+            rows = rows[_parse_range(lines, line_count=len(rows))]
     with pager(session):
         if as_json:
-            write_exact_json([_blame_shape(replica, *each) for each in found])
+            write_exact_json([_row_shape(replica, row) for row in rows])
         else:
-            for text in _texts(replica, path, found, paint):
+            for text in _table_lines(replica, path, rows, paint):
                 write(text)
 
 
-def _file(session: Session, words: Sequence[str]) -> tuple[Oid, bytes]:
+def _commit_and_path(session: Session, words: Sequence[str]) -> tuple[Oid, bytes]:
     """Return the commit and the path. The last word is the path, even if a branch has that name."""
     if not 1 <= len(words) <= 2:
         raise Usage("give one PATH, with a REVISION before it if it is not HEAD")
@@ -90,51 +100,59 @@ def _file(session: Session, words: Sequence[str]) -> tuple[Oid, bytes]:
     return commit, path
 
 
-def _slice(lines: str | None, count: int) -> slice:
-    if lines is None:
-        return slice(None)
-    match = _LINES.fullmatch(lines)
-    first, last = (int(match[1] or 1), int(match[3] or count)) if match else (0, 0)
-    if match and match[2]:
-        last = min(first + last - 1, count)
-    if not 1 <= first <= last or first > count:
-        raise Usage(f"{lines!r} is not a range of the {count} lines; write it like -L 10,20")
-    return slice(first - 1, last)
+def _parse_range(text: str, *, line_count: int) -> slice:
+    """Parse FIRST,LAST or FIRST,+COUNT, which count from 1. Raises Usage for anything else."""
+    if match := _LINES.fullmatch(text):
+        first = int(match["first"] or 1)
+        second = int(match["second"] or line_count)
+        last = first + second - 1 if match["plus"] else second
+        if 1 <= first <= min(last, line_count):
+            return slice(first - 1, last)
+    raise Usage(f"{text!r} is not a range of the {line_count} lines; write it like -L 10,20")
 
 
-def _texts(
-    replica: Replica, path: bytes, found: list[tuple[Any, Any, Blamed[Any]]], paint: Paint
+def _table_lines(
+    replica: Replica, path: bytes, rows: Sequence[_Row], paint: Paint
 ) -> Iterator[str]:
-    """Yield a line for each element: commit, earlier position if it moved, author, date, text."""
-    who = {}
-    for _, _, blamed in found:
-        commit = read_commit(replica, blamed.commit)
-        name = "(merge)" if commit.author is None else commit.author.name
-        who[blamed.commit] = name, time_shape(commit.authored)[:10]
-    widest = max((len(name) for name, _ in who.values()), default=0)
-    moved = any(blamed.path != path for _, _, blamed in found)
-    paths = max((len(path_text(blamed.path)) for _, _, blamed in found), default=0)
-    digits = len(str(found[-1][0])) if found else 0
-    for place, element, blamed in found:
-        name, day = who[blamed.commit]
-        where = f" {path_text(blamed.path):<{paths}}" if moved else ""
-        head = f"{paint('commit', blamed.commit.short())}{where} {name:<{widest}} {day}"
-        if isinstance(place, str):
-            yield f"{head} {paint('place', place or '(the whole document)')}: {value_text(element)}"
+    """Yield aligned columns: commit, old path if the file was renamed, author, date, content."""
+    if not rows:
+        return
+    authors = {}
+    days = {}
+    for oid in {row.origin.commit for row in rows}:
+        commit = read_commit(replica, oid)
+        authors[oid] = "(merge)" if commit.author is None else commit.author.name
+        days[oid] = time_shape(commit.authored)[: len("2026-11-23")]
+
+    was_renamed = any(row.origin.path != path for row in rows)
+    author_width = max(len(author) for author in authors.values())
+    path_width = max(len(path_text(row.origin.path)) for row in rows)
+    number_width = len(str(rows[-1].position))
+    for row in rows:
+        oid = row.origin.commit
+        columns = [paint("commit", oid.short())]
+        if was_renamed:
+            columns.append(path_text(row.origin.path).ljust(path_width))
+        columns += [authors[oid].ljust(author_width), days[oid]]
+        if isinstance(row.position, str):
+            pointer = paint("place", row.position or "(the whole document)")
+            columns.append(f"{pointer}: {value_text(row.content)}")
         else:
-            yield f"{head} {place:>{digits}}) {element}"
+            columns.append(f"{row.position:>{number_width}}) {row.content}")
+        yield " ".join(columns)
 
 
-def _blame_shape(replica: Replica, place: Any, element: Any, blamed: Blamed[Any]) -> Shape:
-    commit = read_commit(replica, blamed.commit)
-    if isinstance(place, str):
-        shape = {"pointer": place, "value": element, "source_pointer": blamed.place}
+def _row_shape(replica: Replica, row: _Row) -> Shape:
+    origin = row.origin
+    commit = read_commit(replica, origin.commit)
+    if isinstance(row.position, str):
+        shape = {"pointer": row.position, "value": row.content, "source_pointer": origin.place}
     else:
-        shape = {"line": place, "text": element, "source_line": blamed.place}
+        shape = {"line": row.position, "text": row.content, "source_line": origin.place}
     return {
         **shape,
-        "commit": str(blamed.commit),
-        "path": path_shape(blamed.path),
+        "commit": str(origin.commit),
+        "path": path_shape(origin.path),
         "author": identity_shape(commit.author),
         "time": time_shape(commit.committed),
         "subject": commit.subject,
