@@ -27,32 +27,46 @@ def painted(
             continue
         for piece in group:
             if isinstance(piece, bytes):
-                yield piece[by_word:]
+                yield piece[1:] if by_word else piece  # A line of context starts with a space.
             else:
                 header = piece.encode("utf-8", "surrogateescape")
                 yield paint.bytes("hunk" if piece.startswith("@@") else "file", header)
 
 
 def _painted_change(lines: list[bytes], paint: Paint, by_word: bool) -> Iterator[bytes]:
-    removed, added = ([line for line in lines if line[:1] == sign] for sign in (b"-", b"+"))
-    old, new = ([_bare(line) for line in side] for side in (removed, added))
+    """Yield one run of removed and added lines in colour."""
+    removed = [line for line in lines if line.startswith(b"-")]
+    added = [line for line in lines if line.startswith(b"+")]
+    old = [_content(line) for line in removed]
+    new = [_content(line) for line in added]
     if by_word:
         text = marked_words(b"".join(old), b"".join(new), paint)
         yield text if text.endswith(b"\n") else text + b"\n"
         return
     words = changed_words(old, new) if removed and added else None
-    for number, (style, side) in enumerate((("removed", removed), ("added", added))):
-        for n, line in enumerate(side):
-            if words is None:
-                yield paint.bytes(style, line)
-                continue
-            yield paint.bytes(style, line[:1])
-            for piece, changed in words[number][n]:
-                yield paint.bytes(f"{style}-word" if changed else style, piece)
-            yield line[1 + len(_bare(line)) :]
+    if words is None:
+        yield from (paint.bytes("removed", line) for line in removed)
+        yield from (paint.bytes("added", line) for line in added)
+        return
+    old_pieces, new_pieces = words
+    yield from _highlighted(removed, old_pieces, "removed", paint)
+    yield from _highlighted(added, new_pieces, "added", paint)
 
 
-def _bare(line: bytes) -> bytes:
+def _highlighted(
+    lines: Sequence[bytes], pieces_by_line: Sequence[Pieces], style: str, paint: Paint
+) -> Iterator[bytes]:
+    """Yield the lines of one side in its colour, with the changed words highlighted."""
+    for index, line in enumerate(lines):
+        sign = line[:1]
+        yield paint.bytes(style, sign)
+        for piece, is_changed in pieces_by_line[index]:
+            yield paint.bytes(f"{style}-word" if is_changed else style, piece)
+        missing_newline_note = line[len(sign) + len(_content(line)) :]
+        yield missing_newline_note
+
+
+def _content(line: bytes) -> bytes:
     """Return a line of a hunk without its sign, and without the note about a missing newline."""
     return line[1:].partition(b"\n\\ ")[0]
 
@@ -82,13 +96,17 @@ def changed_words(
     if not old or not new or len(old) + len(new) > _MAX_WORDS:
         return None
     hunks = diff(old, new)
-    gone = {n for hunk in hunks for n in _span(hunk.base_start, hunk.removed)}
-    come = {n for hunk in hunks for n in _span(hunk.other_start, hunk.added)}
-    kept = sum(len(word) for n, word in enumerate(old) if n not in gone and not word.isspace())
-    longer = max(sum(len(word) for word in side if not word.isspace()) for side in (old, new))
-    if kept < _MIN_COMMON * longer:
+    removed_indexes = {index for hunk in hunks for index in _indexes(hunk.base_start, hunk.removed)}
+    added_indexes = {index for hunk in hunks for index in _indexes(hunk.other_start, hunk.added)}
+    common_bytes = sum(
+        len(word)
+        for index, word in enumerate(old)
+        if index not in removed_indexes and not word.isspace()
+    )
+    total_bytes = max(sum(len(word) for word in side if not word.isspace()) for side in (old, new))
+    if common_bytes < _MIN_COMMON * total_bytes:
         return None
-    return list(_lines(old, gone)), list(_lines(new, come))
+    return list(_join_words(old, removed_indexes)), list(_join_words(new, added_indexes))
 
 
 def marked_words(removed: bytes, added: bytes, paint: Paint) -> bytes:
@@ -102,18 +120,19 @@ def marked_words(removed: bytes, added: bytes, paint: Paint) -> bytes:
     """
     if not added:
         return _marked(removed, "removed", paint)
-    olds, news = (list(_GIT_WORD.finditer(text)) for text in (removed, added))
-    pieces, end = [], 0
-    for hunk in diff([word[0] for word in olds], [word[0] for word in news]):
-        old = _part(olds, hunk.base_start, len(hunk.removed))
-        new = _part(news, hunk.other_start, len(hunk.added))
+    old_words, new_words = (list(_GIT_WORD.finditer(text)) for text in (removed, added))
+    pieces = []
+    end = 0
+    for hunk in diff([word[0] for word in old_words], [word[0] for word in new_words]):
+        old = _slice_of_words(old_words, hunk.base_start, len(hunk.removed))
+        new = _slice_of_words(new_words, hunk.other_start, len(hunk.added))
         pieces += [added[end : new.start], _marked(removed[old], "removed", paint)]
         pieces.append(_marked(added[new], "added", paint))
         end = new.stop
     return b"".join(pieces) + added[end:]
 
 
-def _part(words: Sequence[re.Match[bytes]], start: int, count: int) -> slice:
+def _slice_of_words(words: Sequence[re.Match[bytes]], start: int, count: int) -> slice:
     """Return the position of some words in their text, or the end of the previous word."""
     if count:
         return slice(words[start].start(), words[start + count - 1].end())
@@ -128,15 +147,15 @@ def _marked(text: bytes, style: str, paint: Paint) -> bytes:
     return b"\n".join(paint.bytes(style, before + line + after) if line else b"" for line in lines)
 
 
-def _span(start: int, words: Sequence[bytes]) -> range:
+def _indexes(start: int, words: Sequence[bytes]) -> range:
     return range(start, start + len(words))
 
 
-def _lines(words: Sequence[bytes], changed: set[int]) -> Iterator[Pieces]:
+def _join_words(words: Sequence[bytes], changed: set[int]) -> Iterator[Pieces]:
     """Join the words to lines again, in pieces that are either changed or not."""
     line: Pieces = []
-    for n, word in enumerate(words):
-        is_changed = n in changed and word != b"\n"
+    for index, word in enumerate(words):
+        is_changed = index in changed and word != b"\n"
         if line and line[-1][1] == is_changed:
             line[-1] = (line[-1][0] + word, is_changed)
         else:

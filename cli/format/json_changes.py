@@ -22,28 +22,28 @@ def change_lines(changes: Sequence[JsonChange], paint: Paint) -> Iterator[str]:
         yield "  only the formatting changed, not the values; --text shows it"
     for change in changes:
         operation = change.operation
-        place = paint("place", operation.path or "(the whole document)")
+        pointer = paint("place", operation.path or "(the whole document)")
         if operation.op == "add":
-            yield f"+ {place}: {paint('added', value_text(operation.value))}"
+            yield f"+ {pointer}: {paint('added', value_text(operation.value))}"
         elif operation.op == "remove":
-            yield f"- {place}: {paint('removed', value_text(change.before))}"
+            yield f"- {pointer}: {paint('removed', value_text(change.before))}"
         elif operation.op == "move":
-            yield f"> {paint('place', operation.source or '')} -> {place}"
+            yield f"> {paint('place', operation.source or '')} -> {pointer}"
         else:
-            yield from _replaced(place, change.before, operation.value, paint)
+            yield from _replaced(pointer, change.before, operation.value, paint)
 
 
-def _replaced(place: str, before: SideValue, after: SideValue, paint: Paint) -> Iterator[str]:
+def _replaced(pointer: str, before: SideValue, after: SideValue, paint: Paint) -> Iterator[str]:
     """Yield a replaced value: on one line if both are short, otherwise as a diff by lines."""
     if isinstance(before, str) and isinstance(after, str) and "\n" in before + after:
-        yield f"~ {place}:"
+        yield f"~ {pointer}:"
         yield from _text_lines(before, after, paint)
         return
     old, new = value_text(before), value_text(after)
     if max(len(old), len(new)) <= _SHORT:
-        yield f"~ {place}: {paint('removed', old)} -> {paint('added', new)}"
+        yield f"~ {pointer}: {paint('removed', old)} -> {paint('added', new)}"
         return
-    yield f"~ {place}:"
+    yield f"~ {pointer}:"
     yield "    " + paint("removed", f"- {old}")
     yield "    " + paint("added", f"+ {new}")
 
@@ -51,7 +51,7 @@ def _replaced(place: str, before: SideValue, after: SideValue, paint: Paint) -> 
 def _text_lines(before: str, after: str, paint: Paint) -> Iterator[str]:
     old, new = (split_lines(text.encode("utf-8", "surrogatepass")) for text in (before, after))
     pieces: Iterable[str | bytes] = painted(unified_lines(old, new), paint)
-    whole = b"".join(p.encode() if isinstance(p, str) else p for p in pieces)
+    whole = b"".join(piece.encode() if isinstance(piece, str) else piece for piece in pieces)
     for line in whole.decode("utf-8", "surrogatepass").splitlines():
         yield f"    {line}"
 

@@ -10,7 +10,7 @@ Invariant.   No two lanes wait for the same commit. All lines in a row start at 
              commit without parents.
 Cost.        O(lanes) for each commit. The drawing never looks ahead, so it can be a stream.
 Result.      The rows to print before each commit, and before each further line of its text.
-Source.      The lanes are those of `git log --graph`; drawing all lines in one row is our own.
+Source.      The lanes are those of `git log --graph`.
 Not handled. Lanes don't move to the left when the lane next to them ends.
 
 ::
@@ -32,20 +32,20 @@ from typing import Generic, TypeVar
 N = TypeVar("N", bound=Hashable)
 
 _JOINTS = {
-    "0111": "┬",
-    "0001": "─",
-    "0010": "╴",
-    "1101": "├",
-    "1110": "┤",
-    "1111": "┼",
-    "1001": "╰",
-    "1010": "╯",
-    "1011": "┴",
-    "0101": "╭",
-    "0110": "╮",
-    "1100": "│",
+    "down left right": "┬",
+    "right": "─",
+    "left": "╴",
+    "up down right": "├",
+    "up down left": "┤",
+    "up down left right": "┼",
+    "up right": "╰",
+    "up left": "╯",
+    "up left right": "┴",
+    "down right": "╭",
+    "down left": "╮",
+    "up down": "│",
 }
-"""The characters for lines. The keys are four digits, for arms up, down, left and right."""
+"""The characters for lines, by the directions in which they have an arm."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,41 +73,43 @@ class GraphDrawing(Generic[N]):
         lane = self._lane_of(node)
         if lane is None:
             if not is_shown:
-                return Rows((), self._straight(None, ""))
+                return Rows((), self._straight_row(None, ""))
             lane = self._free_lane(0, self._ended)
         self._lanes[lane] = node
         rows = []
         if is_shown:
-            rows.append(self._straight(lane, mark))
+            rows.append(self._straight_row(lane, mark))
             self._ended = None
-        above = [awaited is not None for awaited in self._lanes]
-        targets = self._hand_on(lane, parents)
+        used_above = [awaited is not None for awaited in self._lanes]
+        targets = self._pass_to_parents(lane, parents)
         if targets - {lane}:
-            rows.append(self._joined(lane, targets, above))
+            rows.append(self._joining_row(lane, targets, used_above))
         elif not targets:
             self._ended = lane
         while self._lanes and self._lanes[-1] is None:
             self._lanes.pop()
-        return Rows(tuple(row.rstrip() + " " for row in rows), self._straight(None, ""))
+        return Rows(tuple(row.rstrip() + " " for row in rows), self._straight_row(None, ""))
 
     def _lane_of(self, node: N) -> int | None:
         return self._lanes.index(node) if node in self._lanes else None
 
-    def _free_lane(self, start: int, but: int | None = None) -> int:
-        """Return the first free lane from `start` on, except `but`."""
+    def _free_lane(self, start: int, avoid: int | None = None) -> int:
+        """Return the first free lane from `start` on, except `avoid`."""
         lane = start
-        while lane == but or (lane < len(self._lanes) and self._lanes[lane] is not None):
+        while lane == avoid or (lane < len(self._lanes) and self._lanes[lane] is not None):
             lane += 1
         self._lanes += [None] * (lane + 1 - len(self._lanes))
         return lane
 
-    def _hand_on(self, lane: int, parents: Sequence[N]) -> set[int]:
+    def _pass_to_parents(self, lane: int, parents: Sequence[N]) -> set[int]:
         """Return the lanes of the parents. The first parent without a lane continues this one."""
         self._lanes[lane] = None
-        waiting = self._lane_of(parents[0]) if len(parents) == 1 else None
-        if waiting is not None and waiting > lane:
-            self._lanes[lane], self._lanes[waiting] = parents[0], None
-            return {lane, waiting}
+        parent_lane = self._lane_of(parents[0]) if len(parents) == 1 else None
+        if parent_lane is not None and parent_lane > lane:
+            # The only parent has a lane further right, which moves into this one.
+            self._lanes[lane] = parents[0]
+            self._lanes[parent_lane] = None
+            return {lane, parent_lane}
         targets = set()
         for parent in parents:
             target = self._lane_of(parent)
@@ -117,24 +119,30 @@ class GraphDrawing(Generic[N]):
             targets.add(target)
         return targets
 
-    def _straight(self, lane: int | None, mark: str) -> str:
+    def _straight_row(self, lane: int | None, mark: str) -> str:
         """Return a row without lines between lanes."""
-        down = _JOINTS["1100"]
+        down = _JOINTS["up down"]
         cells = (down if awaited is not None else " " for awaited in self._lanes)
-        return "".join(f"{mark if n == lane else cell} " for n, cell in enumerate(cells))
+        return "".join(f"{mark if column == lane else cell} " for column, cell in enumerate(cells))
 
-    def _joined(self, lane: int, targets: Collection[int], above: Sequence[bool]) -> str:
+    def _joining_row(self, lane: int, targets: Collection[int], used_above: Sequence[bool]) -> str:
         """Return a row with lines from one lane to others."""
-        low, high = min(lane, *targets), max(lane, *targets)
+        leftmost = min(lane, *targets)
+        rightmost = max(lane, *targets)
         row = ""
-        for n, awaited in enumerate(self._lanes):
-            up = n < len(above) and above[n]
-            within = low <= n <= high
-            if n == lane or n in targets:
-                arms = (up, awaited is not None, n > low, n < high)
-                row += _JOINTS["".join(str(int(arm)) for arm in arms)]
+        for column, awaited in enumerate(self._lanes):
+            up = column < len(used_above) and used_above[column]
+            is_crossed = leftmost <= column <= rightmost
+            if column == lane or column in targets:
+                arms = {
+                    "up": up,
+                    "down": awaited is not None,
+                    "left": column > leftmost,
+                    "right": column < rightmost,
+                }
+                row += _JOINTS[" ".join(arm for arm, is_drawn in arms.items() if is_drawn)]
             else:
-                across = "─" if within else " "
-                row += _JOINTS["1100"] if up else across
-            row += "─" if within and n < high else " "
+                across = "─" if is_crossed else " "
+                row += _JOINTS["up down"] if up else across
+            row += "─" if is_crossed and column < rightmost else " "
         return row

@@ -40,8 +40,8 @@ def place_text(path: bytes, pointer: str | None) -> str:
 
 def check_lines(path: bytes, conflicts: Sequence[FileConflict]) -> list[str]:
     """Return a line for each of the first few failed checks among the conflicts of a file."""
-    failed = [each for each in conflicts if each.reason]
-    lines = [printable(f"{place_text(path, it.pointer)}: {it.reason}") for it in failed]
+    failed = [conflict for conflict in conflicts if conflict.reason]
+    lines = [printable(f"{place_text(path, check.pointer)}: {check.reason}") for check in failed]
     if len(lines) > MAX_CHECKS:
         lines[MAX_CHECKS:] = [f"{path_text(path)}: and {len(lines) - MAX_CHECKS} more"]
     return lines
@@ -49,7 +49,7 @@ def check_lines(path: bytes, conflicts: Sequence[FileConflict]) -> list[str]:
 
 def check_hints(path: bytes, conflicts: Sequence[FileConflict]) -> list[str]:
     """Return what to do about failed checks. For lock files, `refresh_hints` says that."""
-    if is_lock_file(path) or not any(each.reason for each in conflicts):
+    if is_lock_file(path) or not any(conflict.reason for conflict in conflicts):
         return []
     return [f"hint: {path_text(path)} has the changes of both sides, without markers: correct it"]
 
@@ -62,7 +62,7 @@ def suggestion_shape(suggestion: Suggestion | None) -> Shape | None:
         "name": suggestion.name,
         "why": suggestion.why,
         "value": _text(suggestion.value),
-        "dropped": [_text(each) for each in suggestion.dropped],
+        "dropped": [_text(value) for value in suggestion.dropped],
     }
 
 
