@@ -28,9 +28,9 @@ _CONTROLS = {
 _before_text: list[Callable[[], None]] = []
 
 
-def before_text(act: Callable[[], None]) -> None:
+def before_text(callback: Callable[[], None]) -> None:
     """Call a function once, before the next output, for example to clear a progress bar."""
-    _before_text.append(act)
+    _before_text.append(callback)
 
 
 def clean(text: str) -> str:
@@ -55,7 +55,7 @@ def write(text: str = "") -> None:
     """Print a line of data; control characters are escaped."""
     if _is_quiet:
         return
-    _make_room()
+    _run_before_text()
     sys.stdout.write(clean(text) + "\n")
 
 
@@ -66,7 +66,7 @@ def write_warning(text: str) -> None:
 
 def write_bytes(data: bytes) -> None:
     """Print bytes unchanged, without a newline."""
-    _make_room()
+    _run_before_text()
     sys.stdout.flush()  # so that earlier text comes first
     sys.stdout.buffer.write(data)
 
@@ -117,7 +117,7 @@ def write_pieces(pieces: Iterable[str | bytes]) -> None:
     """Print text and bytes unchanged, except for our own colour codes in text."""
     for piece in pieces:
         text = piece if isinstance(piece, str) else piece.decode("utf-8", "surrogateescape")
-        _make_room()
+        _run_before_text()
         sys.stdout.write(text.replace(OWN_ESCAPE, "\x1b"))
 
 
@@ -136,7 +136,7 @@ def write_exact_json(value: Any) -> None:
 
 def info(text: str) -> None:
     """Print a line for people, to stderr. A stderr that can't be written changes no result."""
-    _make_room()
+    _run_before_text()
     with suppress(OSError):
         sys.stderr.write(clean(text) + "\n")
         sys.stderr.flush()
@@ -150,12 +150,12 @@ def write_notes(texts: Iterable[str]) -> None:
 
 def prompt(question: str) -> str:
     """Ask a question on the terminal. Returns the answer, or "" at the end of input."""
-    _make_room()
+    _run_before_text()
     sys.stderr.write(clean(question))
     sys.stderr.flush()
     return sys.stdin.readline().strip()
 
 
-def _make_room() -> None:
+def _run_before_text() -> None:
     while _before_text:
         _before_text.pop()()

@@ -31,7 +31,7 @@ def pager(session: Session) -> Iterator[None]:
     process = subprocess.Popen(shell_command(command), stdin=subprocess.PIPE, env=environ)
     assert process.stdin is not None
     # Ctrl-C is for the pager. We end when it stops reading.
-    before = signal.signal(signal.SIGINT, lambda *_: None)
+    old_handler = signal.signal(signal.SIGINT, lambda *_: None)
     pipe = TextIOWrapper(process.stdin, "utf-8", "surrogateescape", "\n", line_buffering=True)
     try:
         with redirect_stdout(pipe):
@@ -43,7 +43,7 @@ def pager(session: Session) -> Iterator[None]:
         with suppress(OSError):
             pipe.close()  # so that the pager sees the end
         process.wait()
-        signal.signal(signal.SIGINT, before)
+        signal.signal(signal.SIGINT, old_handler)
 
 
 def _command(session: Session) -> str | None:
@@ -54,8 +54,8 @@ def _command(session: Session) -> str | None:
     if not sys.stdout.isatty():
         return None
     environ = os.environ
-    known = (environ.get("PYVCS_PAGER"), session.setting("core.pager"), environ.get("PAGER"))
-    command = next((str(each).strip() for each in known if each is not None), "less")
+    choices = (environ.get("PYVCS_PAGER"), session.setting("core.pager"), environ.get("PAGER"))
+    command = next((str(choice).strip() for choice in choices if choice is not None), "less")
     if command in ("", "cat"):
         return None
     program = next((word for word in split_words(command) if "=" not in word), "")  # LESS=R less
