@@ -41,10 +41,11 @@ def _tags(session: Session, _beginning: str = "") -> list[str]:
 def _files(replica: Replica, revision: str, path: str) -> list[str]:
     """Return the entries of the folder that the typed path is in."""
     folder = path[: path.rfind("/") + 1]
-    return [
-        f"{revision}:{folder}{_text(entry.name)}" + "/" * (entry.mode is Mode.TREE)
-        for entry in ls_tree(replica, revision, folder)
-    ]
+    names = []
+    for entry in ls_tree(replica, revision, folder):
+        slash = "/" if entry.mode is Mode.TREE else ""
+        names.append(f"{revision}:{folder}{_text(entry.name)}{slash}")
+    return names
 
 
 def _settings(session: Session, _beginning: str) -> Iterable[str]:
@@ -53,8 +54,8 @@ def _settings(session: Session, _beginning: str) -> Iterable[str]:
     return [*plain, *(key for key, _ in session.replica.config.items())]
 
 
-def _paths(items: Iterable[ChangedFile | Conflict]) -> list[str]:
-    return [_text(from_here(each.path)) for each in items]
+def _paths(files: Iterable[ChangedFile | Conflict]) -> list[str]:
+    return [_text(from_here(file.path)) for file in files]
 
 
 def _text(path: bytes) -> str:
@@ -64,9 +65,9 @@ def _text(path: bytes) -> str:
 NAMES: dict[str, Callable[[Session, str], Iterable[str]]] = {
     "revisions": _revisions,
     "branches": lambda session, _: branches(session.replica),
-    "stashes": lambda session, _: [each.name for each in stashes(session.replica)],
+    "stashes": lambda session, _: [stash.name for stash in stashes(session.replica)],
     "tags": _tags,
-    "remotes": lambda session, _: [each.name for each in remotes(session.replica)],
+    "remotes": lambda session, _: [remote.name for remote in remotes(session.replica)],
     "changed": lambda session, _: _paths(status(session.replica).changes),
     "conflicted": lambda session, _: _paths(status(session.replica).conflicts),
     "settings": _settings,

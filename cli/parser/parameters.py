@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable
+from itertools import pairwise
 from typing import Any, TypeVar
 
 import click
@@ -20,12 +21,17 @@ class CommandWithCount(click.Command):
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Parse the words of the command line."""
-        options = [each for each in self.params if isinstance(each, click.Option)]
-        takes_value = {name for each in options if not each.is_flag for name in each.opts}
+        takes_value: set[str] = set()
+        for parameter in self.params:
+            if isinstance(parameter, click.Option) and not parameter.is_flag:
+                takes_value.update(parameter.opts)
         words: list[str] = []
-        for last, word in zip(["", *args], args, strict=False):
-            is_count = "-n" in takes_value and last not in takes_value and _is_count(word)
-            words += ["-n", word[1:]] if is_count else [word]
+        for previous, word in pairwise(["", *args]):
+            is_value_of_option = previous in takes_value  # as in `--grep -5`
+            if "-n" in takes_value and _is_count(word) and not is_value_of_option:
+                words += ["-n", word.removeprefix("-")]
+            else:
+                words.append(word)
         return super().parse_args(ctx, words)
 
 
@@ -34,9 +40,12 @@ class CommandWithPaths(CommandWithCount):
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Parse the words of the command line."""
-        at = args.index("--") if "--" in args else None
-        ctx.params["after"] = None if at is None else args[at + 1 :]
-        return super().parse_args(ctx, args[:at])
+        if "--" not in args:
+            ctx.params["after"] = None
+            return super().parse_args(ctx, args)
+        separator = args.index("--")
+        ctx.params["after"] = args[separator + 1 :]
+        return super().parse_args(ctx, args[:separator])
 
 
 quiet_option = click.option(
@@ -66,9 +75,10 @@ def number(minimum: int, maximum: int = sys.maxsize) -> Callable[[str | int], in
     def parse(value: str | int) -> int:
         word = str(value)
         if word.isdecimal() and word.isascii():
-            found = int(word) if len(word) < len(str(sys.maxsize)) else sys.maxsize
-            if minimum <= found <= maximum:
-                return found
+            # Huge numbers are capped, because `int` refuses thousands of digits.
+            parsed = int(word) if len(word) < len(str(sys.maxsize)) else sys.maxsize
+            if minimum <= parsed <= maximum:
+                return parsed
         limits = f"from {minimum}" + (f" to {maximum}" if maximum < sys.maxsize else "")
         raise click.BadParameter(f"{word!r} is not a whole number {limits}")
 
@@ -79,11 +89,11 @@ def number(minimum: int, maximum: int = sys.maxsize) -> Callable[[str | int], in
 def seconds(word: str | float) -> float:
     """Parse a duration of up to a day, in seconds."""
     try:
-        found = float(word)
+        duration = float(word)
     except ValueError:
-        found = 0
-    if 0 < found <= _DAY:
-        return found
+        duration = 0
+    if 0 < duration <= _DAY:
+        return duration
     raise click.BadParameter(f"{word!r} is not a number of seconds up to a day")
 
 
