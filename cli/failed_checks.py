@@ -30,12 +30,12 @@ def warn_of_checks(
     if len(read_commit(replica, merge).parents) < 2:
         return []
     where = "" if branch in (None, head(replica).branch) else f" (on {branch})"
-    found = check_merge(replica, merge, result=result)
-    for path, failed in found.items():
+    failed_by_path = check_merge(replica, merge, result=result)
+    for path, failed in failed_by_path.items():
         for line in check_lines(path, failed):
             info(f"warning: failed check{where}: {line}")
         for hint in check_hints(path, failed):
             info(f"{hint}, then `pyvcs commit`")
         for hint in refresh_hints([path], [path]):
             info(hint)
-    return [*found]
+    return list(failed_by_path)

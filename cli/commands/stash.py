@@ -57,12 +57,12 @@ def stash_push_command(session: Session, message: str | None) -> None:
 @click.pass_obj
 def stash_list_command(session: Session, as_json: bool) -> None:
     """List the stashes, newest first."""
-    found = stashes(session.replica)
+    entries = stashes(session.replica)
     if as_json:
-        write_json([_stash_shape(each) for each in found])
+        write_json([_stash_shape(entry) for entry in entries])
         return
-    for each in found:
-        write(_stash_line(each))
+    for entry in entries:
+        write(_stash_line(entry))
 
 
 @stash_command.command("pop")
