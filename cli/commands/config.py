@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from fnmatch import fnmatchcase
+from typing import Literal
 
 import click
 
@@ -59,22 +60,28 @@ def config_command(
             raise Usage("give either a KEY or --list")
         _list(config, as_json)
         return DONE
+    scope: Literal["user", "repository"] = "user" if is_global else "repository"
     if unset:
-        config.unset(key, "user" if is_global else "repository")
-    elif value is not None:
-        config.set(key, _parsed(value), "user" if is_global else "repository")
-        if not _is_known(key):
-            _note_unused(key)
-    else:
-        if key.lower() in git_hints.SETTINGS:
-            _note_unused(key)
-        found = config.get(key)
-        if as_json:
-            write_json({"key": key, "value": found})
-        elif found is not None:
-            write(_text(found))
-        return DONE if found is not None else ANSWER_IS_NO
+        config.unset(key, scope)
+        return DONE
+    if value is None:
+        return _get(config, key, as_json)
+    config.set(key, _parsed(value), scope)
+    if not _is_known(key):
+        _note_unused(key)
     return DONE
+
+
+def _get(config: Config, key: str, as_json: bool) -> int:
+    """Print one setting, and return the exit code."""
+    if key.lower() in git_hints.SETTINGS:
+        _note_unused(key)
+    value = config.get(key)
+    if as_json:
+        write_json({"key": key, "value": value})
+    elif value is not None:
+        write(_text(value))
+    return ANSWER_IS_NO if value is None else DONE
 
 
 def _is_known(key: str) -> bool:
@@ -95,11 +102,11 @@ def _instead_of(key: str) -> str:
 
 def _list(config: Config, as_json: bool) -> None:
     secrets = (".token", ".key")
-    found = [(key, "***" if key.endswith(secrets) else value) for key, value in config.items()]
+    settings = [(key, "***" if key.endswith(secrets) else value) for key, value in config.items()]
     if as_json:
-        write_json(dict(found))
+        write_json(dict(settings))
         return
-    for key, value in found:
+    for key, value in settings:
         write(f"{key}={_text(value)}")
 
 

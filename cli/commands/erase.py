@@ -54,7 +54,8 @@ def erase_command(
       pyvcs erase .env
       pyvcs erase --text
     """
-    if [bool(paths), text, lost, accept].count(True) != 1:
+    ways_to_select = [bool(paths), text, lost, accept]
+    if ways_to_select.count(True) != 1:
         raise Usage("give either a PATH, or --text, or --lost, or --accept")
     replica = session.replica
 
@@ -62,27 +63,27 @@ def erase_command(
         _confirm(plan, info if as_json else write, yes=yes, lost=lost)
 
     if accept:
-        done = accept_erasures(replica, confirm=confirm)
+        erasure = accept_erasures(replica, confirm=confirm)
     else:
         secret = _read_text() if text else None
-        done = erase(replica, session.paths(paths), text=secret, lost=lost, confirm=confirm)
+        erasure = erase(replica, session.paths(paths), text=secret, lost=lost, confirm=confirm)
     if as_json:
-        write_json(_shape(done))
-    elif accept and not done.requests:
+        write_json(_shape(erasure))
+    elif accept and not erasure.requests:
         write("No request is waiting")
     else:
-        write(f"Erased {counted(len(done.erased), 'version')}")
+        write(f"Erased {counted(len(erasure.erased), 'version')}")
     label = "note: kept, because it is in use" if paths else "warning: not erased"
-    for line in _file_lines(done.kept):
+    for line in _file_lines(erasure.kept):
         info(f"{label}: {line}")
-    write_notes(done.notes)
-    if done.kept:
+    write_notes(erasure.notes)
+    if erasure.kept:
         info("hint: if a kept version must go, too: change the file, commit, and erase again")
-    if done.is_shared and not accept:
+    if erasure.is_shared and not accept:
         info(
             "hint: `pyvcs sync` tells other replicas" + ("" if lost else ", and asks them to erase")
         )
-    return CONFLICTS if accept and done.kept else DONE
+    return CONFLICTS if accept and erasure.kept else DONE
 
 
 def _read_text() -> bytes:
@@ -101,7 +102,7 @@ def _confirm(plan: Erasure, show: Callable[[str], None], *, yes: bool, lost: boo
     show("Lost here:" if lost else "To erase:")
     for line in _file_lines(plan.erased):
         show(f"  {line}")
-    for line in _costs(lost=lost):
+    for line in _consequence_lines(lost=lost):
         show(line)
     question = "Go on without them?" if lost else "Erase for good? You can't undo this."
     if not yes and prompt(f"{question} [y/N] ").lower() not in ("y", "yes"):
@@ -110,7 +111,7 @@ def _confirm(plan: Erasure, show: Callable[[str], None], *, yes: bool, lost: boo
         raise Refused("nothing was erased", hint="answer y, or use --yes")
 
 
-def _costs(*, lost: bool) -> Iterator[str]:
+def _consequence_lines(*, lost: bool) -> Iterator[str]:
     yield "Afterwards:"
     if not lost:
         yield "  these bytes can't be committed again, in any file"
@@ -135,7 +136,9 @@ def _shape(erasure: Erasure) -> Shape:
 
     return {
         "erased": [version_shape(version) for version in erasure.erased],
-        "kept": [{**version_shape(x), "kept_by": x.kept_by} for x in erasure.kept],
+        "kept": [
+            {**version_shape(version), "kept_by": version.kept_by} for version in erasure.kept
+        ],
         "requests": [request_shape(request) for request in erasure.requests],
         "notes": list(erasure.notes),
     }

@@ -20,7 +20,7 @@ from pyvcs.ext.git.driver_setup import (
     uninstall_merge_driver,
 )
 
-_where = click.option(
+_global_option = click.option(
     "--global",
     "is_global",
     is_flag=True,
@@ -29,7 +29,7 @@ _where = click.option(
 
 
 @click.command("install-driver")
-@_where
+@_global_option
 @click.option(
     "--private",
     "is_private",
@@ -73,7 +73,7 @@ def install_driver_command(
     """
     if is_global and is_private:
         raise Usage("use either --private (one repository) or --global (all)")
-    done = install_merge_driver(
+    installed = install_merge_driver(
         session.folder,
         is_global=is_global,
         is_private=is_private,
@@ -81,21 +81,22 @@ def install_driver_command(
         only_conflicts=only_conflicts,
         diff=diff,
     )
-    if not done.patterns:
-        write(f"the driver is installed, but no files use it: {done.path} has no patterns")
+    if not installed.patterns:
+        write(f"the driver is installed, but no files use it: {installed.path} has no patterns")
         info("hint: `pyvcs git install-driver --private` sets patterns for all commits")
         return
-    merged = some_paths([os.fsencode(pattern) for pattern in done.patterns], limit=3)
-    write(f"git merges {merged} with pyvcs; see {done.path}")
+    merged = some_paths([os.fsencode(pattern) for pattern in installed.patterns], limit=3)
+    write(f"git merges {merged} with pyvcs; see {installed.path}")
     if only_conflicts:
         info("note: where git merges cleanly, pyvcs doesn't start, and finds no duplicate keys")
-    if "higher-version" not in done.accepted:
-        add = f"git config {'--global ' * is_global}--add merge.accept higher-version"
+    if "higher-version" not in installed.accepted:
+        git_config = "git config --global" if is_global else "git config"
+        add = f"{git_config} --add merge.accept higher-version"
         info(f"hint: to take the higher of two raised versions without asking, run `{add}`")
-    if done.overridden:
-        paths = some_paths([os.fsencode(path) for path in done.overridden])
+    if installed.overridden:
+        paths = some_paths([os.fsencode(path) for path in installed.overridden])
         info(f"hint: your own attributes choose another merge driver for {paths}")
-    if done.to_commit:
+    if installed.to_commit:
         info("hint: commit .gitattributes to share the patterns with your team")
 
 
@@ -131,20 +132,22 @@ def _status_lines(status: DriverStatus) -> Iterator[str]:
     else:
         when = "where its own merge stops" if status.only_conflicts else "if both sides changed one"
         yield f"active: git merges {counted(len(status.files), 'file')} with pyvcs, {when}"
-        yield from _by_ending(status.files)
+        yield from _lines_by_extension(status.files)
         if status.diff:
             yield "`git diff` shows documents by value"
     if status.runs and status.other_files:
         yield f"pyvcs could also merge {counted(len(status.other_files), 'file')}:"
-        yield from _by_ending(status.other_files)
+        yield from _lines_by_extension(status.other_files)
 
 
-def _by_ending(paths: Sequence[bytes]) -> Iterator[str]:
+def _lines_by_extension(paths: Sequence[bytes]) -> Iterator[str]:
     """Yield a line for each kind of file, with the first few paths."""
-    kinds: dict[bytes, list[bytes]] = {}
+    by_extension: dict[bytes, list[bytes]] = {}
     for path in paths:
-        kinds.setdefault(path.rpartition(b"/")[2].rpartition(b".")[2], []).append(path)
-    return (f"  {some_paths(each, limit=3)}" for each in kinds.values())
+        file_name = path.rpartition(b"/")[2]
+        extension = file_name.rpartition(b".")[2]
+        by_extension.setdefault(extension, []).append(path)
+    return (f"  {some_paths(group, limit=3)}" for group in by_extension.values())
 
 
 def _status_shape(status: DriverStatus) -> dict[str, object]:
@@ -154,19 +157,19 @@ def _status_shape(status: DriverStatus) -> dict[str, object]:
         "runs": status.runs,
         "only_conflicts": status.only_conflicts,
         "diff": status.diff,
-        "files": [*map(path_shape, status.files)],
-        "other_files": [*map(path_shape, status.other_files)],
+        "files": [path_shape(path) for path in status.files],
+        "other_files": [path_shape(path) for path in status.other_files],
     }
 
 
 @click.command("uninstall-driver")
-@_where
+@_global_option
 @click.pass_obj
 def uninstall_driver_command(session: Session, is_global: bool) -> None:
     """Undo what install-driver did."""
-    stays = uninstall_merge_driver(session.folder, is_global=is_global)
+    is_still_named = uninstall_merge_driver(session.folder, is_global=is_global)
     write("git no longer uses pyvcs to merge")
-    if stays:
+    if is_still_named:
         info(
             "hint: .gitattributes still names the driver: without it, git merges these files itself"
         )

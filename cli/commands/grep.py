@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from contextlib import suppress
 from typing import TYPE_CHECKING
 
 import click
@@ -65,11 +64,13 @@ def grep_command(
     Example:
       pyvcs grep 'leek|potato' recipes/
     """
-    pattern, *rest = words
     if _begins_with_revision(session, words, after):
-        pattern, rest[0] = rest[0], pattern
+        revision, pattern, *typed_paths = words
+        rest = [revision, *typed_paths]
+    else:
+        pattern, *rest = words
     commit, paths = commit_and_paths(session, rest, after)
-    found = search(
+    matches = search(
         session.replica,
         pattern,
         commit,
@@ -81,7 +82,7 @@ def grep_command(
         info(line)
     paint = paint_for(session, color)
     if as_json:
-        lines = list(found)
+        lines = list(matches)
         write_json(
             [
                 {"path": path_shape(line.path), "line": line.number, "text": line.text}
@@ -91,33 +92,38 @@ def grep_command(
         return DONE if lines else ANSWER_IS_NO
     with pager(session):
         if names:
-            return _print_names(found, paint)
-        return _print_lines(found, paint)
+            return _print_names(matches, paint)
+        return _print_lines(matches, paint)
 
 
 def _begins_with_revision(
     session: Session, words: Sequence[str], after: Sequence[str] | None
 ) -> bool:
     """Return whether the first word is the revision: not in `main src`, if `src` is a path."""
+    if len(words) < 2:
+        return False
     try:
         resolve_commit(session.replica, words[0])
     except PyvcsError:
         return False
-    with suppress(PyvcsError):  # a path outside the repository
-        return len(words) > 1 and not (after is None and is_path(session, [], words[1]))
-    return True
+    if after is not None:
+        return True
+    try:
+        return not is_path(session, [], words[1])
+    except PyvcsError:  # As a path, it would be outside the repository, so it is the pattern.
+        return True
 
 
-def _print_names(found: Iterable[FoundLine], paint: Paint) -> int:
-    names = dict.fromkeys(line.path for line in found)
+def _print_names(matches: Iterable[FoundLine], paint: Paint) -> int:
+    names = dict.fromkeys(line.path for line in matches)
     for name in names:
         write(paint("place", path_text(name)))
     return DONE if names else ANSWER_IS_NO
 
 
-def _print_lines(found: Iterable[FoundLine], paint: Paint) -> int:
+def _print_lines(matches: Iterable[FoundLine], paint: Paint) -> int:
     code = ANSWER_IS_NO
-    for line in found:
+    for line in matches:
         code = DONE
         name = paint("place", path_text(line.path))
         write(f"{name}:{line.number}:{line.text}" if line.number else f"Binary file {name} matches")

@@ -105,11 +105,11 @@ def merge_three_files_command(
       pyvcs merge-file base.json ours.json theirs.json -o merged.json
     """
     output = None if output == "-" else output
-    name = _name((output, ours, base, theirs))
-    wanted = _rules(session, rules, keys, name)
-    shown = _labels(labels, (base, ours, theirs))
+    name = _name_for_format((output, ours, base, theirs))
+    file_rules = _rules(session, rules, keys, name)
+    marker_labels = _labels(labels, (base, ours, theirs))
     contents = [session.read(path) for path in (base, ours, theirs)]
-    merged = _merged(name, contents, kind, wanted, shown, style)
+    merged = _merged(name, contents, kind, file_rules, marker_labels, style)
     merged, suggested = _reviewed(name, merged, contents)
     if output is not None:
         replace_file(session.resolve_path(output), merged.content)
@@ -119,21 +119,25 @@ def merge_three_files_command(
         write_bytes(merged.content)
     if merged.note:
         info(f"note: {merged.note}")
-    for settled in () if as_json else merged.settled:
+    if not as_json:
+        _explain(merged, name, shown_path=output or ours)
+    return CONFLICTS if merged.conflicts else DONE
+
+
+def _explain(merged: MergedFile, name: bytes, *, shown_path: str) -> None:
+    """Print what rules have resolved, the conflicts, and what to do next, all to stderr."""
+    for settled in merged.settled:
         info(f"note: {settled.rule} resolved {settled.pointer}")
-    for conflict in () if as_json else merged.conflicts:
-        info(f"Conflict: {_conflict_sentence(conflict, output or ours)}")
+    for conflict in merged.conflicts:
+        info(f"Conflict: {_conflict_sentence(conflict, shown_path)}")
         if conflict.reason:
             info(f"  {printable(conflict.reason)}")
         if conflict.suggestion:
             info(f"  suggested: {suggestion_line(conflict.suggestion)}")
-    if not as_json and merged.format != "same":
-        for hint in [
-            *check_hints(name, merged.conflicts),
-            *refresh_hints([name], [name] if merged.conflicts else []),
-        ]:
+    if merged.format != "same":
+        in_conflict = [name] if merged.conflicts else []
+        for hint in check_hints(name, merged.conflicts) + refresh_hints([name], in_conflict):
             info(hint)
-    return CONFLICTS if merged.conflicts else DONE
 
 
 def _conflict_sentence(conflict: FileConflict, path: str) -> str:
@@ -142,19 +146,23 @@ def _conflict_sentence(conflict: FileConflict, path: str) -> str:
     return _SENTENCES.get(conflict.kind, "Both sides changed {}").format(place)
 
 
-def _name(paths: tuple[str | None, ...]) -> bytes:
+def _name_for_format(paths: tuple[str | None, ...]) -> bytes:
     """Return the name that sets the format: the first one with a known ending."""
     names = [os.fsencode(path) for path in paths if path is not None]
     return next((name for name in names if format_of(name) or is_changelog(name)), names[0])
 
 
 def _rules(session: Session, path: str | None, keys: tuple[str, ...], name: bytes) -> FileRules:
-    pairs = [(pointer, field) for pointer, _, field in (key.rpartition("=") for key in keys)]
-    if not all(field for _, field in pairs) or not all("=" in key for key in keys):
-        raise Usage("--key: write it as POINTER=FIELD, as in /items=id")
-    found = BUILTIN if path is None else _read_rules(session, path)
+    """Return the merge rules for the file `name`, from the options --rules and --key."""
+    pairs = []
+    for key in keys:
+        pointer, equals_sign, field = key.rpartition("=")
+        if not equals_sign or not field:
+            raise Usage("--key: write it as POINTER=FIELD, as in /items=id")
+        pairs.append((pointer, field))
+    rules = BUILTIN if path is None else _read_rules(session, path)
     try:
-        keyed = found.with_keys(pairs) if pairs else found
+        keyed = rules.with_keys(pairs) if pairs else rules
     except ValueError as error:
         raise Usage(f"--key: {error}") from None
     return rules_for_path(keyed, name)
@@ -188,16 +196,17 @@ def _merged(
     style: Style,
 ) -> MergedFile:
     base, ours, theirs = contents
-    known = None if not base and ours and theirs else base
+    both_added = base == b"" and ours != b"" and theirs != b""
+    ancestor = None if both_added else base
     if kind == "json":
         try:
-            return merge_by_value("json", base=known, ours=ours, theirs=theirs, rules=rules).file
+            return merge_by_value("json", base=ancestor, ours=ours, theirs=theirs, rules=rules).file
         except ValueError as error:
             raise InvalidObject(str(error), hint="merge it with --type text") from None
     if kind == "text":
         rules = replace(rules, driver="text")
     return merge_file(
-        name, base=known, ours=ours, theirs=theirs, labels=labels, rules=rules, style=style
+        name, base=ancestor, ours=ours, theirs=theirs, labels=labels, rules=rules, style=style
     )
 
 
@@ -216,8 +225,11 @@ def _reviewed(
     from pyvcs.merge.suggestions.suggest_file import accept_suggestions, with_suggestions
 
     merged = with_suggestions(name, merged, base=base or None, ours=ours, theirs=theirs)
-    rest, accepted = accept_suggestions(name, merged, like=(ours, theirs))
-    return merged, rest.content if accepted and checked(rest) == rest else None
+    suggested, accepted = accept_suggestions(name, merged, like=(ours, theirs))
+    if not accepted:
+        return merged, None
+    passes_checks = checked(suggested) == suggested
+    return merged, (suggested.content if passes_checks else None)
 
 
 def _shape(merged: MergedFile, suggested: bytes | None) -> Shape:
@@ -226,22 +238,24 @@ def _shape(merged: MergedFile, suggested: bytes | None) -> Shape:
         "note": merged.note,
         "clean": not merged.conflicts,
         "content": merged.content.decode("utf-8", "surrogateescape"),
-        "suggested": _side(suggested),
+        "suggested": _decoded(suggested),
         "conflicts": [
             {
                 "kind": conflict.kind,
                 "pointer": conflict.pointer,
-                "base": _side(conflict.base),
-                "ours": _side(conflict.ours),
-                "theirs": _side(conflict.theirs),
+                "base": _decoded(conflict.base),
+                "ours": _decoded(conflict.ours),
+                "theirs": _decoded(conflict.theirs),
                 "reason": conflict.reason or None,
                 "suggestion": suggestion_shape(conflict.suggestion),
             }
             for conflict in merged.conflicts
         ],
-        "settled": [{"rule": each.rule, "pointer": each.pointer} for each in merged.settled],
+        "settled": [
+            {"rule": settled.rule, "pointer": settled.pointer} for settled in merged.settled
+        ],
     }
 
 
-def _side(text: bytes | None) -> str | None:
+def _decoded(text: bytes | None) -> str | None:
     return None if text is None else text.decode("utf-8", "surrogateescape")

@@ -35,7 +35,10 @@ def peers_command(session: Session, as_json: bool) -> None:
     peers = list_peers(replica)
     if as_json:
         write_json(
-            [{"address": it.address, "name": it.name, **it.record.as_json()} for it in peers]
+            [
+                {"address": peer.address, "name": peer.name, **peer.record.as_json()}
+                for peer in peers
+            ]
         )
         return
     for peer in peers:
