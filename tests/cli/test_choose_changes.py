@@ -101,7 +101,7 @@ def test_one_answer_can_decide_about_all_that_follow(person: Terminal) -> None:
     done = commit(person, "?ad")
     assert "leave it out, and all others in this file" in done.err
     assert person.run("status", "--short").out == " M text\n"
-    assert commit(person, "q").code == 1
+    assert commit(person, "q").code == 5
     assert commit(person, "").code == 1
     assert person.run("log", "--format", "%s").out == "some\nfirst\n"
 

@@ -186,7 +186,7 @@ def test_an_ignored_path_is_said_to_be_ignored(terminal: Terminal) -> None:
     terminal.write(".gitignore", "*.log\n")
     terminal.write("b.log", "x")
     done = terminal.run("commit", "-m", "log", "b.log", check=False)
-    assert done.code == 1
+    assert done.code == 5
     assert "b.log' is new, but ignored" in done.err
     terminal.run("commit", "-m", "both", "b.log", "a")
     assert "b.log" not in terminal.run("show", "--stat").out
