@@ -23,6 +23,7 @@ from pyvcs.operations.heads import publish_object
 from pyvcs.queries.branches import heads, tip
 from pyvcs.queries.commit_files import read_commit
 from pyvcs.queries.revision import resolve_commit
+from pyvcs.refs.operation_log import LoggedCommand
 from pyvcs.replica import Replica
 from pyvcs.sync.client import Client
 from pyvcs.sync.exchange import LocalTransport
@@ -269,7 +270,9 @@ def forge(person: Person, **changes: Any) -> Oid:
         tree = replica.store.commit(honest.parents[0]).tree
         forged = publish_object(replica, replace(honest, tree=tree, **changes))
         with replica.transaction("forge") as tx:
-            tx.record(tx.refs.with_branch("main", tx.refs.branch("main"), forged), "forge")
+            tx.record(
+                tx.refs.with_branch("main", tx.refs.branch("main"), forged), LoggedCommand("forge")
+            )
     return forged
 
 

@@ -26,6 +26,7 @@ from pyvcs.operations.heads import with_heads
 from pyvcs.operations.undo import restore_operation
 from pyvcs.queries.branches import tip
 from pyvcs.queries.commit_files import read_file
+from pyvcs.refs.operation_log import LoggedCommand
 from pyvcs.refs.ref import ERASED_BRANCH, Ref
 from pyvcs.replica import Replica
 from pyvcs.sync.client import Client
@@ -225,7 +226,7 @@ def test_nothing_but_a_list_gets_on_the_branch_that_nobody_can_clean() -> None:
     replica = eve
     known = bob.refs.branch("main").oids  # so no new object shows the lie
     with replica.transaction("erase") as tx:
-        tx.record(with_heads(replica, tx.refs, ERASED_BRANCH, known), "junk")
+        tx.record(with_heads(replica, tx.refs, ERASED_BRANCH, known), LoggedCommand("junk"))
     for other in (bob, team.joins()):
         with pytest.raises(InvalidObject, match="is not a list"):
             sync(other, eve)
