@@ -102,7 +102,7 @@ def test_one_answer_can_decide_about_all_that_follow(person: Terminal) -> None:
     assert "leave it out, and all others in this file" in done.err
     assert person.run("status", "--short").out == " M text\n"
     assert commit(person, "q").code == 5
-    assert commit(person, "").code == 1
+    assert commit(person, "").code == 5
     assert person.run("log", "--format", "%s").out == "some\nfirst\n"
 
 
