@@ -167,7 +167,7 @@ def test_a_bucket_that_was_set_back_gets_a_push_again(
     sync(team.replicas[0], machines.open("one"))
     machines.storage.delete(machines.stored().keys() - before.keys())
     sync(team.replicas[0], machines.open("one"))
-    assert "was set back" in caplog.text
+    assert "was rolled back" in caplog.text
     assert list_files(machines.open("two")) == ["a", "b"]
 
 

@@ -38,7 +38,7 @@ def check_storage(
         copy.progress = progress
         storage = StorageRemote(copy, files)
         storage.pull()
-        notes = segment_notes(storage, storage.faulty())
+        notes = segment_notes(storage, storage.inventory.faulty())
         object_count = sum(1 for _ in copy.store.oids())
     problems = tuple(FsckFinding("storage", note) for note in notes)
     return CheckReport(object_count, problems, notes=())

@@ -18,7 +18,8 @@ from pyvcs.refs.ref_codec import decode_branches_and_tags, decode_count, encode_
 from pyvcs.sync.segments.files import HASH
 from pyvcs.sync.transfer.merge_refs import check_refs
 
-SEGMENTS, PACKS = "segments", "packs"
+SEGMENTS = "segments"
+PACKS = "packs"
 SEGMENT_NAME = re.compile(rf"{SEGMENTS}/([0-9]{{12}})-{HASH}")
 PACK_NAME = re.compile(rf"{PACKS}/{HASH}")
 MAX_NUMBER = 10**12 - 1
@@ -91,7 +92,9 @@ def number_of(name: str) -> int:
 
 def by_level(segments: Iterable[Segment]) -> list[Segment]:
     """Sort segments by level. A replacement comes before the segments that it replaces."""
-    return sorted(segments, key=lambda each: (each.header.level, -each.number, each.name))
+    return sorted(
+        segments, key=lambda segment: (segment.header.level, -segment.number, segment.name)
+    )
 
 
 def encode_header(header: Header) -> bytes:
@@ -99,13 +102,13 @@ def encode_header(header: Header) -> bytes:
     document = {
         "level": header.level,
         **encode_branches_and_tags(header.refs),
-        "heads": [*map(str, header.heads)],
-        "needs": [*map(str, header.needs)],
-        "packs": [*header.packs.items()],
+        "heads": [str(oid) for oid in header.heads],
+        "needs": [str(oid) for oid in header.needs],
+        "packs": list(header.packs.items()),
         "replaces": header.replaces,
     }
     if header.stubs:
-        document["stubs"] = [*map(str, header.stubs)]
+        document["stubs"] = [str(oid) for oid in header.stubs]
     return json.dumps(document, separators=(",", ":")).encode()
 
 
@@ -124,15 +127,17 @@ def _decode_header(line: bytes) -> Header:
         refs=decode_branches_and_tags(document),
         heads=tuple(map(Oid.from_hex, document["heads"])),
         needs=tuple(map(Oid.from_hex, document["needs"])),
-        packs={_name(PACK_NAME, pack): decode_count(size) for pack, size in document["packs"]},
-        replaces=tuple(_name(SEGMENT_NAME, old) for old in document["replaces"]),
+        packs={
+            _checked_name(PACK_NAME, pack): decode_count(size) for pack, size in document["packs"]
+        },
+        replaces=tuple(_checked_name(SEGMENT_NAME, old) for old in document["replaces"]),
         stubs=tuple(map(Oid.from_hex, document.get("stubs", ()))),
     )
     check_refs(header.refs)
     return header
 
 
-def _name(pattern: re.Pattern[str], name: Any) -> str:
+def _checked_name(pattern: re.Pattern[str], name: Any) -> str:
     if not pattern.fullmatch(name):
         raise ValueError("a name is not valid")
     return str(name)
@@ -147,9 +152,11 @@ def compaction_start(sizes: Sequence[int]) -> int:
     >>> compaction_start([900, 40, 10, 10, 10]), compaction_start([900, 10])
     (1, 2)
     """
-    start, rest = len(sizes), 0
-    for at, size in reversed([*enumerate(sizes)]):
-        if size <= 2 * rest and size + rest <= MAX_REWRITE_BYTES:
-            start = at
-        rest += size
+    start = len(sizes)
+    later_bytes = 0
+    for index in reversed(range(len(sizes))):
+        size = sizes[index]
+        if size <= 2 * later_bytes and size + later_bytes <= MAX_REWRITE_BYTES:
+            start = index
+        later_bytes += size
     return start

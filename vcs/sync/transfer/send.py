@@ -38,7 +38,7 @@ from pyvcs.sync.transfer.merge_refs import heads_of, wants_of
 from pyvcs.sync.transfer.missing_objects import MissingObjects
 from pyvcs.sync.transfer.reachable_objects import reachable_objects, without_lost
 from pyvcs.sync.transfer.stored_blocks import StoredBlocks
-from pyvcs.sync.transfer.stubs import listed_here
+from pyvcs.sync.transfer.stubs import NO_ERASURES, Erasures, listed_here
 
 _MAX_BASE = 1024 * 1024
 
@@ -78,7 +78,7 @@ def objects_and_refs(
             common=[*store.commits_of(common), *common_commits(store, resumed).values()],
             resumed=resumed,
             thin=thin,
-            listed=listed_here(replica),
+            erasures=Erasures(listed_here(replica)),
             progress=progress,
         )
         for block in blocks:
@@ -113,20 +113,18 @@ def blocks_to_send(
     common: Collection[Oid],
     resumed: Collection[ShortOid] = (),
     thin: bool = True,
-    listed: Collection[Oid] = (),
-    withheld: Collection[Oid] = (),
+    erasures: Erasures = NO_ERASURES,
     progress: Progress,
 ) -> Iterator[bytes]:
     """Yield blocks with everything that `wants` reach, except what `common` reach or is `resumed`.
 
     With `thin`, files and folders are compressed against their earlier versions. Without, blocks
-    can follow those of an attempt that failed. Nothing builds on the `listed` blobs, which may be
-    absent there. Those of them that are `withheld` are sent as stubs.
+    can follow those of an attempt that failed.
     """
     if not all(map(store.has, wants)):
         store.refresh()  # another process has just published them
     report = partial(progress, "sending objects")
-    is_clone = thin and not (common or resumed or withheld)
+    is_clone = thin and not (common or resumed or erasures.withheld)
     stored = StoredBlocks(closures_within(store, history, wants) if is_clone else ())
     for block in stored.blocks():
         report(stored.count, stored.total)
@@ -137,8 +135,7 @@ def blocks_to_send(
         [*common, *store.commits_of(stored.heads)],
         resumed,
         thin=thin,
-        listed=listed,
-        withheld=withheld,
+        erasures=erasures,
         was_sent=lambda oid: stored.number_of(oid) is not None,
     )
     objects = ((oid, *missing.record(oid), base) for oid, base in missing.objects(wants))

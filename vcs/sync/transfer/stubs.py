@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
+from dataclasses import dataclass
 
 from pyvcs.errors import Corrupt, InvalidObject, NotFound
 from pyvcs.objects import codec
@@ -20,6 +21,19 @@ from pyvcs.objects.tree import Tree
 from pyvcs.refs.erasures import listed_blobs
 from pyvcs.refs.ref import ERASED_BRANCH, Position, Refs
 from pyvcs.replica import Replica
+
+
+@dataclass(frozen=True, slots=True)
+class Erasures:
+    """The blobs that a sender must treat differently, because some replica has erased them."""
+
+    listed: Collection[Oid] = ()
+    """The receiver may lack their content, so nothing is compressed against them."""
+    withheld: Collection[Oid] = ()
+    """The listed blobs that are sent as stubs, even if we have their content."""
+
+
+NO_ERASURES = Erasures()
 
 
 def erasure_heads(*states: Refs) -> set[Oid]:

@@ -187,7 +187,7 @@ def test_a_folder_that_was_set_back_is_repaired_with_a_warning(tmp_path: Path, s
         shutil.rmtree(stick)
         shutil.copytree(tmp_path / "backup", stick)
         (note,) = sync(ada, os.fspath(stick)).notes
-        assert f"{stick} was set back" in note
+        assert f"{stick} was rolled back" in note
     assert sync(ada, os.fspath(stick)).notes == ()
     cloned = clone(stick, tmp_path / "clone")
     assert (tip(cloned), [*tags(cloned)]) == (tip(ada), [])

@@ -105,7 +105,9 @@ def assert_built_on_lower_levels(storage: MemoryStorage) -> None:
     """Check the rule that keeps two compactions from deleting what the other builds on."""
     view = remote.StorageRemote(Replica.in_memory(), StorageFiles(storage))
     view.pull()
-    assert view._usable() == [each for each in view._live() if each.name in view._whole]
+    inventory = view.inventory
+    whole = [segment for segment in inventory.live() if inventory.is_whole(segment.name)]
+    assert inventory.usable() == whole
 
 
 @pytest.mark.parametrize("seed", range(2))
