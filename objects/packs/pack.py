@@ -12,7 +12,7 @@ import struct
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from threading import Thread
-from typing import Self
+from typing import NamedTuple, Self
 
 from blake3 import blake3
 
@@ -373,11 +373,25 @@ class PackReader:
             raise Corrupt(f"a block of {self.key} is damaged")
 
 
-def decode_chunk_list(record: bytes) -> tuple[Oid, int, list[tuple[int, Oid]]]:
+class ChunkList(NamedTuple):
+    """A blob that is stored in chunks: its oid, its length in bytes, and its parts."""
+
+    oid: Oid
+    length: int
+    parts: list[tuple[int, Oid]]
+    """The length and the oid of each chunk, in order. A stub has none."""
+
+    @property
+    def chunks(self) -> list[Oid]:
+        """The oids of the chunks, in order."""
+        return [chunk for _, chunk in self.parts]
+
+
+def decode_chunk_list(record: bytes) -> ChunkList:
     """Return oid, length and chunks from a chunk list. Raises Corrupt for wrong lengths."""
     if len(record) % CHUNK_ENTRY.size or not record:
         raise Corrupt(f"a chunk list has {len(record)} bytes, not a multiple of {CHUNK_ENTRY.size}")
     (length, oid), *rest = CHUNK_ENTRY.iter_unpack(record)
     if rest and sum(size for size, _ in rest) != length:
         raise Corrupt(f"the chunks of the blob {Oid(oid)} do not add up to its {length} bytes")
-    return Oid(oid), length, [(size, Oid(chunk)) for size, chunk in rest]
+    return ChunkList(Oid(oid), length, [(size, Oid(chunk)) for size, chunk in rest])

@@ -252,7 +252,7 @@ class PartialPacks(PackList):
             heads[oid] = None
             place, record = self.record(oid)
             if place.chunked:
-                named.update(chunk for _, chunk in decode_chunk_list(record)[2])
+                named.update(decode_chunk_list(record).chunks)
             elif kind is not Kind.BLOB:
                 named.update(references(codec.decode(record)))
         return [oid for oid in heads if oid not in named]

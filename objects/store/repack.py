@@ -201,7 +201,7 @@ class _Merge:
         try:
             record = pack.block(offset, cache)[start : start + length]
             is_right = (
-                decode_chunk_list(record)[0] == oid
+                decode_chunk_list(record).oid == oid
                 if code == CHUNK_LIST
                 else blake3(record).digest() == oid and record.startswith(_WORDS[code])
             )

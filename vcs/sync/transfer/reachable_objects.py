@@ -54,7 +54,7 @@ def references_of(store: ObjectStore, oid: Oid) -> list[Oid]:
 def checked_record(store: ObjectStore, oid: Oid) -> tuple[PackEntry, bytes]:
     """Return a stored object. Raises Corrupt if it has another hash."""
     place, record = store.record(oid)
-    check_oid(oid, decode_chunk_list(record)[0] if place.chunked else codec.oid_of(record))
+    check_oid(oid, decode_chunk_list(record).oid if place.chunked else codec.oid_of(record))
     return place, record
 
 

@@ -85,7 +85,7 @@ class _Decoder:
 
 def as_stub(oid: Oid, place: PackEntry, record: bytes) -> tuple[PackEntry, bytes]:
     """Return entry and record of the stub for a stored blob."""
-    length = decode_chunk_list(record)[1] if place.chunked else len(codec.split(record)[1])
+    length = decode_chunk_list(record).length if place.chunked else len(codec.split(record)[1])
     stub = encode_chunk_list(oid, length, [])
     return place._replace(length=len(stub), chunked=True), stub
 
