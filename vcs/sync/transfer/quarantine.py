@@ -2,12 +2,11 @@
 
 Idea.        Objects come after everything that they refer to. So each block can be checked when it
              arrives: hash each object, decode it strictly, look up its links. Accepted blocks go to
-             a pack that has no name yet.
+             an `IncomingPack`, which no reader of the store sees.
 Invariant.   Accepted objects are complete: everything that they reach exists here or was accepted
              too, and is of the right kind. So if the connection is lost, the accepted blocks are
              saved as a partial pack, and the next sync continues from there.
-             Stubs are held back until the refs show that they are listed. Content that was erased
-             here may arrive, as the base of other blocks, but is never published.
+             A stub is published only if the branch of erasures lists its blob.
 Cost.        Each object is hashed and decoded once. Memory: the oids, and one block.
 Result.      `publish` makes one pack of the accepted blocks and those of earlier attempts.
 Source.      git's quarantine in `receive-pack`, which checks a complete pack after it arrived.
@@ -17,11 +16,11 @@ Not handled. If the process is killed, or interrupted while it writes a block, t
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping
-from contextlib import ExitStack, contextmanager, suppress
-from functools import partial
+from collections.abc import Collection, Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field
 from types import TracebackType
-from typing import Self, TypeAlias
+from typing import Self
 
 from pyvcs.errors import (
     ConnectionLost,
@@ -35,14 +34,14 @@ from pyvcs.objects import codec
 from pyvcs.objects.commit import CommitFacts
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.packs.block import AFTER, StoredBlock, encode_block, open_block
-from pyvcs.objects.packs.pack import PackWriter, Record, decode_chunk_list
-from pyvcs.objects.packs.pack_index import NO_CLOSURE, STUB_BYTES, Closure, PackOrder
+from pyvcs.objects.packs.block import open_block
+from pyvcs.objects.packs.pack import Record, decode_chunk_list
+from pyvcs.objects.packs.pack_index import NO_CLOSURE, STUB_BYTES
 from pyvcs.objects.progress import Progress
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.pack_list import PARTIAL_PREFIX, PartialPacks, pack_key
+from pyvcs.objects.store.pack_list import PartialPacks
 from pyvcs.objects.store.store_writer import MAX_OBJECT_BYTES
-from pyvcs.objects.store.untrusted_objects import decode_untrusted, join_chunks, missing
+from pyvcs.objects.store.untrusted_objects import Links, decode_untrusted, join_chunks, missing
 from pyvcs.refs.ref import ERASED_BRANCH
 from pyvcs.sync.protocol.blocks import (
     MAX_BASES_BYTES,
@@ -50,44 +49,45 @@ from pyvcs.sync.protocol.blocks import (
     records,
     split_block,
 )
-from pyvcs.sync.transfer.stubs import unlisted, without_content
-
-_Links: TypeAlias = tuple[Oid, Kind, Collection[bytes]]
-"""An object, and the oids of one kind that it refers to."""
+from pyvcs.sync.transfer.incoming_pack import IncomingPack
+from pyvcs.sync.transfer.stubs import unlisted
 
 _FSCK_HINT = "run `pyvcs fsck` there; nothing from this sync was saved"
 
 
-class _Unpacked:
-    """A received block: its objects, and their links."""
+@dataclass(slots=True)
+class _DecodedBlock:
+    """The decompressed content of a block, where its objects are, and what they refer to."""
 
-    def __init__(self, content: bytes) -> None:
-        self.content = content
-        self.records: dict[Oid, Record] = {}
-        self.links: list[_Links] = []
+    content: bytes
+    records: dict[Oid, Record] = field(default_factory=dict)
+    links: dict[Oid, Links] = field(default_factory=dict)
 
 
 class ObjectReceiver:
-    """A context that accepts blocks of objects for a store; see the module docstring."""
+    """A context manager that checks blocks of objects, and then adds all of them to a store.
+
+    Call `add` for each block. Then take the lock, and call `check_connectivity` and `publish`.
+    `partial` are the packs of interrupted syncs to continue from; by default, those of the store.
+    """
 
     def __init__(
         self, store: ObjectStore, *, progress: Progress, partial: PartialPacks | None = None
     ) -> None:
         self._store = store
         self._progress = progress
-        self._stream = ExitStack()
-        self._pack: PackWriter | None = None
+        self._pack = IncomingPack(store)
         self.partial = PartialPacks(store.backend) if partial is None else partial
         self.commits: dict[Oid, CommitFacts] = {}
         """New commits, parents first, with their facts for the commit graph."""
-        self.count = 0
-        """Number of accepted objects."""
-        self._known: dict[Kind, set[bytes]] = {kind: set() for kind in Kind}
         self._numbered: list[Oid] = []
-        self._stubs: dict[Oid, bytes] = {}
-        self._relied: set[Oid] = set()  # not in the stream, so a gc might remove them
-        self._heads: set[bytes] = set()  # what nothing refers to, while the pack is their closure
-        self._inflation = 0  # bytes that blocks have grown, because they lost bases in this pack
+        """The accepted objects in order. A block names its bases by their index in this list."""
+        self._known: dict[Kind, set[bytes]] = {kind: set() for kind in Kind}
+        """The objects that a link may refer to without a lookup, by kind."""
+        self._prerequisites: set[Oid] = set()
+        """The objects that the stream needs, and that we already had."""
+        self._heads: set[bytes] = set()
+        """The accepted objects that no other refers to. Valid while there are no prerequisites."""
 
     def __enter__(self) -> Self:
         return self
@@ -98,131 +98,116 @@ class ObjectReceiver:
         error: BaseException | None,
         traceback: TracebackType | None,
     ) -> None:
-        is_invalid = isinstance(error, PyvcsError) and not isinstance(error, ConnectionLost)
-        with self._stream, suppress(OSError):  # if the disk is full, the next attempt starts again
-            pack = self._pack
-            if error is None or is_invalid or pack is None or not pack.is_open:
-                return
-            if not self._has_erased(pack):
-                self._add_stubs()
-                pack.out.publish(pack_key(pack.finish(), PARTIAL_PREFIX))
+        was_rejected = isinstance(error, PyvcsError) and not isinstance(error, ConnectionLost)
+        was_interrupted = error is not None and not was_rejected
+        try:
+            if was_interrupted:
+                with suppress(OSError):  # If the disk is full, the next attempt starts over.
+                    self._pack.save_as_partial()
+        finally:
+            self._pack.close()
+
+    @property
+    def count(self) -> int:
+        """The number of accepted objects."""
+        return len(self._numbered)
+
+    @property
+    def stubs(self) -> Collection[Oid]:
+        """The blobs for which the sender has sent only a stub."""
+        return self._pack.stubs.keys()
+
+    # -- step 1: accept blocks -------------------------------------------------------------------
 
     def add(self, block: bytes, total: int = 0) -> None:
-        """Accept a block of objects. After an error, don't call `add` or `publish` again.
+        """Check a block of objects, and accept it.
 
-        `total` is the number of objects that the sender expects to send, or 0.
+        `total` is the number of objects that the sender expects to send, or 0. Raises
+        ObjectsLacking if the block needs an object that we lack, and InvalidObject, Corrupt or
+        RemoteProtocolError if it is invalid. After an error, don't call `add` or `publish` again.
         """
-        with _as_received():
+        with _blame_sender():
             stored, bases = split_block(block)
-        before = self._bases(bases)
-        with _as_received():
-            content = open_block(stored, "stream", before)
-        unpacked = self._unpack(content)
-        self._check(unpacked)
-        writer, found = self._writer(), unpacked.records
-        new = {oid: record for oid, record in found.items() if not writer.has(oid)}
-        for oid, (start, length, _, is_chunk_list) in found.items():
-            if is_chunk_list and length == STUB_BYTES:
-                self._stubs[oid] = content[start : start + length]
-                new.pop(oid, None)
-        if new and not self._add_unchanged(stored, bases, new):
-            encoded = encode_block(unpacked.content)
-            writer.add_block(encoded, new)
-            self._inflation += len(encoded) - len(block) if bases.numbers else 0
-        self.count += len(unpacked.records)
-        self._progress("receiving objects", self.count, max(total, self.count) if total else None)
+        base_bytes = self._read_bases(bases)
+        with _blame_sender():
+            content = open_block(stored, "stream", base_bytes)
+        decoded = self._decode(content)
+        self._check_links(decoded)
+        self._numbered += decoded.records
+        self._update_heads(decoded)
+        self._pack.add_block(
+            stored,
+            content,
+            decoded.records,
+            bases=bases,
+            numbered=self._numbered,
+            received_bytes=len(block),
+        )
+        expected = max(total, self.count) if total else None
+        self._progress("receiving objects", self.count, expected)
 
-    def _add_unchanged(
-        self, stored: StoredBlock, bases: Bases, objects: Mapping[Oid, Record]
-    ) -> bool:
-        """Write a block without compressing it again. Returns False unless its only base, if any,
-        is an object of this pack."""
-        if stored.encoding != AFTER:
-            self._writer().add_block(stored.encoded(), objects)
-            return True
-        if bases.common or len(bases.numbers) != 1:
-            return False
-        base = self._numbered[bases.numbers[0]]
-        return self._writer().add_after(base, stored.payload, stored.length, objects)
-
-    def _unpack(self, content: bytes) -> _Unpacked:
-        """Hash and decode each object of a block."""
-        unpacked = _Unpacked(content)
-        for start, end, kind, is_chunk_list in records(unpacked.content):
-            record = unpacked.content[start:end]
-            if is_chunk_list:
-                with _as_received():
-                    oid, _, parts = decode_chunk_list(record)
-                if parts:
-                    chunks = join_chunks(record, partial(self._chunk, unpacked))[1]
-                    unpacked.links.append((oid, Kind.BLOB, chunks))
-            elif len(record) > MAX_OBJECT_BYTES:
-                raise InvalidObject(f"a {kind.value} of {len(record)} bytes; the limit is 64 MiB")
-            else:
-                oid = codec.oid_of(record)
-                if kind is not Kind.BLOB:
-                    self._read_links(oid, kind, record, unpacked.links)
-            if oid in unpacked.records:
-                raise RemoteProtocolError(f"the other side sent the object {oid} twice in a block")
-            unpacked.records[oid] = (start, end - start, kind, is_chunk_list)
-        return unpacked
-
-    def _check(self, unpacked: _Unpacked) -> None:
-        """Raise an error if an object refers to an unknown one."""
-        for oid, (_, _, kind, _) in unpacked.records.items():
-            self._known[kind].add(oid)
-        for oid, kind, links in unpacked.links:
-            if not self._known[kind].issuperset(links):
-                self._check_links(oid, kind, links)
-        self._numbered += unpacked.records
-        if not self._relied:
-            self._heads.update(unpacked.records)
-            self._heads.difference_update(*[links for _, _, links in unpacked.links])
-
-    def _read_links(self, oid: Oid, kind: Kind, record: bytes, links: list[_Links]) -> None:
-        """Decode an object that may have links, and add those to `links`."""
-        named, commit = decode_untrusted(kind, record)
-        links += [(oid, wanted, oids) for wanted, oids in named.items()]
-        if commit is not None and not self._store.has(oid):
-            self.commits[oid] = commit
-
-    def _writer(self) -> PackWriter:
-        """Return the pack. The first block creates it."""
-        if self._pack is None:
-            out = self._stream.enter_context(self._store.backend.writer())
-            self._pack = PackWriter(out)
-        return self._pack
-
-    def _bases(self, bases: Bases) -> bytes:
+    def _read_bases(self, bases: Bases) -> bytes:
         """Return the bytes of the objects that a thin block was compressed against."""
-        found = [self._by_short(name) for name in bases.common]
-        found += [self._numbered[n] if n < len(self._numbered) else None for n in bases.numbers]
+        oids = [self._by_short_oid(prefix) for prefix in bases.common]
+        oids += [self._by_number(number) for number in bases.numbers]
         parts: list[bytes] = []
         size = 0
-        for oid in found:
+        for oid in oids:
             if oid is None:
                 raise ObjectsLacking("the other side uses objects as bases that are missing here")
             record, is_chunk_list = self._read(oid)
-            if is_chunk_list and len(record) == STUB_BYTES and oid not in self._stubs:
+            is_stub = is_chunk_list and len(record) == STUB_BYTES
+            if is_stub and oid not in self.stubs:
                 raise ObjectsLacking(
                     f"the other side compressed objects against {oid.short()}, which was erased"
                     " here"
                 )
             parts.append(record)
-            size += len(parts[-1])
+            size += len(record)
             if size > MAX_BASES_BYTES:
                 raise RemoteProtocolError("the other side sent a block whose bases are too large")
         return b"".join(parts)
 
-    def _by_short(self, name: bytes) -> Oid | None:
-        """Find a base in the store or in the partial pack."""
-        return self._store.resolve_short_oid(name) or self.partial.resolve_short_oid(name)
+    def _decode(self, content: bytes) -> _DecodedBlock:
+        """Hash and validate each object in the content of a block."""
+        block = _DecodedBlock(content)
+        for start, end, kind, is_chunk_list in records(content):
+            record = content[start:end]
+            if is_chunk_list:
+                oid = self._decode_chunk_list(record, block)
+            else:
+                oid = self._decode_object(kind, record, block)
+            if oid in block.records:
+                raise RemoteProtocolError(f"the other side sent the object {oid} twice in a block")
+            block.records[oid] = (start, end - start, kind, is_chunk_list)
+        return block
 
-    def _chunk(self, unpacked: _Unpacked, oid: Oid) -> bytes | None:
+    def _decode_object(self, kind: Kind, record: bytes, block: _DecodedBlock) -> Oid:
+        """Validate an object, add its links to `block`, and return its oid."""
+        if len(record) > MAX_OBJECT_BYTES:
+            raise InvalidObject(f"a {kind.value} of {len(record)} bytes; the limit is 64 MiB")
+        oid = codec.oid_of(record)
+        if kind is not Kind.BLOB:
+            links, commit_facts = decode_untrusted(kind, record)
+            block.links[oid] = links
+            if commit_facts is not None and not self._store.has(oid):
+                self.commits[oid] = commit_facts
+        return oid
+
+    def _decode_chunk_list(self, record: bytes, block: _DecodedBlock) -> Oid:
+        """Check that some chunks make up their blob, add its links to `block`, and return its oid."""
+        with _blame_sender():
+            chunk_list = decode_chunk_list(record)
+        if chunk_list.parts:  # A stub has no content that we could hash.
+            _, chunks = join_chunks(record, lambda chunk: self._read_chunk(chunk, block))
+            block.links[chunk_list.oid] = {Kind.BLOB: chunks}
+        return chunk_list.oid
+
+    def _read_chunk(self, oid: Oid, block: _DecodedBlock) -> bytes | None:
         """Return the content of a chunk, or None if no blob is stored whole under this oid."""
-        if oid in unpacked.records:
-            start, length, _, is_chunk_list = unpacked.records[oid]
-            record = unpacked.content[start : start + length]
+        if oid in block.records:
+            start, length, _, is_chunk_list = block.records[oid]
+            record = block.content[start : start + length]
         else:
             record, is_chunk_list = self._read(oid)
         if is_chunk_list:
@@ -230,34 +215,124 @@ class ObjectReceiver:
         kind, content = codec.split(record)
         return content if kind is Kind.BLOB else None
 
-    def _read(self, oid: Oid) -> tuple[bytes, bool]:
-        """Return a stored object, and whether it is a chunk list."""
-        pack = self._pack
-        if pack is not None and (place := pack.entries.get(oid)) is not None:
-            return pack.read_back(place), place.chunked
-        if oid in self._stubs:
-            return self._stubs[oid], True
-        source = self.partial if self.partial.has(oid) else self._store
-        if not source.has(oid):
-            raise missing(oid)
-        self._relied.add(oid)
-        place, record = source.record(oid)
-        return record, place.chunked
+    def _check_links(self, block: _DecodedBlock) -> None:
+        """Raise an error if an object refers to one that is missing, or of the wrong kind."""
+        # Within a block, objects may come in any order.
+        for oid, (_, _, kind, _) in block.records.items():
+            self._known[kind].add(oid)
+        for source, links in block.links.items():
+            for kind, targets in links.items():
+                if self._known[kind].issuperset(targets):
+                    continue  # This is the usual case, and needs no new set.
+                for target in set(targets) - self._known[kind]:
+                    self._require(Oid(target), kind, source=source)
 
-    def _check_links(self, oid: Oid, wanted: Kind, links: Collection[bytes]) -> None:
-        """Look up links in the store and the partial pack, and cache those that were found."""
-        known = self._known[wanted]
-        for link in map(Oid, set(links) - known):
-            kind = self._kind_of(link)
+    def _require(self, oid: Oid, expected: Kind, *, source: Oid) -> None:
+        """Check that we already have an object that `source` refers to, and remember it."""
+        kind = self._kind_of(oid)
+        if kind is None:
+            raise missing(oid, source)
+        if kind is not expected:
+            raise InvalidObject(
+                f"the other side sent {oid} as a {expected.value}, but it is a {kind.value}",
+                hint=_FSCK_HINT,
+            )
+        self._known[kind].add(oid)
+        self._prerequisites.add(oid)
+
+    def _update_heads(self, block: _DecodedBlock) -> None:
+        if self._prerequisites:
+            return  # The pack can't be a closure, so `publish` won't need its heads.
+        self._heads.update(block.records)
+        for links in block.links.values():
+            self._heads.difference_update(*links.values())
+
+    # -- step 2: check the stream as a whole -----------------------------------------------------
+
+    def check_connectivity(
+        self, wants: Collection[Oid], *, commits: Collection[Oid], erasures: Collection[Oid] = ()
+    ) -> None:
+        """Raise ObjectsLacking or InvalidObject unless everything that `wants` need is here.
+
+        `commits` are the wants that must be commits. `erasures` are the heads of the branch of
+        erasures, ours and theirs: they must list each new stub. The caller must hold the lock.
+        """
+        self._check_prerequisites()
+        for oid in wants:
+            kind = self._kind_of(oid)
             if kind is None:
-                raise missing(link, oid)
-            if kind is not wanted:
-                raise InvalidObject(
-                    f"the other side sent {link} as a {wanted.value}, but it is a {kind.value}",
-                    hint=_FSCK_HINT,
-                )
-            known.add(link)
-            self._relied.add(link)
+                raise missing(oid)
+            if oid in commits and kind is not Kind.COMMIT:
+                raise InvalidObject(f"the other side has a branch whose head is a {kind.value}")
+        self._check_stubs(erasures)
+
+    def _check_prerequisites(self) -> None:
+        """Look for the prerequisites again: a gc may have run while we didn't hold the lock."""
+        self._store.refresh()
+        self.partial.refresh()
+        for oid in self._prerequisites:
+            if not self._store.has(oid) and not self.partial.has(oid):
+                raise missing(oid)
+
+    def _check_stubs(self, erasures: Collection[Oid]) -> None:
+        """Raise InvalidObject if this attempt or an earlier one got a stub that is not allowed."""
+        stubs = set(self.stubs)
+        stubs.update(oid for oid, _ in self.partial.oids() if self.partial.is_stub(oid))
+        # A new list of erasures is read even without stubs, because reading it validates it.
+        has_new_list = any(head in self.commits for head in erasures)
+        if not stubs and not has_new_list:
+            return
+        invalid = {oid for oid in stubs if not self._may_be_stub(oid)}
+        if not invalid:
+            invalid = self._unlisted(stubs, erasures)
+        if invalid:
+            self.partial.remove()  # Otherwise, each later attempt would fail, too.
+            raise InvalidObject(
+                f"the other side withheld the content of {min(invalid)}, which is not a blob that"
+                f" the branch {ERASED_BRANCH} lists",
+                hint=_FSCK_HINT,
+            )
+
+    def _may_be_stub(self, oid: Oid) -> bool:
+        """Return False if an object is not a blob, or if its content is hidden from the sender."""
+        for packs in (self._store, self.partial):
+            for _, entry in packs.copies(oid):
+                if entry.kind is not Kind.BLOB:
+                    return False
+                # A `VisibleStore` denies having private content. A stub would make it reachable.
+                if not entry.is_stub and not packs.has(oid):
+                    return False
+        return not any(oid in self._known[kind] for kind in Kind if kind is not Kind.BLOB)
+
+    def _unlisted(self, stubs: Collection[Oid], erasures: Collection[Oid]) -> set[Oid]:
+        """Return the stubs that are new here, and that no head of the branch of erasures lists."""
+        heads = [oid for oid in erasures if self._kind_of(oid) is Kind.COMMIT]
+        new = [oid for oid in stubs if not self._store.has(oid)]
+        return unlisted(new, heads, lambda oid: self._read(oid)[0])
+
+    # -- step 3: publish -------------------------------------------------------------------------
+
+    def publish(self) -> list[Oid]:
+        """Make the accepted objects visible in one pack, and return the new commits.
+
+        The caller must hold the lock.
+        """
+        if self._prerequisites:
+            closure = NO_CLOSURE
+        else:
+            closure = self._pack.closure(self._heads, object_count=self.count)
+        earlier_commits = self._pack.add_partial_packs(self.partial)
+        self._pack.publish(closure)
+        self.partial.remove()
+        return [*earlier_commits, *self.commits]
+
+    # -- lookups in this stream, the partial packs and the store ---------------------------------
+
+    def _by_short_oid(self, prefix: bytes) -> Oid | None:
+        return self._store.resolve_short_oid(prefix) or self.partial.resolve_short_oid(prefix)
+
+    def _by_number(self, number: int) -> Oid | None:
+        return self._numbered[number] if number < len(self._numbered) else None
 
     def _kind_of(self, oid: Oid) -> Kind | None:
         for kind, known in self._known.items():
@@ -265,118 +340,24 @@ class ObjectReceiver:
                 return kind
         return self._store.local_kind(oid) or self.partial.local_kind(oid)
 
-    @property
-    def stubs(self) -> Collection[Oid]:
-        """The blobs for which the sender has sent only a stub."""
-        return self._stubs.keys()
+    def _read(self, oid: Oid) -> tuple[bytes, bool]:
+        """Return the record of an object, and whether it is a chunk list.
 
-    def check_connectivity(
-        self, wants: Collection[Oid], *, commits: Collection[Oid], erasures: Collection[Oid] = ()
-    ) -> None:
-        """Raise an error unless everything that `wants` need is here.
-
-        `commits` are the wants that must be commits. `erasures` are the heads of the branch of
-        erasures, ours and theirs: they must list each new stub. Our own objects that the stream
-        relied on must still exist, as a gc may have run. The caller must hold the lock.
+        If the object didn't come with this stream, it becomes a prerequisite.
         """
-        self._store.refresh()
-        self.partial.refresh()
-        for oid in self._relied:
-            if not (self._store.has(oid) or self.partial.has(oid)):
-                raise missing(oid)
-        for oid in wants:
-            kind = self._kind_of(oid)
-            if kind is None:
-                raise missing(oid)
-            if oid in commits and kind is not Kind.COMMIT:
-                raise InvalidObject(f"the other side has a branch whose head is a {kind.value}")
-        earlier = (oid for oid, _ in self.partial.oids() if self.partial.is_stub(oid))
-        stubs = {*self._stubs, *earlier}
-        has_new_list = not self.commits.keys().isdisjoint(erasures)  # reading checks it
-        if (stubs or has_new_list) and (wrong := self._wrong_stubs(stubs, erasures)):
-            self.partial.remove()  # or each later attempt would fail
-            raise InvalidObject(
-                f"the other side withheld the content of {min(wrong)}, which is not a blob that"
-                f" the branch {ERASED_BRANCH} lists",
-                hint=_FSCK_HINT,
-            )
-
-    def _wrong_stubs(self, stubs: Collection[Oid], erasures: Collection[Oid]) -> set[Oid]:
-        """Return the stubs that are new and not listed, or that stand for something else.
-
-        That includes content which is hidden from the sender: a stub would make it visible.
-        """
-        store = self._store
-        others = [known for kind, known in self._known.items() if kind is not Kind.BLOB]
-        wrong = {
-            oid
-            for oid in stubs
-            for source in (store, self.partial)
-            for _, place in source.copies(oid)
-            if place.kind is not Kind.BLOB or not (place.is_stub or source.has(oid))
-        }
-        wrong.update(oid for oid in stubs for known in others if oid in known)
-        heads = [oid for oid in erasures if self._kind_of(oid) is Kind.COMMIT]
-        new = [oid for oid in stubs if not store.has(oid)]
-        return wrong or unlisted(new, heads, lambda oid: self._read(oid)[0])
-
-    def publish(self) -> list[Oid]:
-        """Make the accepted objects visible in one pack; return the new commits.
-
-        The caller must hold the lock.
-        """
-        closure = self._closure()
-        commits = [*self._add_partial_pack(), *self.commits]
-        if self._pack is not None:
-            if self._has_erased(self._pack):
-                self._leave_out_erased(self._pack)
-            self._add_stubs()
-            if not self._pack.is_empty:
-                order = (
-                    PackOrder.INFLATED
-                    if 2 * self._inflation > self._pack.size
-                    else PackOrder.AS_WRITTEN
-                )
-                self._pack.out.publish(pack_key(self._pack.finish(order=order, closure=closure)))
-            self._store.refresh()
-        self.partial.remove()
-        return commits
-
-    def _closure(self) -> Closure:
-        """Return the blocks so far as a closure, if they need nothing else, and hide no object."""
-        pack = self._pack
-        if pack is None or self._relied or self._has_erased(pack) or len(pack.entries) < self.count:
-            return NO_CLOSURE
-        return pack.closure(map(Oid, self._heads))
-
-    def _has_erased(self, pack: PackWriter) -> bool:
-        return any(map(pack.has, self._store.erased))
-
-    def _leave_out_erased(self, pack: PackWriter) -> None:
-        """Go on with a copy of the pack that lacks the content which was erased here."""
-        self._pack = None
-        for oid, place, record in without_content(pack.entries, pack.read_back, self._store.erased):
-            self._writer().add(oid, place.kind, record, chunked=place.chunked)
-
-    def _add_stubs(self) -> None:
-        """Add the stubs for which there is nothing better."""
-        for oid, record in self._stubs.items():
-            if not (self._writer().has(oid) or self._store.has(oid)):
-                self._writer().add(oid, Kind.BLOB, record, chunked=True)
-
-    def _add_partial_pack(self) -> list[Oid]:
-        """Add the partial pack of earlier attempts; return its commits that are new here."""
-        commits: list[Oid] = []
-        for block, found in self.partial.blocks():
-            writer = self._writer()
-            fresh = {oid: place for oid, place in found.items() if not writer.has(oid)}
-            writer.add_block(block, fresh)
-            commits += [oid for oid, place in fresh.items() if place[2] is Kind.COMMIT]
-        return [oid for oid in commits if not self._store.has(oid)]
+        received = self._pack.read(oid)
+        if received is not None:
+            return received
+        packs = self.partial if self.partial.has(oid) else self._store
+        if not packs.has(oid):
+            raise missing(oid)
+        self._prerequisites.add(oid)
+        entry, record = packs.record(oid)
+        return record, entry.chunked
 
 
 @contextmanager
-def _as_received() -> Iterator[None]:
+def _blame_sender() -> Iterator[None]:
     """Say that damage is in what the other side sent, not in this repository."""
     try:
         yield

@@ -1,0 +1,153 @@
+"""IncomingPack: the pack that a sync writes while it receives. `quarantine` checks what goes in.
+
+The pack has no name until it is published, so no reader of the store sees it. Content that was
+erased here may arrive, because other blocks may be compressed against it, but is never published.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from contextlib import ExitStack
+
+from pyvcs.objects.kind import Kind
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.packs.block import AFTER, StoredBlock, encode_block
+from pyvcs.objects.packs.pack import PackWriter, Record
+from pyvcs.objects.packs.pack_index import NO_CLOSURE, STUB_BYTES, Closure, PackOrder
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.pack_list import PARTIAL_PREFIX, PartialPacks, pack_key
+from pyvcs.sync.protocol.blocks import (
+    Bases,
+)
+from pyvcs.sync.transfer.stubs import without_content
+
+
+class IncomingPack:
+    """The blocks that one attempt at a sync has accepted. Call `close` at the end."""
+
+    def __init__(self, store: ObjectStore) -> None:
+        self._store = store
+        self._open_files = ExitStack()
+        self._pack: PackWriter | None = None
+        self._inflation = 0  # Bytes by which blocks grew, because they couldn't keep their bases.
+        self.stubs: dict[Oid, bytes] = {}
+        """The records of the received stubs. They are written last, as content may still come."""
+
+    def close(self) -> None:
+        """Delete the file, unless it was published or saved."""
+        self._open_files.close()
+
+    def read(self, oid: Oid) -> tuple[bytes, bool] | None:
+        """Return the record of an object and whether it is a chunk list, or None if it is absent."""
+        if self._pack is not None and oid in self._pack.entries:
+            entry = self._pack.entries[oid]
+            return self._pack.read_back(entry), entry.chunked
+        if oid in self.stubs:
+            return self.stubs[oid], True
+        return None
+
+    def add_block(
+        self,
+        stored: StoredBlock,
+        content: bytes,
+        objects: Mapping[Oid, Record],
+        *,
+        bases: Bases,
+        numbered: list[Oid],
+        received_bytes: int,
+    ) -> None:
+        """Write a block that has been checked, if possible without compressing it again.
+
+        `stored` is the block as it arrived, and `content` is the same block, decompressed.
+        `numbered` are the objects of this stream in order, to which the numbers in `bases` refer.
+        """
+        writer = self._writer()
+        new = {}
+        for oid, record in objects.items():
+            start, length, _, is_chunk_list = record
+            if is_chunk_list and length == STUB_BYTES:
+                self.stubs[oid] = content[start : start + length]
+            elif not writer.has(oid):
+                new[oid] = record
+        if not new:
+            return
+        if stored.encoding != AFTER:
+            writer.add_block(stored.encoded(), new)
+            return
+        # On the wire, a block may have many bases. In a pack it has only one, in the same pack.
+        if not bases.common and len(bases.numbers) == 1:
+            base = numbered[bases.numbers[0]]
+            is_added = writer.add_after(base, stored.payload, stored.length, new)
+            if is_added:
+                return
+        encoded = encode_block(content)
+        writer.add_block(encoded, new)
+        if bases.numbers:
+            self._inflation += len(encoded) - received_bytes
+
+    def add_partial_packs(self, partial: PartialPacks) -> list[Oid]:
+        """Copy the blocks of earlier attempts, and return their commits that the store lacks."""
+        commits: list[Oid] = []
+        for block, objects in partial.blocks():
+            writer = self._writer()
+            new = {oid: record for oid, record in objects.items() if not writer.has(oid)}
+            writer.add_block(block, new)
+            commits += [oid for oid, (_, _, kind, _) in new.items() if kind is Kind.COMMIT]
+        return [oid for oid in commits if not self._store.has(oid)]
+
+    def closure(self, heads: Collection[bytes], *, object_count: int) -> Closure:
+        """Return the blocks so far, which have `object_count` objects, as the closure of `heads`.
+
+        Returns NO_CLOSURE if these blocks can't be passed on to a clone as they are.
+        """
+        if self._pack is None or self._has_erased_content():
+            return NO_CLOSURE
+        if len(self._pack.entries) < object_count:
+            return NO_CLOSURE  # The blocks have duplicates or stubs that the index doesn't list.
+        return self._pack.closure(map(Oid, heads))
+
+    def publish(self, closure: Closure) -> None:
+        """Add the pack to the store, unless it is empty. The caller must hold the lock."""
+        if self._pack is None:
+            return
+        if self._has_erased_content():
+            self._copy_without_erased_content()
+        self._write_stubs()
+        if not self._pack.is_empty:
+            has_doubled = 2 * self._inflation > self._pack.size
+            order = PackOrder.INFLATED if has_doubled else PackOrder.AS_WRITTEN
+            name = self._pack.finish(order=order, closure=closure)
+            self._pack.out.publish(pack_key(name))
+        self._store.refresh()
+
+    def save_as_partial(self) -> None:
+        """Keep the blocks for the next attempt, unless they are incomplete or must not be kept."""
+        if self._pack is None or not self._pack.is_open or self._has_erased_content():
+            return
+        self._write_stubs()
+        self._pack.out.publish(pack_key(self._pack.finish(), PARTIAL_PREFIX))
+
+    def _writer(self) -> PackWriter:
+        """Return the writer. The first block creates it, so an idle sync writes no file."""
+        if self._pack is None:
+            out = self._open_files.enter_context(self._store.backend.writer())
+            self._pack = PackWriter(out)
+        return self._pack
+
+    def _has_erased_content(self) -> bool:
+        pack = self._writer()
+        return any(pack.has(oid) for oid in self._store.erased)
+
+    def _copy_without_erased_content(self) -> None:
+        """Continue with a new pack, which has stubs for the blobs that were erased here."""
+        old = self._writer()
+        self._pack = None
+        for oid, entry, record in without_content(old.entries, old.read_back, self._store.erased):
+            self._writer().add(oid, entry.kind, record, chunked=entry.chunked)
+
+    def _write_stubs(self) -> None:
+        """Write the stubs of the blobs that neither this pack nor the store has."""
+        writer = self._writer()
+        for oid, record in self.stubs.items():
+            if not writer.has(oid) and not self._store.has(oid):
+                writer.add(oid, Kind.BLOB, record, chunked=True)
