@@ -17,7 +17,7 @@ def dropped_files(
     """Return the files that these commits add or change, and whose blob is one of `stubs`."""
     if not stubs:
         return []
-    found = set()
+    dropped = set()
     for commit in commits:
         parents = store.commit(commit).parents
         first_parent = parents[0] if parents else None
@@ -26,8 +26,8 @@ def dropped_files(
                 continue
             inherited = (file_at(store, store.commit(parent).tree, path) for parent in parents)
             if file not in inherited:
-                found.add(DroppedFile(path, file[1]))
-    return sorted(found)
+                dropped.add(DroppedFile(path, file[1]))
+    return sorted(dropped)
 
 
 def paths_with_content(store: ObjectStore, files: Iterable[DroppedFile]) -> tuple[bytes, ...]:

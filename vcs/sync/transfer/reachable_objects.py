@@ -33,43 +33,44 @@ def reachable_objects(
     seen: set[Oid] = set()
     waiting = [(oid, False) for oid in wants]
     while waiting:
-        oid, is_complete = waiting.pop()
-        if is_complete:
+        oid, are_targets_done = waiting.pop()
+        if are_targets_done:
             yield oid
         elif oid not in seen and not skip(oid):
             seen.add(oid)
             waiting.append((oid, True))
-            waiting += [(each, False) for each in reversed(references_of(store, oid))]
+            waiting += [(target, False) for target in reversed(references_of(store, oid))]
 
 
 def references_of(store: ObjectStore, oid: Oid) -> list[Oid]:
     """Return what an object refers to. Chunks count as references of a file."""
     if store.kind(oid) is Kind.BLOB:
         return store.chunks_of(oid)
-    place, record = checked_record(store, oid)
-    links, _ = decode_untrusted(place.kind, record)
-    return [Oid(each) for oids in links.values() for each in oids]
+    entry, record = checked_record(store, oid)
+    links, _ = decode_untrusted(entry.kind, record)
+    return [Oid(target) for targets in links.values() for target in targets]
 
 
 def checked_record(store: ObjectStore, oid: Oid) -> tuple[PackEntry, bytes]:
     """Return a stored object. Raises Corrupt if it has another hash."""
-    place, record = store.record(oid)
-    check_oid(oid, decode_chunk_list(record).oid if place.chunked else codec.oid_of(record))
-    return place, record
+    entry, record = store.record(oid)
+    check_oid(oid, decode_chunk_list(record).oid if entry.chunked else codec.oid_of(record))
+    return entry, record
 
 
 def leaving_out_lost(store: ObjectStore, refs: Refs, send: Callable[[Refs], T]) -> tuple[T, Refs]:
     """Call `send` with refs of this store; return its result, and the refs.
 
-    If they need a lost object, call it again without those that do. Only then are they searched.
+    If that fails because an object is lost, call it again without the refs that need one. Finding
+    these reads every object, so it is not done in advance.
     """
     try:
         return send(refs), refs
     except (NotFound, Corrupt):
-        whole = without_lost(store, refs)
-        if whole == refs:
+        intact = without_lost(store, refs)
+        if intact == refs:
             raise
-        return send(whole), whole
+        return send(intact), intact
 
 
 def without_lost(store: ObjectStore, refs: Refs) -> Refs:
@@ -79,16 +80,16 @@ def without_lost(store: ObjectStore, refs: Refs) -> Refs:
 
 def incomplete(store: ObjectStore, wants: Collection[Oid]) -> set[Oid]:
     """Return the objects that `wants` reach and that are missing or damaged, or need such a one."""
+    lost: set[Oid] = set()
 
     def is_lost(oid: Oid) -> bool:
         try:
             checked_record(store, oid)
         except PyvcsError:
-            found.add(oid)
-        return oid in found
+            lost.add(oid)
+        return oid in lost
 
-    found: set[Oid] = set()
     for oid in reachable_objects(store, wants, skip=is_lost):
-        if not found.isdisjoint(references_of(store, oid)):
-            found.add(oid)
-    return found
+        if not lost.isdisjoint(references_of(store, oid)):
+            lost.add(oid)
+    return lost

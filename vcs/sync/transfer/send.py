@@ -41,6 +41,7 @@ from pyvcs.sync.transfer.stored_blocks import StoredBlocks
 from pyvcs.sync.transfer.stubs import NO_ERASURES, Erasures, listed_here
 
 _MAX_BASE = 1024 * 1024
+"""An object of more bytes than this is not used as a base."""
 
 
 def hello(replica: Replica) -> Hello:
@@ -70,7 +71,7 @@ def objects_and_refs(
         total = expected or 0  # for the progress of the receiver
         replica.progress(step, done, expected)
 
-    def sent(refs: Refs, *, thin: bool) -> Iterator[Objects]:
+    def object_messages(refs: Refs, *, thin: bool) -> Iterator[Objects]:
         blocks = blocks_to_send(
             store,
             replica.history,
@@ -86,15 +87,16 @@ def objects_and_refs(
 
     if with_objects:
         wanted = refs_of(refs)
-        replica.shared.add(heads_of(wanted))  # first: the answer may be lost
+        # Record this before sending: they may get the commits even if we never get their answer.
+        replica.shared.add(heads_of(wanted))
         try:
-            yield from sent(wanted, thin=True)
+            yield from object_messages(wanted, thin=True)
         except (NotFound, Corrupt):
-            whole = without_lost(store, wanted)
-            if whole == wanted:
+            intact = without_lost(store, wanted)
+            if intact == wanted:
                 raise
-            yield from sent(whole, thin=False)
-            refs = named_refs(whole)
+            yield from object_messages(intact, thin=False)
+            refs = named_refs(intact)
     yield from map(RefStates, in_messages(refs))
 
 
@@ -138,20 +140,21 @@ def blocks_to_send(
         erasures=erasures,
         was_sent=lambda oid: stored.number_of(oid) is not None,
     )
+
+    def report_missing(count: int) -> None:
+        total = stored.count + missing.total if missing.total else missing.total
+        report(stored.count + count, total)
+
     objects = ((oid, *missing.record(oid), base) for oid, base in missing.objects(wants))
-    yield from _in_blocks(
-        BlockWriter(store, stored, quick=not thin),
-        objects,
-        lambda count: report(stored.count + count, missing.total and stored.count + missing.total),
-    )
+    yield from _in_blocks(BlockWriter(store, stored, quick=not thin), objects, report_missing)
 
 
 def blocks_from(
     store: ObjectStore, wants: Collection[Oid], *, skip: Callable[[Oid], bool]
 ) -> Iterator[bytes]:
     """Yield blocks with what `wants` reach, except where `skip` returns True."""
-    found = reachable_objects(store, wants, skip=skip)
-    objects = ((oid, *store.record(oid), None) for oid in found)
+    oids = reachable_objects(store, wants, skip=skip)
+    objects = ((oid, *store.record(oid), None) for oid in oids)
     yield from _in_blocks(
         BlockWriter(store, StoredBlocks(()), quick=True), objects, lambda *_: None
     )
@@ -162,10 +165,11 @@ def _in_blocks(
     objects: Iterator[tuple[Oid, PackEntry, bytes, Oid | None]],
     report: Callable[[int], None],
 ) -> Iterator[bytes]:
+    """Yield blocks for objects, each given as oid, entry, record and base. Report their count."""
     count = 0
-    for count, (oid, place, record, base) in enumerate(objects, 1):
-        writer.add(oid, place.kind, record, is_chunk_list=place.chunked, base=base)
-        for block in writer.full():
+    for count, (oid, entry, record, base) in enumerate(objects, 1):
+        writer.add(oid, entry.kind, record, is_chunk_list=entry.chunked, base=base)
+        for block in writer.take_ready():
             report(count)
             yield block
     report(count)
@@ -182,7 +186,7 @@ class _Block:
 
 
 class BlockWriter:
-    """Collects records in blocks. `full` returns those that are ready.
+    """Collects records in blocks. `take_ready` returns those that are ready.
 
     Contents of files go into separate blocks, as in a pack. Such a block comes before the block of
     trees and commits that refer to them, whichever is full first. The blocks follow those that
@@ -196,8 +200,8 @@ class BlockWriter:
         self._files = _Block()
         self._structure = _Block()
         self._numbers: dict[Oid, int] = {}
-        self._sent = stored.count
-        self._full: list[bytes] = []
+        self._sent_count = stored.count
+        self._ready: list[bytes] = []
 
     def add(
         self,
@@ -224,9 +228,10 @@ class BlockWriter:
             block.content += chunk_list_head(len(record))
         block.content += record
 
-    def full(self) -> Iterator[bytes]:
+    def take_ready(self) -> Iterator[bytes]:
         """Yield the blocks that are ready. Each is returned once."""
-        ready, self._full = self._full, []
+        ready = self._ready
+        self._ready = []
         return iter(ready)
 
     def finish(self) -> Iterator[bytes]:
@@ -238,24 +243,25 @@ class BlockWriter:
             self._structure = _Block()
         self._close(self._files)
         self._close(self._structure)
-        return self.full()
+        return self.take_ready()
 
     def _close(self, block: _Block) -> None:
+        """Compress a block, number its objects, and empty it for the next records."""
         if not block.content:
             return
-        bases, before = self._chosen(block)
-        if before:
-            frame = compressed(block.content, before)
-            self._full.append(thin_block(len(block.content), bases, frame))
+        bases, base_bytes = self._choose_bases(block)
+        if base_bytes:
+            frame = compressed(block.content, base_bytes)
+            self._ready.append(thin_block(len(block.content), bases, frame))
         else:
-            self._full.append(encode_block(block.content, quick=self._quick))
-        self._numbers |= {oid: number for number, oid in enumerate(block.oids, self._sent)}
-        self._sent += len(block.oids)
+            self._ready.append(encode_block(block.content, quick=self._quick))
+        self._numbers |= {oid: number for number, oid in enumerate(block.oids, self._sent_count)}
+        self._sent_count += len(block.oids)
         block.content.clear()
         block.oids.clear()
         block.bases.clear()
 
-    def _chosen(self, block: _Block) -> tuple[Bases, bytes]:
+    def _choose_bases(self, block: _Block) -> tuple[Bases, bytes]:
         """Return the bases outside the block, up to the limits, and their bytes."""
         common: dict[Oid, bytes] = {}
         numbered: dict[int, bytes] = {}
@@ -263,7 +269,7 @@ class BlockWriter:
         for oid in block.bases:
             if oid in block.oids:
                 continue
-            record = self._store.record(oid)[1]
+            _, record = self._store.record(oid)
             if len(record) > _MAX_BASE or size + len(record) > MAX_BASES_BYTES:
                 continue
             size += len(record)

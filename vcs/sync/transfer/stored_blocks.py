@@ -26,7 +26,7 @@ class StoredBlocks:
 
     def __init__(self, chain: Sequence[PackReader]) -> None:
         self._chain = chain
-        self._sent: list[_Numbered] = []
+        self._sent: list[_NumberedClosure] = []
         self.heads: list[Oid] = []
         """The heads of the closures that were sent completely."""
         self.count = 0
@@ -39,7 +39,7 @@ class StoredBlocks:
         with suppress(Corrupt, ObjectMissing):
             for pack in self._chain:
                 pack.verify_closure()
-                closure = _Numbered(pack, self.count)
+                closure = _NumberedClosure(pack, self.count)
                 for block, count in closure.blocks():
                     self.count = count
                     yield block
@@ -52,7 +52,7 @@ class StoredBlocks:
         return next((number for number in numbers if number is not None), None)
 
 
-class _Numbered:
+class _NumberedClosure:
     """The objects in the closure of a pack, numbered by their position, from `first` on."""
 
     def __init__(self, pack: PackReader, first: int) -> None:
@@ -70,11 +70,12 @@ class _Numbered:
         """Yield each block, with the number of the object that follows it."""
         done = 0
         while done < len(self._positions):
-            offset = self._positions[done] >> 32
+            offset = _block_of(self._positions[done])
             done = bisect_left(self._positions, _position(offset + 1, 0))
             yield self._on_the_wire(offset), self._first + done
 
     def _on_the_wire(self, offset: int) -> bytes:
+        """Return the block at `offset` as it is sent: with a number for its base, or without one."""
         stored = self._pack.stored(offset)
         frame, base = split_base(stored, self._pack.key)
         if base is None:
@@ -86,15 +87,22 @@ class _Numbered:
 
     def number_of(self, oid: Oid) -> int | None:
         """Return the number of an object, or None if the closure lacks it."""
-        place = self._pack.index.find(oid)
-        return None if place is None else self._number_at(place.block, place.start)
+        entry = self._pack.index.find(oid)
+        return None if entry is None else self._number_at(entry.block, entry.start)
 
     def _number_at(self, block: int, start: int) -> int | None:
         position = _position(block, start)
-        at = bisect_left(self._positions, position)
-        return self._first + at if self._positions[at : at + 1] == [position] else None
+        index = bisect_left(self._positions, position)
+        if index == len(self._positions) or self._positions[index] != position:
+            return None
+        return self._first + index
 
 
 def _position(block: int, start: int) -> int:
     """Return one number for a position. It takes a third of the memory of a pair."""
     return block << 32 | start
+
+
+def _block_of(position: int) -> int:
+    """Return the offset of the block that a position is in."""
+    return position >> 32

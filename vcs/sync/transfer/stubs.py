@@ -43,8 +43,8 @@ def erasure_heads(*states: Refs) -> set[Oid]:
 
 def only_erasures(refs: Refs) -> Refs:
     """Return refs with nothing but the branch of erasures."""
-    found = {name: ref for name, ref in refs.branches.items() if name == ERASED_BRANCH}
-    return Refs(Position(None), branches=found)
+    branches = {name: ref for name, ref in refs.branches.items() if name == ERASED_BRANCH}
+    return Refs(Position(None), branches=branches)
 
 
 def listed_here(replica: Replica, *others: Refs) -> frozenset[Oid]:
@@ -83,31 +83,36 @@ class _Decoder:
         return value
 
 
-def as_stub(oid: Oid, place: PackEntry, record: bytes) -> tuple[PackEntry, bytes]:
+def as_stub(oid: Oid, entry: PackEntry, record: bytes) -> tuple[PackEntry, bytes]:
     """Return entry and record of the stub for a stored blob."""
-    length = decode_chunk_list(record).length if place.chunked else len(codec.split(record)[1])
+    length = decode_chunk_list(record).length if entry.chunked else len(codec.split(record)[1])
     stub = encode_chunk_list(oid, length, [])
-    return place._replace(length=len(stub), chunked=True), stub
+    return entry._replace(length=len(stub), chunked=True), stub
 
 
 def without_content(
     entries: Mapping[Oid, PackEntry], read: Callable[[PackEntry], bytes], erased: Collection[Oid]
 ) -> Iterator[tuple[Oid, PackEntry, bytes]]:
-    """Yield the objects of a pack, with stubs for `erased`, and without the chunks of only these.
+    """Yield oid, entry and record of each object in a pack, with stubs for the `erased` blobs.
 
-    A blob that another one needs as a chunk stays.
+    The chunks of these blobs are left out, unless something else needs them. An erased blob keeps
+    its content if it is also a chunk of a blob that is not erased.
     """
-    dropped: set[Oid] = set()
-    chunks: set[Oid] = set()
-    files: set[Oid] = set()
-    for oid, place in entries.items():
-        if place.chunked:
-            parts = decode_chunk_list(read(place))[2]
-            (dropped if oid in erased else chunks).update(chunk for _, chunk in parts)
-        elif place.kind is not Kind.BLOB:
-            files.update(codec.references(codec.decode(read(place))))
-    for oid, place in entries.items():
-        if oid in erased and oid not in chunks:
-            yield oid, *as_stub(oid, place, read(place))
-        elif oid not in dropped or oid in chunks or oid in files:
-            yield oid, place, read(place)
+    erased_chunks: set[Oid] = set()
+    needed_chunks: set[Oid] = set()
+    referenced: set[Oid] = set()
+    for oid, entry in entries.items():
+        if entry.chunked:
+            chunks = decode_chunk_list(read(entry)).chunks
+            if oid in erased:
+                erased_chunks.update(chunks)
+            else:
+                needed_chunks.update(chunks)
+        elif entry.kind is not Kind.BLOB:
+            referenced.update(codec.references(codec.decode(read(entry))))
+    dropped = erased_chunks - needed_chunks - referenced
+    for oid, entry in entries.items():
+        if oid in erased and oid not in needed_chunks:
+            yield oid, *as_stub(oid, entry, read(entry))
+        elif oid not in dropped:
+            yield oid, entry, read(entry)
