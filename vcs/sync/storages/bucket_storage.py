@@ -48,8 +48,8 @@ MAX_RETRIES = 10
 MAX_SECONDS = 600
 """For each request. This is enough for 16 MiB over a slow line."""
 
-_USE = "use s3://BUCKET/PREFIX; set credentials in the environment, not in the address"
-_PLACE = re.compile(r"(s3|gs|az)://[^/@:#\s]+(/[^/#]+)*/?")
+_ADDRESS_HINT = "use s3://BUCKET/PREFIX; set credentials in the environment, not in the address"
+_ADDRESS = re.compile(r"(s3|gs|az)://[^/@:#\s]+(/[^/#]+)*/?")
 _ENDPOINT = re.compile(r"(https?://[^/?#@\s]+(/[^?#@\s]*)?)?")
 
 _FROM_PROFILE = {
@@ -95,7 +95,7 @@ class BucketStorage:
 
     def get(self, name: str, *, limit: int) -> bytes | None:
         """Return the content of a file, or None."""
-        with _clear_errors(self.name):
+        with _translate_errors(self.name):
             try:
                 response = obstore.get(self._bucket, check_key(name))
             except FileNotFoundError as error:
@@ -107,28 +107,29 @@ class BucketStorage:
 
     def put(self, name: str, content: bytes) -> None:
         """Write a file. The service keeps it only if all of it arrives."""
-        with _clear_errors(self.name):
+        with _translate_errors(self.name):
             obstore.put(self._bucket, check_key(name), content, use_multipart=False)
 
     def list(self, folder: str) -> dict[str, FileInfo]:
         """Return the files in a folder."""
-        with _clear_errors(self.name):
-            found = obstore.list_with_delimiter(self._bucket, folder or None)["objects"]
+        with _translate_errors(self.name):
+            files = obstore.list_with_delimiter(self._bucket, folder or None)["objects"]
         return {
-            each["path"]: FileInfo(each["size"], each["last_modified"].timestamp())
-            for each in found
+            file["path"]: FileInfo(file["size"], file["last_modified"].timestamp())
+            for file in files
         }
 
     def delete(self, names: Collection[str]) -> None:
         """Remove the files that exist."""
-        with _clear_errors(self.name):
+        with _translate_errors(self.name):
             try:
                 obstore.delete(self._bucket, [check_key(name) for name in names])
             except FileNotFoundError as error:  # Azure and Google stop at a missing file
                 if not _is_missing_key(error):
                     raise
-                for name in names if len(names) > 1 else ():
-                    self.delete([name])
+                if len(names) > 1:
+                    for name in names:
+                        self.delete([name])
 
 
 @cache  # a server opens its repository for each request
@@ -140,24 +141,28 @@ def connect(
     `?endpoint=https://HOST` names the service, and may be repeated if it has several addresses.
     Raises Usage for an invalid URL.
     """
-    place, _, query = url.partition("?")
+    address, _, query = url.partition("?")
     options = parse_qs(query)
     endpoints: list[str] = options.pop("endpoint", [])
-    if not _PLACE.fullmatch(place) or options:
-        shown = place.rpartition("@")[2]  # without a password
-        raise Usage(f"{shown} is not an address of object storage", hint=_USE)
-    return tuple(_through(place, endpoint, retries, seconds) for endpoint in endpoints or [""])
+    if not _ADDRESS.fullmatch(address) or options:
+        shown = address.rpartition("@")[2]  # without a password
+        raise Usage(f"{shown} is not an address of object storage", hint=_ADDRESS_HINT)
+    return tuple(
+        _connect_through(address, endpoint, retries, seconds) for endpoint in endpoints or [""]
+    )
 
 
-def _through(place: str, endpoint: str, retries: int, seconds: int) -> ObjectStore:
-    config: dict[str, Any] = _aws_profile(os.environ) if place.startswith("s3:") else {}
+def _connect_through(address: str, endpoint: str, retries: int, seconds: int) -> ObjectStore:
+    """Connect to a bucket. If `endpoint` is "", use the configured one, or the default."""
+    config: dict[str, Any] = _aws_profile(os.environ) if address.startswith("s3:") else {}
     endpoint = endpoint or config.pop("endpoint_url", "")
     if endpoint:
-        config["base_url" if place.startswith("gs:") else "endpoint"] = endpoint
+        option = "base_url" if address.startswith("gs:") else "endpoint"
+        config[option] = endpoint
     endpoint = endpoint or os.environ.get("AWS_ENDPOINT_URL", "")
     if not _ENDPOINT.fullmatch(endpoint):
         raise Usage(
-            f"the endpoint of {place} is not the address of a service",
+            f"the endpoint of {address} is not the address of a service",
             hint="use https://HOST; set credentials in the environment, not in the address",
         )
     client: ClientConfig = {
@@ -171,20 +176,22 @@ def _through(place: str, endpoint: str, retries: int, seconds: int) -> ObjectSto
         "backoff": {"max_backoff": timedelta(seconds=5), "base": 3},
     }
     try:
-        return from_url(place, client_options=client, retry_config=retry, **config)
+        return from_url(address, client_options=client, retry_config=retry, **config)
     except (exceptions.BaseError, ValueError) as error:
         why = _without_prefix(str(error).partition("\n")[0])
-        raise InvalidConfig(f"can't open {place}: {why}", hint=_credentials_hint(place)) from None
+        raise InvalidConfig(
+            f"can't open {address}: {why}", hint=_credentials_hint(address)
+        ) from None
 
 
 def _aws_profile(environ: Mapping[str, str]) -> dict[str, str]:
-    """Return what the files of the AWS tools say, unless a variable says it.
+    """Return the settings in the files of the AWS tools that no environment variable overrides.
 
     `AWS_PROFILE` chooses a profile.
     """
     home = Path(environ.get("HOME", "~")).expanduser() / ".aws"
     profile = environ.get("AWS_PROFILE", "default")
-    found: dict[str, str] = {}
+    settings: dict[str, str] = {}
     for variable, name, section in (
         ("AWS_CONFIG_FILE", "config", profile if profile == "default" else f"profile {profile}"),
         ("AWS_SHARED_CREDENTIALS_FILE", "credentials", profile),
@@ -196,17 +203,17 @@ def _aws_profile(environ: Mapping[str, str]) -> dict[str, str]:
         except (InvalidFile, UnicodeDecodeError):
             raise InvalidConfig(f"{path} can't be read", hint="`aws configure` writes it") from None
         if parser.has_section(section):
-            found.update(parser.items(section))
+            settings.update(parser.items(section))
     return {
-        key: found[key]
+        key: settings[key]
         for key, variables in _FROM_PROFILE.items()
-        if key in found and not any(variable in environ for variable in variables)
+        if key in settings and not any(variable in environ for variable in variables)
     }
 
 
-def _credentials_hint(place: str) -> str:
+def _credentials_hint(address: str) -> str:
     """Return how to set credentials for the service at an address."""
-    return _CREDENTIALS.get(place.partition("://")[0], _CREDENTIALS["s3"])
+    return _CREDENTIALS.get(address.partition("://")[0], _CREDENTIALS["s3"])
 
 
 def _is_missing_key(error: FileNotFoundError) -> bool:
@@ -215,7 +222,7 @@ def _is_missing_key(error: FileNotFoundError) -> bool:
 
 
 @contextmanager
-def _clear_errors(name: str) -> Iterator[None]:
+def _translate_errors(name: str) -> Iterator[None]:
     """Replace errors of obstore by a PyvcsError that calls the storage `name`."""
     try:
         yield
@@ -247,10 +254,12 @@ def _explained(name: str, error: Exception) -> PyvcsError:
     status = _STATUS.search(text)
     if status is None:
         why = f"can't be reached: {_cause(text)}"
-    elif status[1].startswith("4") and not status[1].startswith("409"):
-        return Refused(f"{name} answered {status[1].strip()}", hint="check address and endpoint")
     else:
-        why = f"answered {status[1].strip()}"
+        answer = status[1].strip()
+        why = f"answered {answer}"
+        # 409 means that two requests collided. After any other 4xx, a retry would fail again.
+        if answer.startswith("4") and not answer.startswith("409"):
+            return Refused(f"{name} {why}", hint="check address and endpoint")
     return ConnectionLost(f"{name} {why}", hint="try again; nothing was lost")
 
 

@@ -75,9 +75,9 @@ class DirectoryStorage:
     def list(self, folder: str) -> dict[str, FileInfo]:
         """Return the regular files in a folder, except those that are still being written."""
         with self._using(os.path.join(self.name, folder)):
-            found = self._files(folder)
+            files = self._files(folder)
         prefix = f"{folder}/" if folder else ""
-        return {prefix + name: found[name] for name in found if not name.startswith(_TEMPORARY)}
+        return {prefix + name: files[name] for name in files if not name.startswith(_TEMPORARY)}
 
     def delete(self, names: Collection[str]) -> None:
         """Remove the files that exist, and what killed writers left beside them a day ago."""
@@ -96,19 +96,20 @@ class DirectoryStorage:
                 yield os.path.join(self.name, folder, name)
 
     def _files(self, folder: str) -> dict[str, FileInfo]:
-        found = {}
+        files = {}
         with suppress(*_ABSENT), os.scandir(os.path.join(self.name, folder)) as entries:
             for entry in entries:
                 with suppress(*_ABSENT):
                     if entry.is_file(follow_symlinks=False):
                         status = entry.stat()
-                        found[entry.name] = FileInfo(status.st_size, status.st_mtime)
-        return found
+                        files[entry.name] = FileInfo(status.st_size, status.st_mtime)
+        return files
 
     def _path(self, name: str) -> str:
         """Return the path of a file. A link could lead writes and deletions to another storage."""
         path = os.path.join(self.name, check_key(name))
-        if folder_of(name) and os.path.islink(folder := os.path.dirname(path)):
+        folder = os.path.dirname(path)
+        if folder_of(name) and os.path.islink(folder):
             raise Refused(f"{folder} is a symlink", hint="pyvcs did not make it: remove it")
         return path
 
@@ -142,6 +143,7 @@ def _device_of(directory: str) -> int | None:
 
 
 def _write(path: str, content: bytes) -> None:
+    """Write a file under a temporary name, and rename it. An existing file is never replaced."""
     temporary = os.path.join(os.path.dirname(path), f"{_TEMPORARY}{os.urandom(8).hex()}.tmp")
     try:
         with open(temporary, "xb") as file:
