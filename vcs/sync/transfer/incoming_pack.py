@@ -38,7 +38,7 @@ class IncomingPack:
         self._open_files.close()
 
     def read(self, oid: Oid) -> tuple[bytes, bool] | None:
-        """Return the record of an object and whether it is a chunk list, or None if it is absent."""
+        """Return the record of an object and whether it is a chunk list, or None if we lack it."""
         if self._pack is not None and oid in self._pack.entries:
             entry = self._pack.entries[oid]
             return self._pack.read_back(entry), entry.chunked

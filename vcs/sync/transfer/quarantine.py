@@ -195,7 +195,7 @@ class ObjectReceiver:
         return oid
 
     def _decode_chunk_list(self, record: bytes, block: _DecodedBlock) -> Oid:
-        """Check that some chunks make up their blob, add its links to `block`, and return its oid."""
+        """Check the hash of a chunked blob, add its links to `block`, and return its oid."""
         with _blame_sender():
             chunk_list = decode_chunk_list(record)
         if chunk_list.parts:  # A stub has no content that we could hash.

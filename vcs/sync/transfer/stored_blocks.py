@@ -75,7 +75,7 @@ class _NumberedClosure:
             yield self._on_the_wire(offset), self._first + done
 
     def _on_the_wire(self, offset: int) -> bytes:
-        """Return the block at `offset` as it is sent: with a number for its base, or without one."""
+        """Return the block at `offset` as it is sent, where a base is named by its number."""
         stored = self._pack.stored(offset)
         frame, base = split_base(stored, self._pack.key)
         if base is None:
