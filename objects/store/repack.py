@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from itertools import chain
 
 from blake3 import blake3
 
@@ -12,18 +11,20 @@ from pyvcs.objects.backends.files_in_use import unless_in_use
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.packs.block import BASES_BYTES, BlockCache
 from pyvcs.objects.packs.pack import PackReader, PackWriter, decode_chunk_list
-from pyvcs.objects.packs.pack_index import CHUNK_LIST, CODES, STUB_BYTES, PackOrder
+from pyvcs.objects.packs.pack_index import CHUNK_LIST, CODES, PackOrder
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import MANY_PACKS, pack_key
-from pyvcs.objects.store.path_order import PathOrder, Place, Row
+from pyvcs.objects.store.path_order import PackedObject, PathOrder, PlannedBlock
 
 _GROWTH = 2
+"""A pack stays if it has this many times the objects of all smaller packs together."""
 
 _PASSES = 16
-_MIN_HELD, _MAX_HELD = 16 * 1024 * 1024, 128 * 1024 * 1024
-"""A new pack is collected in _PASSES parts, of at least and at most this many bytes. Larger parts
-take more memory, but each part opens the old blocks again."""
+_MIN_BATCH_BYTES = 16 * 1024 * 1024
+_MAX_BATCH_BYTES = 128 * 1024 * 1024
+"""A new pack is written in _PASSES batches, within these limits. Larger batches take more memory,
+but each batch opens the old blocks again."""
 
 _WORDS = {code: kind.value.encode() + b" " for kind, code in CODES.items()}
 
@@ -44,7 +45,8 @@ def packs_to_merge(sizes: Mapping[str, int], *, max_packs: int = MANY_PACKS) -> 
     if len(sizes) <= max_packs:
         return []
     ordered = sorted(sizes, key=lambda key: (sizes[key], key))
-    total, end = 0, 0
+    total = 0
+    end = 0
     for position, key in enumerate(ordered):
         if sizes[key] < _GROWTH * total:
             end = position + 1
@@ -82,17 +84,17 @@ def merge_packs(
     """
     packs = {key: store.packs[key] for key in keys}
     while packs:
-        merge = _Merge(packs.values(), keep, store)
+        merge = _PackMerge(packs.values(), keep, store)
         try:
-            name = merge.write(store, heads, after, progress)
+            new_key = merge.write(store, heads, after, progress)
         except _Damaged as damage:
             del packs[damage.key]
             continue
-        is_done = _remove(
-            store, [pack for pack in packs.values() if pack.key != name], in_order=keep is not None
-        )
+        # Packs are named by their content, so the new one may have the key of an old one.
+        old_packs = [pack for pack in packs.values() if pack.key != new_key]
+        are_removed = _remove(store, old_packs, in_order=keep is not None)
         store.refresh()
-        return merge.left_out if is_done else 0
+        return merge.left_out if are_removed else 0
     return 0
 
 
@@ -106,18 +108,14 @@ def _remove(store: ObjectStore, packs: Collection[PackReader], *, in_order: bool
 
     With `in_order`, larger ones stay, too: what is left may need objects that only they have.
     """
-    left = set(packs)
+    remaining = set(packs)
     for pack in sorted(packs, key=lambda pack: len(pack.index)):
         with unless_in_use():
             store.backend.delete(pack.key)
-            left.remove(pack)
-        if in_order and pack in left:
+            remaining.remove(pack)
+        if in_order and pack in remaining:
             break
-    return not left
-
-
-def _is_stub(place: Place) -> bool:
-    return place[1][2:] == (STUB_BYTES, CHUNK_LIST)
+    return not remaining
 
 
 class _Damaged(Exception):
@@ -128,7 +126,7 @@ class _Damaged(Exception):
         self.key = key
 
 
-class _Merge:
+class _PackMerge:
     """The objects of some packs, and their positions."""
 
     def __init__(
@@ -140,25 +138,29 @@ class _Merge:
         self._erased: Collection[bytes] = store.erased
         self.left_out = 0
         self._cache = store.block_cache
-        self._places: dict[bytes, Place] = {}
-        self._copies: list[tuple[bytes, Place]] = []
+        self._objects: dict[bytes, PackedObject] = {}
+        self._duplicates: list[tuple[bytes, PackedObject]] = []
         for pack in packs:
             for oids, rows in pack.index.table():
                 for oid, fields in zip(oids, rows, strict=True):
-                    self._add(oid, (pack, fields), keep)
+                    self._add(oid, PackedObject(pack, *fields), keep)
 
-    def _add(self, oid: bytes, place: Place, keep: Callable[[Oid], bool] | None) -> None:
+    def _add(self, oid: bytes, copy: PackedObject, keep: Callable[[Oid], bool] | None) -> None:
+        """Record a copy of an object, and choose which of its copies goes into the new pack."""
         if keep is not None and not keep(Oid(oid)):
             self.left_out += 1
             return
-        other = self._places.setdefault(oid, place)
-        if other is place:
-            return
-        if _is_stub(place) == _is_stub(other):
-            if oid not in self._erased:  # else they may be damaged, and a stub may follow
-                self._copies.append((oid, place))
-        elif _is_stub(place) == (oid in self._erased):  # content beats a stub, unless erased here
-            self._places[oid] = place
+        chosen = self._objects.get(oid)
+        is_erased = oid in self._erased
+        if chosen is None:
+            self._objects[oid] = copy
+        elif copy.is_stub != chosen.is_stub:
+            # Content is better than a stub, unless it was erased here.
+            is_better = copy.is_stub if is_erased else chosen.is_stub
+            if is_better:
+                self._objects[oid] = copy
+        elif not is_erased:  # Damage in erased content must not keep its pack from being merged.
+            self._duplicates.append((oid, copy))
 
     def write(
         self,
@@ -168,67 +170,70 @@ class _Merge:
         progress: Progress,
     ) -> str:
         """Write and publish the new pack, and return its key, or "" if no object is left."""
-        if not self._places:
+        if not self._objects:
             return ""
-        for oid, place in self._copies:
-            self._read(oid, place, self._cache)
-        order = PathOrder(self._places, self._record)
+        # Duplicates aren't copied, but a pack with a damaged one must stay for fsck to report.
+        for oid, copy in self._duplicates:
+            self._read(oid, copy, self._cache)
+        order = PathOrder(self._objects, self._record)
         with store.backend.writer() as out:
             writer = PackWriter(out, cache_bytes=BASES_BYTES)
-            self._add_rows(writer, order.reached_by(heads), progress)
+            self._write_blocks(writer, order.reached_by(heads), progress)
             is_closed = all(in_closures(after, Oid(oid)) for oid in order.outside)
             last = after[-1].index.digest if after else None
             closure = writer.closure(heads if is_closed else (), last)
-            self._add_rows(writer, order.rest(), progress)
+            self._write_blocks(writer, order.rest(), progress)
             key = pack_key(writer.finish(order=PackOrder.BY_PATH, closure=closure))
             out.publish(key)
         return key
 
-    def _add_rows(self, writer: PackWriter, rows: Iterable[Row], progress: Progress) -> None:
-        for part in self._parts(rows):
-            records = self._records(chain.from_iterable(oids for oids, _ in part))
-            for oids, base in part:
-                row = [(Oid(oid), self._places[oid][1][3], records.pop(oid)) for oid in oids]
-                writer.add_row(row, None if base is None else Oid(base))
-                progress("packing objects", len(writer.entries), len(self._places))
+    def _write_blocks(
+        self, writer: PackWriter, blocks: Iterable[PlannedBlock], progress: Progress
+    ) -> None:
+        for batch in self._batches(blocks):
+            records = self._records(oid for block in batch for oid in block.oids)
+            for oids, base in batch:
+                objects = [(Oid(oid), self._objects[oid].code, records.pop(oid)) for oid in oids]
+                writer.add_row(objects, None if base is None else Oid(base))
+                progress("packing objects", len(writer.entries), len(self._objects))
 
     def _record(self, oid: bytes) -> bytes:
-        return self._read(oid, self._places[oid], self._cache)
+        return self._read(oid, self._objects[oid], self._cache)
 
-    def _read(self, oid: bytes, place: Place, cache: BlockCache) -> bytes:
+    def _read(self, oid: bytes, copy: PackedObject, cache: BlockCache) -> bytes:
         """Return the stored bytes of an object. Raises _Damaged if they are wrong."""
-        pack, (offset, start, length, code) = place
+        pack, offset, start, length, code = copy
         try:
             record = pack.block(offset, cache)[start : start + length]
-            is_right = (
-                decode_chunk_list(record).oid == oid
-                if code == CHUNK_LIST
-                else blake3(record).digest() == oid and record.startswith(_WORDS[code])
-            )
+            if code == CHUNK_LIST:
+                is_intact = decode_chunk_list(record).oid == oid
+            else:
+                is_intact = blake3(record).digest() == oid and record.startswith(_WORDS[code])
         except (Corrupt, KeyError):
-            is_right = False
-        if not is_right:
+            is_intact = False
+        if not is_intact:
             raise _Damaged(pack.key)
         return record
 
     def _records(self, oids: Iterable[bytes]) -> dict[bytes, bytes]:
         """Return many objects. Each old block is opened only once."""
-        places = self._places
-        ordered = sorted(oids, key=lambda oid: (places[oid][0].key, places[oid][1]))
+        objects = self._objects
+        ordered = sorted(oids, key=lambda oid: (objects[oid].pack.key, objects[oid].block))
         cache = BlockCache(BASES_BYTES)
-        return {oid: self._read(oid, places[oid], cache) for oid in ordered}
+        return {oid: self._read(oid, objects[oid], cache) for oid in ordered}
 
-    def _parts(self, rows: Iterable[Row]) -> Iterator[list[Row]]:
-        """Split the groups into lists whose objects are held in memory together."""
-        total = sum([fields[2] for _, fields in self._places.values()])
-        held = min(max(total // _PASSES, _MIN_HELD), _MAX_HELD)
-        part: list[Row] = []
+    def _batches(self, blocks: Iterable[PlannedBlock]) -> Iterator[list[PlannedBlock]]:
+        """Split the blocks into lists whose objects are held in memory together."""
+        total = sum([copy.length for copy in self._objects.values()])
+        batch_bytes = min(max(total // _PASSES, _MIN_BATCH_BYTES), _MAX_BATCH_BYTES)
+        batch: list[PlannedBlock] = []
         size = 0
-        for row in rows:
-            part.append(row)
-            size += sum([self._places[oid][1][2] for oid in row[0]])
-            if size >= held:
-                yield part
-                part, size = [], 0
-        if part:
-            yield part
+        for block in blocks:
+            batch.append(block)
+            size += sum([self._objects[oid].length for oid in block.oids])
+            if size >= batch_bytes:
+                yield batch
+                batch = []
+                size = 0
+        if batch:
+            yield batch
