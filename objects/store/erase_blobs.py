@@ -49,32 +49,38 @@ def erase_blobs(
     being rewritten, and Refused if another program keeps it from being removed.
     """
     store.refresh()
-    before = store.erased
-    doomed = {*oids, *before}
-    for oid in doomed:
+    erased_before = store.erased
+    blobs = {*oids, *erased_before}
+    for oid in blobs:
         if (kind := store.local_kind(oid)) not in (None, Kind.BLOB):
             raise InvalidObject(f"{oid} is a {kind.value}, and only blobs can be erased")
-    in_use = _chunks(store, _lists(store) - doomed)
-    kept, doomed = frozenset(doomed & in_use), doomed - in_use
-    chunks = (_chunks(store, doomed) | read_oids(store.backend, ERASING_KEY)) - in_use - doomed
+    needed_chunks = _chunks_of(store, _chunked_blobs(store) - blobs)
+    still_needed = frozenset(blobs & needed_chunks)
+    blobs -= needed_chunks
+    # An interrupted erasure may have left chunks whose list is already gone.
+    chunks = _chunks_of(store, blobs) | read_oids(store.backend, ERASING_KEY)
+    chunks -= needed_chunks | blobs
     if chunks:
-        chunks -= _files(store)
+        chunks -= _referenced_objects(store)
+
     if not for_good:
-        lost = store.lost | (doomed - before)
-        overwrite(store.backend, LOST_KEY, b"".join(sorted(lost)))
-    _write_stubs(store, doomed)
-    overwrite(store.backend, ERASING_KEY, b"".join(sorted(chunks)))
-    overwrite(store.backend, ERASED_KEY, b"".join(sorted(doomed)))
+        lost = store.lost | (blobs - erased_before)
+        _write_oids(store, LOST_KEY, lost)
+    _write_stubs(store, blobs)
+    _write_oids(store, ERASING_KEY, chunks)
+    _write_oids(store, ERASED_KEY, blobs)
     store.refresh()
-    _drop(store, doomed, chunks, progress)
+    _drop_content(store, blobs, chunks, progress)
     if not for_good:
-        overwrite(store.backend, ERASED_KEY, b"".join(sorted(before & doomed)))
+        # They only counted as erased so that the merge of the packs would prefer their stubs.
+        _write_oids(store, ERASED_KEY, erased_before & blobs)
         store.refresh()
+
     store.backend.sweep()
     for key in [*store.backend.keys(PARTIAL_PREFIX), *store.backend.keys(DAMAGED_PREFIX)]:
         store.backend.delete(key)
     store.backend.delete(ERASING_KEY)
-    return kept
+    return still_needed
 
 
 def is_unfinished(store: ObjectStore) -> bool:
@@ -82,38 +88,42 @@ def is_unfinished(store: ObjectStore) -> bool:
     return store.backend.size(ERASING_KEY) is not None
 
 
-def _lists(store: ObjectStore) -> set[Oid]:
+def _write_oids(store: ObjectStore, key: str, oids: Iterable[Oid]) -> None:
+    overwrite(store.backend, key, b"".join(sorted(oids)))
+
+
+def _chunked_blobs(store: ObjectStore) -> set[Oid]:
     """Return all blobs that are stored in chunks."""
     indexes = (pack.index for pack in store.packs.values())
-    return {oid for index in indexes for oid, place in index.items() if place.chunked}
+    return {oid for index in indexes for oid, entry in index.items() if entry.chunked}
 
 
-def _chunks(store: ObjectStore, blobs: Iterable[Oid]) -> set[Oid]:
+def _chunks_of(store: ObjectStore, blobs: Iterable[Oid]) -> set[Oid]:
     """Return the chunks in all readable lists of these blobs. Two packs may cut one differently."""
-    found: set[Oid] = set()
+    chunks: set[Oid] = set()
     for oid in blobs:
-        for pack, place in store.copies(oid):
+        for pack, entry in store.copies(oid):
             with suppress(Corrupt):
-                if place.chunked:
-                    parts = decode_chunk_list(pack.record(place, store.block_cache))[2]
-                    found.update(chunk for _, chunk in parts)
-    return found
+                if entry.chunked:
+                    record = pack.record(entry, store.block_cache)
+                    chunks.update(decode_chunk_list(record).chunks)
+    return chunks
 
 
-def _files(store: ObjectStore) -> set[Oid]:
+def _referenced_objects(store: ObjectStore) -> set[Oid]:
     """Return all that trees and tags refer to. A chunk may be a small file, too."""
-    found: set[Oid] = set()
+    referenced: set[Oid] = set()
     for pack in store.packs.values():
-        for oid, place in pack.index.by_position():
-            if place.kind not in (Kind.BLOB, Kind.COMMIT):
-                found.update(references(store.value(oid)))
-    return found
+        for oid, entry in pack.index.by_position():
+            if entry.kind not in (Kind.BLOB, Kind.COMMIT):
+                referenced.update(references(store.value(oid)))
+    return referenced
 
 
 def _write_stubs(store: ObjectStore, blobs: Iterable[Oid]) -> None:
     with StoreWriter(store) as writer:
         for oid in sorted(blobs):
-            if not any(place.is_stub for _, place in store.copies(oid)):
+            if not any(entry.is_stub for _, entry in store.copies(oid)):
                 writer.put_stub(oid, _length(store, oid))
         writer.publish()
 
@@ -125,27 +135,28 @@ def _length(store: ObjectStore, oid: Oid) -> int:
     return 0
 
 
-def _drop(
+def _drop_content(
     store: ObjectStore, blobs: Collection[Oid], chunks: Collection[Oid], progress: Progress
 ) -> None:
     """Merge the packs that have the content of these blobs or chunks with those of the stubs."""
 
-    def holders() -> set[str]:
-        found = {pack.key for oid in chunks for pack, _ in store.copies(oid)}
+    def packs_with_content() -> set[str]:
+        with_chunks = {pack.key for oid in chunks for pack, _ in store.copies(oid)}
         copies = (copy for oid in blobs for copy in store.copies(oid))
-        return found | {pack.key for pack, place in copies if not place.is_stub}
+        return with_chunks | {pack.key for pack, entry in copies if not entry.is_stub}
 
-    if keys := holders():
+    if keys := packs_with_content():
         keys |= {pack.key for oid in blobs for pack, _ in store.copies(oid)}
         merge_packs(store, sorted(keys), keep=lambda oid: oid not in chunks, progress=progress)
     if store.damaged:
         raise Corrupt(f"{min(store.damaged)} is damaged, and may still have erased content")
-    for key in holders():
+    # A pack that is still there is either damaged or in use. Find out which error to raise.
+    for key in packs_with_content():
         pack = store.packs[key]
-        for oid, place in pack.index.by_position():
+        for oid, entry in pack.index.by_position():
             if oid not in blobs and oid not in chunks:
-                verify_copy(store, pack, oid, place)
-    if keys := holders():
+                verify_copy(store, pack, oid, entry)
+    if keys := packs_with_content():
         raise Refused(
             f"{min(keys)} still has erased content, because it could not be removed",
             hint="close the programs that use the repository, and erase again",

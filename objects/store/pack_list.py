@@ -20,7 +20,8 @@ from pyvcs.objects.packs.block import BlockCache
 from pyvcs.objects.packs.pack import PackReader, Record, decode_chunk_list
 from pyvcs.objects.packs.pack_index import PackEntry
 
-PACK_PREFIX, PACK_SUFFIX = "objects/", ".pack"
+PACK_PREFIX = "objects/"
+PACK_SUFFIX = ".pack"
 
 PARTIAL_PREFIX = "partial/"
 """For the packs of interrupted syncs; see `PartialPacks`."""
@@ -72,7 +73,7 @@ class PackList:
         self._recent: PackReader | None = None  # contains the last object that was read
         self.block_cache = BlockCache()
         """The blocks that were read last."""
-        self._listing = Lock()  # so that no thread replaces a newer list by an older one
+        self._refresh_lock = Lock()  # so that no thread replaces a newer list by an older one
 
     @property
     def packs(self) -> dict[str, PackReader]:
@@ -99,15 +100,22 @@ class PackList:
 
         Returns whether the list has changed, or may already be outdated.
         """
-        with self._listing:
+        with self._refresh_lock:
             before = self._listed or {}
             self.damaged = {}
             keys = [key for prefix in self._prefixes for key in self.backend.keys(prefix)]
             keys = [key for key in keys if key.endswith(PACK_SUFFIX)]
-            found = ((key, before.get(key) or self._open(key)) for key in keys)
-            self._listed = after = {key: pack for key, pack in found if pack is not None}
-            self._recent = self._erased = None
-            return after.keys() != before.keys() or len(after) + len(self.damaged) < len(keys)
+            after = {}
+            for key in keys:
+                pack = before.get(key) or self._open(key)
+                if pack is not None:
+                    after[key] = pack
+            self._listed = after
+            self._recent = None
+            self._erased = None
+            # If a listed pack is gone, another process has merged it into one that we may not know.
+            has_vanished_packs = len(after) + len(self.damaged) < len(keys)
+            return after.keys() != before.keys() or has_vanished_packs
 
     def _open(self, key: str) -> PackReader | None:
         try:
@@ -117,32 +125,36 @@ class PackList:
             return None
 
     def _find(self, oid: Oid) -> tuple[PackReader, PackEntry] | None:
+        """Return the pack and the entry of an object, or None. Do not list the packs again."""
         recent = self._recent  # another thread may replace it
-        if recent is not None and (place := recent.index.find(oid)) is not None:
-            return self._preferred(oid, recent, place) if place.chunked else (recent, place)
+        if recent is not None and (entry := recent.index.find(oid)) is not None:
+            return self._preferred(oid, recent, entry) if entry.chunked else (recent, entry)
         for pack in self.packs.values():
-            if pack is not recent and (place := pack.index.find(oid)) is not None:
+            if pack is not recent and (entry := pack.index.find(oid)) is not None:
                 self._recent = pack
-                return self._preferred(oid, pack, place) if place.chunked else (pack, place)
+                return self._preferred(oid, pack, entry) if entry.chunked else (pack, entry)
         return None
 
     def _preferred(
-        self, oid: Oid, pack: PackReader, place: PackEntry
+        self, oid: Oid, pack: PackReader, entry: PackEntry
     ) -> tuple[PackReader, PackEntry]:
         """Return this copy of a blob, or a better one: content beats a stub, unless erased here."""
         wants_stub = oid in self.erased
-        if place.is_stub == wants_stub:
-            return pack, place
-        better = (copy for copy in self.copies(oid) if copy[1].is_stub == wants_stub)
-        return next(better, (pack, place))
+        if entry.is_stub == wants_stub:
+            return pack, entry
+        for other_pack, other_entry in self.copies(oid):
+            if other_entry.is_stub == wants_stub:
+                return other_pack, other_entry
+        return pack, entry
 
     def copies(self, oid: Oid) -> Iterator[tuple[PackReader, PackEntry]]:
-        """Yield each of the packs listed so far that has the object, and its place there."""
+        """Yield each of the packs listed so far that has the object, and its entry there."""
         for pack in self.packs.values():
-            if (place := pack.index.find(oid)) is not None:
-                yield pack, place
+            if (entry := pack.index.find(oid)) is not None:
+                yield pack, entry
 
     def _locate(self, oid: Oid) -> tuple[PackReader, PackEntry]:
+        """Return the pack and the entry of an object. List the packs again before giving up."""
         found = self._find(oid)
         # While packs are merged, a listing may contain neither the old ones nor the new one. So an
         # object is missing only if two listings in a row are equal.
@@ -160,9 +172,9 @@ class PackList:
     def record(self, oid: Oid) -> tuple[PackEntry, bytes]:
         """Return the entry of an object, and its stored bytes: canonical bytes, or a chunk list."""
         while True:
-            pack, place = self._locate(oid)
+            pack, entry = self._locate(oid)
             try:
-                return place, pack.record(place, self.block_cache)
+                return entry, pack.record(entry, self.block_cache)
             except ObjectMissing:  # another process has just merged this pack
                 if not self.refresh() and self._locate(oid)[0] is pack:
                     raise
@@ -200,38 +212,40 @@ class PackList:
     def oids(self) -> Iterator[tuple[Oid, Kind]]:
         """Yield all objects. Those in several packs are repeated."""
         for pack in self.packs.values():
-            for oid, place in pack.index.items():
-                yield oid, place.kind
+            for oid, entry in pack.index.items():
+                yield oid, entry.kind
 
     def by_prefix(self, prefix: str) -> list[Oid]:
         """Return all oids that start with these hex digits (at least four), sorted."""
         digits = prefix.lower()
         width = 2 * OID_BYTES
-        if not MIN_PREFIX_DIGITS <= len(digits) <= width or set(digits) - set("0123456789abcdef"):
+        is_hex = set(digits) <= set("0123456789abcdef")
+        if not is_hex or not MIN_PREFIX_DIGITS <= len(digits) <= width:
             return []
-        low, high = (Oid.from_hex(digits.ljust(width, fill)) for fill in "0f")
-        found = self._between(low, high)
-        if not found and self.refresh():
-            found = self._between(low, high)
-        return sorted(found)
+        low = Oid.from_hex(digits.ljust(width, "0"))
+        high = Oid.from_hex(digits.ljust(width, "f"))
+        matches = self._between(low, high)
+        if not matches and self.refresh():
+            matches = self._between(low, high)
+        return sorted(matches)
 
     def resolve_short_oid(self, prefix: bytes) -> Oid | None:
         """Return the only oid that starts with these bytes in the packs listed so far, or None."""
         low = Oid(prefix.ljust(OID_BYTES, b"\0"))
         high = Oid(prefix.ljust(OID_BYTES, b"\xff"))
-        found = self._between(low, high)
-        return found.pop() if len(found) == 1 else None
+        matches = self._between(low, high)
+        return matches.pop() if len(matches) == 1 else None
 
     def _between(self, low: Oid, high: Oid) -> set[Oid]:
         return {oid for pack in self.packs.values() for oid in pack.index.with_prefix(low, high)}
 
     def one_by_prefix(self, prefix: str) -> Oid | None:
         """Return the oid that starts with these digits, or None. Raises Ambiguous for several."""
-        found = self.by_prefix(prefix)
-        if len(found) > 1:
-            names = ", ".join(f"{oid.short()} ({self.kind(oid).value})" for oid in found[:10])
-            raise Ambiguous(f"{prefix} matches {len(found)} objects: {names}")
-        return found[0] if found else None
+        matches = self.by_prefix(prefix)
+        if len(matches) > 1:
+            names = ", ".join(f"{oid.short()} ({self.kind(oid).value})" for oid in matches[:10])
+            raise Ambiguous(f"{prefix} matches {len(matches)} objects: {names}")
+        return matches[0] if matches else None
 
 
 class PartialPacks(PackList):
@@ -247,22 +261,27 @@ class PartialPacks(PackList):
     def heads(self) -> list[Oid]:
         """Return the objects that no other object here refers to. They reach all others."""
         heads: dict[Oid, None] = {}
-        named: set[Oid] = set()
+        referenced: set[Oid] = set()
         for oid, kind in self.oids():
             heads[oid] = None
-            place, record = self.record(oid)
-            if place.chunked:
-                named.update(decode_chunk_list(record).chunks)
+            entry, record = self.record(oid)
+            if entry.chunked:
+                referenced.update(decode_chunk_list(record).chunks)
             elif kind is not Kind.BLOB:
-                named.update(references(codec.decode(record)))
-        return [oid for oid in heads if oid not in named]
+                referenced.update(references(codec.decode(record)))
+        return [oid for oid in heads if oid not in referenced]
 
     def blocks(self) -> Iterator[tuple[bytes, dict[Oid, Record]]]:
         """Yield all compressed blocks, with the objects in each."""
         for pack in self.packs.values():
-            for offset, inside in groupby(pack.index.by_position(), key=lambda item: item[1].block):
-                found = {oid: (p.start, p.length, p.kind, p.chunked) for oid, p in inside}
-                yield pack.stored(offset).encoded(), found
+            for offset, in_block in groupby(
+                pack.index.by_position(), key=lambda item: item[1].block
+            ):
+                records = {
+                    oid: (entry.start, entry.length, entry.kind, entry.chunked)
+                    for oid, entry in in_block
+                }
+                yield pack.stored(offset).encoded(), records
 
     def remove(self) -> None:
         """Remove these packs, after their objects were added to the store."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import lru_cache
 from typing import NamedTuple, TypeAlias
 
@@ -102,19 +102,28 @@ def differences(
     """
     if before == after or is_too_deep(folder):
         return
-    one, other = (
-        set() if oid is None or oid in without else set(tree_entries(objects.canonical(oid)))
-        for oid in (before, after)
-    )
-    old, new = ({row[1]: row for row in rows} for rows in (one - other, other - one))
-    for name in sorted({*old, *new}):
-        old_file, old_tree = _parts(old.get(name))
-        new_file, new_tree = _parts(new.get(name))
+    old_rows = _rows_of(objects, before, without)
+    new_rows = _rows_of(objects, after, without)
+    old = _by_name(old_rows - new_rows)
+    new = _by_name(new_rows - old_rows)
+    for name in sorted(old.keys() | new.keys()):
+        old_file, old_tree = _file_and_subtree(old.get(name))
+        new_file, new_tree = _file_and_subtree(new.get(name))
         if old_file != new_file:
             yield Difference(folder + name, old_file, new_file)
         if old_tree != new_tree:
             below = folder + name + b"/"
             yield from differences(objects, old_tree, new_tree, below, without=without)
+
+
+def _rows_of(objects: ObjectReader, tree: Oid | None, without: Collection[Oid]) -> set[Row]:
+    if tree is None or tree in without:
+        return set()
+    return set(tree_entries(objects.canonical(tree)))
+
+
+def _by_name(rows: Iterable[Row]) -> dict[bytes, Row]:
+    return {row[1]: row for row in rows}
 
 
 def merged_files(
@@ -128,17 +137,21 @@ def merged_files(
     if is_too_deep(folder):
         return
     entries = tree_entries(objects.canonical(tree))
-    rows = [row for row in entries if row[0] == FOLDER or is_wanted(folder + row[1])]
+    rows = [
+        (letter, name, oid)
+        for letter, name, oid in entries
+        if letter == FOLDER or is_wanted(folder + name)
+    ]
     if not rows:
         return  # the usual case, without a look at the sides
-    others = [{row[1]: row for row in tree_entries(objects.canonical(side))} for side in sides]
+    side_rows = [_by_name(tree_entries(objects.canonical(side))) for side in sides]
     for row in rows:
         letter, name, oid = row
-        found = [side[name] for side in others if name in side]
-        if row in found:
+        versions = [side[name] for side in side_rows if name in side]
+        if row in versions:
             continue
         if letter == FOLDER:
-            below = [Oid(each[2]) for each in found if each[0] == FOLDER]
+            below = [Oid(subtree) for mode, _, subtree in versions if mode == FOLDER]
             yield from merged_files(objects, Oid(oid), below, is_wanted, folder + name + b"/")
         else:
             yield folder + name
@@ -152,16 +165,19 @@ def commit_differences(
     without: Collection[Oid] = (),
 ) -> Iterator[Difference]:
     """Yield the paths at which the trees of two commits differ. None means no commit."""
-    old, new = (None if oid is None else tree_of(objects.canonical(oid)) for oid in (before, after))
+    old = None if before is None else tree_of(objects.canonical(before))
+    new = None if after is None else tree_of(objects.canonical(after))
     return differences(objects, old, new, without=without)
 
 
-def _parts(row: Row | None) -> tuple[File | None, Oid | None]:
-    """Return an entry as a file or as a folder."""
+def _file_and_subtree(row: Row | None) -> tuple[File | None, Oid | None]:
+    """Return the file and the subtree that an entry stands for. At least one of them is None."""
     if row is None:
         return None, None
     letter, _, oid = row
-    return (None, Oid(oid)) if letter == FOLDER else ((MODES[letter], Oid(oid)), None)
+    if letter == FOLDER:
+        return None, Oid(oid)
+    return (MODES[letter], Oid(oid)), None
 
 
 Changes: TypeAlias = Mapping[bytes, File | None]
@@ -177,47 +193,49 @@ def apply_changes(
     replaces a file. Removing a missing file does nothing. Raises InvalidObject for an invalid path,
     and if two changes need both a file and a folder at the same path.
     """
-    root = _Folder()
+    root = _FolderChanges()
     folders = {b"": root}
     for path, file in changes.items():
         if file is None:
             check_path(path)  # new names are checked when their tree is created
-        at = path.rfind(b"/") + 1
-        _folder(folders, path[:at]).files[path[at:]] = file
-    return writer.put_canonical(Kind.TREE, _changed(reader, writer, tree, root).encode())
+        name_start = path.rfind(b"/") + 1
+        _changes_in(folders, path[:name_start]).files[path[name_start:]] = file
+    return writer.put_canonical(Kind.TREE, _apply(reader, writer, tree, root).encode())
 
 
-class _Folder:
+class _FolderChanges:
     """The changes in a folder: new files by name, None for removed ones, and changed folders."""
 
     def __init__(self) -> None:
         self.files: dict[bytes, File | None] = {}
-        self.folders: dict[bytes, _Folder] = {}
+        self.folders: dict[bytes, _FolderChanges] = {}
 
     def adds_files(self) -> bool:
         """Return whether any file in or below the folder is new."""
-        return any(self.files.values()) or any(each.adds_files() for each in self.folders.values())
+        return any(self.files.values()) or any(
+            folder.adds_files() for folder in self.folders.values()
+        )
 
 
-def _folder(folders: dict[bytes, _Folder], prefix: bytes) -> _Folder:
-    """Return the changes in a folder. Its path ends with a `/`."""
-    known = folders.get(prefix)
-    if known is None:
+def _changes_in(folders: dict[bytes, _FolderChanges], prefix: bytes) -> _FolderChanges:
+    """Return the changes in the folder `prefix`, which ends with a `/`. Add it if it is new."""
+    if prefix not in folders:
         check_depth(prefix)
-        at = prefix.rfind(b"/", 0, -1) + 1
-        above = _folder(folders, prefix[:at])
-        folders[prefix] = above.folders[prefix[at:-1]] = known = _Folder()
-    return known
+        name_start = prefix.rfind(b"/", 0, -1) + 1
+        parent = _changes_in(folders, prefix[:name_start])
+        folders[prefix] = _FolderChanges()
+        parent.folders[prefix[name_start:-1]] = folders[prefix]
+    return folders[prefix]
 
 
-def _changed(
-    reader: ObjectReader, writer: ObjectWriter, tree: Oid | None, changes: _Folder
+def _apply(
+    reader: ObjectReader, writer: ObjectWriter, tree: Oid | None, changes: _FolderChanges
 ) -> TreeBuilder:
     """Return a folder with its changes applied, and write the changed folders below it."""
     builder = TreeBuilder() if tree is None else TreeBuilder(reader.canonical(tree))
     for name, below in changes.folders.items():
         old = builder.subtree(name)
-        new = _changed(reader, writer, old, below)
+        new = _apply(reader, writer, old, below)
         if not new.is_empty:
             builder.insert(name, Mode.TREE, writer.put_canonical(Kind.TREE, new.encode()))
         elif old is not None:

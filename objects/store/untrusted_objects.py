@@ -33,7 +33,8 @@ _PLAIN_COMMIT = re.compile(
     # The usual extra fields. A line that starts with a space continues a value.
     rb"(?>(?:git[a-z-]*|machine|request) [^\n]*+(?>\n [^\n]*+)*+\n)*+\n"
 )
-_MAX_CACHED, _MAX_PIECE = 16 * 1024, 2 * 1024
+_MAX_CACHED = 16 * 1024
+_MAX_PIECE = 2 * 1024
 """Bytes of the names in a folder, and of a piece of it. Results for larger ones are not cached."""
 
 
@@ -46,29 +47,31 @@ def decode_untrusted(kind: Kind, canonical: bytes) -> tuple[Links, CommitFacts |
 
     Raises InvalidObject unless the object is in its canonical form, like `codec.decode_canonical`.
     """
-    found: tuple[Links, CommitFacts | None] | None = None
+    plain: tuple[Links, CommitFacts | None] | None = None
     if kind is Kind.TREE:
-        found = _plain_tree(canonical)
+        plain = _plain_tree(canonical)
     elif kind is Kind.COMMIT:
-        found = _plain_commit(canonical)
-    return found or _decoded(canonical)
+        plain = _plain_commit(canonical)
+    return plain or _decoded(canonical)
 
 
 def _decoded(canonical: bytes) -> tuple[Links, CommitFacts | None]:
     """Validate any object by decoding it completely."""
     value = codec.decode_canonical(canonical)
-    named: dict[Kind, list[bytes]] = {}
-    for oid, wanted in links(value):
-        named.setdefault(wanted, []).append(oid)
-    return named, value.facts if isinstance(value, Commit) else None
+    by_kind: dict[Kind, list[bytes]] = {}
+    for oid, kind in links(value):
+        by_kind.setdefault(kind, []).append(oid)
+    return by_kind, value.facts if isinstance(value, Commit) else None
 
 
 def _plain_commit(canonical: bytes) -> tuple[Links, CommitFacts] | None:
+    """Validate a commit of the common form. Return None if it needs to be decoded in full."""
     match = _PLAIN_COMMIT.match(canonical)
     if match is None or not canonical.isascii():
         return None
     lines, milliseconds, counter = match.groups()
-    tree, *parents = [_new(Oid, bytes.fromhex(digits)) for digits in lines.decode().split()[1::2]]
+    hex_oids = lines.decode().split()[1::2]  # Each line has a key and an oid.
+    tree, *parents = [_new(Oid, bytes.fromhex(digits)) for digits in hex_oids]
     if len(set(parents)) < len(parents):
         return None
     clock = int(milliseconds), int(counter)
@@ -77,26 +80,30 @@ def _plain_commit(canonical: bytes) -> tuple[Links, CommitFacts] | None:
 
 
 def _plain_tree(canonical: bytes) -> tuple[Links, None] | None:
+    """Validate a tree with common names. Return None if it needs to be decoded in full."""
     pieces = tree_pieces(canonical)
-    if not pieces or sum(map(len, pieces)) != len(canonical) - canonical.index(b"\0") - 1:
+    body_length = len(canonical) - canonical.index(b"\0") - 1
+    has_stray_bytes = sum(map(len, pieces)) != body_length
+    if not pieces or has_stray_bytes:
         return None
+    # `__wrapped__` bypasses a cache, so that a sender can't fill our memory with long names.
     read = _read_piece if max(map(len, pieces)) <= _MAX_PIECE else _read_piece.__wrapped__
     names, trees, blobs = zip(*map(read, pieces), strict=True)
     joined = b"\0".join(names)
     check = _are_valid if len(joined) <= _MAX_CACHED else _are_valid.__wrapped__
     if not check(joined):
         return None
-    return {Kind.TREE: [*chain(*trees)], Kind.BLOB: [*chain(*blobs)]}, None
+    return {Kind.TREE: list(chain(*trees)), Kind.BLOB: list(chain(*blobs))}, None
 
 
 @lru_cache(MAX_PIECES)
 def _read_piece(piece: bytes) -> tuple[bytes, list[bytes], list[bytes]]:
     """Return the names in a piece of a tree, joined by NUL, and its folders and files."""
-    found = entries_from(piece)
+    entries = entries_from(piece)
     return (
-        b"\0".join([name for _, name, _ in found]),
-        [oid for letter, _, oid in found if letter == FOLDER],
-        [oid for letter, _, oid in found if letter != FOLDER],
+        b"\0".join([name for _, name, _ in entries]),
+        [oid for letter, _, oid in entries if letter == FOLDER],
+        [oid for letter, _, oid in entries if letter != FOLDER],
     )
 
 

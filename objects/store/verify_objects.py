@@ -22,35 +22,35 @@ def verify(store: ObjectStore, oid: Oid) -> tuple[Links, CommitFacts | None]:
 
 
 def verify_copy(
-    store: ObjectStore, pack: PackReader, oid: Oid, place: PackEntry
+    store: ObjectStore, pack: PackReader, oid: Oid, entry: PackEntry
 ) -> tuple[Links, CommitFacts | None]:
     """Like `verify`, for the copy in one pack, or for any copy if this pack is gone."""
     try:
-        record = pack.record(place, store.block_cache)
+        record = pack.record(entry, store.block_cache)
     except ObjectMissing:  # another process has just merged this pack
         return verify(store, oid)
-    return _verified(store, oid, place, record)
+    return _verified(store, oid, entry, record)
 
 
 def _verified(
-    store: ObjectStore, oid: Oid, place: PackEntry, record: bytes
+    store: ObjectStore, oid: Oid, entry: PackEntry, record: bytes
 ) -> tuple[Links, CommitFacts | None]:
-    if place.chunked:
-        _verify_chunks(store, oid, place, record)
+    if entry.chunked:
+        _verify_chunks(store, oid, entry, record)
         kind = Kind.BLOB
     else:
         _check_hash(oid, codec.oid_of(record))
         kind = codec.split(record)[0]
-    if kind is not place.kind:
-        raise Corrupt(f"{oid} is a {kind.value}, but its pack says {place.kind.value}")
+    if kind is not entry.kind:
+        raise Corrupt(f"{oid} is a {kind.value}, but its pack says {entry.kind.value}")
     return ({}, None) if kind is Kind.BLOB else decode_untrusted(kind, record)
 
 
-def _verify_chunks(store: ObjectStore, oid: Oid, place: PackEntry, chunk_list: bytes) -> None:
-    named, length, _ = decode_chunk_list(chunk_list)
-    if named != oid:
-        raise Corrupt(f"the chunk list of the blob {oid} belongs to {named}")
-    if place.is_stub or oid in store.erased:
+def _verify_chunks(store: ObjectStore, oid: Oid, entry: PackEntry, chunk_list: bytes) -> None:
+    owner, length, _ = decode_chunk_list(chunk_list)
+    if owner != oid:
+        raise Corrupt(f"the chunk list of the blob {oid} belongs to {owner}")
+    if entry.is_stub or oid in store.erased:
         return  # an erasure that was killed may have left a list without its chunks
     digest = codec.BlobHash(length)
     for chunk in store.chunk_contents(chunk_list):
@@ -58,6 +58,6 @@ def _verify_chunks(store: ObjectStore, oid: Oid, place: PackEntry, chunk_list: b
     _check_hash(oid, digest.oid())
 
 
-def _check_hash(oid: Oid, found: Oid) -> None:
-    if found != oid:
-        raise Corrupt(f"the object {oid} is damaged: its bytes have the hash {found}")
+def _check_hash(oid: Oid, actual: Oid) -> None:
+    if actual != oid:
+        raise Corrupt(f"the object {oid} is damaged: its bytes have the hash {actual}")
