@@ -37,7 +37,9 @@ BLOCK = struct.Struct("<4sIII")
 """Tag, encoding, stored length, length of the content."""
 
 BLOCK_TAG = b"BLCK"
-UNCOMPRESSED, ZSTD, AFTER = 0, 1, 2
+UNCOMPRESSED = 0
+ZSTD = 1
+AFTER = 2
 """Encodings: uncompressed, one zstd frame, or one that is compressed after a base."""
 
 BASE = struct.Struct("<QII")
@@ -94,7 +96,8 @@ class BlockCache:
         self._bytes += len(block) - len(self._blocks.pop((key, offset), b""))
         self._blocks[key, offset] = block
         while self._bytes > self._max_bytes and len(self._blocks) > 1:
-            self._bytes -= len(self._blocks.pop(next(iter(self._blocks))))
+            oldest = next(iter(self._blocks))
+            self._bytes -= len(self._blocks.pop(oldest))
 
 
 def encode_block(
@@ -108,11 +111,15 @@ def encode_block(
     `after` is a base with its bytes. For `quick`, see `compressed`.
     """
     if after is None:
-        encoding, stored = ZSTD, compressed(content, quick=quick)
+        encoding = ZSTD
+        stored = compressed(content, quick=quick)
     else:
-        encoding, stored = AFTER, BASE.pack(*after[0]) + compressed(content, after[1], quick=quick)
+        base, base_bytes = after
+        encoding = AFTER
+        stored = BASE.pack(*base) + compressed(content, base_bytes, quick=quick)
     if len(stored) >= len(content):
-        encoding, stored = UNCOMPRESSED, bytes(content)
+        encoding = UNCOMPRESSED
+        stored = bytes(content)
     return StoredBlock(encoding, len(content), stored).encoded()
 
 
@@ -148,6 +155,7 @@ def read_block(
 
     `stored_at` returns the stored block at an offset. Raises Corrupt for a damaged block or base.
     """
+    # Follow the bases back to a block that is cached, or has no base.
     waiting: list[tuple[int, StoredBlock, BlockBase]] = []
     content = cache.get(name, offset)
     while content is None:
@@ -161,6 +169,7 @@ def read_block(
         waiting.append((offset, block, base))
         offset -= base.distance
         content = cache.get(name, offset)
+    # Then decompress forwards: each block contains the base of the next one.
     while waiting:
         offset, block, base = waiting.pop()
         before = content[base.start : base.start + base.length]
@@ -187,13 +196,13 @@ _QUICK: Mapping[int, int] = {
     zstd.CompressionParameter.compression_level: 1,
     zstd.CompressionParameter.checksum_flag: 1,
 }
-_SMALL: Mapping[int, int] = {
+_COMPACT: Mapping[int, int] = {
     zstd.CompressionParameter.compression_level: 3,
     zstd.CompressionParameter.checksum_flag: 1,
 }
-_NEAR = 1024 * 1024
-_FAR: Mapping[int, int] = {
-    **_SMALL,
+_MAX_NEAR_BYTES = 1024 * 1024
+_LONG_DISTANCE: Mapping[int, int] = {
+    **_COMPACT,
     # Low levels only find repeated data within about a megabyte; this option finds it further back.
     # It takes three times as long for data that can't be compressed.
     zstd.CompressionParameter.enable_long_distance_matching: 1,
@@ -206,7 +215,12 @@ def compressed(data: bytes | bytearray, before: bytes = b"", *, quick: bool = Fa
 
     The reader must have `before`. `quick` is for when a user is waiting: disks are rarely faster.
     """
-    options = _QUICK if quick else _SMALL if len(before) + len(data) <= _NEAR else _FAR
+    if quick:
+        options = _QUICK
+    elif len(before) + len(data) <= _MAX_NEAR_BYTES:
+        options = _COMPACT
+    else:
+        options = _LONG_DISTANCE
     try:
         return zstd.compress(data, options=options, zstd_dict=_prefix(before))
     except zstd.ZstdError as error:  # any data can be compressed, but it takes memory

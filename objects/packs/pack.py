@@ -53,7 +53,8 @@ from pyvcs.objects.packs.pack_index import (
 MAX_THREADS = 3
 """Threads for compression. These keep up with the thread that reads and hashes files."""
 
-_WRITTEN = "being written"
+_UNFINISHED_NAME = "being written"
+"""Stands for the name of a pack that has none yet, in messages and in the cache of blocks."""
 
 Record = tuple[int, int, Kind, bool]
 """An object in the content of a block: start, length, kind, and whether it is a chunk list."""
@@ -65,7 +66,7 @@ CHUNK_ENTRY = struct.Struct(f"<Q{OID_BYTES}s")
 """Header of a chunk list: length of the blob in bytes, and its oid. Each chunk has the same
 fields."""
 
-_USUAL = BLOCK.size + 64 * 1024
+_FIRST_READ_BYTES = BLOCK.size + 64 * 1024
 """Most blocks are smaller than this, so one read returns header and payload."""
 
 
@@ -85,7 +86,7 @@ class PackWriter:
         self._full: list[tuple[Thread, _Block]] = []
         self.entries: dict[Oid, PackEntry] = {}
         """All added objects, except those in blocks that are not written yet."""
-        self._pending: set[Oid] = set()  # these others
+        self._pending: set[Oid] = set()  # The objects in those unwritten blocks.
         self._is_open = True
         self._cache = BlockCache(cache_bytes)  # of blocks that were read back
 
@@ -113,26 +114,28 @@ class PackWriter:
         The caller must make sure that both are correct: nothing is checked here.
         """
         self._check_open()
-        self._write_full(but=0)
+        self._write_full_blocks()
         self._write(block, objects)
 
-    def add_row(self, objects: Iterable[tuple[Oid, int, bytes]], base: Oid | None = None) -> None:
+    def add_as_block(
+        self, objects: Iterable[tuple[Oid, int, bytes]], base: Oid | None = None
+    ) -> None:
         """Add a block with exactly these objects. Each has its code in an index, and its record.
 
         The block is compressed after `base`, an object of an earlier block.
         """
         self._check_open()
-        self._write_full(but=0)
-        row = _Block()
+        self._write_full_blocks()
+        block = _Block()
         for oid, code, record in objects:
-            row.add(oid, KINDS[code & ~CHUNKED], record, code >= CHUNKED)
+            block.add(oid, KINDS[code & ~CHUNKED], record, code >= CHUNKED)
         after = None
         if base is not None:
-            found = self.entries[base]
-            after = self._base_at(found), self.read_back(found)
-        content = bytes(row.buffer)
-        self._cache.put(_WRITTEN, self._offset, content)
-        self._write(encode_block(content, after=after), row.oids)
+            entry = self.entries[base]
+            after = self._base_at(entry), self.read_back(entry)
+        content = bytes(block.buffer)
+        self._cache.put(_UNFINISHED_NAME, self._offset, content)
+        self._write(encode_block(content, after=after), block.oids)
 
     def add_after(
         self, base: Oid, frame: bytes, length: int, objects: Mapping[Oid, Record]
@@ -142,11 +145,11 @@ class PackWriter:
         Returns False and adds nothing if a reader would have to open too many blocks.
         """
         self._check_open()
-        self._write_full(but=0)
-        found = self.entries.get(base)
-        if found is None or found.chunked or self._steps_to(found.block) >= MAX_STEPS:
+        self._write_full_blocks()
+        entry = self.entries.get(base)
+        if entry is None or entry.chunked or self._steps_to(entry.block) >= MAX_STEPS:
             return False
-        self._write(block_after(self._base_at(found), frame, length), objects)
+        self._write(block_after(self._base_at(entry), frame, length), objects)
         return True
 
     def _base_at(self, entry: PackEntry) -> BlockBase:
@@ -155,7 +158,7 @@ class PackWriter:
     def _steps_to(self, offset: int) -> int:
         """Return how many blocks a reader opens before the one at `offset`."""
         steps = 0
-        while (base := split_base(self._stored_at(offset), _WRITTEN)[1]) is not None:
+        while (base := split_base(self._stored_at(offset), _UNFINISHED_NAME)[1]) is not None:
             offset -= base.distance
             steps += 1
         return steps
@@ -165,7 +168,8 @@ class PackWriter:
         offset = self._offset
         self._offset += self.out.write(block)
         self._hash.update(block)
-        entries, new = self.entries, tuple.__new__  # faster, as a clone adds all its objects here
+        entries = self.entries
+        new = tuple.__new__  # faster, as a clone adds all its objects here
         for oid, (start, length, kind, chunked) in objects.items():
             entries[oid] = new(PackEntry, (offset, start, length, kind, chunked))
         self._pending.difference_update(objects)
@@ -177,14 +181,15 @@ class PackWriter:
 
     def read_back(self, entry: PackEntry) -> bytes:
         """Return the record at an entry whose block was already written."""
-        is_open, self._is_open = self._is_open, False  # until the file is at its end again
-        block = read_block(entry.block, self._stored_at, self._cache, _WRITTEN)
-        self._is_open = is_open
+        was_open = self._is_open
+        self._is_open = False  # An interrupt would leave the file position in the middle.
+        block = read_block(entry.block, self._stored_at, self._cache, _UNFINISHED_NAME)
+        self._is_open = was_open
         return block[entry.start : entry.start + entry.length]
 
     def _stored_at(self, offset: int) -> StoredBlock:
         head = self.out.read_back(offset, BLOCK.size)
-        encoding, stored, length = block_lengths(head, _WRITTEN)
+        encoding, stored, length = block_lengths(head, _UNFINISHED_NAME)
         payload = self.out.read_back(offset + BLOCK.size, stored)
         return StoredBlock(encoding, length, payload)
 
@@ -223,7 +228,7 @@ class PackWriter:
             for block in (self._content, self._structure)
             if block.buffer
         ]
-        self._write_full(but=0)
+        self._write_full_blocks()
         for encoded, objects in last:
             self._write(encoded, objects)
         self._is_open = False
@@ -249,12 +254,12 @@ class PackWriter:
         with suppress(RuntimeError):  # the system allows no more threads
             thread.start()
         self._full.append((thread, full))
-        self._write_full(but=MAX_THREADS)
+        self._write_full_blocks(leave=MAX_THREADS)
         self._is_open = True
 
-    def _write_full(self, *, but: int) -> None:
-        """Write the full blocks in their order, except the last `but`."""
-        while len(self._full) > but:
+    def _write_full_blocks(self, *, leave: int = 0) -> None:
+        """Write the full blocks in their order, until only `leave` of them are waiting."""
+        while len(self._full) > leave:
             self._is_open = False
             thread, block = self._full.pop(0)
             if thread.is_alive():
@@ -326,14 +331,12 @@ class PackReader:
             return None if view is None else cls(backend, key, start=view, end=view, size=len(view))
         size = backend.size(key) or 0
 
-        def last(length: int) -> bytes:
+        def read_tail(length: int) -> bytes:
             return backend.read_range(key, max(size - length, 0), min(length, size))
 
         try:
-            start, end = (
-                backend.read_range(key, 0, len(MAGIC)),
-                last(index_length(last(FOOTER.size))),
-            )
+            start = backend.read_range(key, 0, len(MAGIC))
+            end = read_tail(index_length(read_tail(FOOTER.size)))
         except ObjectMissing:
             return None
         return cls(backend, key, start=start, end=end, size=size)
@@ -354,7 +357,7 @@ class PackReader:
         """Return the stored block at `offset`."""
         if offset + BLOCK.size > self.index.offset:
             raise Corrupt(f"the index of {self.key} refers to byte {offset}, where no block can be")
-        raw = self._backend.read_range(self.key, offset, _USUAL)
+        raw = self._backend.read_range(self.key, offset, _FIRST_READ_BYTES)
         encoding, stored, length = block_lengths(raw[: BLOCK.size], self.key)
         if offset + BLOCK.size + stored > self.index.offset:
             raise Corrupt(f"a block of {self.key} would overlap the index")
@@ -365,11 +368,12 @@ class PackReader:
 
     def verify_closure(self) -> None:
         """Raise Corrupt if a byte of the closure is damaged. This opens no block."""
-        closure, found = self.index.closure, blake3()
+        closure = self.index.closure
+        checksum = blake3()
         for start in range(0, closure.end, BLOCK_BYTES):
             length = min(BLOCK_BYTES, closure.end - start)
-            found.update(self._backend.read_range(self.key, start, length))
-        if found.digest() != closure.checksum:
+            checksum.update(self._backend.read_range(self.key, start, length))
+        if checksum.digest() != closure.checksum:
             raise Corrupt(f"a block of {self.key} is damaged")
 
 

@@ -11,7 +11,7 @@ from bisect import bisect_left
 from collections.abc import Iterator, Mapping
 from enum import IntEnum
 from functools import cached_property
-from itertools import islice
+from itertools import accumulate, islice
 from operator import ge
 from typing import NamedTuple, TypeAlias
 
@@ -37,8 +37,12 @@ _CLOSURE = struct.Struct("<Q32s32s")
 _FANOUT = struct.Struct("<256I")
 KINDS = tuple(Kind)
 CHUNKED = 0x80
-_FEW = 512
-_ROW = 8192
+"""This bit is set in the code of a chunk list."""
+
+_MAX_SCANNED = 512
+"""A binary search stops at this many oids, and then scans them."""
+
+_BATCH_ENTRIES = 8192
 EntryFields: TypeAlias = tuple[int, int, int, int]
 """Block, start, length, and the code of the kind."""
 
@@ -82,8 +86,11 @@ class Closure(NamedTuple):
     """The blocks of a pack before the offset `end`, which hold `heads` and all that they reach.
 
     They hold nothing else, and each object once. What an object refers to is in the same block or
-    an earlier one. So whoever may see the heads can get these blocks as they are. With `after`, the
-    digest of another pack, they may lack what its closure has, or one that it comes after.
+    an earlier one. So whoever may see the heads can get these blocks as they are.
+
+    Closures can form a chain: `after` is the digest of the pack with the previous one. Then these
+    blocks may lack the objects that are earlier in the chain.
+
     `checksum` is the BLAKE3 hash of the pack up to `end`.
     """
 
@@ -105,12 +112,10 @@ def encode_index(
 ) -> bytes:
     """Return index and footer of a pack whose blocks end at `offset`."""
     oids = sorted(entries)
-    fanout = [0] * 256
+    counts = [0] * 256
     for oid in oids:
-        fanout[oid[0]] += 1
-    total = 0
-    for first, count in enumerate(fanout):
-        fanout[first] = total = total + count
+        counts[oid[0]] += 1
+    fanout = accumulate(counts)  # For each byte, how many oids start with it or a smaller one.
     pack = _ENTRY.pack
     rows = [
         pack(block, start, length, CODES[kind] | (CHUNKED if chunked else 0))
@@ -157,9 +162,9 @@ class PackIndex:
         self._start = len(view) - index_length(view)
         if magic != MAGIC or self._start < 0 or skipped + self._start != offset:
             raise Corrupt(f"the pack {name} has no index at its end")
-        self._oids = self._start + _FANOUT.size
-        self._entries = self._oids + self._count * OID_BYTES
-        self._fanout = (0, *_FANOUT.unpack(view[self._start : self._oids]))
+        self._oids_start = self._start + _FANOUT.size
+        self._entries_start = self._oids_start + self._count * OID_BYTES
+        self._fanout = (0, *_FANOUT.unpack(view[self._start : self._oids_start]))
         # Lookups rely on these numbers. Out of order, they would lead outside the index.
         if self._fanout[-1] != self._count or list(self._fanout) != sorted(self._fanout):
             raise Corrupt(f"the index of the pack {name} has wrong counts")
@@ -171,13 +176,14 @@ class PackIndex:
             raise Corrupt(f"the index of the pack {name} is damaged")
         oids = [oid for row, _ in self.table() for oid in row]
         begins = [bisect_left(oids, bytes([first])) for first in range(1, 256)]
-        if any(map(ge, oids, islice(oids, 1, None))) or begins != list(self._fanout[1:-1]):
+        is_unsorted = any(map(ge, oids, islice(oids, 1, None)))
+        if is_unsorted or begins != list(self._fanout[1:-1]):
             raise Corrupt(f"the index of the pack {name} is not sorted")
 
     @cached_property
     def closure(self) -> Closure:
         """The closure at the start of the pack, if any. Call `verify` before you trust it."""
-        data = self._view[self._entries + self._count * _ENTRY.size : -FOOTER.size]
+        data = self._view[self._entries_start + self._count * _ENTRY.size : -FOOTER.size]
         if not data:
             return NO_CLOSURE
         end, after, checksum = _CLOSURE.unpack_from(data)
@@ -187,8 +193,8 @@ class PackIndex:
 
     def closure_has(self, oid: Oid) -> bool:
         """Return whether an object is in the blocks of the closure."""
-        place = self.find(oid)
-        return place is not None and place.block < self.closure.end
+        entry = self.find(oid)
+        return entry is not None and entry.block < self.closure.end
 
     def stubs(self) -> Iterator[Oid]:
         """Yield the oids of all stubs."""
@@ -203,18 +209,20 @@ class PackIndex:
     def find(self, oid: Oid) -> PackEntry | None:
         """Return the entry of `oid`, or None."""
         low, high = self._near(oid)
-        few = self._view[self._oids + low * OID_BYTES : self._oids + high * OID_BYTES]
-        at = few.find(oid)  # one call for all of them is faster than a longer binary search
+        candidates = self._view[
+            self._oids_start + low * OID_BYTES : self._oids_start + high * OID_BYTES
+        ]
+        at = candidates.find(oid)  # One scan in C is faster than a longer binary search.
         while at >= 0 and at % OID_BYTES:  # a match across the border of two oids
-            at = few.find(oid, at + 1)
+            at = candidates.find(oid, at + 1)
         return None if at < 0 else self._entry(low + at // OID_BYTES)
 
     def with_prefix(self, low: Oid, high: Oid) -> Iterator[Oid]:
         """Yield all oids from `low` to `high` (inclusive) in order."""
         first: bytes = low
         position = bisect_left(range(self._count), first, *self._near(low), key=self._oid_bytes)
-        while position < self._count and (found := self._oid_bytes(position)) <= high:
-            yield Oid(found)
+        while position < self._count and (oid := self._oid_bytes(position)) <= high:
+            yield Oid(oid)
             position += 1
 
     def items(self) -> Iterator[tuple[Oid, PackEntry]]:
@@ -224,21 +232,24 @@ class PackIndex:
 
     def by_position(self) -> list[tuple[Oid, PackEntry]]:
         """Return all oids and entries by position, so that a reader opens each block once."""
-        return sorted(self.items(), key=lambda item: item[1][:2])
+        return sorted(self.items(), key=lambda item: (item[1].block, item[1].start))
 
     def table(self) -> Iterator[tuple[list[bytes], Iterator[EntryFields]]]:
         """Yield all oids and the fields of their entries, several thousand at a time."""
-        for first in range(0, self._count, _ROW):
-            last = min(first + _ROW, self._count)
-            oids = self._view[self._oids + first * OID_BYTES : self._oids + last * OID_BYTES]
-            begin, end = (self._entries + each * _ENTRY.size for each in (first, last))
-            names = [oids[at : at + OID_BYTES] for at in range(0, len(oids), OID_BYTES)]
-            yield names, _ENTRY.iter_unpack(self._view[begin:end])
+        for first in range(0, self._count, _BATCH_ENTRIES):
+            last = min(first + _BATCH_ENTRIES, self._count)
+            joined = self._view[
+                self._oids_start + first * OID_BYTES : self._oids_start + last * OID_BYTES
+            ]
+            begin = self._entries_start + first * _ENTRY.size
+            end = self._entries_start + last * _ENTRY.size
+            oids = [joined[at : at + OID_BYTES] for at in range(0, len(joined), OID_BYTES)]
+            yield oids, _ENTRY.iter_unpack(self._view[begin:end])
 
     def _near(self, oid: bytes) -> tuple[int, int]:
-        """Return two positions around an oid, at most _FEW apart."""
+        """Return two positions around an oid, at most _MAX_SCANNED apart."""
         low, high = self._fanout[oid[0] : oid[0] + 2]
-        while high - low > _FEW:
+        while high - low > _MAX_SCANNED:
             middle = (low + high) // 2
             if self._oid_bytes(middle) <= oid:
                 low = middle
@@ -247,11 +258,11 @@ class PackIndex:
         return low, high
 
     def _oid_bytes(self, position: int) -> bytes:
-        start = self._oids + position * OID_BYTES
+        start = self._oids_start + position * OID_BYTES
         return self._view[start : start + OID_BYTES]
 
     def _entry(self, position: int) -> PackEntry:
-        at = self._entries + position * _ENTRY.size
+        at = self._entries_start + position * _ENTRY.size
         block, start, length, code = _ENTRY.unpack_from(self._view, at)
         kind = code & ~CHUNKED
         if kind >= len(KINDS):

@@ -194,7 +194,7 @@ class _PackMerge:
             records = self._records(oid for block in batch for oid in block.oids)
             for oids, base in batch:
                 objects = [(Oid(oid), self._objects[oid].code, records.pop(oid)) for oid in oids]
-                writer.add_row(objects, None if base is None else Oid(base))
+                writer.add_as_block(objects, None if base is None else Oid(base))
                 progress("packing objects", len(writer.entries), len(self._objects))
 
     def _record(self, oid: bytes) -> bytes:

@@ -142,7 +142,7 @@ def test_a_writer_makes_the_bytes_of_the_example_of_a_pack() -> None:
     objects = [list(inside) for _, inside in blocks]
     with backend.writer() as out:
         writer = pack.PackWriter(out)
-        writer.add_row(
+        writer.add_as_block(
             (oid, CODES[place.kind] | 0x80 * place.chunked, reader.record(place, BlockCache()))
             for oid, place in objects[0]
         )

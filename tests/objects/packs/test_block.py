@@ -43,7 +43,7 @@ def test_each_version_is_read_through_those_before_it() -> None:
         writer = PackWriter(out)
         for number, record in enumerate(records):
             base = oids[number - 1] if number else None
-            writer.add_row([(oids[number], PLAIN_BLOB, record)], base)
+            writer.add_as_block([(oids[number], PLAIN_BLOB, record)], base)
             assert writer.read_back(writer.entries[oids[number]]) == record
         last = encode(b"one more " + NOISE)
         frame = compressed(last, records[-1])

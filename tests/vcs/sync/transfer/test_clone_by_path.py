@@ -89,7 +89,7 @@ def forged(ada: Replica, change: str) -> bytes:
                 record = record.replace(b"f a\0", b"f /\0")
                 oid = codec.oid_of(record)
             objects.append((oid, kind, record))
-        writer.add_row([(oid, CODES[kind], record) for oid, kind, record in objects])
+        writer.add_as_block([(oid, CODES[kind], record) for oid, kind, record in objects])
         writer.finish(closure=writer.closure(heads(ada)))
         out.publish("pack")
     return backend.read("pack") or b""
