@@ -61,13 +61,16 @@ class CommitGraph:
 
     def position(self, oid: Oid) -> int | None:
         """Return the position of a commit, or None if it is not in the graph (yet)."""
-        return self._position(oid, -1)
+        return self._position(oid, after=-1)
 
-    def _position(self, oid: Oid, behind: int) -> int | None:
-        """Return the position of a commit, searching only after the position `behind`."""
+    def _position(self, oid: Oid, after: int) -> int | None:
+        """Return the position of a commit, searching only after the position `after`."""
         if self._index is None:
-            if len(self._data) > _FEW and self._searched <= _SEARCHES * len(self._data):
-                return self._search(oid, behind)
+            # Most commands look up only a few commits, which is cheaper than indexing all of them.
+            is_large = len(self._data) > _FEW
+            has_searched_much = self._searched > _SEARCHES * len(self._data)
+            if is_large and not has_searched_much:
+                return self._search(oid, after)
             self._index = record.positions_of_commits(self._data)
         return self._index.get(oid)
 
@@ -177,14 +180,15 @@ class CommitGraph:
     def _is_new(
         self, oid: Oid, new: Mapping[Oid, CommitFacts], facts: Mapping[Oid, CommitFacts]
     ) -> bool:
-        """Return whether the graph lacks a commit. If its parents are known, search behind them."""
-        behind = -1
-        for parent in facts[oid].parents if oid in facts else ():
+        """Return whether the graph lacks a commit. If its parents are known, search after them."""
+        after = -1
+        parents = facts[oid].parents if oid in facts else ()
+        for parent in parents:
             position = None if parent in new else self.position(parent)
             if position is None:
                 return True  # the graph has no commit without its parents
-            behind = max(behind, position)
-        return self._position(oid, behind) is None
+            after = max(after, position)
+        return self._position(oid, after) is None
 
     def _lines_of(self, new: Mapping[Oid, CommitFacts]) -> tuple[list[bytes], dict[bytes, int]]:
         """Return lines without checksums for new commits, parents first, and their positions."""
@@ -192,14 +196,18 @@ class CommitGraph:
         positions: dict[bytes, int] = {}
         generations: dict[int, int] = {}
         for oid, facts in new.items():
-            named = facts.parents
-            parents = [positions[each] if each in new else self.ensure(each) for each in named]
-            above = [
-                generations.get(each) or record.generation_at(self._data, each) for each in parents
+            parents = [
+                positions[parent] if parent in new else self.ensure(parent)
+                for parent in facts.parents
             ]
-            generation = 1 + max(above, default=0)
+            parent_generations = [
+                generations.get(parent) or record.generation_at(self._data, parent)
+                for parent in parents
+            ]
+            generation = 1 + max(parent_generations, default=0)
             lines += record.lines_of_commit(oid, facts, parents=parents, generation=generation)
-            positions[oid] = position = len(self) + len(lines) - 1
+            position = len(self) + len(lines) - 1
+            positions[oid] = position
             generations[position] = generation
         return lines, positions
 
@@ -231,11 +239,13 @@ class CommitGraph:
 
     # -- from oid to position --------------------------------------------------------------------
 
-    def _search(self, oid: Oid, behind: int) -> int | None:
+    def _search(self, oid: Oid, after: int) -> int | None:
         """Search the file from its end, where the newest commits are."""
-        begin, end = LINE * (behind + 2), len(self._data)
-        found = self._data.rfind(oid, begin, end)
-        while found >= 0 and not record.is_commit_from(self._data, found):
-            found = self._data.rfind(oid, begin, found + len(oid) - 1)
-        self._searched += end - max(found, begin)
-        return found // LINE - 1 if found >= 0 else None
+        begin = LINE * (after + 2)  # The header comes before position 0.
+        end = len(self._data)
+        offset = self._data.rfind(oid, begin, end)
+        # The same bytes may occur in other fields, so check that they start the line of a commit.
+        while offset >= 0 and not record.is_commit_from(self._data, offset):
+            offset = self._data.rfind(oid, begin, offset + len(oid) - 1)
+        self._searched += end - max(offset, begin)
+        return offset // LINE - 1 if offset >= 0 else None

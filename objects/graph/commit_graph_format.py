@@ -9,6 +9,7 @@ Only this module knows the layout; `commit_graph` gives the lines their meaning.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from math import ceil
 from struct import Struct
 from typing import TypeAlias
 from zlib import crc32
@@ -85,9 +86,9 @@ def lines_of_commit(
         raise ValueError(f"the parents {parents} do not fit in the commit graph")
     lines = []
     for start in range(2, len(parents), _PER_LINE):
-        some = parents[start : start + _PER_LINE]
-        padding = [_NO_PARENT] * (_PER_LINE - len(some))
-        lines.append(_MORE.pack(*some, *padding, _FURTHER | len(some)))
+        in_line = parents[start : start + _PER_LINE]
+        padding = [_NO_PARENT] * (_PER_LINE - len(in_line))
+        lines.append(_MORE.pack(*in_line, *padding, _FURTHER | len(in_line)))
     first, second = (*parents, _NO_PARENT, _NO_PARENT)[:2]
     number = len(parents) | (_AUTOMATIC if facts.is_automatic else 0)
     lines.append(_COMMIT.pack(oid, facts.tree, *facts.clock, generation, first, second, number))
@@ -122,14 +123,15 @@ def valid_length(data: Data) -> int:
     view = memoryview(data)
     if _has_checksum(view, end, crc32(view[: end - _CHECKSUM.size])):
         return end
-    good = running = 0
-    while good < end:
-        running = crc32(view[good : good + _BODY], running)
-        if not _has_checksum(view, good + LINE, running):
+    valid = 0
+    crc = 0
+    while valid < end:
+        crc = crc32(view[valid : valid + _BODY], crc)
+        if not _has_checksum(view, valid + LINE, crc):
             break
-        running = crc32(view[good + _BODY : good + LINE], running)
-        good += LINE
-    return good
+        crc = crc32(view[valid + _BODY : valid + LINE], crc)
+        valid += LINE
+    return valid
 
 
 def _has_checksum(data: memoryview, end: int, crc: int) -> bool:
@@ -207,7 +209,7 @@ def parents_in(data: Data) -> Callable[[int], tuple[int, ...]]:
         first, second, count = _parents_from(data, _PARENTS_AT + position * LINE)
         if count == 1 and first < position:
             return (first,)
-        if count == 2 and first < position > second:
+        if count == 2 and first < position and second < position:
             return (first, second)
         return parents_at(data, position)
 
@@ -219,11 +221,11 @@ def _corrupt(what: str) -> Corrupt:
 
 
 def _further_parents(data: Data, position: int, count: int) -> tuple[int, ...]:
-    start = position - -(-count // _PER_LINE)
+    start = position - ceil(count / _PER_LINE)
     if start < 0:
         raise _corrupt("has impossible parents")
     parents: list[int] = []
     for line in range(start, position):
-        *some, used = _MORE.unpack_from(data, LINE + line * LINE)
-        parents += some[: used & _COUNT]
+        *in_line, used = _MORE.unpack_from(data, LINE + line * LINE)
+        parents += in_line[: used & _COUNT]
     return tuple(parents)

@@ -23,7 +23,8 @@ from typing import Any, TypeAlias
 
 ParentsOf: TypeAlias = Callable[[int], Sequence[int]]
 
-_WANTED, _HAD = 1, 2
+_WANTED = 1
+_HAD = 2
 
 
 def is_ancestor(parents_of: ParentsOf, ancestor: int, descendant: int) -> bool:
@@ -45,26 +46,28 @@ def heads(parents_of: ParentsOf, nodes: Iterable[int]) -> list[int]:
     """Return the nodes that are not ancestors of another one, sorted."""
     candidates = set(nodes)
     floor = min(candidates, default=0)
-    found: set[int] = set()
+    ancestors: set[int] = set()
     seen: set[int] = set()
     stack = [parent for node in candidates for parent in parents_of(node)]
-    while stack and len(found) < len(candidates) - 1:  # the last one must be a head
+    while stack and len(ancestors) < len(candidates) - 1:  # the last one must be a head
         node = stack.pop()
         if node < floor or node in seen:
             continue
         seen.add(node)
         if node in candidates:
-            found.add(node)
+            ancestors.add(node)
         stack.extend(parents_of(node))
-    return sorted(candidates - found)
+    return sorted(candidates - ancestors)
 
 
 def latest_first(
     parents_of: ParentsOf, rank: Callable[[int], tuple[Any, ...]], tips: Iterable[int]
 ) -> Iterator[int]:
-    """Yield the ancestors of the tips. The next one is the first by rank with a yielded child.
+    """Yield the tips and their ancestors, in the order of a log.
 
-    A rank ends in its node. `parents_of` is called for a node after it was yielded.
+    The candidates are the tips, and the parents of the nodes that were yielded. The one with the
+    smallest `rank` comes next. The last item of a rank must be the node itself. `parents_of` is
+    called for a node only after it was yielded.
     """
     seen = set(tips)
     heap = [rank(tip) for tip in seen]
@@ -138,20 +141,23 @@ def missing(parents_of: ParentsOf, *, wants: Collection[int], haves: Collection[
     colours = dict.fromkeys(wants, _WANTED) | dict.fromkeys(haves, _HAD)
     heap = [-node for node in colours]
     heapify(heap)
-    wanted = sum(colour == _WANTED for colour in colours.values())
+    wanted_count = list(colours.values()).count(_WANTED)
     result = []
-    while wanted:
+    while wanted_count:
         node = -heappop(heap)
         colour = colours.pop(node)
         if colour == _WANTED:
-            wanted -= 1
+            wanted_count -= 1
             result.append(node)
         for parent in parents_of(node):
-            old = colours.get(parent)
-            if old is None:
+            parent_colour = colours.get(parent)
+            if parent_colour is None:
                 heappush(heap, -parent)
-            if old != _HAD and old != colour:
                 colours[parent] = colour
-                wanted += 1 if colour == _WANTED else -1 if old == _WANTED else 0
+                if colour == _WANTED:
+                    wanted_count += 1
+            elif parent_colour == _WANTED and colour == _HAD:
+                colours[parent] = _HAD
+                wanted_count -= 1
     result.reverse()
     return result
