@@ -21,7 +21,7 @@ def check_type(name: str, value: object, *types: type) -> None:
     TypeError: message must be str, not bytes
     """
     if not isinstance(value, types):
-        wanted = " or ".join(each.__name__ for each in types).replace("NoneType", "None")
+        wanted = " or ".join(allowed.__name__ for allowed in types).replace("NoneType", "None")
         raise TypeError(f"{name} must be {wanted}, not {type(value).__name__}")
 
 
@@ -52,13 +52,13 @@ def check_choice(name: str, value: object, choices: Collection[object]) -> None:
 def path_bytes(name: str, path: FilePath) -> bytes:
     """Return a path as bytes."""
     try:
-        found = os.fspath(path)
+        raw = os.fspath(path)
     except TypeError:
         kind = type(path).__name__
         raise TypeError(f"{name} must be str, bytes or os.PathLike, not {kind}") from None
-    if isinstance(found, bytes):
-        return found
-    return found.encode(sys.getfilesystemencoding(), "surrogateescape")
+    if isinstance(raw, bytes):
+        return raw
+    return raw.encode(sys.getfilesystemencoding(), "surrogateescape")
 
 
 def path_str(path: bytes) -> str:
@@ -80,7 +80,8 @@ def check_several(name: str, values: Iterable[Item], *types: type) -> list[Item]
         raise TypeError(f"{name} must be a list, not one value: pass [{values!r}]")
     if not hasattr(values, "__iter__"):
         raise TypeError(f"{name} must be a list, not {type(values).__name__}")
-    found = list(values)
-    for value in found if types else ():
-        check_type(f"each of {name}", value, *types)
-    return found
+    as_list = list(values)
+    if types:
+        for value in as_list:
+            check_type(f"each of {name}", value, *types)
+    return as_list

@@ -34,12 +34,15 @@ _SHORT_NAMES = frozenset(("pyvcs", "git"))
 
 _PLAIN = bytes(code for code in range(32, 127) if code not in b"/\\") + b"\0"
 _PLAIN_LENGTH = 255
-_DOUBTFUL = (
-    *(b"\0", b".\0"),
+_RESERVED_AFTER_DOT = (
+    b"\0",  # the name `.`
+    b".\0",  # the name `..`
     *(b"%s%c" % (name.encode()[1:], end) for name in _OWN_FOLDERS for end in b"\0.: "),
 )
-# Names of common characters are valid, except some that start with a dot or look like a short name.
-# Nearly every root has a `.gitignore`.
+"""How a name that may be reserved continues after its first dot. NUL stands for its end.
+
+A dot alone must not cause the slow check, because nearly every root has a `.gitignore`.
+"""
 
 
 class TreeEntry(NamedTuple):
@@ -90,11 +93,11 @@ def is_own_folder(name: bytes) -> bool:
 
 
 def _is_own(part: str) -> bool:
-    seen = part.split(":", 1)[0].rstrip(". ")
-    if not seen.isascii():
+    windows_name = part.split(":", 1)[0].rstrip(". ")
+    if not windows_name.isascii():
         return False
-    stem, _, number = seen.lower().partition("~")
-    return (stem in _SHORT_NAMES and number.isdigit()) or seen.lower() in _OWN_FOLDERS
+    stem, _, number = windows_name.lower().partition("~")
+    return (stem in _SHORT_NAMES and number.isdigit()) or windows_name.lower() in _OWN_FOLDERS
 
 
 def check_name(name: bytes) -> None:
@@ -136,18 +139,18 @@ def are_plain(names: list[bytes]) -> bool:
     """
     joined = b"\0".join(names)
     lowered = joined.lower()
-    different = set(lowered.split(b"\0"))
+    distinct = set(lowered.split(b"\0"))
     return (
         joined.count(b"\0") == len(names) - 1
         and not joined.translate(None, _PLAIN)
-        and b"" not in different
-        and len(different) == len(names)
+        and b"" not in distinct
+        and len(distinct) == len(names)
         and len(max(names, key=len)) <= _PLAIN_LENGTH
-        and not _is_doubtful(b"\0" + lowered)
+        and not _may_be_reserved(b"\0" + lowered)
     )
 
 
-def _is_doubtful(names: bytes) -> bool:
+def _may_be_reserved(names: bytes) -> bool:
     """Return whether one of the names may be `.`, `..` or the folder of a version control system.
 
     The names are in lower case, each after a NUL.
@@ -155,7 +158,7 @@ def _is_doubtful(names: bytes) -> bool:
     if b"~" in names and (b"\0git~" in names or b"\0pyvcs~" in names):
         return True
     hidden = names.split(b"\0.")[1:]
-    return any((name + b"\0").startswith(_DOUBTFUL) for name in hidden)
+    return any((name + b"\0").startswith(_RESERVED_AFTER_DOT) for name in hidden)
 
 
 def check_path(path: bytes) -> None:
@@ -197,16 +200,17 @@ class Tree:
     entries: tuple[TreeEntry, ...] = ()
 
     def __post_init__(self) -> None:
-        names = [entry[0] for entry in self.entries]
+        names = [entry.name for entry in self.entries]
         check_names(names)
         if any(map(ge, names, islice(names, 1, None))):
             self._raise_unsorted()
 
     def _raise_unsorted(self) -> None:
-        for one, other in pairwise(self.entries):
-            if one.name >= other.name:
+        for first, second in pairwise(self.entries):
+            if first.name >= second.name:
                 raise InvalidObject(
-                    f"tree entries {display(one.name)} and {display(other.name)} are not in order"
+                    f"tree entries {display(first.name)} and {display(second.name)} are not in"
+                    " order"
                 )
 
     @classmethod
@@ -216,9 +220,10 @@ class Tree:
 
     def get(self, name: bytes) -> TreeEntry | None:
         """Return the entry with this name, or None."""
-        at = bisect_left(self.entries, name, key=itemgetter(0))
-        found = self.entries[at : at + 1]
-        return found[0] if found and found[0].name == name else None
+        index = bisect_left(self.entries, name, key=itemgetter(0))
+        if index < len(self.entries) and self.entries[index].name == name:
+            return self.entries[index]
+        return None
 
     def __iter__(self) -> Iterator[TreeEntry]:
         return iter(self.entries)

@@ -142,7 +142,7 @@ class DirectoryBackend:
                 for piece in data:
                     write_all(descriptor, piece)
             except OSError as error:
-                raise _at(path, error) from None
+                raise _with_path(path, error) from None
             end = at + sum(map(len, data))
             if size > end:
                 file.truncate(end)
@@ -169,7 +169,8 @@ class DirectoryBackend:
             for name in os.listdir(self.root):
                 if name.startswith("tmp-"):
                     with suppress(NoLocks), unless_in_use():
-                        removed += _removed_if_left_behind(os.path.join(self.root, name))
+                        if _remove_if_abandoned(os.path.join(self.root, name)):
+                            removed += 1
         return removed
 
     def new_file(self) -> tuple[str, int]:
@@ -178,12 +179,14 @@ class DirectoryBackend:
         while True:
             path = os.path.join(self.root, f"tmp-{os.urandom(8).hex()}")
             descriptor = os.open(path, _NEW_FILE, 0o666)
-            # Between these two lines, `sweep` may remove the file, because it is not locked yet.
-            with suppress(NoLocks):
-                if not (try_lock(descriptor) and os.fstat(descriptor).st_nlink):
-                    os.close(descriptor)
-                    continue
-            return path, descriptor
+            try:
+                # Until the file is locked, `sweep` may take it for abandoned, and remove it.
+                is_ours = try_lock(descriptor) and os.fstat(descriptor).st_nlink > 0
+            except NoLocks:
+                is_ours = True  # Without locks, `sweep` leaves all files alone.
+            if is_ours:
+                return path, descriptor
+            os.close(descriptor)
 
     def publish_file(self, file: str, key: str) -> None:
         """Give a flushed file its key. If the key exists, its file may be damaged: replace it."""
@@ -259,7 +262,7 @@ class _DirectoryWriter:
         try:
             return self._file.write(data)
         except OSError as error:
-            raise _at(self._path, error) from None
+            raise _with_path(self._path, error) from None
 
     def read_back(self, start: int, length: int) -> bytes:
         self._file.seek(start)
@@ -290,17 +293,17 @@ class _DirectoryWriter:
             self._file.flush()
             self._backend.flush(self._file.fileno())
         except OSError as error:
-            raise _at(self._path, error) from None
+            raise _with_path(self._path, error) from None
         _close_for_windows(self._file)
 
 
-def _at(path: str, error: OSError) -> OSError:
+def _with_path(path: str, error: OSError) -> OSError:
     """Add the path to an error, because errors of open files don't contain it."""
     error.filename = path
     return error
 
 
-def _removed_if_left_behind(path: str) -> bool:
+def _remove_if_abandoned(path: str) -> bool:
     """Remove a file unless a process is writing it; return whether it was removed.
 
     Checkouts leave symlinks and directories, too. They hold the same lock as `gc`.

@@ -25,7 +25,8 @@ else:
 WAIT_SECONDS = 10.0
 """Seconds to wait for another process."""
 
-_FIRST_PAUSE, _MAX_PAUSE = 0.001, 0.1
+_FIRST_PAUSE = 0.001
+_MAX_PAUSE = 0.1
 _FAR_BEYOND = 1 << 40  # Windows can't read or write locked bytes, so lock one that doesn't exist
 _UNSUPPORTED = (errno.ENOLCK, errno.ENOSYS, errno.ENOTSUP, errno.EOPNOTSUPP, errno.EINVAL)
 

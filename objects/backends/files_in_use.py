@@ -19,7 +19,8 @@ _T = TypeVar("_T")
 CAN_MAP = os.name != "nt"
 """Whether a file can be removed or replaced while a process has mapped it."""
 
-_RETRIES, _PAUSE = 500, 0.002  # often, to get between two reads of a busy server
+_RETRIES = 500
+_PAUSE = 0.002  # often, to get between two reads of a busy server
 _SHARING_VIOLATION = 32
 
 

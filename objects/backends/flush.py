@@ -34,12 +34,14 @@ def flush_paths(paths: Collection[bytes]) -> None:
     """Flush files and folders. Symlinks are skipped, and so are folders on Windows, which can't."""
     by_disk: dict[int, list[bytes]] = {}
     for path in paths:
-        if not (os.path.islink(path) or (os.name == "nt" and os.path.isdir(path))):
+        is_windows_folder = os.name == "nt" and os.path.isdir(path)
+        if not is_windows_folder and not os.path.islink(path):
             by_disk.setdefault(os.stat(path).st_dev, []).append(path)
     for *others, last in by_disk.values():
         descriptor = _open(last)
         try:
-            if len(others) < MAX_SINGLE or not _flush_disk(descriptor):
+            is_disk_flushed = len(others) >= MAX_SINGLE and _flush_disk(descriptor)
+            if not is_disk_flushed:
                 for path in others:
                     _send_to_drive(path)
                 flush_file(descriptor)  # this empties the cache of the drive, for all of them
