@@ -35,8 +35,6 @@ def test_a_stranger_commits_merges_and_syncs(tmp_path: Path) -> None:
     for name in IDENTITY:
         del stranger.environ[name]
     check(section("Commit, merge and sync"), stranger)
-    stranger.run("-C", "cafe", "resolve", "prices.json", "--theirs")
-    stranger.run("-C", "cafe", "commit", "-m", "The kitchen is right")
     stranger.run("-C", "kitchen", "sync")
     assert '"soup": 7' in stranger.read("kitchen/prices.json")
     assert stranger.read("kitchen/prices.json") == stranger.read("cafe/prices.json")
