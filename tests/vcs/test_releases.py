@@ -67,7 +67,9 @@ def test_a_repository_has_blocks_of_every_encoding(repository: Replica) -> None:
 
 
 def test_work_goes_on_in_a_repository(repository: Replica, tmp_path: Path) -> None:
-    commit_changes(repository, "resolved", {"data.json": b'{"v": 4}\n'}, author=ADA)
+    deleted = {conflict.file.decode(): None for conflict in conflicts(repository, "main")}
+    answer = {"data.json": b'{"v": 4}\n', **deleted}
+    commit_changes(repository, "resolved", answer, author=ADA)
     assert not conflicts(repository, "main")
     cloned = clone(tmp_path / "copy", tmp_path / "clone")
     assert tip(cloned) == tip(repository)
