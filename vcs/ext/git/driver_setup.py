@@ -130,32 +130,45 @@ def install_merge_driver(
     git = _repository(folder, is_global=is_global)
     files = _attributes_files(git, folder, is_global=is_global)
     scope = "--global" if is_global else "--local"
-    driver, had_diff = _setting(git, _DRIVER_KEY, scope), bool(_setting(git, _DIFF_KEY, scope))
-    request = shlex.join(["--private"] * is_private + [*patterns])
-    is_again = bool(driver) and request in ("", _setting(git, _LAST_REQUEST, scope))
-    path = files[-1] if is_private else files[0]
-    if is_again and not request:
-        path = next((place for place in files if _split_block(_read(place))[0]), path)
-    is_shared = os.path.basename(path) == ATTRIBUTES and not is_global
-    diff = had_diff if diff is None else diff
-    if not (is_again and is_shared and (had_diff or not diff)):
-        usual = partial(_usual_patterns, folder) if is_shared else lambda: KNOWN_PATTERNS
-        _write_block(path, patterns, usual, diff=diff)
-    for other in () if is_again else files:
-        if other != path:
-            _remove_block(other)
+
+    old_driver = _setting(git, _DRIVER_KEY, scope)
+    had_diff = bool(_setting(git, _DIFF_KEY, scope))
+    if diff is None:
+        diff = had_diff
     if only_conflicts is None:
-        only_conflicts = driver.startswith(_GIT_FIRST)
+        only_conflicts = old_driver.startswith(_GIT_FIRST)
+
+    # Git's configuration records the last request, so that we recognize a repetition.
+    request = shlex.join(["--private", *patterns] if is_private else patterns)
+    is_repeated = bool(old_driver) and request in ("", _setting(git, _LAST_REQUEST, scope))
+    path = files[-1] if is_private else files[0]
+    if is_repeated and not request:
+        path = next((file for file in files if _our_lines(file)), path)
+
+    is_in_worktree = os.path.basename(path) == ATTRIBUTES and not is_global
+    turns_diff_on = diff and not had_diff
+    if not is_in_worktree:
+        _write_block(path, patterns, lambda: KNOWN_PATTERNS, diff=diff)
+    elif turns_diff_on or not is_repeated:
+        _write_block(path, patterns, partial(_usual_patterns, folder), diff=diff)
+    if not is_repeated:
+        for file in files:
+            if file != path:
+                _remove_block(file)
+
     _configure(git, scope, only_conflicts=only_conflicts, diff=diff)
     if request:
         git.run("config", scope, "--", _LAST_REQUEST, request)
-    accepted, lines = _accept_changelogs(git, scope), _split_block(_read(path))[0]
-    found = tuple(map(_pattern, lines))
+    accepted = _accept_changelogs(git, scope)
+
+    lines = _our_lines(path)
+    installed = tuple(_pattern(line) for line in lines)
     if is_global:
-        return Installed(path, found, accepted)
-    overridden = (name for name, merge in _drivers(folder, found).items() if merge != NAME)
-    to_commit = is_shared and bool(lines) and _committed(path) != lines
-    return Installed(path, found, accepted, tuple(map(os.fsdecode, overridden)), to_commit)
+        return Installed(path, installed, accepted)
+    drivers = _drivers(folder, installed)
+    overridden = tuple(os.fsdecode(name) for name, driver in drivers.items() if driver != NAME)
+    to_commit = is_in_worktree and bool(lines) and _committed_lines(path) != lines
+    return Installed(path, installed, accepted, overridden, to_commit)
 
 
 def merge_driver_status(folder: str) -> DriverStatus:
@@ -167,8 +180,8 @@ def merge_driver_status(folder: str) -> DriverStatus:
         raise NotARepository(f"{folder!r} is not a git repository", hint="run this inside of one")
     git = _repository(folder, is_global=False)
     driver = _setting(git, _DRIVER_KEY)
-    found = _PYTHON.match(driver.removeprefix(_GIT_FIRST).replace("%%", "%"))
-    python = shlex.split(found[0])[0] if found else None
+    first_word = _PYTHON.match(driver.removeprefix(_GIT_FIRST).replace("%%", "%"))
+    python = shlex.split(first_word[0])[0] if first_word else None
     drivers = _drivers(folder, ["*"])
     others = (name for name, merge in drivers.items() if merge != NAME)
     return DriverStatus(
@@ -197,31 +210,33 @@ def uninstall_merge_driver(folder: str, *, is_global: bool = False) -> bool:
     """
     git = _repository(folder, is_global=is_global)
     files = _attributes_files(git, folder, is_global=is_global)
-    stays = [_remove_block(path) for path in files]
+    has_committed_patterns = [_remove_block(path) for path in files]
     scope = "--global" if is_global else "--local"
-    if git.attempt("config", scope, _HAS_SET_ACCEPT)[0] == 0:
+    if git.attempt("config", scope, _HAS_SET_ACCEPT).code == 0:
         git.attempt("config", scope, "--unset-all", SETTING, "^changelog$")
     for section in ("merge", "diff"):
         git.attempt("config", scope, "--remove-section", f"{section}.{NAME}")  # it may be missing
-    return any(stays)
+    return any(has_committed_patterns)
 
 
 def _repository(folder: str, *, is_global: bool) -> GitRepository:
     """Return the repository that contains a folder, whatever its hash algorithm is."""
-    found = find_in_git(folder, "--absolute-git-dir")
-    if found is None and not is_global:
+    git_folder = find_in_git(folder, "--absolute-git-dir")
+    if git_folder is None and not is_global:
         raise NotARepository(f"{folder!r} is not a git repository", hint="use --global for all")
-    return GitRepository(found or folder, is_named=found is not None)
+    return GitRepository(git_folder or folder, is_named=git_folder is not None)
 
 
 def _setting(git: GitRepository, key: str, *scope: str) -> str:
     """Return the value of a key in git's configuration, or ""."""
-    return os.fsdecode(git.attempt("config", *scope, "--get", key)[1]).removesuffix("\n")
+    return os.fsdecode(git.attempt("config", *scope, "--get", key).output).removesuffix("\n")
 
 
 def _configure(git: GitRepository, scope: str, *, only_conflicts: bool, diff: bool) -> None:
     pyvcs = shlex.join([sys.executable, *_RUN])
-    command = f"{_GIT_FIRST * only_conflicts}{pyvcs.replace('%', '%%')} {_DRIVER}"
+    command = f"{pyvcs.replace('%', '%%')} {_DRIVER}"
+    if only_conflicts:
+        command = _GIT_FIRST + command
     git.run("config", scope, f"merge.{NAME}.name", "pyvcs: JSON by its values")
     git.run("config", scope, _DRIVER_KEY, command)
     git.run("config", scope, f"merge.{NAME}.recursive", "text")
@@ -233,9 +248,10 @@ def _configure(git: GitRepository, scope: str, *, only_conflicts: bool, diff: bo
 
 def _accept_changelogs(git: GitRepository, scope: str) -> str:
     """Set `merge.accept`, unless it is set already. Returns its values."""
-    code, found, _ = git.attempt("config", *[scope] * (scope == "--global"), "--get-all", SETTING)
-    if code == 0:
-        return os.fsdecode(found)
+    options = [scope] if scope == "--global" else []  # A repository inherits the global value.
+    current = git.attempt("config", *options, "--get-all", SETTING)
+    if current.code == 0:
+        return os.fsdecode(current.output)
     git.run("config", scope, SETTING, "changelog")
     git.run("config", scope, _HAS_SET_ACCEPT, "true")
     return "changelog"
@@ -248,12 +264,14 @@ def _attributes_files(git: GitRepository, folder: str, *, is_global: bool) -> li
     .git/info/attributes.
     """
     if is_global:
-        _, found, _ = git.attempt("config", "--global", "--path", "core.attributesFile")
+        _, configured, _ = git.attempt("config", "--global", "--path", "core.attributesFile")
         home = os.environ.get("XDG_CONFIG_HOME") or os.path.expanduser("~/.config")
-        return [os.fsdecode(found.removesuffix(b"\n")) or os.path.join(home, "git", "attributes")]
+        return [
+            os.fsdecode(configured.removesuffix(b"\n")) or os.path.join(home, "git", "attributes")
+        ]
     top = git_worktree(folder)
-    shared = [] if top is None else [os.path.join(top, ATTRIBUTES)]
-    return [*shared, git.file("info/attributes")]
+    in_worktree = [] if top is None else [os.path.join(top, ATTRIBUTES)]
+    return [*in_worktree, git.file("info/attributes")]
 
 
 def _drivers(folder: str, patterns: Sequence[str]) -> dict[bytes, str]:
@@ -264,14 +282,19 @@ def _drivers(folder: str, patterns: Sequence[str]) -> dict[bytes, str]:
     git = GitRepository(top)
     names = git.run("ls-files", "-z", "--", *map(_pathspec, patterns))
     words = git.run("check-attr", "-z", "--stdin", "merge", stdin=names).split(b"\0")
-    return dict(zip(words[0::3], map(os.fsdecode, words[2::3]), strict=False))
+    paths, values = words[0::3], words[2::3]  # Git prints path, attribute and value for each file.
+    return {path: os.fsdecode(value) for path, value in zip(paths, values, strict=False)}
 
 
 def _usual_patterns(folder: str) -> list[str]:
     """Return the common patterns, and those that the other documents of a project need."""
     names = {os.fsdecode(path).rpartition("/")[2] for path in _drivers(folder, KNOWN_PATTERNS)}
-    rare = [name for name in names if not any(fnmatchcase(name, x) for x in COMMON_PATTERNS)]
-    needed = (each for each in KNOWN_PATTERNS if any(fnmatchcase(name, each) for name in rare))
+    rare = [
+        name for name in names if not any(fnmatchcase(name, common) for common in COMMON_PATTERNS)
+    ]
+    needed = (
+        pattern for pattern in KNOWN_PATTERNS if any(fnmatchcase(name, pattern) for name in rare)
+    )
     return [*COMMON_PATTERNS, *needed]
 
 
@@ -279,12 +302,15 @@ def _write_block(
     path: str, patterns: Sequence[str], usual: Callable[[], Sequence[str]], *, diff: bool
 ) -> None:
     """Put patterns into a file: these, or else those that it has, or else the usual ones."""
-    old, kept = _split_block(_read(path))
-    with_diff = diff or any(line.endswith(_DIFF) for line in old)  # colleagues may use it
-    wanted = patterns or [*map(_pattern, old)] or usual()
-    lines = [_line(pattern) + _DIFF * with_diff for pattern in wanted]
-    if lines != old:
-        _write(path, _joined(lines, kept))
+    old_lines, rest = _split_block(_read(path))
+    if not patterns:
+        patterns = [_pattern(line) for line in old_lines] or usual()
+    lines = [_line(pattern) for pattern in patterns]
+    had_diff = any(line.endswith(_DIFF) for line in old_lines)
+    if diff or had_diff:  # The attribute is never removed, because colleagues may use it.
+        lines = [line + _DIFF for line in lines]
+    if lines != old_lines:
+        _write(path, _with_block(lines, rest))
 
 
 def _pathspec(pattern: str) -> str:
@@ -301,40 +327,48 @@ def _pattern(line: bytes) -> str:
     return os.fsdecode(line.removesuffix(_DIFF).removesuffix(_MERGE)).strip('"')
 
 
+def _our_lines(path: str) -> list[bytes]:
+    """Return the lines in our block of an attributes file, which may be missing."""
+    lines, _ = _split_block(_read(path))
+    return lines
+
+
 def _split_block(content: bytes) -> tuple[list[bytes], bytes]:
     """Return our lines in a file, and the file without them."""
     ours: list[bytes] = []
-    kept: list[bytes] = []
+    rest: list[bytes] = []
     is_inside = False
     for line in content.splitlines(keepends=True):
         plain = line.rstrip(b"\r\n").removeprefix(_BOM)
         if plain == _BEGIN:
             is_inside = True
-            kept += [_BOM] * line.startswith(_BOM)
+            if line.startswith(_BOM):
+                rest.append(_BOM)
         elif is_inside and plain == _END:
             is_inside = False
         elif is_inside and plain.removesuffix(_DIFF).endswith(_MERGE):
             ours.append(plain)
         else:
-            kept.append(line)
-    return ours, b"".join(kept)
+            rest.append(line)
+    return ours, b"".join(rest)
 
 
-def _joined(lines: list[bytes], kept: bytes) -> bytes:
+def _with_block(lines: list[bytes], rest: bytes) -> bytes:
     """Return a file with our lines at the top."""
     if not lines:
-        return kept
-    mark, rest = (_BOM, kept[len(_BOM) :]) if kept.startswith(_BOM) else (b"", kept)
-    return mark + b"\n".join([_BEGIN, *lines, _END, b""]) + rest
+        return rest
+    bom = _BOM if rest.startswith(_BOM) else b""
+    block = b"\n".join([_BEGIN, *lines, _END, b""])
+    return bom + block + rest.removeprefix(bom)
 
 
 def _remove_block(path: str) -> bool:
     """Remove our patterns from a file, except committed ones. Returns whether there are any."""
     if not os.path.exists(path):
         return False
-    lines, kept = _split_block(_read(path))
-    committed = _committed(path)
-    content = _joined(committed, kept)
+    lines, rest = _split_block(_read(path))
+    committed = _committed_lines(path)
+    content = _with_block(committed, rest)
     if not content:
         os.unlink(path)
     elif lines != committed:
@@ -342,7 +376,7 @@ def _remove_block(path: str) -> bool:
     return bool(committed)
 
 
-def _committed(path: str) -> list[bytes]:
+def _committed_lines(path: str) -> list[bytes]:
     """Return our lines in the last commit of a file; [] outside a working tree."""
     folder, name = os.path.split(path)
     code, content, _ = GitRepository(folder).attempt("cat-file", "blob", f"HEAD:./{name}")

@@ -73,13 +73,13 @@ def import_from_git(
     The other arguments and the errors are those of `import_history`.
     Raises Refused if `path` is another folder that is not empty.
     """
-    place, folder = os.fsdecode(source), os.fsdecode(path)
-    with opened(place) as git:  # before creating a folder, in case the name is wrong
-        known = _existing(folder)
-        if known is not None:
-            known.progress = progress
-            return _import(known, git, branches, allow_unrelated=allow_unrelated)
-        with _created(folder, place) as replica:
+    address, folder = os.fsdecode(source), os.fsdecode(path)
+    with opened(address) as git:  # before creating a folder, in case the name is wrong
+        existing = _existing(folder)
+        if existing is not None:
+            existing.progress = progress
+            return _import(existing, git, branches, allow_unrelated=allow_unrelated)
+        with _created(folder, address) as replica:
             replica.progress = progress
             imported = import_git(replica, git, branches=branches, allow_unrelated=allow_unrelated)
             check_out_tip(replica)

@@ -33,6 +33,8 @@ from pyvcs.ext.git.git_trees import (
     add_to_cache,
     is_link,
     join_entries,
+    linked_commit,
+    overrides_inside,
 )
 from pyvcs.ext.git.run_git import GitReader, GitRepository
 from pyvcs.objects.commit import Commit, Tag
@@ -53,25 +55,25 @@ RAW_TAG = "git-tag"
 
 @contextmanager
 def exporting(
-    replica: Replica, target: GitRepository, there: Collection[Sha]
+    replica: Replica, target: GitRepository, in_git: Collection[Sha]
 ) -> Iterator[CommitExport]:
     """Yield an export to git. Git gets all objects at the end.
 
-    `there` are commits that git already has. The pack is collected on the disk of the target,
+    `in_git` are commits that git already has. The pack is collected on the disk of the target,
     because the one for temporary files is often small.
     """
     try:
         with TemporaryFile(dir=target.folder) as file, target.objects() as git:
             pack = PackStream(file)
-            run = CommitExport(replica, target, git, pack, there, GitIds(replica.store))
-            yield run
+            export = CommitExport(replica, target, git, pack, in_git, GitIds(replica.store))
+            yield export
             if pack.count:
                 pack.finish()
                 target.add_pack(pack, replica.progress)
     except OSError as error:
         error.filename = error.filename or target.folder  # errors of open files don't have a name
         raise
-    run.ids.save()
+    export.ids.save()
 
 
 @dataclass
@@ -82,7 +84,7 @@ class CommitExport:
     target: GitRepository
     git: GitReader
     pack: PackStream
-    there: Collection[Sha]
+    in_git: Collection[Sha]
     ids: GitIds
     shas: dict[Oid, Sha] = field(default_factory=dict)
     new: set[Oid] = field(default_factory=set)
@@ -91,36 +93,39 @@ class CommitExport:
     _trees: dict[tuple[Oid, tuple[TreeOverride, ...]], bytes] = field(default_factory=dict)
     _blobs: dict[Oid, bytes] = field(default_factory=dict)
     _pieces: dict[tuple[bytes, tuple[TreeOverride, ...]], Converted] = field(default_factory=dict)
-    _links: dict[Oid, tuple[TreeOverride, ...]] = field(default_factory=dict)
+    _submodules_by_commit: dict[Oid, tuple[TreeOverride, ...]] = field(default_factory=dict)
 
     def commit(self, oid: Oid) -> None:
         """Export a commit, unless git has it. Its parents must be exported already."""
         commit = self.replica.store.commit(oid)
-        original = sha_of(commit)
-        sha = original or self.ids.exported_as(oid)
-        self._links[oid] = self._submodules(commit)
-        if sha is None or sha not in self.there:
-            parents = [self.sha(parent) for parent in commit.parents]
-            overrides = tree_overrides(commit) or self._links[oid]
-            try:
-                tree = self._tree(commit.tree, overrides, self._tree_before(commit)).hex()
-            except RecursionError:
-                raise InvalidObject(
-                    f"the commit {oid} has folders that are nested more than {MAX_DEPTH} deep",
-                    hint="git can't get this commit, so export other branches: `--branch NAME`",
-                    python="git can't get this commit, so export other branches: `branches=[NAME]`",
-                ) from None
-            raw = to_git(commit, tree, parents, self._merged(commit))
-            sha = self.pack.add("commit", raw)
-            if original not in (None, sha):
+        original_sha = sha_of(commit)
+        sha = original_sha or self.ids.exported_as(oid)
+        self._submodules_by_commit[oid] = self._submodules(commit)
+        if sha is None or sha not in self.in_git:
+            sha = self._write_commit(oid, commit)
+            if original_sha is not None and sha != original_sha:
                 raise Corrupt(
-                    f"the commit {oid} came from git as {original}, but would now be {sha}",
+                    f"the commit {oid} came from git as {original_sha}, but would now be {sha}",
                     hint="run `pyvcs fsck`",
                 )
             self.new.add(oid)
         self.shas[oid] = sha
-        if original is None:
+        if original_sha is None:
             self.ids.add_exported(oid, sha)
+
+    def _write_commit(self, oid: Oid, commit: Commit) -> Sha:
+        """Add a commit to the pack, after its new trees and files, and return its hash."""
+        parents = [self.sha(parent) for parent in commit.parents]
+        overrides = tree_overrides(commit) or self._submodules_by_commit[oid]
+        try:
+            tree = self._tree(commit.tree, overrides, self._tree_before(commit)).hex()
+        except RecursionError:
+            raise InvalidObject(
+                f"the commit {oid} has folders that are nested more than {MAX_DEPTH} deep",
+                hint="git can't get this commit, so export other branches: `--branch NAME`",
+                python="git can't get this commit, so export other branches: `branches=[NAME]`",
+            ) from None
+        return self.pack.add("commit", to_git(commit, tree, parents, self._merged_parents(commit)))
 
     def sha(self, oid: Oid) -> Sha:
         """Return the git hash of an exported commit."""
@@ -129,11 +134,11 @@ class CommitExport:
             if known is not None:
                 self.shas[oid] = known
             else:  # the cache of hashes was lost
-                for each in self.replica.history.missing(wants=[oid], haves=()):
-                    self.commit(each)
+                for ancestor in self.replica.history.missing(wants=[oid], haves=()):
+                    self.commit(ancestor)
         return self.shas[oid]
 
-    def _in_both(self, oid: Oid) -> TreePair:
+    def _tree_pair(self, oid: Oid) -> TreePair:
         """Return the tree of a commit that git already had."""
         if oid not in self._pairs:
             commit = self.replica.store.commit(oid)
@@ -142,36 +147,36 @@ class CommitExport:
 
     def _tree_before(self, commit: Commit) -> TreePair | None:
         """Return the tree of the first parent, unless this export writes it."""
-        first = commit.parents[:1]
-        return self._in_both(first[0]) if first and first[0] not in self.new else None
+        if not commit.parents or commit.parents[0] in self.new:
+            return None
+        return self._tree_pair(commit.parents[0])
 
-    def _links_of(self, oid: Oid) -> tuple[TreeOverride, ...]:
+    def _known_submodules(self, oid: Oid) -> tuple[TreeOverride, ...]:
         """Return the submodules in a commit that git already has."""
-        if oid not in self._links:
-            self._links[oid] = _links_in(self._in_both(oid).overrides)
-        return self._links[oid]
+        if oid not in self._submodules_by_commit:
+            self._submodules_by_commit[oid] = _submodules_among(self._tree_pair(oid).overrides)
+        return self._submodules_by_commit[oid]
 
     def _submodules(self, commit: Commit) -> tuple[TreeOverride, ...]:
         """Return the submodules in a commit: those from git, or those of its parents."""
         if sha_of(commit) is not None:
-            return _links_in(tree_overrides(commit))
+            return _submodules_among(tree_overrides(commit))
         store = self.replica.store
-        links = {
-            overrides.path: overrides
-            for parent in commit.parents
-            for overrides in self._links_of(parent)
-        }
-        return tuple(
-            TreeOverride(path, GITLINK)
-            for path in sorted(links)
-            if (entry := entry_at(store, commit.tree, path)) is not None
-            and entry.mode is Mode.FILE
-            and is_link(real_content(store, entry.oid))
-        )
+        paths = {link.path for parent in commit.parents for link in self._known_submodules(parent)}
+        submodules = []
+        for path in sorted(paths):
+            entry = entry_at(store, commit.tree, path)
+            if entry is None or entry.mode is not Mode.FILE:
+                continue
+            if is_link(real_content(store, entry.oid)):
+                submodules.append(TreeOverride(path, GITLINK))
+        return tuple(submodules)
 
-    def _merged(self, commit: Commit) -> list[MergedParent]:
-        store = self.replica.store
-        return [MergedParent.of(store.commit(oid)) for oid in commit.parents if commit.is_canonical]
+    def _merged_parents(self, commit: Commit) -> list[MergedParent]:
+        """Return the parents of a canonical merge, and [] for any other commit."""
+        if not commit.is_canonical:
+            return []
+        return [MergedParent.of(self.replica.store.commit(oid)) for oid in commit.parents]
 
     def refs(self, refs: Mapping[str, Oid], haves: Collection[Oid] = ()) -> dict[str, Sha]:
         """Export the commits and tags that refs point to; return their hashes by the same names.
@@ -185,11 +190,11 @@ class CommitExport:
             try:
                 self.commit(oid)
             except ContentAbsent:
-                raise self._erased(oid) from None
+                raise self._erased_error(oid) from None
             self.replica.progress("exporting commits", number, len(missing))
         return {name: self.tag(oid) for name, oid in refs.items() if commits[name] is not None}
 
-    def _erased(self, oid: Oid) -> ContentAbsent:
+    def _erased_error(self, oid: Oid) -> ContentAbsent:
         store = self.replica.store
         files = files_of(store, store.commit(oid).tree)
         erased = (in_quotes(path) for path, (_, blob) in files if store.is_stub(blob))
@@ -226,13 +231,15 @@ class CommitExport:
         name: bytes = b"",
     ) -> bytes:
         """Export a tree with everything in it; return the 20 bytes of its hash."""
-        found = self._trees.get((oid, overrides))
-        if found is None:
-            body = self._body(oid, overrides, {} if before is None else self._shared(before))
-            found = self._trees[oid, overrides] = bytes.fromhex(self.pack.add("tree", body, name))
-        return found
+        sha = self._trees.get((oid, overrides))
+        if sha is None:
+            old_folders = {} if before is None else self._cache_entries(before)
+            body = self._body(oid, overrides, old_folders)
+            sha = bytes.fromhex(self.pack.add("tree", body, name))
+            self._trees[oid, overrides] = sha
+        return sha
 
-    def _shared(self, before: TreePair) -> dict[bytes, TreePair]:
+    def _cache_entries(self, before: TreePair) -> dict[bytes, TreePair]:
         """Cache the entries of a tree that git has; return its folders by name."""
         folders: dict[bytes, TreePair] = {}
         for entry, pair in before.entries(self.git, self.replica.store):
@@ -248,7 +255,7 @@ class CommitExport:
     ) -> bytes:
         """Return the bytes of a git tree, after exporting everything in it.
 
-        A nested folder takes three calls, so that Python can make those for MAX_DEPTH folders.
+        Each level of folders takes three stack frames. With more, MAX_DEPTH levels wouldn't fit.
         """
         pieces = []
         for raw in tree_pieces(self.replica.store.canonical(oid)):
@@ -256,12 +263,14 @@ class CommitExport:
             if piece is None:
                 piece = []
                 for row in entries_from(raw):
-                    there = self._entry(entry_of(row), overrides, before)
-                    piece.append((rank(there), b"%s %s\0%s" % there))
+                    git_row = self._entry(entry_of(row), overrides, before)
+                    piece.append((rank(git_row), b"%s %s\0%s" % git_row))
                 add_to_cache(self._pieces, (raw, overrides), piece, MAX_PIECES)
             pieces.append(piece)
-        original = next((each.raw for each in overrides if not each.path and each.raw), None)
-        return original or join_entries(pieces)
+        for override in overrides:
+            if override.raw and not override.path:  # Git's tree had its entries out of order.
+                return override.raw
+        return join_entries(pieces)
 
     def _entry(
         self,
@@ -269,30 +278,35 @@ class CommitExport:
         overrides: tuple[TreeOverride, ...],
         before: Mapping[bytes, TreePair],
     ) -> Row:
+        """Export a file or folder, and return its entry for the git tree."""
         name, mode, oid = entry
-        own = next((each for each in overrides if each.path == name and not each.raw), None)
-        git_mode = GIT_MODES[mode] if own is None or not own.mode else own.mode
-        git_name = name if own is None or not own.name else own.name
+        git_mode = GIT_MODES[mode]
+        git_name = name
+        for override in overrides:
+            if override.path == name and not override.raw:
+                git_mode = override.mode or git_mode
+                git_name = override.name or git_name
+                break
         if mode is Mode.TREE:
-            below = tuple(found for each in overrides if (found := each.inside(name)) is not None)
-            return git_mode, git_name, self._tree(oid, below, before.get(name), name)
-        if git_mode == GITLINK:
-            text = real_content(self.replica.store, oid)
-            return git_mode, git_name, bytes.fromhex(text[-41:-1].decode())
-        return git_mode, git_name, self._blob(oid, name)
+            sha = self._tree(oid, overrides_inside(overrides, name), before.get(name), name)
+        elif git_mode == GITLINK:
+            sha = bytes.fromhex(linked_commit(real_content(self.replica.store, oid)).decode())
+        else:
+            sha = self._blob(oid, name)
+        return git_mode, git_name, sha
 
     def _blob(self, oid: Oid, name: bytes) -> bytes:
-        found = self._blobs.get(oid)
-        if found is None:
+        """Export a file, unless that is done; return the 20 bytes of its hash."""
+        if oid not in self._blobs:
             store = self.replica.store
             check_has_content(store, oid)
             sha = self.pack.add_stream("blob", store.blob_size(oid), store.blob_stream(oid), name)
-            found = self._blobs[oid] = bytes.fromhex(sha)
-        return found
+            self._blobs[oid] = bytes.fromhex(sha)
+        return self._blobs[oid]
 
 
-def _links_in(overrides: Sequence[TreeOverride]) -> tuple[TreeOverride, ...]:
-    return tuple(each for each in overrides if each.mode == GITLINK)
+def _submodules_among(overrides: Sequence[TreeOverride]) -> tuple[TreeOverride, ...]:
+    return tuple(override for override in overrides if override.mode == GITLINK)
 
 
 def tag_to_git(tag: Tag, target: Sha) -> bytes:

@@ -39,26 +39,28 @@ def export_git(
     for name in branches:
         if name not in replica.refs.tips:
             raise NotFound(f"there is no branch {name!r}", hint="`pyvcs branch` lists them")
-    there = set(target.run("rev-list", "--all").decode().split())
+    in_git = set(target.run("rev-list", "--all").decode().split())
     refs = refs_for_git(replica.refs)
     if branches:
-        kept = {HEADS + name for name in branches}
-        refs = {name: oid for name, oid in refs.items() if name in kept or name.startswith(TAGS)}
+        selected = {HEADS + name for name in branches}
+        refs = {
+            name: oid for name, oid in refs.items() if name in selected or name.startswith(TAGS)
+        }
     notes = remove_clashes(refs, target.refs(HEADS, TAGS))
-    with exporting(replica, target, there) as run:
-        named = run.refs(refs)
-    _check_known(target, named, run)
-    target.ensure_head(f"{HEADS}{replica.refs.position.branch}", named)
-    _move_checked_out(target, named)
-    target.set_refs(named)
-    return Exported(len(run.new), named, tuple(notes))
+    with exporting(replica, target, in_git) as export:
+        shas = export.refs(refs)
+    _check_known(target, shas, export)
+    target.ensure_head(f"{HEADS}{replica.refs.position.branch}", shas)
+    _move_checked_out(target, shas)
+    target.set_refs(shas)
+    return Exported(len(export.new), shas, tuple(notes))
 
 
-def _check_known(target: GitRepository, named: dict[str, Sha], run: CommitExport) -> None:
+def _check_known(target: GitRepository, shas: dict[str, Sha], export: CommitExport) -> None:
     """Raise Refused if a branch to update has commits in git that were not imported."""
-    known = {*run.shas.values()}
+    known = set(export.shas.values())
     for name, sha in target.refs(HEADS).items():
-        if name not in named or sha in known or run.ids.find(sha):
+        if name not in shas or sha in known or export.ids.find(sha):
             continue
         raise Refused(
             f"{name.removeprefix(HEADS)} has commits in git that are not here: {sha[:12]}",
@@ -72,12 +74,12 @@ def refs_for_git(refs: Refs) -> dict[str, Oid]:
     Stashes and the branch of erasures stay out of git. Call `remove_clashes` with them afterwards.
     """
     tags = {TAGS + name: ref.oids[0] for name, ref in refs.tags.items() if len(ref.heads) == 1}
-    ours = {*refs.stashes, ERASED_BRANCH}
-    return {HEADS + name: oid for name, oid in refs.tips.items() if name not in ours} | tags
+    not_for_git = {*refs.stashes, ERASED_BRANCH}
+    return {HEADS + name: oid for name, oid in refs.tips.items() if name not in not_for_git} | tags
 
 
-def remove_clashes(wanted: dict[str, Oid], there: Iterable[str]) -> list[str]:
-    """Remove refs that git can't have next to those `there`; return a note for each.
+def remove_clashes(wanted: dict[str, Oid], in_git: Iterable[str]) -> list[str]:
+    """Remove refs that git can't have next to those `in_git`; return a note for each.
 
     >>> wanted = dict.fromkeys(["refs/heads/a", "refs/heads/a/b", "refs/heads/c"])
     >>> remove_clashes(wanted, ["refs/heads/a/b"])
@@ -85,13 +87,14 @@ def remove_clashes(wanted: dict[str, Oid], there: Iterable[str]) -> list[str]:
     >>> list(wanted)
     ['refs/heads/a/b', 'refs/heads/c']
     """
-    clashes = list(_clashes(wanted, set(there)))
+    clashes = list(_clashes(wanted, set(in_git)))
     for name in clashes:
         del wanted[name]
     return [f"git can't have {name} together with its other branches and tags" for name in clashes]
 
 
 def _clashes(wanted: Iterable[str], taken: set[str]) -> Iterator[str]:
+    """Yield the names that git can't add: a ref is a file there, so `a` and `a/b` clash."""
     folders = {folder for name in taken for folder in _folders(name)}
     for name in sorted(set(wanted) - taken):
         if name in folders or not taken.isdisjoint(_folders(name)):
@@ -111,9 +114,9 @@ def _move_checked_out(git: GitRepository, refs: Mapping[str, Sha]) -> None:
 
     Raises Refused if git can't do this without losing something.
     """
-    there = git.refs(HEADS)
+    in_git = git.refs(HEADS)
     for name, folder in _checked_out(git).items():
-        if name in refs and refs[name] != there.get(name):
+        if name in refs and refs[name] != in_git.get(name):
             worktree = GitRepository(folder)
             code, _, errors = worktree.attempt("merge", "--ff-only", "--quiet", refs[name])
             if code:
@@ -133,12 +136,12 @@ def _reason(errors: bytes) -> str:
 
 def _checked_out(git: GitRepository) -> dict[str, str]:
     """Return the folder of the working tree for each branch that is checked out."""
-    found: dict[str, str] = {}
+    folders_by_branch: dict[str, str] = {}
     folder = ""
     for line in git.run("worktree", "list", "--porcelain").splitlines():
         word, _, value = os.fsdecode(line).partition(" ")
         if word == "worktree":
             folder = value
         elif word == "branch":
-            found[value] = folder
-    return found
+            folders_by_branch[value] = folder
+    return folders_by_branch

@@ -42,7 +42,11 @@ NOBODY = Identity("pyvcs", "canonical-merge@pyvcs.invalid")
 
 _MAX_LINES = 20
 
-RAW, ENTRY, RAW_TREE = "git-commit", "git-entry", "git-tree"
+# The extra fields of an imported commit.
+RAW = "git-commit"
+ENTRY = "git-entry"
+RAW_TREE = "git-tree"
+
 HEADER = b"pyvcs"
 """The header of a git commit that was exported from one of ours."""
 
@@ -91,10 +95,11 @@ def _message_of_merge(changes: Sequence[MergedParent]) -> str:
     'Merge changes by Ada and Bob\n\n* more guests (Ada)\n* it is leek (Bob)\n'
     """
     names = [change.author.name or change.author.email for change in changes]
-    people = [*dict.fromkeys(names)]
+    people = list(dict.fromkeys(names))
     if len(people) > 3:
         people[2:] = [f"{len(people) - 2} others"]
-    who = " and ".join(filter(None, [", ".join(people[:-1]), people[-1]]))
+    all_but_last = ", ".join(people[:-1])
+    who = " and ".join(part for part in (all_but_last, people[-1]) if part)
     lines = [f"* {change.subject} ({name})" for change, name in zip(changes, names, strict=True)]
     if len(lines) > _MAX_LINES:
         lines[_MAX_LINES:] = [f"* and {len(lines) - _MAX_LINES} more"]
@@ -108,20 +113,20 @@ def to_ours(
     encoding = git.encoding
     author, authored = read_person(git.first(b"author"), encoding)
     committer, committed = read_person(git.first(b"committer"), encoding)
-    last = max(parents.values(), default=ZERO)
+    latest_clock = max(parents.values(), default=ZERO)
     commit = Commit(
         tree=tree.oid,
         parents=tuple(parents),
         message=message_of(git.message, encoding),
         authored=authored,
         committed=committed,
-        clock=tick(last, now_ms=1000 * committed.seconds),
+        clock=tick(latest_clock, now_ms=1000 * committed.seconds),
         author=author,
         committer=committer,
         extra=((SHA, sha.encode()), *map(_field, tree.overrides)),
     )
-    plain = _headers(commit, git.tree, [*dict.fromkeys(git.parents)])
-    if write_commit(plain, commit.message.encode()) == raw:
+    headers = _headers(commit, git.tree, list(dict.fromkeys(git.parents)))
+    if write_commit(headers, commit.message.encode()) == raw:
         return commit
     return replace(commit, extra=(*commit.extra, (RAW, raw)))
 
@@ -146,8 +151,8 @@ def to_git(
 
 def sha_of(commit: Commit) -> Sha | None:
     """Return the git hash of a commit, or None if it did not come from git."""
-    found = _extra_of(commit, SHA)
-    return None if found is None else found.decode("ascii", "replace")
+    sha = _extra_of(commit, SHA)
+    return None if sha is None else sha.decode("ascii", "replace")
 
 
 def _extra_of(commit: Commit, key: str) -> bytes | None:
@@ -157,16 +162,16 @@ def _extra_of(commit: Commit, key: str) -> bytes | None:
 
 def tree_overrides(commit: Commit) -> tuple[TreeOverride, ...]:
     """Return the parts of the git tree that our tree can't express."""
-    found: list[TreeOverride] = []
+    overrides: list[TreeOverride] = []
     for key, value in commit.extra:
         if key == ENTRY:
             mode, _, rest = value.partition(b" ")
             path, _, name = rest.partition(b"\0")
-            found.append(TreeOverride(path, mode, name))
+            overrides.append(TreeOverride(path, mode, name))
         elif key == RAW_TREE:
             path, _, body = value.partition(b"\0")
-            found.append(TreeOverride(path, raw=body))
-    return tuple(found)
+            overrides.append(TreeOverride(path, raw=body))
+    return tuple(overrides)
 
 
 def tree_in_both(git: GitRepository, reader: GitReader, sha: Sha, commit: Commit) -> TreePair:
@@ -185,12 +190,14 @@ def _submodules(git: GitRepository, sha: Sha) -> Iterator[TreeOverride]:
             yield TreeOverride(row.partition(b"\t")[2], GITLINK)
 
 
-def _field(overrides: TreeOverride) -> tuple[str, bytes]:
-    if overrides.raw:
-        return RAW_TREE, overrides.path + b"\0" + overrides.raw
-    return ENTRY, overrides.mode + b" " + overrides.path + (
-        b"\0" + overrides.name if overrides.name else b""
-    )
+def _field(override: TreeOverride) -> tuple[str, bytes]:
+    """Return the key and value of the extra field that `tree_overrides` reads back."""
+    if override.raw:
+        return RAW_TREE, override.path + b"\0" + override.raw
+    value = override.mode + b" " + override.path
+    if override.name:
+        value += b"\0" + override.name
+    return ENTRY, value
 
 
 def _headers(
@@ -222,16 +229,16 @@ def exported_commit(
         return None
     body = fields + b"\n\n" + (MESSAGE.encode() if merged else git.message)
     try:
-        value = codec.decode_canonical(codec.header(Kind.COMMIT, len(body)) + body)
+        commit = codec.decode_canonical(codec.header(Kind.COMMIT, len(body)) + body)
     except InvalidObject:  # another program uses this name for its header
         return None
-    assert isinstance(value, Commit)
-    if value.tree != tree.oid or value.parents != tuple(parents):
+    assert isinstance(commit, Commit)
+    if commit.tree != tree.oid or commit.parents != tuple(parents):
         return None
-    if value.legacy_conflicts:
+    if commit.legacy_conflicts:
         headers, separator, message = raw.partition(b"\n\n")
         raw = _LEGACY_HEADER.sub(b"", headers) + separator + message
-    return value if to_git(value, git.tree, git.parents, merged) == raw else None
+    return commit if to_git(commit, git.tree, git.parents, merged) == raw else None
 
 
 def is_canonical(git: GitCommit) -> bool:

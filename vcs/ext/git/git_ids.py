@@ -48,16 +48,16 @@ class GitIds:
 
     def find(self, digits: str) -> dict[str, Oid]:
         """Return the commits whose hashes begin with these lower-case hex digits, by hash."""
-        found: dict[str, Oid] = {}
-        for table in (*self._imported, self._exported[0]):
+        commits: dict[str, Oid] = {}
+        for table in (*self._imported, self._exported.by_sha):
             for row in table.starting_with(digits):
                 if self._store.has(oid := Oid(row[_SHA_BYTES:])):
-                    found[row[:_SHA_BYTES].hex()] = oid
-        return found
+                    commits[row[:_SHA_BYTES].hex()] = oid
+        return commits
 
     def exported_as(self, oid: Oid) -> str | None:
         """Return the hash of a commit that did not come from git, if it is known."""
-        saved = (row[OID_BYTES:].hex() for row in self._exported[1].starting_with(oid.hex()))
+        saved = (row[OID_BYTES:].hex() for row in self._exported.by_oid.starting_with(oid.hex()))
         return self._new.get(oid) or next(saved, None)
 
     def add_exported(self, oid: Oid, sha: str) -> None:
@@ -70,29 +70,30 @@ class GitIds:
 
     def save(self) -> None:
         """Save what `add_exported` has noted."""
-        if self._new:
-            pairs = [(bytes.fromhex(sha), oid) for oid, sha in self._new.items()]
-            by_sha, by_oid = self._exported
-            outdated = {row for oid in self._new for row in by_oid.starting_with(oid.hex())}
-            if outdated:
-                by_oid = by_oid.without_rows(outdated)
-                by_sha = by_sha.without_rows(
-                    {row[OID_BYTES:] + row[:OID_BYTES] for row in outdated}
-                )
-            by_sha = by_sha.with_rows(sha + oid for sha, oid in pairs)
-            by_oid = by_oid.with_rows(oid + sha for sha, oid in pairs)
-            overwrite(self._store.backend, NAMES_KEY, _with_checksum(by_sha.rows + by_oid.rows))
-            self._exported, self._new = (by_sha, by_oid), {}
+        if not self._new:
+            return
+        by_sha = self._exported.by_sha
+        by_oid = self._exported.by_oid
+        outdated = {row for oid in self._new for row in by_oid.starting_with(oid.hex())}
+        if outdated:
+            by_oid = by_oid.without_rows(outdated)
+            by_sha = by_sha.without_rows({row[OID_BYTES:] + row[:OID_BYTES] for row in outdated})
+        pairs = [(bytes.fromhex(sha), oid) for oid, sha in self._new.items()]
+        by_sha = by_sha.with_rows(sha + oid for sha, oid in pairs)
+        by_oid = by_oid.with_rows(oid + sha for sha, oid in pairs)
+        overwrite(self._store.backend, NAMES_KEY, _with_checksum(by_sha.rows + by_oid.rows))
+        self._exported = _ExportedIds(by_sha, by_oid)
+        self._new = {}
 
     @cached_property
     def _imported(self) -> list[_Table]:
         return index_packs(self._store)
 
     @cached_property
-    def _exported(self) -> tuple[_Table, _Table]:
-        """The same pairs twice: hash and oid, then oid and hash."""
+    def _exported(self) -> _ExportedIds:
         rows = _read(self._store.backend, NAMES_KEY) or b""
-        return _Table(rows[: len(rows) // 2]), _Table(rows[len(rows) // 2 :])
+        middle = len(rows) // 2
+        return _ExportedIds(by_sha=_Table(rows[:middle]), by_oid=_Table(rows[middle:]))
 
 
 def commit_by_git_id(store: ObjectStore, digits: str) -> Oid | None:
@@ -100,10 +101,12 @@ def commit_by_git_id(store: ObjectStore, digits: str) -> Oid | None:
 
     The core calls this through an entry point. Raises Ambiguous if several match.
     """
-    found = GitIds(store).find(digits)
-    if len(found) > 1:
-        raise Ambiguous(f"{digits} matches {len(found)} git commits: {', '.join(sorted(found))}")
-    return next(iter(found.values()), None)
+    commits = GitIds(store).find(digits)
+    if len(commits) > 1:
+        raise Ambiguous(
+            f"{digits} matches {len(commits)} git commits: {', '.join(sorted(commits))}"
+        )
+    return next(iter(commits.values()), None)
 
 
 @dataclass(frozen=True, slots=True)
@@ -140,6 +143,14 @@ class _Table:
         return self.rows[offset : offset + _ROW_BYTES]
 
 
+@dataclass(frozen=True, slots=True)
+class _ExportedIds:
+    """The same pairs twice: in rows that start with the hash, and rows that start with the oid."""
+
+    by_sha: _Table
+    by_oid: _Table
+
+
 def index_packs(store: ObjectStore) -> list[_Table]:
     """Return the table of each pack. Save those that were missing, and remove outdated ones."""
     backend, tables = store.backend, {}
@@ -152,20 +163,20 @@ def index_packs(store: ObjectStore) -> list[_Table]:
                 backend.append(key, _with_checksum(rows), at=0, durable=False)
         tables[key] = _Table(rows)
     with suppress(OSError):
-        for key in {*backend.keys(IDS_PREFIX)} - {*tables}:
+        for key in set(backend.keys(IDS_PREFIX)).difference(tables):
             backend.delete(key)
-    return [*tables.values()]
+    return list(tables.values())
 
 
 def _rows_of(store: ObjectStore, pack: PackReader) -> Iterator[bytes]:
     """Yield hash and oid of each imported commit in a pack. Each block is read once."""
     field = re.compile(rb"\n%s ([0-9a-f]{40})\n" % FIELD.encode())
-    commit = CODES[Kind.COMMIT]
-    found: list[tuple[int, bytes]] = []
+    commit_code = CODES[Kind.COMMIT]
+    commits: list[tuple[int, bytes]] = []
     for oids, places in pack.index.table():
         rows = zip(oids, places, strict=True)
-        found += [(place[0], oid) for oid, place in rows if place[3] == commit]
-    for _, oid in sorted(found):
+        commits += [(place[0], oid) for oid, place in rows if place[3] == commit_code]
+    for _, oid in sorted(commits):
         canonical = store.canonical(Oid(oid))
         if match := field.search(canonical, 0, canonical.find(b"\n\n") + 1):
             yield bytes.fromhex(match[1].decode()) + oid

@@ -14,7 +14,15 @@ from pyvcs.objects.partial_decode import PIECE_ENTRIES
 Sha: TypeAlias = str
 """The hash of a git object: 40 hex digits."""
 
-TREE, FILE, EXECUTABLE, SYMLINK, GITLINK = b"40000", b"100644", b"100755", b"120000", b"160000"
+# The modes in a git tree. A gitlink is a submodule.
+TREE = b"40000"
+FILE = b"100644"
+EXECUTABLE = b"100755"
+SYMLINK = b"120000"
+GITLINK = b"160000"
+
+_FIXED_ENTRY_BYTES = 22  # a space, a NUL and the hash
+_MAX_SECONDS = 1 << 61
 
 _ENTRY = re.compile(rb"([0-7]+) ([^\0]+)\0(.{20})", re.DOTALL)
 _PIECE = re.compile(rb"(?>[0-7]++ [^\0]++\0.{20}){1,%d}+" % PIECE_ENTRIES, re.DOTALL)
@@ -56,18 +64,19 @@ class GitCommit:
 
 def read_tree(body: bytes) -> list[Row]:
     """Return the entries of a tree. Raises InvalidObject if it is damaged."""
-    found: list[Row] = _ENTRY.findall(body)
-    if sum([len(mode) + len(name) for mode, name, _ in found]) + 22 * len(found) != len(body):
+    rows: list[Row] = _ENTRY.findall(body)
+    variable_bytes = sum([len(mode) + len(name) for mode, name, _ in rows])
+    if variable_bytes + _FIXED_ENTRY_BYTES * len(rows) != len(body):  # `findall` skipped something.
         raise _damaged_tree()
-    return found
+    return rows
 
 
 def git_tree_pieces(body: bytes) -> list[bytes]:
     """Cut a tree like `partial_decode.tree_pieces`. Raises InvalidObject if it is damaged."""
-    found: list[bytes] = _PIECE.findall(body)
-    if sum(map(len, found)) != len(body):
+    pieces: list[bytes] = _PIECE.findall(body)
+    if sum(map(len, pieces)) != len(body):
         raise _damaged_tree()
-    return found
+    return pieces
 
 
 def _damaged_tree() -> InvalidObject:
@@ -116,7 +125,7 @@ def read_person(value: bytes | None, encoding: str) -> tuple[Identity, Timestamp
     name, email, seconds, zone = match.groups()
     return (
         Identity(_plain(name, encoding), _plain(email, encoding)),
-        Timestamp(max(-(1 << 61), min(1 << 61, int(seconds))), _minutes(zone or b"+0000")),
+        Timestamp(max(-_MAX_SECONDS, min(_MAX_SECONDS, int(seconds))), _minutes(zone or b"+0000")),
     )
 
 

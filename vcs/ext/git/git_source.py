@@ -33,21 +33,26 @@ def _clone(source: str, folder: str) -> GitRepository:
             f"{source!r} is neither a folder nor a URL that git supports",
             hint="for example https://git.example/project.git",
         )
-    here = GitRepository(os.curdir, called=repr(folder))
+    here = GitRepository(os.curdir, label=repr(folder))
     here.run("clone", "--quiet", "--bare", "--", source, folder)
-    return GitRepository.at(folder, called=_without_login(source))
+    return GitRepository.at(folder, label=_without_login(source))
 
 
 def _is_url(source: str) -> bool:
-    host, found, path = source.partition(":")
-    is_like_scp = bool(found and path) and "/" not in host and not path.startswith("//")
-    return source.startswith(_TRANSPORTS) or (
-        is_like_scp and len(host) > 1 and not host.startswith("-") and "::" not in source
-    )
+    """Return whether `source` is a URL or `host:path`, which `git clone` can safely be given."""
+    if source.startswith(_TRANSPORTS):
+        return True
+    host, _, path = source.partition(":")
+    is_option = host.startswith("-")
+    starts_helper_program = "::" in source or path.startswith("//")
+    if is_option or starts_helper_program:
+        return False
+    is_host_name = "/" not in host and len(host) > 1  # One letter is a drive on Windows.
+    return is_host_name and bool(path)
 
 
 def _without_login(url: str) -> str:
     """Return a URL for messages. Its login may have a password."""
-    scheme, found, rest = url.partition("://")
+    scheme, separator, rest = url.partition("://")
     host, slash, path = rest.partition("/")
-    return scheme + found + host.rpartition("@")[2] + slash + path
+    return scheme + separator + host.rpartition("@")[2] + slash + path

@@ -52,7 +52,11 @@ Converted: TypeAlias = list[tuple[bytes, bytes]]
 
 @dataclass(frozen=True, slots=True)
 class TreeOverride:
-    """What git has at a path: its mode and name there, or the raw bytes of a whole tree."""
+    """What git has at a `path` of our tree, where a plain export would write something else.
+
+    That is either the `mode` and `name` of an entry (empty if ours is right), or the `raw` bytes
+    of a whole tree whose entries are out of order.
+    """
 
     path: bytes
     mode: bytes = b""
@@ -72,6 +76,12 @@ class TreeOverride:
         return replace(self, path=self.path[len(folder) + 1 :])
 
 
+def overrides_inside(overrides: Iterable[TreeOverride], folder: bytes) -> tuple[TreeOverride, ...]:
+    """Return the overrides in a folder, with their paths relative to it."""
+    relative = (override.inside(folder) for override in overrides)
+    return tuple(override for override in relative if override is not None)
+
+
 @dataclass(frozen=True, slots=True)
 class TreePair:
     """A git tree or file, by its 20 bytes, and our version of it with the overrides in it."""
@@ -88,12 +98,7 @@ class TreePair:
         for mode, name, sha in read_tree(git.read(self.sha.hex(), "tree")):
             entry = ours.get(name)
             if entry is not None and mode_from_git(mode) is entry.mode:
-                inside = tuple(
-                    each
-                    for overrides in self.overrides
-                    if (each := overrides.inside(name)) is not None
-                )
-                yield entry, TreePair(sha, entry.oid, inside)
+                yield entry, TreePair(sha, entry.oid, overrides_inside(self.overrides, name))
 
 
 class _Piece(NamedTuple):
@@ -121,15 +126,15 @@ class TreeImport:
 
         Entries that are also in the tree `before` are not read again.
         """
-        found = self._trees.get(sha)
-        if found is None:
+        pair = self._trees.get(sha)
+        if pair is None:
             if depth >= MAX_DEPTH:
                 raise InvalidObject(f"a git tree is nested more than {MAX_DEPTH} folders deep")
-            found = self._tree(sha, depth, {} if before is None else self._shared(before))
-            add_to_cache(self._trees, sha, found, _MAX_CACHED)
-        return found
+            pair = self._tree(sha, depth, {} if before is None else self._cache_entries(before))
+            add_to_cache(self._trees, sha, pair, _MAX_CACHED)
+        return pair
 
-    def _shared(self, before: TreePair) -> dict[bytes, TreePair]:
+    def _cache_entries(self, before: TreePair) -> dict[bytes, TreePair]:
         """Cache the entries of a tree that was imported earlier; return its folders by name."""
         folders: dict[bytes, TreePair] = {}
         for entry, pair in before.entries(self._git, self._objects):
@@ -151,24 +156,27 @@ class TreeImport:
                 add_to_cache(self._pieces, raw, piece, MAX_PIECES)
             pieces.append(piece)
         if not self._is_regular(body, pieces):
+            # The replacement for a name depends on all other names, so convert them in one piece.
             rows = read_tree(body)
             pieces = [self._convert(rows, allowed_names(_names(rows)), depth, before)]
             if not are_in_order(rows):
                 pieces[0].overrides.append(TreeOverride(b"", raw=body))
         ours = join_entries([piece.entries for piece in pieces])
         oid = self._writer.put_canonical(Kind.TREE, codec.header(Kind.TREE, len(ours)) + ours)
-        return TreePair(sha, oid, tuple([each for piece in pieces for each in piece.overrides]))
+        return TreePair(
+            sha, oid, tuple([override for piece in pieces for override in piece.overrides])
+        )
 
     def _is_regular(self, body: bytes, pieces: Sequence[_Piece]) -> bool:
         """Return whether a git tree is in order, and ours can have all its names."""
         key = blake3(b"".join([piece.listing for piece in pieces])).digest()
-        found = self._regular.get(key)
-        if found is None:
+        is_regular = self._regular.get(key)
+        if is_regular is None:
             rows = read_tree(body)
             names = _names(rows)
-            found = are_in_order(rows) and (are_plain(names) or allowed_names(names) == names)
-            add_to_cache(self._regular, key, found, _MAX_CACHED)
-        return found
+            is_regular = are_in_order(rows) and (are_plain(names) or allowed_names(names) == names)
+            add_to_cache(self._regular, key, is_regular, _MAX_CACHED)
+        return is_regular
 
     def _convert(
         self,
@@ -180,20 +188,24 @@ class TreeImport:
         """Import some entries with everything in them, under these names."""
         entries: list[tuple[bytes, Mode, Oid]] = []
         overrides: list[TreeOverride] = []
-        for (mode, name, sha), own in zip(rows, names, strict=True):
-            kind = mode_from_git(mode)
-            if kind is Mode.TREE:
-                found = self.tree(sha, depth + 1, before.get(name))
-                entries.append((own, kind, found.oid))
-                overrides += [each.below(own) for each in found.overrides]
-            elif kind is None:
-                entries.append((own, Mode.FILE, self._writer.put(LINK_TEXT % sha.hex().encode())))
+        for (mode, name, sha), our_name in zip(rows, names, strict=True):
+            our_mode = mode_from_git(mode)
+            if our_mode is Mode.TREE:
+                folder = self.tree(sha, depth + 1, before.get(name))
+                entries.append((our_name, our_mode, folder.oid))
+                overrides += [override.below(our_name) for override in folder.overrides]
+            elif our_mode is None:  # a submodule
+                entries.append(
+                    (our_name, Mode.FILE, self._writer.put(LINK_TEXT % sha.hex().encode()))
+                )
             else:
-                entries.append((own, kind, self._blobs.get(sha) or self._blob(sha)))
-            if mode not in _USUAL_MODES or name != own:
-                overrides.append(TreeOverride(own, mode, name if name != own else b""))
+                entries.append((our_name, our_mode, self._blobs.get(sha) or self._blob(sha)))
+            if mode not in _USUAL_MODES or name != our_name:
+                overrides.append(TreeOverride(our_name, mode, name if name != our_name else b""))
         listing = b"".join([b"%s %s\0" % row[:2] for row in rows])
-        return _Piece(listing, [*zip(names, codec.encode_entries(entries), strict=True)], overrides)
+        return _Piece(
+            listing, list(zip(names, codec.encode_entries(entries), strict=True)), overrides
+        )
 
     def _blob(self, sha: bytes) -> Oid:
         """Import a file; return its oid. Large files are copied in pieces."""
@@ -201,11 +213,11 @@ class TreeImport:
         if kind != "blob":
             raise InvalidObject(f"git refers to {sha.hex()} as a file, but it is a {kind}")
         if size <= MAX_CHUNK:
-            found = self._writer.put(body.read(size))
+            oid = self._writer.put(body.read(size))
         else:
-            found = self._writer.put_stream(body, size)
-        add_to_cache(self._blobs, sha, found, _MAX_CACHED)
-        return found
+            oid = self._writer.put_stream(body, size)
+        add_to_cache(self._blobs, sha, oid, _MAX_CACHED)
+        return oid
 
 
 def _names(rows: Iterable[Row]) -> list[bytes]:
@@ -217,17 +229,22 @@ def join_entries(pieces: Iterable[Converted]) -> bytes:
     return b"".join(map(itemgetter(1), sorted(chain.from_iterable(pieces), key=itemgetter(0))))
 
 
+def linked_commit(text: bytes) -> bytes:
+    """Return the 40 hex digits in a file that stands for a submodule; see LINK_TEXT."""
+    return text[-41:-1]
+
+
 def is_link(text: bytes) -> bool:
     """Return whether the content of a file names the commit of a submodule."""
-    sha = text[-41:-1]
+    sha = linked_commit(text)
     return text == LINK_TEXT % sha and len(sha) == 40 and not sha.strip(b"0123456789abcdef")
 
 
-def add_to_cache(found: dict[_Key, _Value], key: _Key, value: _Value, limit: int) -> None:
+def add_to_cache(cache: dict[_Key, _Value], key: _Key, value: _Value, limit: int) -> None:
     """Add an entry to a cache. If it is full, clear it first."""
-    if len(found) >= limit:
-        found.clear()
-    found[key] = value
+    if len(cache) >= limit:
+        cache.clear()
+    cache[key] = value
 
 
 @lru_cache

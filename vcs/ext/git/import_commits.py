@@ -51,15 +51,15 @@ def importing(replica: Replica, source: GitRepository) -> Iterator[CommitImport]
     with source.objects() as git, StoreWriter(replica.store) as writer:
         trees = TreeImport(git, replica.store, writer)
         ids = GitIds(replica.store)
-        run = CommitImport(replica, source, git, writer, trees, ids)
+        importer = CommitImport(replica, source, git, writer, trees, ids)
         try:
-            yield run
+            yield importer
         except BaseException:
             if writer.is_open:
                 with suppress(OSError):  # disk full: the next import continues after the last pack
-                    run.publish()
+                    importer.publish()
             raise
-        run.publish()
+        importer.publish()
 
 
 @dataclass
@@ -75,12 +75,15 @@ class CommitImport:
     known: dict[Sha, Oid] = field(default_factory=dict)
     """The commits that were found or imported so far."""
     recent: dict[Oid, Clock] = field(default_factory=dict)
+    """The clocks of the commits in the unpublished pack, which the store can't read yet."""
     facts: dict[Oid, CommitFacts] = field(default_factory=dict)
+    """What the commit graph needs to know about these commits."""
     count: int = 0
+    """The number of new commits in the packs so far."""
     published: int = 0
     """The number of objects in the packs so far."""
 
-    def all(self, tips: Collection[Sha]) -> None:
+    def commits(self, tips: Collection[Sha]) -> None:
         """Import the new commits that these commits and tags reach."""
         order = self._new_commits(self.source.commits(tips, "--no-walk"))
         self.source.fetch_missing(order)
@@ -91,7 +94,8 @@ class CommitImport:
                 raise ObjectMissing(
                     f"{error.message}, but the commit {sha} needs it", hint=error.hint
                 ) from None
-            if self.writer.count >= min(max(self.published, _MIN_PACK_OBJECTS), _MAX_PACK_OBJECTS):
+            pack_limit = min(max(self.published, _MIN_PACK_OBJECTS), _MAX_PACK_OBJECTS)
+            if self.writer.count >= pack_limit:
                 self.publish()
             self.replica.progress("importing commits", number, len(order))
 
@@ -102,10 +106,10 @@ class CommitImport:
         """
         order: list[Sha] = []
         seen: set[Sha] = set()
-        waiting = [(sha, False) for sha in tips]
-        while waiting:
-            sha, is_entered = waiting.pop()
-            if is_entered:
+        stack = [(sha, False) for sha in tips]
+        while stack:
+            sha, are_parents_done = stack.pop()
+            if are_parents_done:
                 order.append(sha)
             elif sha not in seen and not self._is_known(sha):
                 seen.add(sha)
@@ -113,11 +117,12 @@ class CommitImport:
                 parents = read_commit(self.git.read(sha, "commit")).parents
                 if sha in self._shallow and not all(map(self._is_known, parents)):
                     raise Refused(
-                        f"{self.source.called} is a shallow clone,"
+                        f"{self.source.label} is a shallow clone,"
                         f" without the commits before {sha[:12]}",
                         hint="run `git fetch --unshallow` there",
                     )
-                waiting += [(sha, True), *((parent, False) for parent in reversed(parents))]
+                stack.append((sha, True))
+                stack.extend((parent, False) for parent in reversed(parents))
         return order
 
     @cached_property
@@ -149,7 +154,7 @@ class CommitImport:
         parents = [self.known[parent] for parent in git.parents]
         before = self._tree_before(git, parents)
         imported = self.trees.tree(bytes.fromhex(git.tree), before=before)
-        commit = exported_commit(raw, git, imported, parents, self._merged(git))
+        commit = exported_commit(raw, git, imported, parents, self._merged_parents(git))
         if commit is None:
             clocks = {oid: self._clock(oid) for oid in parents}
             commit = to_ours(sha, raw, git, imported, clocks)
@@ -167,7 +172,7 @@ class CommitImport:
         first = self.replica.store.commit(parents[0])
         return tree_in_both(self.source, self.git, git.parents[0], first)
 
-    def _merged(self, git: GitCommit) -> list[MergedParent]:
+    def _merged_parents(self, git: GitCommit) -> list[MergedParent]:
         """Return the parents of a canonical merge that was exported, otherwise []."""
         shas = git.parents if is_canonical(git) else ()
         return [MergedParent.of_git(read_commit(self.git.read(sha, "commit"))) for sha in shas]
@@ -177,17 +182,17 @@ class CommitImport:
 
         Their commits are imported already. This imports annotated tags.
         """
-        found: dict[str, Oid] = {}
+        targets: dict[str, Oid] = {}
         notes: list[str] = []
         for full_name, sha in refs.items():
             name = full_name.removeprefix(HEADS).removeprefix(TAGS)
             try:
                 check_ref_name(name)
-                found[full_name] = self.tag(sha)[0]
+                targets[full_name] = self.tag(sha)[0]
             except (InvalidObject, Usage) as error:
                 kind = "tag" if full_name.startswith(TAGS) else "branch"
                 notes.append(f"the {kind} {name!r} is skipped: {error.message}")
-        return found, notes
+        return targets, notes
 
     def _clock(self, oid: Oid) -> Clock:
         if oid in self.recent:
@@ -204,11 +209,11 @@ class CommitImport:
         if kind != "tag":
             raise InvalidObject(f"it is a {kind}")
         git = read_commit(raw)
-        there = (git.first(b"object") or b"").decode()
-        target, target_kind = self.tag(there)
+        target_sha = (git.first(b"object") or b"").decode()
+        target, target_kind = self.tag(target_sha)
         tagger, tagged = read_person(git.first(b"tagger"), git.encoding)
         name = message_of(git.first(b"tag") or b"?", "utf-8").replace("\n", " ").replace("\0", "")
-        value = Tag(
+        tag = Tag(
             target=target,
             target_kind=target_kind,
             name=name or "?",
@@ -217,6 +222,6 @@ class CommitImport:
             message=message_of(git.message, git.encoding),
             signature=git.first(TAG_SIGNATURE) or b"",
         )
-        if tag_to_git(value, there) != raw:
-            value = replace(value, extra=((RAW_TAG, raw),))
-        return self.writer.put(value), Kind.TAG
+        if tag_to_git(tag, target_sha) != raw:
+            tag = replace(tag, extra=((RAW_TAG, raw),))
+        return self.writer.put(tag), Kind.TAG

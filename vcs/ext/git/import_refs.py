@@ -47,44 +47,51 @@ def import_git(
     head is added to its heads, as in a sync. Raises NotFound for branches that git doesn't have,
     and Refused if both sides have commits but none in common, unless `allow_unrelated` is set.
     """
-    refs = {**_wanted(source, branches), **source.refs(TAGS)}
+    refs = {**_selected_branches(source, branches), **source.refs(TAGS)}
     with replica.transaction("git import", maintenance=True) as tx:
         tx.recover_checkout()
         old = tx.refs
-        with importing(replica, source) as run:
-            run.all(refs.values())
-            found, notes = run.refs(refs)
+        with importing(replica, source) as importer:
+            importer.commits(refs.values())
+            targets, notes = importer.refs(refs)
         if not (
             allow_unrelated
-            or are_related(replica, found.values())
+            or are_related(replica, targets.values())
             or _has_our_commits(source, replica)
         ):
             raise unrelated()
-        new, kept = _with_refs_of_git(replica, old, found)
+        new, tag_notes = _with_refs_of_git(replica, old, targets)
         tx.record(_follow_head(old, new, source), LoggedCommand("git import", OperationKind.ADOPT))
         # Git may have tags on no branch. They are shared, like all that comes from there.
-        theirs = {name: ref for name, ref in new.tags.items() if TAGS + name in found}
+        theirs = {name: ref for name, ref in new.tags.items() if TAGS + name in targets}
         replica.shared.add(
             replica.shared.unpublished_tag_heads(replace(new, tags=theirs, private=frozenset()))
         )
         replica.repacker.repack()
         index_packs(replica.store)  # now, so that the next command need not
-    heads, tags = (
-        tuple(sorted(name.removeprefix(kind) for name in found if name.startswith(kind)))
-        for kind in (HEADS, TAGS)
+    return Imported(
+        commits=importer.count,
+        branches=_short_names(targets, HEADS),
+        tags=_short_names(targets, TAGS),
+        notes=(*notes, *tag_notes, *_remote_branch_notes(source, replica)),
     )
-    return Imported(run.count, heads, tags, (*notes, *kept, *_remote_branches(source, replica)))
+
+
+def _short_names(full_names: Collection[str], prefix: str) -> tuple[str, ...]:
+    """Return the names that start with a prefix, sorted, and without it."""
+    names = [name.removeprefix(prefix) for name in full_names if name.startswith(prefix)]
+    return tuple(sorted(names))
 
 
 def _has_our_commits(source: GitRepository, replica: Replica) -> bool:
     """Return whether any branch or tag of git has a commit of ours. New ones may have a root of
     their own, like `gh-pages`."""
-    there = source.commits({**source.refs(HEADS), **source.refs(TAGS)}.values())
+    in_git = source.commits({**source.refs(HEADS), **source.refs(TAGS)}.values())
     ids = GitIds(replica.store)
-    return are_related(replica, [oid for sha in there for oid in ids.find(sha).values()])
+    return are_related(replica, [oid for sha in in_git for oid in ids.find(sha).values()])
 
 
-def _remote_branches(source: GitRepository, replica: Replica) -> list[str]:
+def _remote_branch_notes(source: GitRepository, replica: Replica) -> list[str]:
     """Return a note about skipped branches that git only knows from its remotes."""
     ids = GitIds(replica.store)
     remote = [name for name, sha in source.refs(REMOTES).items() if not ids.find(sha)]
@@ -93,18 +100,18 @@ def _remote_branches(source: GitRepository, replica: Replica) -> list[str]:
     return [f"remote branches are skipped: {names}; {hint}"] if remote else []
 
 
-def _wanted(source: GitRepository, branches: Collection[str]) -> dict[str, Sha]:
+def _selected_branches(source: GitRepository, branches: Collection[str]) -> dict[str, Sha]:
     """Return the given branches of git, or all, by full name."""
-    there = source.refs(HEADS)
-    missing = [name for name in branches if HEADS + name not in there]
+    in_git = source.refs(HEADS)
+    missing = [name for name in branches if HEADS + name not in in_git]
     if missing:
-        known = sorted(name.removeprefix(HEADS) for name in there)
+        known = sorted(name.removeprefix(HEADS) for name in in_git)
         raise NotFound(
             f"git has no branch {missing[0]!r} in {source.folder}",
             hint=f"it has: {', '.join(known[:20]) or 'none'}",
         )
-    wanted = {HEADS + name for name in branches} or there
-    return {name: sha for name, sha in there.items() if name in wanted}
+    wanted = {HEADS + name for name in branches} or in_git
+    return {name: sha for name, sha in in_git.items() if name in wanted}
 
 
 def _with_refs_of_git(
@@ -163,8 +170,12 @@ def _has_private_commits(replica: Replica, refs: Refs, heads: Collection[Oid]) -
 
 def _follow_head(before: Refs, refs: Refs, source: GitRepository) -> Refs:
     """Switch to the branch of git's HEAD if our branch had no commit yet, as `git clone` does."""
-    ours, branch = refs.position.branch, (source.head() or "").removeprefix(HEADS)
-    if refs.position.commit is not None or ours in before.tips or not refs.tips:
+    our_branch = refs.position.branch
+    had_commit = refs.position.commit is not None or our_branch in before.tips
+    if had_commit or not refs.tips:
         return refs
-    found = next(name for name in (branch, ours, min(refs.tips)) if name in refs.tips)
-    return replace(refs, position=Position(found))
+    git_branch = (source.head() or "").removeprefix(HEADS)
+    for branch in (git_branch, our_branch):
+        if branch in refs.tips:
+            return replace(refs, position=Position(branch))
+    return replace(refs, position=Position(min(refs.tips)))

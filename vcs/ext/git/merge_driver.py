@@ -72,34 +72,38 @@ def merge_for_git(
     """
     name = os.fsencode(path)
     rules, errors = _rules_for(name, top)
-    # Git passes an empty base if both sides added the file.
-    base, ours, theirs = versions[0] or None, versions[1], versions[2]
-    checked = partial(with_checks, name, base=base, ours=ours, theirs=theirs)
-    merge = partial(_merge, name, versions, rules, _labels(labels))
-    done = merge("diff3")
-    merged = checked(done.file)
+    git_base, ours, theirs = versions
+    base = git_base or None  # Git passes an empty base if both sides added the file.
+    run_checks = partial(with_checks, name, base=base, ours=ours, theirs=theirs)
+    merge_in_style = partial(_merge, name, versions, rules, _labels(labels))
+    unchecked = merge_in_style("diff3")
+    merged = run_checks(unchecked.file)
     if merged.is_clean:
         return MergedForGit(merged.content, merged, errors)
     from pyvcs.merge.display.git_markers import GitMarkers
     from pyvcs.merge.suggestions.suggest_file import accept_suggestions, with_suggestions
 
     if accept is None:
-        accept, unknown = _accepted_names(top)
-        errors += unknown
+        accept, config_errors = _accepted_names(top)
+        errors += config_errors
     merged = with_suggestions(name, merged, base=base, ours=ours, theirs=theirs)
-    rest, accepted = accept_suggestions(name, merged, accept, like=(ours, theirs))
-    if all(each.kind is ConflictKind.CHECK for each in rest.conflicts):
-        return MergedForGit(rest.content, checked(rest), errors, accepted)
+    remaining, accepted = accept_suggestions(name, merged, accept, like=(ours, theirs))
+    if all(conflict.kind is ConflictKind.CHECK for conflict in remaining.conflicts):
+        return MergedForGit(remaining.content, run_checks(remaining), errors, accepted)
     if merged.format == "binary":
         return MergedForGit(None, merged, errors)
     markers = GitMarkers(_labels(labels), style or conflict_style(top), marker_size)
-    if done.value_conflicts:
-        value_conflicts = tuple(_after_accepting(done.value_conflicts, merged.conflicts, accepted))
+    if unchecked.value_conflicts:
+        value_conflicts = tuple(
+            _after_accepting(unchecked.value_conflicts, merged.conflicts, accepted)
+        )
         if content := markers.around_items(name, merged.content, value_conflicts, versions):
-            return MergedForGit(content, rest, errors, accepted)
+            return MergedForGit(content, remaining, errors, accepted)
     # Only the original lines can show the conflicts, so all stay open.
     if merged.conflicts[0].kind in TEXT_KINDS:
-        return MergedForGit(markers.around_blocks(merge(markers.style).text), merged, errors)
+        return MergedForGit(
+            markers.around_blocks(merge_in_style(markers.style).text), merged, errors
+        )
     return MergedForGit(markers.around_lines(versions), merged, errors)
 
 
@@ -150,22 +154,26 @@ def _rules_for(name: bytes, top: str) -> tuple[FileRules, tuple[str, ...]]:
 
     If there are none, or they are invalid, the built-in rules apply.
     """
-    found, place = BUILTIN, os.path.join(top, RULES_FILE)
+    rules, rules_path = BUILTIN, os.path.join(top, RULES_FILE)
     errors: tuple[str, ...] = ()
-    if os.path.isfile(place):
+    if os.path.isfile(rules_path):
         try:
-            with open(place, "rb") as file:
-                found = read_rules(file.read())
+            with open(rules_path, "rb") as file:
+                rules = read_rules(file.read())
         except InvalidRules as invalid:
             errors = (f"{RULES_FILE} is ignored: {invalid}",)
-    return rules_for_path(found, name), errors
+    return rules_for_path(rules, name), errors
 
 
 def _labels(given: Sequence[str]) -> Labels:
     """Return git's labels, each on one line. Before 2.44, git doesn't replace `%S %X %Y`."""
-    lines = (label.replace("\r", " ").replace("\n", " ") for label in given)
-    names = zip(lines, ("base", "ours", "theirs"), strict=True)
-    return Labels(*(plain if label in ("", "%S", "%X", "%Y") else label for label, plain in names))
+    labels = []
+    for label, default in zip(given, ("base", "ours", "theirs"), strict=True):
+        if label in ("", "%S", "%X", "%Y"):
+            labels.append(default)
+        else:
+            labels.append(label.replace("\r", " ").replace("\n", " "))
+    return Labels(*labels)
 
 
 def conflict_style(top: str) -> Style:
@@ -185,13 +193,15 @@ def new_hints(hints: Sequence[str], top: str = os.curdir) -> list[str]:
         return []
     from pyvcs.ext.git.run_git import GitRepository
 
-    _, found, _ = GitRepository(top).attempt("rev-parse", "--absolute-git-dir")
-    for name in _OPERATIONS if found else ():
-        path = os.path.join(found.removesuffix(b"\n"), name, b"pyvcs-hints")
+    _, git_folder, _ = GitRepository(top).attempt("rev-parse", "--absolute-git-dir")
+    if not git_folder:
+        return list(hints)
+    for name in _OPERATIONS:  # The file can only be opened in the folder of a running operation.
+        path = os.path.join(git_folder.removesuffix(b"\n"), name, b"pyvcs-hints")
         with suppress(OSError), open(path, "a+b") as file:
             file.seek(0)
             shown = file.read().splitlines()
             new = [hint for hint in hints if os.fsencode(hint) not in shown]
             file.writelines(os.fsencode(hint) + b"\n" for hint in new)
             return new
-    return [*hints]
+    return list(hints)

@@ -12,6 +12,7 @@ import os
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
+from typing import NamedTuple
 
 from pyvcs.errors import NotFound
 from pyvcs.ext.git.merge_driver import MergedForGit, conflict_style, merge_for_git
@@ -25,20 +26,35 @@ _FILE_MODES = (b"100644", b"100755")
 _LABEL = re.compile(rb'(?m)^([<|>])\1{6,}.*$|"([<|>])\2{6,} (?:[^"\\]|\\[^n])*')
 """A marker with its label: on a line of its own, or in a string of a notebook."""
 
-Stages = Mapping[int, tuple[bytes, str]]
-"""The mode and hash of base (1), ours (2) and theirs (3)."""
+# The numbers of the stages in git's index.
+_BASE = 1
+_OURS = 2
+_THEIRS = 3
+
+
+class _IndexEntry(NamedTuple):
+    """One version of a file in git's index."""
+
+    mode: bytes
+    sha: str
+
+
+Stages = Mapping[int, _IndexEntry]
+"""The versions of a file in conflict, by stage. A side without the file has no entry."""
 
 
 def _unmerged_files(folder: str, paths: Sequence[str] = ()) -> dict[bytes, Stages]:
     """Return the files in conflict at or below some paths, or all, by their paths from the top."""
-    wanted = [f":(literal){path}" for path in paths] or [":/"]
-    listed = GitRepository(folder).run("ls-files", "--unmerged", "--full-name", "-z", "--", *wanted)
-    found: dict[bytes, dict[int, tuple[bytes, str]]] = {}
+    pathspecs = [f":(literal){path}" for path in paths] or [":/"]
+    listed = GitRepository(folder).run(
+        "ls-files", "--unmerged", "--full-name", "-z", "--", *pathspecs
+    )
+    files: dict[bytes, dict[int, _IndexEntry]] = {}
     for entry in listed.split(b"\0")[:-1]:
         facts, _, path = entry.partition(b"\t")
         mode, sha, stage = facts.split()
-        found.setdefault(path, {})[int(stage)] = mode, sha.decode()
-    return {**found}
+        files.setdefault(path, {})[int(stage)] = _IndexEntry(mode, sha.decode())
+    return dict(files)
 
 
 def _resolve(git: GitRepository, path: bytes, stages: Stages) -> MergedForGit | str:
@@ -47,36 +63,38 @@ def _resolve(git: GitRepository, path: bytes, stages: Stages) -> MergedForGit | 
     if obstacle := _obstacle(git, name, stages):
         return obstacle
     versions = [
-        git.run("cat-file", "blob", stages[n][1]) if n in stages else b"" for n in (1, 2, 3)
+        git.run("cat-file", "blob", stages[stage].sha) if stage in stages else b""
+        for stage in (_BASE, _OURS, _THEIRS)
     ]
-    done = merge_for_git(versions, path=name, top=git.folder, accept=NAMES)
-    if done.content is None or not (done.accepted or done.is_clean):
-        return done
-    if not _is_unedited(git, name, versions, done.content):
+    result = merge_for_git(versions, path=name, top=git.folder, accept=NAMES)
+    if result.content is None or not (result.accepted or result.is_clean):
+        return result
+    if not _is_unedited(git, name, versions, result.content):
         redo = f"`git checkout --merge -- {name}` discards your edits"
         return f"you have edited it since the merge ({redo})"
     # Convert line endings, and run filters, as a checkout does.
-    sha = git.run("hash-object", "-w", "--stdin", stdin=done.content).strip().decode()
+    sha = git.run("hash-object", "-w", "--stdin", stdin=result.content).strip().decode()
     content = git.run("cat-file", "--filters", f"--path={name}", sha)
-    place = os.path.join(git.folder, name)
-    if not done.accepted and Path(place).read_bytes() == content:  # git stopped at a rename, say
+    full_path = os.path.join(git.folder, name)
+    if not result.accepted and Path(full_path).read_bytes() == content:
+        # Git stopped for another reason than the content, such as a rename.
         return "its content is merged; check it, then `git add` it"
-    replace_file(place, content)
-    if done.is_clean:
+    replace_file(full_path, content)
+    if result.is_clean:
         git.run("update-index", "--add", "--", name)
-    return done
+    return result
 
 
 def _obstacle(git: GitRepository, name: str, stages: Stages) -> str:
     """Return why a conflict is not only about content that pyvcs may merge, or ""."""
-    place = os.path.join(git.folder, name)
-    if not stages.keys() >= {2, 3}:
+    full_path = os.path.join(git.folder, name)
+    if _OURS not in stages or _THEIRS not in stages:
         return "one side deleted or renamed it"
     if any(mode not in _FILE_MODES for mode, _ in stages.values()):
         return "it is a link or a submodule"
-    if 1 not in stages and stages[2][0] != stages[3][0]:
+    if _BASE not in stages and stages[_OURS].mode != stages[_THEIRS].mode:
         return "both sides added it, with different modes"
-    if os.path.islink(place) or not os.path.isfile(place):
+    if os.path.islink(full_path) or not os.path.isfile(full_path):
         return "you have removed it since the merge"
     if git.run("check-attr", "-z", "merge", "--", name).split(b"\0")[2] in (b"unset", b"binary"):
         return "its attributes forbid merging it"
@@ -89,13 +107,15 @@ def _is_unedited(git: GitRepository, name: str, versions: Sequence[bytes], new: 
     Most of git's merges record that in AUTO_MERGE. For the others, repeat the merge.
     """
     sha = git.run("hash-object", "-w", "--", name).strip().decode()
-    if git.attempt("rev-parse", "--verify", "-q", f"AUTO_MERGE:{name}")[1].strip() == sha.encode():
+    recorded = git.attempt("rev-parse", "--verify", "-q", f"AUTO_MERGE:{name}").output
+    if recorded.strip() == sha.encode():
         return True
-    found = _without_labels(git.run("cat-file", "blob", sha))
+    on_disk = _without_labels(git.run("cat-file", "blob", sha))
     by_driver = merge_for_git(versions, path=name, top=git.folder).content
     base, ours, theirs = versions
     by_lines = merge_text(base=base, ours=ours, theirs=theirs, style=conflict_style(git.folder))
-    return found in (_without_labels(each or b"") for each in (new, by_driver, by_lines.content))
+    merge_results = (new, by_driver, by_lines.content)
+    return any(on_disk == _without_labels(content or b"") for content in merge_results)
 
 
 def _without_labels(content: bytes) -> bytes:
@@ -110,24 +130,28 @@ def accept_suggestions_in_git(folder: str, paths: Sequence[str] = ()) -> Iterato
     NotFound if git has no conflict at a path.
     """
     top = git_worktree(folder) or folder
-    for asked in [[path] for path in paths] or [[]]:
-        if not _unmerged_files(folder, asked):
-            raise NotFound(
-                f"git has no conflict in {asked[0] if asked else top}",
-                hint="`git status` lists them",
-            )
-    for path, stages in _unmerged_files(folder, paths).items():
+    for given in paths:
+        if not _unmerged_files(folder, [given]):
+            raise _no_conflict(given)
+    unmerged = _unmerged_files(folder, paths)
+    if not unmerged:
+        raise _no_conflict(top)
+    for path, stages in unmerged.items():
         yield from _outcomes(path, _resolve(GitRepository(top), path, stages))
 
 
-def _outcomes(path: bytes, done: MergedForGit | str) -> Iterator[Acceptance]:
-    if isinstance(done, str):
-        yield Acceptance(path, None, why_open=done)
+def _no_conflict(path: str) -> NotFound:
+    return NotFound(f"git has no conflict in {path}", hint="`git status` lists them")
+
+
+def _outcomes(path: bytes, result: MergedForGit | str) -> Iterator[Acceptance]:
+    if isinstance(result, str):
+        yield Acceptance(path, None, why_open=result)
         return
-    for each in done.accepted:
-        yield Acceptance(path, each.pointer, each.suggestion)
-    for each in done.merged.conflicts:
-        why = each.reason or (UNFIT_SUGGESTION if each.suggestion else NO_SUGGESTION)
-        yield Acceptance(path, each.pointer, why_open=why)
-    if done.is_clean and not done.accepted:
+    for conflict in result.accepted:
+        yield Acceptance(path, conflict.pointer, conflict.suggestion)
+    for conflict in result.merged.conflicts:
+        why = conflict.reason or (UNFIT_SUGGESTION if conflict.suggestion else NO_SUGGESTION)
+        yield Acceptance(path, conflict.pointer, why_open=why)
+    if result.is_clean and not result.accepted:
         yield Acceptance(path, None)

@@ -13,7 +13,7 @@ from typing import IO, Self
 from pyvcs.errors import GitFailed, InvalidObject, NotARepository, ObjectMissing, Refused
 from pyvcs.ext.git.git_objects import Sha
 from pyvcs.ext.git.git_pack import PackStream
-from pyvcs.ext.git.git_process import git_environment, git_failed, try_git
+from pyvcs.ext.git.git_process import GitResult, git_environment, git_failed, try_git
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.state.programs import command_line, find_program
 
@@ -33,26 +33,28 @@ _MAX_LOOSE = 100
 
 
 class GitRepository:
-    """A git repository, bare or not. Messages call it `called`; see `try_git` for `is_named`."""
+    """A git repository, bare or not. `label` is its name in messages; `try_git` has `is_named`."""
 
-    def __init__(self, folder: str, *, called: str = "", is_named: bool = False) -> None:
-        self.folder, self.called, self._is_named = folder, called or folder, is_named
+    def __init__(self, folder: str, *, label: str = "", is_named: bool = False) -> None:
+        self.folder = folder
+        self.label = label or folder
+        self._is_named = is_named
 
     @classmethod
-    def at(cls, path: str, *, called: str = "") -> Self:
+    def at(cls, path: str, *, label: str = "") -> Self:
         """Open the repository at a path. Raises NotARepository, or Refused if it uses SHA-256."""
         if not os.path.isdir(path):
             raise NotARepository(f"{path!r} is not a folder", hint="name a git repository")
         folder = find_in_git(path, "--absolute-git-dir", is_named=True)
         if folder is None:
             raise NotARepository(f"{path!r} is not a git repository")
-        found = cls(folder, called=called, is_named=True)
-        if found.run("rev-parse", "--show-object-format").strip() != b"sha1":
+        repository = cls(folder, label=label, is_named=True)
+        if repository.run("rev-parse", "--show-object-format").strip() != b"sha1":
             raise Refused(
-                f"{called or path!r} uses SHA-256, and pyvcs only reads and writes git's SHA-1",
+                f"{label or path!r} uses SHA-256, and pyvcs only reads and writes git's SHA-1",
                 hint="use git there; `pyvcs git install-driver` lets it merge with pyvcs",
             )
-        return found
+        return repository
 
     @classmethod
     def init(cls, path: str) -> Self:
@@ -67,7 +69,7 @@ class GitRepository:
         """Run a git command; return its output. Raises GitFailed with git's message."""
         code, output, errors = self.attempt(*arguments, stdin=stdin)
         if code:
-            raise git_failed(f"git {arguments[0]} in {self.called}", errors)
+            raise git_failed(f"git {arguments[0]} in {self.label}", errors)
         return output
 
     def file(self, name: str) -> str:
@@ -75,7 +77,7 @@ class GitRepository:
         path = self.run("rev-parse", "--git-path", name).removesuffix(b"\n")
         return os.path.join(self.folder, os.fsdecode(path))
 
-    def attempt(self, *arguments: str, stdin: bytes | IO[bytes] = b"") -> tuple[int, bytes, bytes]:
+    def attempt(self, *arguments: str, stdin: bytes | IO[bytes] = b"") -> GitResult:
         """Run a git command that may fail; return its exit code, output and errors."""
         return try_git(self.folder, *arguments, stdin=stdin, is_named=self._is_named)
 
@@ -87,8 +89,8 @@ class GitRepository:
 
     def head(self) -> str | None:
         """Return the full name of the branch that HEAD points to, or None."""
-        _, found, _ = self.attempt("symbolic-ref", "--quiet", "HEAD")
-        return os.fsdecode(found).strip() or None
+        _, output, _ = self.attempt("symbolic-ref", "--quiet", "HEAD")
+        return os.fsdecode(output).strip() or None
 
     def commits(self, tips: Iterable[Sha], *options: str) -> list[Sha]:
         """Return the commits that commits and tags reach, with options of `git rev-list`.
@@ -110,22 +112,31 @@ class GitRepository:
 
         Otherwise, git would send a request for each. Raises Refused if no remote provides them.
         """
-        keys = r"^remote\..*\.(promisor|partialclonefilter)$"
-        found = self.attempt("config", "--name-only", "--get-regexp", keys)[1] if commits else b""
-        remotes = {key[len("remote.") :].rpartition(".")[0] for key in os.fsdecode(found).split()}
-        missing = self._missing(commits) if remotes else set()
-        while missing:  # twice, if trees are missing: only they say which files are
+        if not commits:
+            return
+        remotes = self._promisor_remotes()
+        if not remotes:
+            return
+        missing = self._missing(commits)
+        while missing:  # A tree that has just arrived may refer to more missing files.
             results = [
                 self.attempt(*_FETCH_OBJECTS, "--", remote, stdin=b"\n".join(missing))
-                for remote in sorted(remotes)
+                for remote in remotes
             ]
-            before, missing = missing, self._missing(commits)
-            if missing == before:
-                reason = git_failed("git can't fetch them", results[0][2]).message
+            still_missing = self._missing(commits)
+            if still_missing == missing:
+                reason = git_failed("git can't fetch them", results[0].errors).message
                 raise Refused(
-                    f"{self.called} is a partial clone without some files, and {reason}",
+                    f"{self.label} is a partial clone without some files, and {reason}",
                     hint="try again when `git fetch` works there",
                 )
+            missing = still_missing
+
+    def _promisor_remotes(self) -> list[str]:
+        """Return the sorted names of the remotes that provide what a partial clone lacks."""
+        pattern = r"^remote\..*\.(promisor|partialclonefilter)$"
+        keys = os.fsdecode(self.attempt("config", "--name-only", "--get-regexp", pattern).output)
+        return sorted({key.removeprefix("remote.").rpartition(".")[0] for key in keys.split()})
 
     def _missing(self, commits: Collection[Sha]) -> set[bytes]:
         options = ("--objects", "--no-walk", "--quiet", "--missing=print", "--stdin")
@@ -161,13 +172,13 @@ class GitRepository:
             os.mkdir(os.path.join(folder, "info"))
             with open(os.path.join(folder, "info", "alternates"), "wb") as file:
                 file.write(b"..\n")
-            self._run_long(("index-pack", "--stdin", "-v"), pack.file, folder, progress)
+            self._run_with_progress(("index-pack", "--stdin", "-v"), pack.file, folder, progress)
             listing.write(pack.listing())
             listing.seek(0)
             words = (*_PACK_OBJECTS, os.path.join(objects, "pack", "pack"))
-            self._run_long(words, listing, folder, progress)
+            self._run_with_progress(words, listing, folder, progress)
 
-    def _run_long(
+    def _run_with_progress(
         self, arguments: Sequence[str], stdin: IO[bytes], objects: str, progress: Progress
     ) -> None:
         """Run a git command on another folder of objects, and report its progress as ours."""
@@ -188,7 +199,7 @@ class GitRepository:
                 elif line.strip():
                     errors += line
         if process.returncode:
-            raise git_failed(f"git {arguments[0]} in {self.called}", errors.encode())
+            raise git_failed(f"git {arguments[0]} in {self.label}", errors.encode())
 
     @contextmanager
     def objects(self) -> Iterator[GitReader]:
@@ -203,7 +214,7 @@ class GitRepository:
         assert process.stdin is not None
         assert process.stdout is not None
         try:
-            yield GitReader(process, process.stdin, process.stdout, self.called)
+            yield GitReader(process, process.stdin, process.stdout, self.label)
         finally:
             for pipe in (process.stdin, process.stdout):
                 with suppress(BrokenPipeError):  # a request that git can't read any more
@@ -215,12 +226,12 @@ class GitReader:
     """Reads objects through one process of git, one after the other."""
 
     def __init__(
-        self, process: subprocess.Popen[bytes], stdin: IO[bytes], stdout: IO[bytes], called: str
+        self, process: subprocess.Popen[bytes], stdin: IO[bytes], stdout: IO[bytes], label: str
     ) -> None:
         self.process = process
         self._stdin = stdin
         self._stdout = stdout
-        self._called = called
+        self._called = label
 
     def begin(self, sha: Sha) -> tuple[str, int, GitBody]:
         """Return kind, size and content of an object. Read all content before the next call.
@@ -231,16 +242,17 @@ class GitReader:
             self._stdin.write(sha.encode() + b"\n")
             self._stdin.flush()
         except BrokenPipeError:
-            raise self.ended(sha) from None
+            raise self.exit_error(sha) from None
         words = self._stdout.readline().decode("utf-8", "replace").split()
         if not words:
-            raise self.ended(sha)
+            raise self.exit_error(sha)
         if len(words) != 3:
             raise ObjectMissing(
                 f"git has no object {sha} in {self._called}",
                 hint="run `git fsck` there to see what is missing",
             )
-        return words[1], int(words[2]), GitBody(self, sha, self._stdout, int(words[2]))
+        _, kind, size = words
+        return kind, int(size), GitBody(self, sha, self._stdout, int(size))
 
     def read(self, sha: Sha, wanted: str) -> bytes:
         """Return the body of an object. Raises InvalidObject if it has another kind."""
@@ -253,7 +265,7 @@ class GitReader:
             )
         return content
 
-    def ended(self, sha: Sha) -> GitFailed:
+    def exit_error(self, sha: Sha) -> GitFailed:
         """Return the error after git exited, when it was asked for an object."""
         code = self.process.wait()
         reason = f"was killed by signal {-code}" if code < 0 else f"exited with {code}"
@@ -267,18 +279,21 @@ class GitBody:
     """The content of an object, as a stream from git."""
 
     def __init__(self, reader: GitReader, sha: Sha, stream: IO[bytes], size: int) -> None:
-        self._reader, self._sha, self._stream, self._left = reader, sha, stream, size
-        if not size:
-            stream.read(1)
+        self._reader = reader
+        self._sha = sha
+        self._stream = stream
+        self._unread_bytes = size
+        if size == 0:
+            stream.read(1)  # the line break after the object
 
     def read(self, size: int = -1, /) -> bytes:
         """Return at most `size` bytes. Raises GitFailed if git exits too early."""
-        wanted = self._left if size < 0 else min(size, self._left)
+        wanted = self._unread_bytes if size < 0 else min(size, self._unread_bytes)
         content = self._stream.read(wanted)
         if len(content) < wanted:
-            raise self._reader.ended(self._sha)
-        self._left -= wanted
-        if wanted and not self._left:
+            raise self._reader.exit_error(self._sha)
+        self._unread_bytes -= wanted
+        if wanted and not self._unread_bytes:
             self._stream.read(1)  # the line break after the object
         return content
 
@@ -298,7 +313,9 @@ def find_in_git(folder: str, option: str, *, is_named: bool = False) -> str | No
 
     Raises GitFailed with git's reason if it finds a repository, but can't open it.
     """
-    code, output, errors = try_git(folder, "rev-parse", option, is_named=is_named)
-    if code and not any(words in errors for words in _NONE_FOUND):
-        raise git_failed(f"git can't open {folder!r}", errors)
-    return None if code else os.fsdecode(output.removesuffix(b"\n")) or None
+    result = try_git(folder, "rev-parse", option, is_named=is_named)
+    if result.code == 0:
+        return os.fsdecode(result.output.removesuffix(b"\n")) or None
+    if any(message in result.errors for message in _NONE_FOUND):
+        return None
+    raise git_failed(f"git can't open {folder!r}", result.errors)
