@@ -29,24 +29,36 @@ def parse_time(text: str, *, now: Timestamp, option: str) -> Timestamp:
     for anything else.
     """
     word = text.strip()
-    seconds = _SECONDS.fullmatch(word)
-    if seconds and (word.startswith("@") or seconds[2]):
-        sign = -1 if seconds[2] == "-" else 1
-        offset = sign * (int(seconds[3] or 0) * 60 + int(seconds[4] or 0))
-        return Timestamp(int(seconds[1]), offset)
-    before = _ago(word.lower())
-    if before is not None:
-        return Timestamp(now.seconds - int(before.total_seconds()), now.offset)
-    found = _calendar(word)
-    if found is None:
+    timestamp = _unix_time(word)
+    if timestamp is not None:
+        return timestamp
+    age = _ago(word.lower())
+    if age is not None:
+        return Timestamp(now.seconds - int(age.total_seconds()), now.offset)
+    moment = _calendar(word)
+    if moment is None:
         raise Usage(
             f"{option}: {text!r} is not a time",
             hint="write it as 2026-11-23, '2026-11-23 09:26' or '3 days ago'",
         )
-    if found.tzinfo is None:
-        found = found.replace(tzinfo=timezone(timedelta(minutes=now.offset)))
-    zone = found.utcoffset() or timedelta()
-    return Timestamp(int(found.timestamp()), int(zone.total_seconds()) // 60)
+    if moment.tzinfo is None:
+        moment = moment.replace(tzinfo=timezone(timedelta(minutes=now.offset)))
+    zone = moment.utcoffset() or timedelta()
+    return Timestamp(int(moment.timestamp()), int(zone.total_seconds()) // 60)
+
+
+def _unix_time(word: str) -> Timestamp | None:
+    """Parse `@1700000000` or `1700000000 +0100`, or return None."""
+    match = _SECONDS.fullmatch(word)
+    if match is None:
+        return None
+    seconds, sign, hours, minutes = match.groups()
+    if sign:
+        offset = int(hours) * 60 + int(minutes)
+        return Timestamp(int(seconds), -offset if sign == "-" else offset)
+    if word.startswith("@"):
+        return Timestamp(int(seconds), 0)
+    return None  # A bare number may be a date, such as 20261123.
 
 
 def _ago(word: str) -> timedelta | None:
