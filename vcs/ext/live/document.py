@@ -79,8 +79,8 @@ def open_document(
         create_if_missing(replica, path_in_commit, create, author or replica.identity())
     refs = replica.refs
     seen = _read_tip(replica, refs, path_in_commit)
-    kind: Any = DictDocument if isinstance(seen.value, dict) else ListDocument
-    document: Document = kind(with_plain_numbers(seen.value), lambda: document._edit())
+    document_class: Any = DictDocument if isinstance(seen.value, dict) else ListDocument
+    document: Document = document_class(with_plain_numbers(seen.value), lambda: document._edit())
     document._begin(replica, refs.position.branch, seen, author or replica.identity())
     return document
 
@@ -106,9 +106,13 @@ class Document(_DictOrList):
     def _begin(
         self, replica: Replica, branch: str | None, seen: DocumentVersion, author: Identity
     ) -> None:
-        self._replica, self._branch, self._seen, self._author = replica, branch, seen, author
+        """Connect the document to its repository. `__init__` is that of the dict or list."""
+        self._replica = replica
+        self._branch = branch
+        self._base = seen  # the committed version that the edits are based on
+        self._author = author
         self._reader = DocumentReader(replica)
-        self._shown = plain(self)  # the value of `_seen`
+        self._base_value = plain(self)
         self._lock = RLock()
         self._timer: Timer | None = None
         self._is_closed = False
@@ -154,7 +158,7 @@ class Document(_DictOrList):
             try:
                 yield self  # a timer that ends meanwhile waits for the lock
             except BaseException:
-                self._show(self._seen)
+                self._load_version(self._base)
                 raise
             self.flush(message)
 
@@ -172,12 +176,13 @@ class Document(_DictOrList):
             self._stop_timer()
             if id(self) in unsaved:
                 value = plain(self)
-                changes = [each.operation for each in compare_json(self._shown, value)]
-                edit = DocumentEdit(self._seen, self._branch, changes, message, self._author)
-                made = edit_document(self._reader, edit)
-                self._seen, self._shown = self._reader.read(made, self._seen.path), value
+                changes = [change.operation for change in compare_json(self._base_value, value)]
+                edit = DocumentEdit(self._base, self._branch, changes, message, self._author)
+                commit = edit_document(self._reader, edit)
+                self._base = self._reader.read(commit, self._base.path)
+                self._base_value = value
                 del unsaved[id(self)]
-            return str(self._seen.commit)
+            return str(self._base.commit)
 
     def _stop_timer(self) -> None:
         if self._timer is not None:
@@ -190,11 +195,11 @@ class Document(_DictOrList):
         with self._lock:
             if self._is_closed:
                 raise Refused(
-                    f"{display(self._seen.path)} is closed",
+                    f"{display(self._base.path)} is closed",
                     hint="open it again with `open_document`",
                 )
             yield
-            unsaved[id(self)] = self.close
+            unsaved[id(self)] = self.close  # This commits the edits if the program ends first.
             if self._timer is None:
                 self._timer = Timer(WINDOW_SECONDS, self.flush)
                 self._timer.daemon = False  # a process of `multiprocessing` only waits for threads
@@ -269,7 +274,7 @@ class Document(_DictOrList):
                 follower.stop()
 
     def follow(self, remote: str, *, token: str | None = None) -> None:
-        """Sync with a `remote` at each `poll`, and in `changes` whenever either side has news.
+        """Sync with a `remote` at each `poll`, and in `changes` whenever either side commits.
 
         `token` is for a server reached by HTTP. If the remote can't be reached, both log a warning
         and try again later. They raise other errors, such as Refused for an invalid token.
@@ -289,20 +294,20 @@ class Document(_DictOrList):
         with self._lock:
             self.flush()
             refs = self._replica.refs
-            if self._seen.commit == _tip(refs):
+            if self._base.commit == _tip(refs):
                 self._branch = refs.position.branch
                 return ()
-            changes = self._show(_read_tip(self._replica, refs, self._seen.path))
+            changes = self._load_version(_read_tip(self._replica, refs, self._base.path))
             self._branch = refs.position.branch
         self._notify(changes)
         return changes
 
     def _notify(self, changes: Changes) -> None:
         for pointer, listener in tuple(self._listeners):
-            if found := tuple(change for change in changes if _touches(change, pointer)):
-                listener(found)
+            if relevant := tuple(change for change in changes if _touches(change, pointer)):
+                listener(relevant)
 
-    def _show(self, version: DocumentVersion) -> Changes:
+    def _load_version(self, version: DocumentVersion) -> Changes:
         """Update the document to a version. Its dicts and lists stay the same objects."""
         value = with_plain_numbers(version.value)
         if type(value) is not type(plain(self)):
@@ -310,10 +315,11 @@ class Document(_DictOrList):
                 f"{display(version.path)} has another type in {version.commit.short()}",
                 hint="open the document again",
             )
-        changes = tuple(each.operation for each in compare_json(plain(self), value))
+        changes = tuple(change.operation for change in compare_json(plain(self), value))
         patch_in_place(self, changes)
         self._stop_timer()
-        self._seen, self._shown = version, value
+        self._base = version
+        self._base_value = value
         unsaved.pop(id(self), None)
         return changes
 
@@ -324,8 +330,8 @@ class Document(_DictOrList):
         """The open conflicts in the document, sorted by position."""
         with self._lock:
             self.flush()
-            stored = document_conflicts(self._replica, self._seen)
-            return public_conflicts(self._replica, self._seen.commit, stored)
+            stored = document_conflicts(self._replica, self._base)
+            return public_conflicts(self._replica, self._base.commit, stored)
 
     def resolve(self, conflict: Conflict, answer: Any = ...) -> None:
         """Resolve a `conflict` for everyone. `answer` is one of its sides, or a new value.
@@ -342,18 +348,18 @@ class Document(_DictOrList):
         """
         with self._lock:
             self.flush()
-            stored = find_conflict(self._replica, self._seen.commit, stored_id(conflict))
+            stored = find_conflict(self._replica, self._base.commit, stored_id(conflict))
             content = answer_content(conflict, stored, answer)
             if content is None:
                 self._resolve_by_edit(stored, [])
                 return
-            is_offered = content in (stored.place.base, *stored.place.contents)
-            is_order = is_offered and stored.kind is ConflictKind.ORDER
+            is_base_or_side = content in (stored.place.base, *stored.place.contents)
+            is_order = is_base_or_side and stored.kind is ConflictKind.ORDER
             if stored.pointer is None or is_order:
-                self._take(stored, content)
+                self._take_side(stored, content)
                 return
-            document = self._seen.value
-            if is_offered:
+            document = self._base.value
+            if is_base_or_side:
                 value = value_after(document, Addresses(document), stored, content)
             else:
                 value = decode_value(content)
@@ -362,19 +368,21 @@ class Document(_DictOrList):
     def _resolve_by_edit(self, conflict: StoredConflict, operations: list[Operation]) -> None:
         message = f"resolve {conflict.pointer or 'a conflict'}"
         resolved = [conflict_id(conflict)]
-        edit = DocumentEdit(self._seen, self._branch, operations, message, self._author, resolved)
-        made = edit_document(self._reader, edit)
-        with suppress(PathUnknown):
-            self._show(self._reader.read(made, self._seen.path))
+        edit = DocumentEdit(self._base, self._branch, operations, message, self._author, resolved)
+        commit = edit_document(self._reader, edit)
+        with suppress(PathUnknown):  # The answer may have deleted the file.
+            self._load_version(self._reader.read(commit, self._base.path))
 
-    def _take(self, conflict: StoredConflict, side: bytes) -> None:
+    def _take_side(self, conflict: StoredConflict, side: bytes) -> None:
         """Take a side on the tip. That may bring changes of others, so the listeners hear of it."""
-        made = commit_answer(
+        commit = commit_answer(
             self._replica, conflict, side, branch=self._branch, author=self._author
         )
         is_moved = conflict.form is Form.PATHS and side not in (b"", conflict.place.shown)
-        with suppress(PathUnknown):
-            self._notify(self._show(self._reader.read(made, side if is_moved else conflict.path)))
+        path = side if is_moved else conflict.path
+        with suppress(PathUnknown):  # The answer may have deleted the file.
+            changes = self._load_version(self._reader.read(commit, path))
+            self._notify(changes)
 
     # -- history -------------------------------------------------------------------------------
 
@@ -388,7 +396,7 @@ class Document(_DictOrList):
         {'price': 4}
         """
         commit = resolve_revision(self._replica, self._replica.refs, str(revision))
-        return with_plain_numbers(read_version(self._replica, commit, self._seen.path).value)
+        return with_plain_numbers(read_version(self._replica, commit, self._base.path).value)
 
     def history(self, pointer: str = "") -> Iterator[ValueChange]:
         """Yield the commits that set the value at a `pointer`, newest first. Raises PathUnknown.
@@ -402,7 +410,7 @@ class Document(_DictOrList):
             ValueChange(
                 public_commit(self._replica, version.oid), with_plain_numbers(version.value)
             )
-            for version in value_history(self._replica, self._seen.commit, self._seen.path, pointer)
+            for version in value_history(self._replica, self._base.commit, self._base.path, pointer)
         )
 
     def blame(self, pointer: str = "") -> ValueChange:
@@ -442,5 +450,6 @@ def _read_tip(replica: Replica, refs: Refs, path: bytes) -> DocumentVersion:
 
 def _touches(change: Operation, pointer: str) -> bool:
     """Return whether a change is at or below a `pointer`, or replaces a value that contains it."""
-    places = (place + "/" for place in (change.path, change.source) if place is not None)
-    return any(at.startswith(pointer + "/") or f"{pointer}/".startswith(at) for at in places)
+    watched = pointer + "/"
+    changed = (path + "/" for path in (change.path, change.source) if path is not None)
+    return any(path.startswith(watched) or watched.startswith(path) for path in changed)

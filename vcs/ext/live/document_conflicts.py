@@ -42,9 +42,9 @@ def conflicts_for_page(replica: Replica, version: DocumentVersion) -> list[Json]
 
 
 def _in_order(files: dict[bytes, ConflictFile], version: DocumentVersion) -> list[Conflict]:
-    found = list_conflicts(files, lambda _: version.content)
+    conflicts = list_conflicts(files, lambda _: version.content)
     return sorted(
-        found, key=lambda conflict: (conflict.form not in _ABOUT_FILE, conflict.pointer or "")
+        conflicts, key=lambda conflict: (conflict.form not in _ABOUT_FILE, conflict.pointer or "")
     )
 
 
@@ -78,17 +78,14 @@ def _ours_first(details: ConflictDetails) -> list[int]:
 def _conflict_files(replica: Replica, version: DocumentVersion) -> dict[bytes, ConflictFile]:
     """Return the conflict files of a document by path. They are in its folder."""
     store = replica.store
+    tree = store.commit(version.commit).tree
     files = {}
-    for path, entry in folder_entries(
-        store, store.commit(version.commit).tree, folder_of(version.path)
-    ):
-        is_beside = path != version.path and subject_of(path) == version.path
-        if (
-            is_beside
-            and entry.mode.is_file
-            and (file := load_conflict_file(store, path, entry.oid))
-        ):
-            files[path] = file
+    for path, entry in folder_entries(store, tree, folder_of(version.path)):
+        is_about_document = path != version.path and subject_of(path) == version.path
+        if is_about_document and entry.mode.is_file:
+            file = load_conflict_file(store, path, entry.oid)
+            if file is not None:
+                files[path] = file
     return files
 
 

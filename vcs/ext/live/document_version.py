@@ -57,12 +57,13 @@ class DocumentReader:
 
     def read(self, commit: Oid, path: bytes, *, as_text: bool = False) -> DocumentVersion:
         """Return a document in a commit; see `read_version`."""
-        key = readable_file_in(self.replica, commit, path), path, as_text
-        found = self._cache.pop(key, None)
-        if found is None:
-            found = _parsed(commit, path, self.replica.store.blob(key[0]), as_text=as_text)
-        self._add_to_cache(key, found)
-        return replace(found, commit=commit)
+        blob = readable_file_in(self.replica, commit, path)
+        key = (blob, path, as_text)
+        version = self._cache.pop(key, None)  # It is added again, as the most recently used.
+        if version is None:
+            version = _parsed(commit, path, self.replica.store.blob(blob), as_text=as_text)
+        self._add_to_cache(key, version)
+        return replace(version, commit=commit)
 
     def add(self, version: DocumentVersion) -> None:
         """Keep a version that was just committed, so that it need not be parsed."""
@@ -71,7 +72,7 @@ class DocumentReader:
 
     def _add_to_cache(self, key: tuple[Oid, bytes, bool], version: DocumentVersion) -> None:
         self._cache[key] = version
-        size = sum(len(each.content) for each in self._cache.values())
+        size = sum(len(cached.content) for cached in self._cache.values())
         for oldest in list(self._cache)[:-1]:
             if size <= MAX_CACHED:
                 break

@@ -42,7 +42,7 @@ class DocumentEdit:
 
         Raises InvalidObject if the patch is invalid.
         """
-        if [*self.operations] == [_REMOVAL]:
+        if list(self.operations) == [_REMOVAL]:
             return None
         try:
             return self.seen.with_value(patched(self.seen.value, self.operations))
@@ -53,12 +53,14 @@ class DocumentEdit:
         """Return what to commit, if the document changes to this version."""
         path = self.seen.path
         content = None if after is None else after.content
+        # The field REQUEST marks a commit as a live edit, even if its value is empty.
+        is_live_edit = bool(self.request) or not self.message
         return NewEdit(
             self.message or f"edit {path.decode('utf-8', 'replace')}",
             {path: content} | without_conflicts(replica, self.seen, self.resolved),
             onto=self.seen.commit,
             author=self.author,
-            extra=((REQUEST, self.request.encode()),) if self.request or not self.message else (),
+            extra=((REQUEST, self.request.encode()),) if is_live_edit else (),
             branch=self.branch,
             request_ms=self.request_ms,
         )
@@ -72,37 +74,45 @@ def edit_documents(
     If an edit changes nothing, that is the commit it is based on. Edits that others committed since
     then are merged, not overwritten.
     """
-    made: dict[int, Oid | PyvcsError] = {}
-    new: dict[int, tuple[NewEdit, DocumentVersion | None]] = {}
-    for n, edit in enumerate(edits):
-        if isinstance(edit, NewEdit):  # it creates or deletes files
-            new[n] = edit, None
+    # All three are keyed by the index in `edits`.
+    results: dict[int, Oid | PyvcsError] = {}
+    to_commit: dict[int, NewEdit] = {}
+    new_versions: dict[int, DocumentVersion] = {}
+    for index, edit in enumerate(edits):
+        if isinstance(edit, NewEdit):  # It creates or deletes files.
+            to_commit[index] = edit
             continue
-        made[n] = edit.seen.commit
         try:
             after = edit.applied()
         except PyvcsError as error:
-            made[n] = error
+            results[index] = error
+            continue
+        is_edited = after is None or after.content != edit.seen.content
+        if not is_edited and not edit.resolved:
+            results[index] = edit.seen.commit
+            continue
+        to_commit[index] = edit.commit_of(reader.replica, after)
+        if after is not None:
+            new_versions[index] = after
+
+    outcomes = commit_together(reader.replica, list(to_commit.values())) if to_commit else []
+    for index, outcome in zip(to_commit, outcomes, strict=True):
+        edit = edits[index]
+        if isinstance(outcome, NothingToCommit) and isinstance(edit, DocumentEdit):
+            results[index] = edit.seen.commit
         else:
-            is_edited = after is None or after.content != edit.seen.content
-            if is_edited or edit.resolved:
-                new[n] = edit.commit_of(reader.replica, after), after
-    if new:
-        commits = commit_together(reader.replica, [edit for edit, _ in new.values()])
-        for (n, (_, after)), commit in zip(new.items(), commits, strict=True):
-            if n not in made or not isinstance(commit, NothingToCommit):
-                made[n] = commit
-            if after is not None and isinstance(commit, Oid):
-                reader.add(replace(after, commit=commit))
-    return [made[n] for n in range(len(edits))]
+            results[index] = outcome
+        if isinstance(outcome, Oid) and index in new_versions:
+            reader.add(replace(new_versions[index], commit=outcome))
+    return [results[index] for index in range(len(edits))]
 
 
 def edit_document(reader: DocumentReader, edit: DocumentEdit) -> Oid:
     """Commit an edit, and return its commit. Raises the errors of `edit_documents`."""
-    [made] = edit_documents(reader, [edit])
-    if isinstance(made, PyvcsError):
-        raise made
-    return made
+    [result] = edit_documents(reader, [edit])
+    if isinstance(result, PyvcsError):
+        raise result
+    return result
 
 
 def find_request(replica: Replica, branch: str, seen: Oid | None, request: str) -> Oid | None:
@@ -112,9 +122,9 @@ def find_request(replica: Replica, branch: str, seen: Oid | None, request: str) 
     `seen`, it looks for a first commit.
     """
     heads = replica.refs.branch(branch).oids
-    wanted = (REQUEST, request.encode())
+    field = (REQUEST, request.encode())
     parents = replica.history.graph.parents
     base = () if seen is None else (seen,)
     newer = replica.history.missing(wants=heads, haves=base)
-    made = (oid for oid in newer if tuple(parents(oid)) == base)
-    return next((oid for oid in made if wanted in replica.store.commit(oid).extra), None)
+    children = (oid for oid in newer if tuple(parents(oid)) == base)
+    return next((oid for oid in children if field in replica.store.commit(oid).extra), None)

@@ -28,17 +28,25 @@ RETRY_SECONDS = 1.0
 _log = logging.getLogger(__name__)
 
 
+class _UnknownTip:
+    """A tip that may have moved. No two instances are equal, so each new one causes a sync."""
+
+
 class Follower:
     """Syncs with one remote. `token` is for a server."""
 
     def __init__(self, replica: Replica, remote: str, token: str | None) -> None:
-        self._replica, self._remote, self._token = replica, remote, token
-        self._theirs = object()
-        """The tip that the server announced, or a new object if we don't know it."""
-        self._synced: tuple[str, object] | None = None
+        self._replica = replica
+        self._remote = remote
+        self._token = token
+        self._their_tip: str | _UnknownTip = _UnknownTip()
+        """The tip that the server announced, or else an `_UnknownTip`."""
+        self._synced_tips: tuple[str, str | _UnknownTip] | None = None
         """Our tip and theirs, before the last sync that succeeded."""
-        self._failures, self._retry_at = 0, 0.0
-        self._listener: tuple[str, asyncio.Task[None]] | None = None
+        self._failures = 0
+        self._retry_at = 0.0
+        self._listener: asyncio.Task[None] | None = None
+        self._listened_branch = ""
 
     def sync(self) -> bool:
         """Sync now; return whether that succeeded. Raises the errors that a retry won't solve."""
@@ -57,19 +65,25 @@ class Follower:
         """Sync if the current branch has moved on either side. It listens until `stop`."""
         refs = self._replica.refs
         branch = refs.position.branch or ""
-        if self._listener is None or self._listener[0] != branch:
+        if self._listener is None or self._listened_branch != branch:
             self.stop()
-            self._listener = branch, asyncio.create_task(self._listen(branch))
-        tips = ours, theirs = str(refs.tips.get(branch, "")), self._theirs
-        is_due = ours != theirs and tips != self._synced and time.monotonic() >= self._retry_at
-        if is_due and await asyncio.to_thread(self.sync):
-            self._synced = tips
+            self._listener = asyncio.create_task(self._listen(branch))
+            self._listened_branch = branch
+        our_tip = str(refs.tips.get(branch, ""))
+        tips = (our_tip, self._their_tip)
+        # The tips may still differ after a sync, for example if our token is read-only.
+        is_up_to_date = our_tip == self._their_tip or tips == self._synced_tips
+        if is_up_to_date or time.monotonic() < self._retry_at:
+            return
+        if await asyncio.to_thread(self.sync):
+            self._synced_tips = tips
 
     def stop(self) -> None:
         """Stop listening."""
         if self._listener is not None:
-            self._listener[1].cancel()
-            self._listener, self._theirs = None, object()
+            self._listener.cancel()
+            self._listener = None
+            self._their_tip = _UnknownTip()
 
     async def _listen(self, branch: str) -> None:
         address = address_of(self._replica, self._remote)
@@ -77,7 +91,7 @@ class Follower:
             await self._listen_to_server(address, branch)
         while True:  # a look at a folder costs no request
             await asyncio.sleep(EVERY_SECONDS if is_url(address) else 0.1)
-            self._theirs = object()
+            self._their_tip = _UnknownTip()
 
     async def _listen_to_server(self, url: str, branch: str) -> None:
         from pyvcs.sync.transports.http import announced_tips
@@ -89,9 +103,10 @@ class Follower:
                     url, token_for(self._replica, url, self._token), branch
                 ):
                     if failures:  # the server is back
-                        failures, self._retry_at = 0, 0.0
-                    self._theirs = tip
-            self._theirs = object()
+                        failures = 0
+                        self._retry_at = 0.0
+                    self._their_tip = tip
+            self._their_tip = _UnknownTip()
             failures += 1
             await asyncio.sleep(_pause(failures))
 

@@ -53,9 +53,9 @@ class LiveDict(dict[str, Any]):
 
     def __setitem__(self, key: str, value: object) -> None:
         with self._recording():
-            made = live(value, self._recording)
-            check_argument("this edit", {key: made})
-            super().__setitem__(key, made)
+            live_value = live(value, self._recording)
+            check_argument("this edit", {key: live_value})
+            super().__setitem__(key, live_value)
 
     def __delitem__(self, key: str) -> None:
         with self._recording():
@@ -109,9 +109,9 @@ class LiveList(list[Any]):
     def __setitem__(self, index: Any, value: Any) -> None:
         new = list(value) if isinstance(index, slice) else value
         with self._recording():
-            made = live(new, self._recording)
-            check_argument("this edit", made)
-            super().__setitem__(index, made)
+            live_value = live(new, self._recording)
+            check_argument("this edit", live_value)
+            super().__setitem__(index, live_value)
 
     def __delitem__(self, index: SupportsIndex | slice) -> None:
         with self._recording():
@@ -128,9 +128,9 @@ class LiveList(list[Any]):
     def insert(self, index: SupportsIndex, item: object) -> None:
         """Insert an item before an index."""
         with self._recording():
-            made = live(item, self._recording)
-            check_argument("this edit", made)
-            super().insert(index, made)
+            live_value = live(item, self._recording)
+            check_argument("this edit", live_value)
+            super().insert(index, live_value)
 
     def append(self, item: object) -> None:
         """Add an item at the end."""

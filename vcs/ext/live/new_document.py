@@ -85,17 +85,23 @@ def _declaration(store: ObjectStore, tree: Oid | None, path: bytes) -> dict[byte
         return {}
     table = read_document(RULES_PATH, old)
     assert isinstance(table, dict)
-    own = _exactly(path)
+    exact = _exact_pattern(path)
     if tree is not None and "live" in table:
-        others = (it for it in text_values(table, "live", "") if it not in (own, f"!{own}"))
-        live: Json = [*_widened(store, tree, path, rules, [own, *others])]
+        others = (
+            pattern
+            for pattern in text_values(table, "live", "")
+            if pattern not in (exact, f"!{exact}")
+        )
+        live: Json = list(_widened(store, tree, path, rules, [exact, *others]))
         new = document_with(RULES_PATH, old, {**table, "live": live})
     else:  # only the top of the file is certainly outside all tables, also after a merge
         newline = "\r\n" if b"\r\n" in old else "\n"
-        new = newline.join(["live = [", f'  "{own}",', "]", ""]).encode() + old
+        new = newline.join(["live = [", f'  "{exact}",', "]", ""]).encode() + old
     if len(new) > MAX_GROWN_BYTES:
         raise InvalidRules(f"it would have more than {MAX_GROWN_BYTES:,} bytes")
-    return {RULES_PATH: new} if read_rules(new).is_live(path) else {}  # the user has excepted it
+    if not read_rules(new).is_live(path):  # A pattern of the user excludes this path.
+        return {}
+    return {RULES_PATH: new}
 
 
 def _rules_file(store: ObjectStore, tree: Oid | None) -> bytes:
@@ -112,34 +118,53 @@ def _widened(
     store: ObjectStore, tree: Oid, path: bytes, rules: Rules, patterns: list[str]
 ) -> list[str]:
     """Return the patterns with one for the folder of `path`, if that makes them much shorter."""
-    folder = path.partition(b"/")[0] if b"/" in path else b""
-    _, dot, ending = path.rpartition(b"/")[2].rpartition(b".")
-    start = f"{_exactly(folder)}/**/*" if folder else "/*"
-    wide = start + _exactly(dot + ending)[1:] if dot else start
-    covers = path_matcher(wide)
-    listed = {each for each in patterns if (named := _path_of(each)) and covers(named)}
-    if len(listed) <= MAX_LISTED:
+    top_folder = path.partition(b"/")[0] if b"/" in path else b""
+    wildcard = _wildcard_pattern(top_folder, name=path.rpartition(b"/")[2])
+    covers = path_matcher(wildcard)
+    replaceable = set()
+    for pattern in patterns:
+        listed_path = _path_of(pattern)
+        if listed_path and covers(listed_path):
+            replaceable.add(pattern)
+    if len(replaceable) <= MAX_LISTED:
         return patterns
-    others = (at for at in _files(store, tree, folder) if covers(at) and not rules.is_live(at))
-    exceptions = [f"!{_exactly(at)}" for at in islice(others, len(listed))]
-    if len(listed) <= MAX_LISTED + len(exceptions):
+
+    # The wildcard also covers files that are not live. They must merge as they did before.
+    files = _files(store, tree, top_folder)
+    not_live = (file for file in files if covers(file) and not rules.is_live(file))
+    exceptions = [f"!{_exact_pattern(file)}" for file in islice(not_live, len(replaceable))]
+    if len(replaceable) <= MAX_LISTED + len(exceptions):
         return patterns
-    return [*dict.fromkeys([*(it for it in patterns if it not in listed), wide, *exceptions])]
+    remaining = [pattern for pattern in patterns if pattern not in replaceable]
+    return list(dict.fromkeys([*remaining, wildcard, *exceptions]))
+
+
+def _wildcard_pattern(folder: bytes, name: bytes) -> str:
+    """Return the pattern for files with the ending of `name`: below a folder, or at the top.
+
+    >>> _wildcard_pattern(b"notes", b"a.json"), _wildcard_pattern(b"", b"a.json")
+    ('/notes/**/*.json', '/*.json')
+    """
+    any_file = f"{_exact_pattern(folder)}/**/*" if folder else "/*"
+    _, dot, ending = name.rpartition(b".")
+    if not dot:
+        return any_file
+    return any_file + _exact_pattern(dot + ending).removeprefix("/")
 
 
 def _files(store: ObjectStore, tree: Oid, folder: bytes) -> Iterator[bytes]:
     """Yield the files below a folder, or those at the top."""
     entry = entry_at(store, tree, folder)
     if not folder:
-        yield from (each.name for each in store.tree(tree) if each.mode is not Mode.TREE)
+        yield from (child.name for child in store.tree(tree) if child.mode is not Mode.TREE)
     elif entry is not None and entry.mode is Mode.TREE:
         yield from (path for path, _ in listed_files(store, entry.oid, folder + b"/"))
 
 
-def _exactly(path: bytes) -> str:
+def _exact_pattern(path: bytes) -> str:
     r"""Return the pattern of one path. `?` stands for a byte that TOML would have to escape.
 
-    >>> _exactly(b"notes/a*b \xff.json")
+    >>> _exact_pattern(b"notes/a*b \xff.json")
     '/notes/a[*]b ?.json'
     """
     text = re.sub(r"[*?\[]| \Z", r"[\g<0>]", path.decode("utf-8", "surrogateescape"))
@@ -147,6 +172,6 @@ def _exactly(path: bytes) -> str:
 
 
 def _path_of(pattern: str) -> bytes | None:
-    """Return the path of a pattern as `_exactly` writes it; None for other patterns."""
+    """Return the path of a pattern as `_exact_pattern` writes it; None for other patterns."""
     is_path = re.fullmatch(r"/(?:\[.\]|[^*\[])+", pattern)
     return re.sub(r"\[(.)\]", r"\1", pattern[1:]).encode() if is_path else None

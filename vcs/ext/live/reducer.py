@@ -1,11 +1,11 @@
 """Replicate a state that needs no history, such as a chat or who is online, over any streams.
 
 Idea.        `map` turns an event into an update. `reduce` merges an update into the state, and
-             returns the part that was new. A new peer receives the whole state once, then all news.
-             An update without news is not passed on, so it can't circulate forever.
+             returns the delta: the part that was new. A new peer receives the whole state once,
+             then every delta. An empty one is not passed on, so no update circulates forever.
 Invariant.   If `reduce` is commutative, associative and idempotent, connected peers reach the same
              state, in any topology, and however often an update arrives.
-Cost.        A line of JSON to each peer for each update with news.
+Cost.        A line of JSON to each peer for each delta.
 Source.      Shapiro et al., "Conflict-free Replicated Data Types" (2011): state-based objects, with
              deltas.
 Not handled. Authentication and storage: bring your own streams, and your own initial state.
@@ -31,7 +31,7 @@ class Reducer(Generic[Event, State]):
 
     `map` turns an event into an update, which has the type of the state. `reduce(state, update)`
     returns the new state, and what was new in the update: something empty, or None, if nothing was.
-    `on_change` gets all news, also your own.
+    `on_change` gets each such delta, including your own.
     """
 
     def __init__(
@@ -40,14 +40,16 @@ class Reducer(Generic[Event, State]):
         map: Callable[[Event], State],  # noqa: A002 - the usual word
         reduce: Callable[[State, State], tuple[State, State | None]],
         initial: State,
-        on_change: Callable[[State], object] = lambda _news: None,
+        on_change: Callable[[State], object] = lambda _delta: None,
     ) -> None:
         self.state = initial
-        self._map, self._reduce, self._on_change = map, reduce, on_change
+        self._map = map
+        self._reduce = reduce
+        self._on_change = on_change
         self._peers: set[asyncio.StreamWriter] = set()
 
     def update(self, event: Event) -> None:
-        """Apply a local event, and send its news. Raises InvalidValue if its update is not JSON.
+        """Apply a local event, and send its delta. Raises InvalidValue if its update is not JSON.
 
         >>> seen = Reducer(
         ...     map=lambda name: {name: True},
@@ -79,16 +81,16 @@ class Reducer(Generic[Event, State]):
             writer.close()
 
     def _apply(self, update: State, source: asyncio.StreamWriter | None = None) -> None:
-        self.state, news = self._reduce(self.state, update)
-        if not news:
+        self.state, delta = self._reduce(self.state, update)
+        if not delta:
             return
-        line = _line(news)
+        line = _line(delta)
         for peer in self._peers - {source}:
             if peer.transport.get_write_buffer_size() > MAX_BYTES:
                 peer.transport.abort()
             elif not peer.is_closing():
                 peer.write(line)
-        self._on_change(news)
+        self._on_change(delta)
 
 
 def _line(value: object) -> bytes:

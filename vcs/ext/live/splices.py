@@ -29,8 +29,8 @@ def with_splices(changes: Iterable[JsonChange]) -> Iterator[Operation | Splice]:
     for change in changes:
         operation, old = change.operation, change.before
         if isinstance(old, str) and isinstance(operation.value, str):
-            found = _splices(operation.path, 0, old, operation.value, _TOKENS)
-            splices = [*islice(found, MAX_SPLICES + 1)]
+            all_splices = _splices(operation.path, 0, old, operation.value, _TOKENS)
+            splices = list(islice(all_splices, MAX_SPLICES + 1))
             yield from splices if len(splices) <= MAX_SPLICES else [operation]
         else:
             yield operation

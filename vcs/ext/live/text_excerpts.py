@@ -14,8 +14,10 @@ from pyvcs.merge.text.lines import split_lines
 def side_excerpt(file: ConflictFile, place: Place, content: bytes) -> list[str]:
     """Return a hunk that adds `content` between the merged lines around a place."""
     position = file.parts.index(place)
-    before = _merged_lines(file.parts[:position][-1:])[-CONTEXT:]
-    after = _merged_lines(file.parts[position + 1 :][:1])[:CONTEXT]
+    earlier_parts = file.parts[:position]
+    later_parts = file.parts[position + 1 :]
+    before = _merged_lines(earlier_parts[-1:])[-CONTEXT:]
+    after = _merged_lines(later_parts[:1])[:CONTEXT]
     return _as_text(unified_lines(before + after, [*before, *split_lines(content), *after]))
 
 

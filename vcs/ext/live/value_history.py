@@ -35,36 +35,38 @@ def value_history(
     heap: list[tuple[int, Oid, bytes, str]] = []
     seen: set[Oid] = set()
 
-    def search(start: Oid, name: bytes, place: str) -> None:
-        _, _, found = blame_values(replica, name, place, start)[0]
-        if found.commit not in seen:
-            seen.add(found.commit)
-            position = replica.history.graph.ensure(found.commit)
-            heappush(heap, (-position, found.commit, found.path, found.place))
+    def queue_last_change(start: Oid, path_there: bytes, pointer_there: str) -> None:
+        _, _, blamed = blame_values(replica, path_there, pointer_there, start)[0]
+        if blamed.commit not in seen:
+            seen.add(blamed.commit)
+            position = replica.history.graph.ensure(blamed.commit)
+            heappush(heap, (-position, blamed.commit, blamed.path, blamed.place))
 
-    search(commit, path, pointer)
+    queue_last_change(commit, path, pointer)
     while heap:
-        _, oid, name, place = heappop(heap)
-        value = blame_values(replica, name, place, oid)[0][1]
+        _, oid, path_there, pointer_there = heappop(heap)
+        _, value, _ = blame_values(replica, path_there, pointer_there, oid)[0]
         yield ValueVersion(oid, value)
-        for parent, earlier, before in _earlier(replica, oid, name, place):
-            search(parent, earlier, before)
+        for parent, old_path, old_pointer in _parents_with_value(
+            replica, oid, path_there, pointer_there
+        ):
+            queue_last_change(parent, old_path, old_pointer)
 
 
-def _earlier(
-    replica: Replica, oid: Oid, name: bytes, place: str
+def _parents_with_value(
+    replica: Replica, oid: Oid, path: bytes, pointer: str
 ) -> Iterator[tuple[Oid, bytes, str]]:
     """Yield the parents that have the value, maybe edited, with its path and pointer there."""
     graph = replica.history.graph
-    after = read_version(replica, oid, name)
+    after = read_version(replica, oid, path)
     for parent in graph.parents(oid):
-        earlier = name_before(replica.store, graph, parent, oid, name)
-        if earlier is None:
+        old_path = name_before(replica.store, graph, parent, oid, path)
+        if old_path is None:
             continue
         try:
-            before = read_version(replica, parent, earlier)
+            before = read_version(replica, parent, old_path)
         except (ContentAbsent, InvalidObject, PathUnknown):
             continue
-        found = find_previous_paths(before.value, after.value, [place], changed_too=True)
-        if not before.is_text and place in found:
-            yield parent, earlier, found[place]
+        old_pointers = find_previous_paths(before.value, after.value, [pointer], changed_too=True)
+        if not before.is_text and pointer in old_pointers:
+            yield parent, old_path, old_pointers[pointer]
