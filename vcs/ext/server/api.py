@@ -10,6 +10,7 @@ import asyncio
 import logging
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
 from functools import partial
 from typing import Any, TypeAlias
 
@@ -35,7 +36,7 @@ from pyvcs.ext.live.document_version import DocumentReader
 from pyvcs.ext.server.access import Access, AdmittedClient
 from pyvcs.ext.server.browse import conflicts
 from pyvcs.ext.server.browse.routes import VIEWS, read_conflicts
-from pyvcs.ext.server.documents import Documents, problem
+from pyvcs.ext.server.documents import Documents, error_json
 from pyvcs.ext.server.edit_together import EditRequest, edit_together
 from pyvcs.ext.server.event_stream import EventStreams
 from pyvcs.ext.server.listeners import LOOK_SECONDS
@@ -43,7 +44,7 @@ from pyvcs.ext.server.page_files import HEADERS
 from pyvcs.ext.server.request import file_path, read_json, route_path, wants_text
 from pyvcs.merge.json.value import Json, dump_json
 
-AT_ONCE = 4
+MAX_THREADS = 4
 """The most requests of pages that are handled at the same time."""
 
 _STATUS = {
@@ -71,8 +72,8 @@ def _files(documents: Documents, request: Request) -> Response:
 
 def _document(documents: Documents, request: Request) -> Response:
     revision = request.query_params.get("rev", "")
-    found = documents.read(file_path(request), revision, as_text=wants_text(request))
-    return _with_etag(request, found)
+    content = documents.read(file_path(request), revision, as_text=wants_text(request))
+    return _with_etag(request, content)
 
 
 def _history(documents: Documents, request: Request) -> Json:
@@ -91,14 +92,24 @@ READS: dict[str, Read] = {
 }
 
 
+@dataclass(frozen=True, slots=True)
+class _QueuedEdit:
+    """An edit that waits for the next batch of commits. Its request awaits the `response`."""
+
+    client: AdmittedClient
+    request: Request
+    body: Json
+    response: asyncio.Future[Json]
+
+
 class Api:
     """The endpoints below /api/. An application needs their `routes` and `ERROR_HANDLERS`."""
 
     def __init__(self, access: Access, look_seconds: float = LOOK_SECONDS) -> None:
         self._access = access
-        self._threads = ThreadPoolExecutor(AT_ONCE, "documents")
-        self._edits: list[tuple[AdmittedClient, Request, Json, asyncio.Future[Json]]] = []
-        self._editor: asyncio.Task[None] | None = None
+        self._threads = ThreadPoolExecutor(MAX_THREADS, "documents")
+        self._queue: list[_QueuedEdit] = []
+        self._commit_task: asyncio.Task[None] | None = None
         self.events = EventStreams(access, self._in_thread, look_seconds)
         self.routes = [
             *(Route(path, partial(self._read, read)) for path, read in READS.items()),
@@ -110,22 +121,22 @@ class Api:
             Route("/api/events", self.events.stream),
             Route("/api/conflicts", self._read_or_resolve, methods=["GET", "POST"]),
             Route("/api/events/{path:file}", self.events.stream),
-            Route("/api/people/{path:file}", self._move, methods=["POST"]),
+            Route("/api/people/{path:file}", self._set_cursor, methods=["POST"]),
         ]
 
     async def _read(self, read: Read, request: Request) -> Response:
         client = await self._access.admit(request)
 
         def respond() -> Response:
-            found = read(Documents(self._reader(), client.rights, client.name), request)
-            return found if isinstance(found, Response) else json_response(found)
+            content = read(Documents(self._reader(), client.rights, client.name), request)
+            return content if isinstance(content, Response) else json_response(content)
 
         response: Response = await self._in_thread(respond)
         return response
 
-    async def _move(self, request: Request) -> Response:
+    async def _set_cursor(self, request: Request) -> Response:
         client = await self._access.admit(request)
-        self.events.move(client, request, await read_json(request))
+        self.events.set_cursor(client, request, await read_json(request))
         return json_response({})
 
     async def _read_or_edit(self, request: Request) -> Response:
@@ -133,7 +144,7 @@ class Api:
             return await self._read(_document, request)
         client = await self._access.admit(request)
         content = await self._edit(client, request, await read_json(request))
-        self.events.look()
+        self.events.check_refs()
         status = 201 if request.method == "PUT" else 200
         response: Response = await self._in_thread(json_response, content, status)
         return response
@@ -143,7 +154,7 @@ class Api:
             return await self._read(read_conflicts, request)
         client = await self._access.admit(request)
         content = await self._in_thread(self._resolve, client, await read_json(request))
-        self.events.look()
+        self.events.check_refs()
         return json_response(content)
 
     def _resolve(self, client: AdmittedClient, body: Json) -> Json:
@@ -154,39 +165,39 @@ class Api:
     async def _edit(self, client: AdmittedClient, request: Request, body: Json) -> Json:
         """Commit an edit, together with all that arrive while others are committed."""
         response: asyncio.Future[Json] = asyncio.get_running_loop().create_future()
-        self._edits.append((client, request, body, response))
-        if self._editor is None:
-            self._editor = asyncio.create_task(self._commit_edits())
+        self._queue.append(_QueuedEdit(client, request, body, response))
+        if self._commit_task is None:
+            self._commit_task = asyncio.create_task(self._commit_edits())
         return await response
 
     async def _commit_edits(self) -> None:
-        while self._edits:
-            edits, self._edits = self._edits, []
+        while self._queue:
+            edits, self._queue = self._queue, []
             responses: list[Any]
             try:
                 responses = await self._in_thread(self._edit_together, edits)
             except Exception as error:  # noqa: BLE001 - also a bug must not leave them waiting
                 responses = [error] * len(edits)
-            for (*_, waiting), response in zip(edits, responses, strict=True):
-                if waiting.done():  # the request was cancelled
+            for edit, response in zip(edits, responses, strict=True):
+                if edit.response.done():  # the request was cancelled
                     continue
                 if isinstance(response, Exception):
-                    waiting.set_exception(response)
+                    edit.response.set_exception(response)
                 else:
-                    waiting.set_result(response)
-        self._editor = None
+                    edit.response.set_result(response)
+        self._commit_task = None
 
-    def _edit_together(self, edits: list[tuple[AdmittedClient, Request, Json, Any]]) -> list[Any]:
+    def _edit_together(self, edits: list[_QueuedEdit]) -> list[dict[str, Json] | PyvcsError]:
         reader = self._reader()
         requests = [
             EditRequest(
-                Documents(reader, client.rights, client.name),
-                file_path(request),
-                body,
-                wants_text(request),
-                request.method,
+                documents=Documents(reader, edit.client.rights, edit.client.name),
+                path=file_path(edit.request),
+                body=edit.body,
+                as_text=wants_text(edit.request),
+                method=edit.request.method,
             )
-            for client, request, body, _ in edits
+            for edit in edits
         ]
         with self._access.committing(reader.replica):
             return edit_together(reader, requests)
@@ -206,7 +217,11 @@ def json_response(
 
 
 def _with_etag(request: Request, content: Json) -> Response:
-    """Respond, unless the client has that. One commit looks different by token and branch."""
+    """Respond with the content, or with 304 if the client already has it.
+
+    The ETag is a hash of the body, not the commit: the body also depends on token and branch.
+    """
+
     response = json_response(content)
     etag = response.headers["etag"] = f'"{blake3(response.body).hexdigest()}"'
     if request.headers.get("if-none-match") == etag:
@@ -216,13 +231,13 @@ def _with_etag(request: Request, content: Json) -> Response:
 
 async def _refused(request: Request, error: HTTPException) -> Response:
     if route_path(request).startswith(b"/api/"):
-        return json_response(problem(PyvcsError(error.detail)), error.status_code, error.headers)
+        return json_response(error_json(PyvcsError(error.detail)), error.status_code, error.headers)
     return PlainTextResponse(error.detail, error.status_code, error.headers)
 
 
 async def _failed(_request: Request, error: PyvcsError) -> Response:
     status = next((code for kind, code in _STATUS.items() if isinstance(error, kind)), 500)
-    return json_response(problem(error), status)
+    return json_response(error_json(error), status)
 
 
 async def _system_failed(request: Request, error: OSError) -> Response:

@@ -10,7 +10,6 @@ import re
 from contextlib import suppress
 from dataclasses import dataclass
 from itertools import islice
-from typing import TypeVar
 
 from pyvcs.conflicts.open_conflicts import count_conflicts
 from pyvcs.errors import (
@@ -46,8 +45,6 @@ from pyvcs.sync.protocol.ref_digest import BRANCH, NamedRef, heads_in, named_ref
 from pyvcs.sync.transfer.merge_refs import offered_refs
 from pyvcs.worktree.repeated_folders import listed_files
 
-T = TypeVar("T")
-
 _SET_IDENTITY = "set user.name and user.email with `pyvcs config --global`"
 """A hint for a page. The command line doesn't see it, so it can't translate arguments."""
 
@@ -80,7 +77,7 @@ class Documents:
     def identity(self) -> Identity:
         """The author of the client's commits. Raises IdentityUnknown if the owner has set none."""
         if not self.rights.is_owner:
-            return Identity(self.author.translate(dict.fromkeys(map(ord, "<>"))), "")
+            return Identity(self.author.replace("<", "").replace(">", ""), "")
         try:
             return self.replica.identity()
         except IdentityUnknown as error:
@@ -121,32 +118,38 @@ class Documents:
         """
         if not revision:
             return self.tip()
-        replica, refs = self.replica, self.visible_refs()
+        replica = self.replica
+        refs = self.visible_refs()
         if self.rights.is_owner:
             return resolve_revision(replica, refs, revision)
+        # Check the commit before `~` or `^`, so that the parents of a hidden one stay secret.
         start = re.split("[~^]", revision)[0]
-        full_name(refs, start)  # its error names only what is visible, so the client may see it
-        if not reads_operation_log(refs, start):  # the log is private
+        # This raises Ambiguous if a visible branch and tag have that name, which is no secret.
+        full_name(refs, start)
+        if not reads_operation_log(refs, start):  # The operation log is private.
             with suppress(RevisionUnknown, Ambiguous):
-                real = flatten(
-                    replica.store, replica.history, [resolve_revision(replica, refs, start)]
-                )
-                seen = replica.store.commits_of(heads_in(named_refs(refs)))
-                if not replica.history.missing(wants=real, haves=seen):
+                if self._is_reachable(resolve_revision(replica, refs, start), refs):
                     return resolve_revision(replica, refs, revision)
         raise RevisionUnknown(f"there is no revision {revision!r}", hint="was it undone?")
 
-    def branch_of(self, seen: Oid, shown: str) -> str:
+    def _is_reachable(self, commit: Oid, refs: Refs) -> bool:
+        """Return whether `refs` reach a commit, or all heads that a canonical merge combines."""
+        replica = self.replica
+        heads = flatten(replica.store, replica.history, [commit])
+        visible = replica.store.commits_of(heads_in(named_refs(refs)))
+        return not replica.history.missing(wants=heads, haves=visible)
+
+    def branch_of(self, seen: Oid, shown_branch: str) -> str:
         """Return the branch for an edit of the version `seen`, so that it brings no other commits.
 
         That is the current branch, or the one that the page showed before someone switched it.
         """
         history = self.replica.history
-        real = flatten(self.replica.store, history, [seen])
+        heads = flatten(self.replica.store, history, [seen])
         refs = self.replica.refs
-        for branch in (self.branch, shown):
+        for branch in (self.branch, shown_branch):
             ref = refs.branch(branch) if self.rights.is_owner else refs.shared(branch)
-            if not history.missing(wants=real, haves=ref.oids):
+            if not history.missing(wants=heads, haves=ref.oids):
                 return branch
         raise RevisionUnknown(
             f"the current branch does not contain {seen.short()}",
@@ -171,7 +174,7 @@ class Documents:
         version = self.reader.read(self.commit(revision), path, as_text=as_text)
         return {**self._state(version, branch), "value": version.value}
 
-    def news(self, path: bytes, seen: str, *, as_text: bool) -> dict[str, Json]:
+    def changes_since(self, path: bytes, seen: str, *, as_text: bool) -> dict[str, Json]:
         """Return the changes since the commit `seen`, or the whole document if that is unknown."""
         branch = self.branch
         now = self.reader.read(self.tip(), path, as_text=as_text)
@@ -182,7 +185,7 @@ class Documents:
         if not seen or before is None or before.is_text != now.is_text:
             return {**self._state(now, branch), "value": now.value}
         changes = compare_json(before.value, now.value) if before.content != now.content else ()
-        operations: list[Json] = [each.as_json() for each in with_splices(changes)]
+        operations: list[Json] = [operation.as_json() for operation in with_splices(changes)]
         return {**self._state(now, branch), "from": seen, "ops": operations}
 
     def _state(self, version: DocumentVersion, branch: str) -> dict[str, Json]:
@@ -199,19 +202,19 @@ class Documents:
         tip = self.tip()
         if self.reader.read(tip, path).is_text:
             steps = (step.oid for step in walk(self.replica, [tip], paths=[path]) if step.is_shown)
-            return [self.entry(oid) for oid in islice(steps, MAX_ENTRIES)]
+            return [self.commit_json(oid) for oid in islice(steps, MAX_ENTRIES)]
         changes = islice(value_history(self.replica, tip, path, pointer), MAX_ENTRIES)
-        return [{**self.entry(change.oid), "value": change.value} for change in changes]
+        return [{**self.commit_json(change.oid), "value": change.value} for change in changes]
 
     def blame(self, path: bytes, pointer: str) -> Json:
         """Return the values at and below a pointer, each with the commit that set it."""
-        found = blame_values(self.replica, path, pointer, self.tip())
+        values = blame_values(self.replica, path, pointer, self.tip())
         return [
-            {**self.entry(blamed.commit), "pointer": place, "value": value}
-            for place, value, blamed in found
+            {**self.commit_json(blamed.commit), "pointer": place, "value": value}
+            for place, value, blamed in values
         ]
 
-    def entry(self, oid: Oid) -> dict[str, Json]:
+    def commit_json(self, oid: Oid) -> dict[str, Json]:
         """Return a commit without its changes."""
         commit = self.replica.store.commit(oid)
         refs = self.replica.refs
@@ -230,7 +233,7 @@ class Documents:
         }
 
 
-def problem(error: PyvcsError) -> dict[str, Json]:
+def error_json(error: PyvcsError) -> dict[str, Json]:
     """Return an error as JSON for a page."""
     return {"error": error.message, "hint": error.hint}
 

@@ -13,7 +13,7 @@ from pyvcs.errors import PathUnknown, PyvcsError, Refused, Usage
 from pyvcs.ext.live.document_version import DocumentReader
 from pyvcs.ext.live.edit_document import DocumentEdit, edit_documents, find_request
 from pyvcs.ext.live.new_document import new_document
-from pyvcs.ext.server.documents import Documents, path_json, problem
+from pyvcs.ext.server.documents import Documents, error_json, path_json
 from pyvcs.merge.json.json_patch import Operation, Splice
 from pyvcs.merge.json.value import Json, dump_json
 from pyvcs.objects.clock import MAX_MILLISECONDS
@@ -51,31 +51,36 @@ class EditRequest:
         documents, request = self.documents, self.body
         if not isinstance(request, dict):
             raise Usage("an edit is an object with id and rev")
-        number, seen, shown = (_string(request, name) for name in ("id", "rev", "branch"))
-        if not number or not (seen or self.method == "PUT"):
+        request_id = _string(request, "id")
+        seen = _string(request, "rev")
+        shown_branch = _string(request, "branch")
+        needs_base = self.method != "PUT"  # A new document may be the first commit.
+        if not request_id or (needs_base and not seen):
             raise Usage("an edit needs an id, and the rev that it is based on")
         base = documents.commit(seen) if seen else None
-        if seen and str(base) != seen:  # a branch moves: sent again, the edit would be another one
+        if seen and str(base) != seen:
+            # A name could mean another commit when the page sends this request again.
             raise Usage(f"{seen!r} is not the id of a commit", hint="use the `rev` that you read")
-        branch = documents.branch if base is None else documents.branch_of(base, shown)
+        branch = documents.branch if base is None else documents.branch_of(base, shown_branch)
         if not (branch and documents.may_edit(branch)):
             raise Refused("your token may not edit this branch")
-        made = find_request(documents.replica, branch, base, self.hash)
-        if made is not None:
-            return made
+        earlier_commit = find_request(documents.replica, branch, base, self.hash)
+        if earlier_commit is not None:
+            return earlier_commit
         if base is None or self.method != "POST":
             return self._create_or_delete(request, branch, base)
         return self._patch(request, branch, base)
 
     def _patch(self, request: dict[str, Json], branch: str, base: Oid) -> DocumentEdit:
         documents = self.documents
-        operations, resolved = (request.get(name, []) for name in ("ops", "resolved"))
+        operations = request.get("ops", [])
+        resolved = request.get("resolved", [])
         if not (isinstance(operations, list) and isinstance(resolved, list)):
             raise Usage("ops and resolved are lists")
         return DocumentEdit(
             documents.reader.read(base, self.path, as_text=self.as_text),
             branch,
-            [_operation(each) for each in operations],
+            [_operation(operation) for operation in operations],
             message=_string(request, "message"),
             author=documents.identity,
             resolved=[str(conflict_id) for conflict_id in resolved],
@@ -102,9 +107,10 @@ class EditRequest:
         """Return the files of a new document. Raises PathExists, also if only the tip has it."""
         if "value" not in request:
             raise Usage("a new document needs a value")
-        store, tip = self.documents.replica.store, self.documents.replica.refs.tips.get(branch)
+        store = self.documents.replica.store
+        tip = self.documents.replica.refs.tips.get(branch)
         if tip is not None and entry_at(store, store.commit(tip).tree, self.path) is not None:
-            base = tip  # for the error of `new_document`
+            base = tip  # This makes `new_document` raise PathExists.
         elif tip is not None and base is None:
             raise Usage("the branch has commits, so add a rev", hint="/api/documents has it")
         return new_document(store, base, self.path, request["value"])
@@ -112,11 +118,12 @@ class EditRequest:
     def response(self, mine: Oid) -> dict[str, Json]:
         """Return the commit of the edit as `mine`, and the edits of others."""
         try:
-            news = self.documents.news(self.path, str(mine), as_text=self.as_text)
-        except PyvcsError as error:  # it was deleted, or is not in the branch that is current now
-            is_wanted = self.method == "DELETE" and isinstance(error, PathUnknown)
-            news = {**({} if is_wanted else problem(error)), "rev": str(mine)}
-        return {"mine": str(mine), **news}
+            changes = self.documents.changes_since(self.path, str(mine), as_text=self.as_text)
+        except PyvcsError as error:  # The file was deleted, or another branch is current now.
+            if self.method == "DELETE" and isinstance(error, PathUnknown):
+                return {"mine": str(mine), "rev": str(mine)}
+            return {"mine": str(mine), **error_json(error), "rev": str(mine)}
+        return {"mine": str(mine), **changes}
 
 
 def edit_together(
@@ -127,17 +134,23 @@ def edit_together(
     If a page sends the same request again, it has no further effect: its hash is in the commit.
     If the request also reaches another server, that one makes the same commit.
     """
-    plans = [_outcome(each.plan) for each in requests]
-    pairs = list(zip(requests, plans, strict=True))
-    edits = {each.hash: plan for each, plan in pairs if isinstance(plan, DocumentEdit | NewEdit)}
-    made = dict(zip(edits, edit_documents(reader, [*edits.values()]), strict=True))
-    commits = [
-        plan if isinstance(plan, Oid | PyvcsError) else made[each.hash] for each, plan in pairs
-    ]
-    return [
-        mine if isinstance(mine, PyvcsError) else _outcome(partial(each.response, mine))
-        for each, mine in zip(requests, commits, strict=True)
-    ]
+    plans = [_result_or_error(request.plan) for request in requests]
+    edits_by_hash = {  # A request that is twice in this batch is committed once.
+        request.hash: plan
+        for request, plan in zip(requests, plans, strict=True)
+        if isinstance(plan, DocumentEdit | NewEdit)
+    }
+    results = edit_documents(reader, list(edits_by_hash.values()))
+    results_by_hash = dict(zip(edits_by_hash, results, strict=True))
+
+    responses: list[dict[str, Json] | PyvcsError] = []
+    for request, plan in zip(requests, plans, strict=True):
+        result = plan if isinstance(plan, Oid | PyvcsError) else results_by_hash[request.hash]
+        if isinstance(result, PyvcsError):
+            responses.append(result)
+        else:
+            responses.append(_result_or_error(partial(request.response, result)))
+    return responses
 
 
 def _string(request: dict[str, Json], name: str) -> str:
@@ -147,7 +160,7 @@ def _string(request: dict[str, Json], name: str) -> str:
     return value
 
 
-def _outcome(work: Callable[[], T]) -> T | PyvcsError:
+def _result_or_error(work: Callable[[], T]) -> T | PyvcsError:
     """Return the result of `work`, or its error."""
     try:
         return work()

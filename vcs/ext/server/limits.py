@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-_MAX_CALLERS = 10_000
+_MAX_CLIENTS = 10_000
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,7 +42,7 @@ class RateLimit:
     """
 
     def __init__(self, per_minute: int) -> None:
-        self._most = float(per_minute)
+        self._capacity = float(per_minute)
         self._buckets: dict[str, tuple[float, float]] = {}
 
     def allows(self, client: str, now: float) -> bool:
@@ -50,10 +50,14 @@ class RateLimit:
 
         `now` is in seconds, from any clock that never goes back.
         """
-        left, since = self._buckets.pop(client, (self._most, now))
-        left = min(self._most, left + (now - since) * self._most / 60)
-        allowed = left >= 1
-        self._buckets[client] = (left - allowed, now)
-        if len(self._buckets) > _MAX_CALLERS:
+        # The client is removed and added again, so the first key is the least recently seen.
+        tokens, last_seen = self._buckets.pop(client, (self._capacity, now))
+        refill = (now - last_seen) * self._capacity / 60
+        tokens = min(self._capacity, tokens + refill)
+        is_allowed = tokens >= 1
+        if is_allowed:
+            tokens -= 1
+        self._buckets[client] = (tokens, now)
+        if len(self._buckets) > _MAX_CLIENTS:
             del self._buckets[next(iter(self._buckets))]
-        return allowed
+        return is_allowed

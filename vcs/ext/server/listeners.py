@@ -34,71 +34,74 @@ class Listeners:
         self._replica = replica
         self._look_seconds = look_seconds
         self._refs = Refs(Position(None))
-        self._open: dict[str, Listener] = {}
-        self._people: dict[bytes, bytes] = {}
+        self._by_key: dict[str, Listener] = {}
+        self._people_cache: dict[bytes, bytes] = {}
         self._changed = asyncio.Event()
         self._watcher: asyncio.Task[None] | None = None
 
     def tip(self, rights: Rights, branch: str | None = None) -> str:
         """Return the tip of a branch, by default the current one; "" if it is missing or hidden."""
-        name = self._refs.position.branch or "" if branch is None else branch
+        current = self._refs.position.branch or ""
+        name = current if branch is None else branch
         is_private = name in self._refs.private and not rights.is_owner
         return "" if is_private else str(self._refs.tips.get(name, ""))
 
     def join(self, key: str, listener: Listener) -> None:
         """Add a listener. Its key is the id that the page chose."""
-        self._open[key] = listener
-        self.look()
+        self._by_key[key] = listener
+        self.check_refs()
         if self._watcher is None:
             self._watcher = asyncio.create_task(self._watch())
         self.wake()
 
     def leave(self, key: str, listener: Listener) -> None:
         """Remove a listener, unless the page has connected again."""
-        if self._open.get(key) is listener:
-            del self._open[key]
-        if not self._open and self._watcher is not None:
+        if self._by_key.get(key) is listener:
+            del self._by_key[key]
+        if not self._by_key and self._watcher is not None:
             self._watcher.cancel()
             self._watcher = None
         self.wake()
 
-    def move(self, key: str, path: bytes, name: str, at: str | None) -> None:
+    def set_cursor(self, key: str, path: bytes, name: str, at: str | None) -> None:
         """Record which value a page is editing."""
-        listener = self._open.get(key)
+        listener = self._by_key.get(key)
         if listener is not None and (listener.path, listener.name) == (path, name):
             listener.at = at
             self.wake()
 
     def people(self, path: bytes) -> bytes:
         """Return an event with those who have a document open, sorted by name, as JSON."""
-        if path not in self._people:
-            here = [
-                (each.name, key, each.at) for key, each in self._open.items() if each.path == path
+        if path not in self._people_cache:
+            readers = [
+                (listener.name, key, listener.at)
+                for key, listener in self._by_key.items()
+                if listener.path == path
             ]
             people: list[Json] = [
-                {"id": key, "name": name, "at": at} for name, key, at in sorted(here, key=str)
+                {"id": key, "name": name, "at": at} for name, key, at in sorted(readers, key=str)
             ]
-            self._people[path] = dump_json({"people": people})
-        return self._people[path]
+            self._people_cache[path] = dump_json({"people": people})
+        return self._people_cache[path]
 
     def next_change(self) -> asyncio.Event:
         """Return an event that is set when anything changes after this call."""
         return self._changed
 
-    def look(self) -> None:
+    def check_refs(self) -> None:
         """Signal a change if the refs have moved."""
-        self._notice(self._read_refs())
+        self._update_refs(self._read_refs())
 
     def wake(self) -> None:
         """Wake all listeners, so that they look for changes."""
-        self._people.clear()
+        self._people_cache.clear()
         self._changed.set()
         self._changed = asyncio.Event()
 
     async def _watch(self) -> None:
         while True:
             await asyncio.sleep(self._look_seconds)
-            self._notice(await asyncio.to_thread(self._read_refs))  # may be in object storage
+            self._update_refs(await asyncio.to_thread(self._read_refs))  # may be in object storage
 
     def _read_refs(self) -> Refs:
         try:
@@ -106,7 +109,7 @@ class Listeners:
         except (PyvcsError, OSError):
             return self._refs  # perhaps a repair is running; the next look tries again
 
-    def _notice(self, refs: Refs) -> None:
+    def _update_refs(self, refs: Refs) -> None:
         if refs != self._refs:
             self._refs = refs
             self.wake()

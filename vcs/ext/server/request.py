@@ -34,7 +34,8 @@ def route_path(request: Request) -> bytes:
 
 def file_path(request: Request) -> bytes:
     """Return what follows /api/ROUTE/, or b"". Unlike `path_params`, it need not be UTF-8."""
-    return b"".join(route_path(request).split(b"/", 3)[3:])
+    _, _, path = route_path(request).removeprefix(b"/api/").partition(b"/")
+    return path
 
 
 def wants_text(request: Request) -> bool:
@@ -42,14 +43,14 @@ def wants_text(request: Request) -> bool:
     return request.query_params.get("text") == "1"
 
 
-async def read_body(request: Request, into: IO[bytes], most: int) -> None:
-    """Write the body to a file. Raises HTTPException if it is cut off or longer than `most`."""
-    too_long = HTTPException(413, f"the server accepts at most {most:,} bytes a request")
-    if int(request.headers.get("content-length", 0)) > most:
+async def read_body(request: Request, into: IO[bytes], max_bytes: int) -> None:
+    """Write the body to a file. Raises HTTPException if it is cut off or over `max_bytes`."""
+    too_long = HTTPException(413, f"the server accepts at most {max_bytes:,} bytes a request")
+    if int(request.headers.get("content-length", 0)) > max_bytes:
         raise too_long
     try:
         async for data in request.stream():
-            if into.tell() + len(data) > most:
+            if into.tell() + len(data) > max_bytes:
                 raise too_long
             into.write(data)
     except ClientDisconnect:

@@ -15,7 +15,7 @@ class Event:
     """The log entry of one request. The application fills it in.
 
     `client` is the name of the token. An `is_routine` request is only logged if it fails. Examples
-    are a probe, and a sync without news.
+    are a probe, and a sync that changes nothing.
     """
 
     def __init__(self) -> None:
@@ -32,7 +32,8 @@ def event_of(scope: Scope) -> Event:
 
 def address_of(scope: Scope) -> str:
     """Return the IP address of the client of a request."""
-    return str((scope.get("client") or ("?",))[0])
+    host, _port = scope.get("client") or ("?", 0)
+    return str(host)
 
 
 class RequestLog:

@@ -74,18 +74,18 @@ def listen(address: str, limits: Limits) -> socket.socket:
 
     Raises OSError with the address as its file name if it is in use or not allowed.
     """
-    host, found, port = address.rpartition(":")
+    host, colon, port = address.rpartition(":")
     is_number = port.isascii() and port.isdigit() and len(port) <= len("65535")
-    if not found or not is_number or int(port) > 65535:
+    if not colon or not is_number or int(port) > 65535:
         raise Usage(f"{address!r} is not HOST:PORT", hint="for example 127.0.0.1:8080")
-    bare = host.strip("[]")
-    family = socket.AF_INET6 if ":" in bare else socket.AF_INET
+    bare_host = host.strip("[]")
+    family = socket.AF_INET6 if ":" in bare_host else socket.AF_INET
     try:
-        socket.getaddrinfo(bare or "127.0.0.1", int(port))
+        socket.getaddrinfo(bare_host or "127.0.0.1", int(port))
     except (OSError, UnicodeError):
         raise Usage(f"{host!r} is not an address of this machine") from None
     try:
-        listening = socket.create_server((bare, int(port)), family=family, backlog=128)
+        listening = socket.create_server((bare_host, int(port)), family=family, backlog=128)
     except OSError as error:
         raise OSError(error.errno, error.strerror, address) from None
     if hasattr(socket, "TCP_USER_TIMEOUT"):  # Linux then drops connections that no longer read
@@ -120,7 +120,7 @@ def prepare(
     Forwarded headers, which name the client of a proxy, are only trusted from `proxies`.
     """
 
-    async def look_after() -> None:
+    async def trim_memory() -> None:
         return_free_memory()
 
     share_free_memory()
@@ -135,7 +135,7 @@ def prepare(
         proxy_headers=bool(proxies),
         forwarded_allow_ips=list(proxies),
         limit_concurrency=limits.connections,
-        callback_notify=look_after,
+        callback_notify=trim_memory,
         timeout_notify=round(2 * limits.idle_seconds),
         ssl_certfile=None if tls is None else tls.certificate,
         ssl_keyfile=None if tls is None else tls.key,

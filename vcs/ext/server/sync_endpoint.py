@@ -31,7 +31,7 @@ from pyvcs.sync.server import Server
 from pyvcs.sync.transfer.receive import PublishQueue
 from pyvcs.sync.transports.base import MEDIA_TYPE
 
-MAX_QUESTION = 16 * 1024 * 1024
+MAX_READ_ONLY_BYTES = 16 * 1024 * 1024
 """The most bytes in a request of a read-only client, which sends no objects."""
 
 _PIECE_BYTES = 64 * 1024
@@ -63,17 +63,16 @@ class SyncEndpoint:
                 if first is None:
                     raise HTTPException(400, "the request ended before it was complete")
                 headers = {"content-type": MEDIA_TYPE, "connection": "close"}
-                await StreamingResponse(_chain(first, pieces), headers=headers)(
-                    scope, receive, send
-                )
+                response = StreamingResponse(_chain(first, pieces), headers=headers)
+                await response(scope, receive, send)
 
     async def _receive(self, client: AdmittedClient, request: Request, body: IO[bytes]) -> None:
         if self._arriving[client.name] >= self._limits.per_client:
             raise HTTPException(429, "too many requests at the same time", _LATER)
         self._arriving[client.name] += 1
         try:
-            most = self._limits.body_bytes if client.rights.move else MAX_QUESTION
-            await read_body(request, body, most)
+            max_bytes = self._limits.body_bytes if client.rights.move else MAX_READ_ONLY_BYTES
+            await read_body(request, body, max_bytes)
         finally:
             self._arriving[client.name] -= 1
         body.seek(0)
@@ -94,7 +93,8 @@ class SyncEndpoint:
         try:
             replica = self._access.open_replica()
             server = Server(replica, rights=client.rights, queue=self._queue, can_read_folder=False)
-            for piece in _in_pieces(server.answer(iter(partial(body.read, _PIECE_BYTES), b""))):
+            request_pieces = iter(partial(body.read, _PIECE_BYTES), b"")
+            for piece in _in_pieces(server.answer(request_pieces)):
                 event.is_routine = server.was_up_to_date  # the client may go after the last piece
                 yield piece
         except ConnectionLost:

@@ -68,8 +68,8 @@ class TokenStore:
 
     def find(self, secret: str, now_ms: int) -> Token | None:
         """Return the token with this secret, or None if there is none or it has expired."""
-        found = self._with_hash(hash_of(secret))
-        return next((token for token in found if not token.is_expired(now_ms)), None)
+        tokens = self._with_hash(hash_of(secret))
+        return next((token for token in tokens if not token.is_expired(now_ms)), None)
 
     def add(
         self, name: str, rights: Rights, *, now_ms: int, expires_ms: int | None = None
@@ -86,11 +86,11 @@ class TokenStore:
 
     def revoke(self, name: str) -> Token:
         """Revoke a token. Raises NotFound if it does not exist. Running requests may finish."""
-        gone = [token for token in self.all() if token.name == name]
-        if not gone:
+        revoked = [token for token in self.all() if token.name == name]
+        if not revoked:
             raise NotFound(f"there is no token {name!r}", hint="`pyvcs token` lists them")
-        self._remove(gone)
-        return gone[0]
+        self._remove(revoked)
+        return revoked[0]
 
     def _with_hash(self, wanted: str) -> list[Token]:
         return [token for token in self.all() if token.hash == wanted]
@@ -98,8 +98,10 @@ class TokenStore:
     def _insert(self, token: Token) -> None:
         _TOKENS.update(self._backend, lambda tokens: [*tokens, _if_new(token, tokens)])
 
-    def _remove(self, gone: list[Token]) -> None:
-        _TOKENS.update(self._backend, lambda tokens: [each for each in tokens if each not in gone])
+    def _remove(self, revoked: list[Token]) -> None:
+        _TOKENS.update(
+            self._backend, lambda tokens: [token for token in tokens if token not in revoked]
+        )
 
 
 class _BucketTokens(TokenStore):
@@ -115,8 +117,8 @@ class _BucketTokens(TokenStore):
     def all(self) -> list[Token]:
         listed = self._files.storage.list(TOKENS_KEY)
         hashes = [match[1] for match in map(_TOKEN_FILE.fullmatch, listed) if match]
-        found = chain.from_iterable(self._files.map(self._with_hash, hashes))
-        return sorted(found, key=lambda token: token.name)
+        tokens = chain.from_iterable(self._files.map(self._with_hash, hashes))
+        return sorted(tokens, key=lambda token: token.name)
 
     def _with_hash(self, wanted: str) -> list[Token]:
         name = _file_name(wanted)
@@ -131,8 +133,8 @@ class _BucketTokens(TokenStore):
         self._replica.check_exists()
         self._files.write(_file_name(token.hash), _TOKENS.encode([_if_new(token, self.all())]))
 
-    def _remove(self, gone: list[Token]) -> None:
-        self._files.storage.delete([_file_name(token.hash) for token in gone])
+    def _remove(self, revoked: list[Token]) -> None:
+        self._files.storage.delete([_file_name(token.hash) for token in revoked])
 
 
 def _file_name(token_hash: str) -> str:
@@ -141,7 +143,7 @@ def _file_name(token_hash: str) -> str:
 
 def _if_new(token: Token, known: list[Token]) -> Token:
     """Return the token. Raises Refused if its name is taken."""
-    if any(each.name == token.name for each in known):
+    if any(existing.name == token.name for existing in known):
         raise Refused(
             f"the token {token.name!r} already exists", hint=f"`pyvcs token revoke {token.name}`"
         )
@@ -231,7 +233,8 @@ def add_token(
     now_ms = replica.now_ms()
     expires_ms = None if days is None else now_ms + days * 86_400_000
     store = _tokens_of(replica)
-    return store.add(name, rights, now_ms=now_ms, expires_ms=expires_ms)[1]
+    _, secret = store.add(name, rights, now_ms=now_ms, expires_ms=expires_ms)
+    return secret
 
 
 def list_tokens(replica: Replica) -> list[Token]:

@@ -34,18 +34,18 @@ def conflicts(documents: Documents, revision: str, skip: int) -> Json:
     replica = documents.replica
     commit = documents.commit(revision)
     branch = revision.removeprefix(HEADS) or documents.branch
-    found = open_conflicts.conflicts(replica, commit)
+    all_conflicts = open_conflicts.conflicts(replica, commit)
     end = skip + PAGE_CONFLICTS
     files = CommittedFiles(replica, commit)
-    edited = _uncommitted_paths(documents, branch, found[skip:end])
+    edited = _uncommitted_paths(documents, branch, all_conflicts[skip:end])
     return {
         "branch": branch,
         "editable": branch in documents.visible_refs().tips and documents.may_edit(branch),
         "conflicts": [
             {**_conflict(files, details), "uncommitted": bool(edited & details.conflict.paths)}
-            for details in describe_conflicts(replica, found[skip:end], commit)
+            for details in describe_conflicts(replica, all_conflicts[skip:end], commit)
         ],
-        "next": end if len(found) > end else None,
+        "next": end if len(all_conflicts) > end else None,
     }
 
 
@@ -68,8 +68,8 @@ def resolve(documents: Documents, request: Json) -> Json:
         raise Refused("you have uncommitted changes in this file", hint="commit them first")
     [details] = describe_conflicts(replica, [conflict], tip)
     answer = _answer(details, take)
-    made = commit_answer(replica, conflict, answer, branch=branch, author=documents.identity)
-    return {"rev": str(made)}
+    commit = commit_answer(replica, conflict, answer, branch=branch, author=documents.identity)
+    return {"rev": str(commit)}
 
 
 def _answer(details: ConflictDetails, take: Json) -> bytes | Suggestion | None:
@@ -87,7 +87,9 @@ def _answer(details: ConflictDetails, take: Json) -> bytes | Suggestion | None:
     raise Usage(f"this conflict has no answer {take!r}")
 
 
-def _uncommitted_paths(documents: Documents, branch: str, found: Sequence[Conflict]) -> set[bytes]:
+def _uncommitted_paths(
+    documents: Documents, branch: str, selected: Sequence[Conflict]
+) -> set[bytes]:
     """Return the paths of these conflicts that the owner has edited. Markers alone are no edit."""
     replica = documents.replica
     position = replica.refs.position
@@ -95,13 +97,14 @@ def _uncommitted_paths(documents: Documents, branch: str, found: Sequence[Confli
     if position.commit is None or not (documents.rights.is_owner and is_checked_out):
         return set()
     committed = CommittedFiles(replica, position.commit)
-    paths = {path for conflict in found for path in conflict.paths}
+    paths = {path for conflict in selected for path in conflict.paths}
     edited = set()
     for path in paths.intersection(WorktreeSnapshot(replica, position.commit).changes):
         content = replica.worktree.read(path)
-        if content is None or unmarked_content(replica.worktree, path, content) != committed.read(
-            path
-        ):
+        if content is None:
+            edited.add(path)
+            continue
+        if unmarked_content(replica.worktree, path, content) != committed.read(path):
             edited.add(path)
     return edited
 

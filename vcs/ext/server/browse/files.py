@@ -13,7 +13,6 @@ from pyvcs.merge.file_format import is_binary
 from pyvcs.merge.json.json_diff import JsonChange
 from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.objects.kind import Mode
-from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import File, entry_at
 from pyvcs.objects.tree import TreeEntry
@@ -53,12 +52,12 @@ def file_or_folder(
             store, path, (entry.mode, entry.oid), with_content=with_content, as_html=True
         )
         return {"rev": str(commit), **shown}
-    entries = sorted(store.tree(entry.oid), key=lambda each: each.mode is not Mode.TREE)
+    entries = sorted(store.tree(entry.oid), key=lambda child: child.mode is not Mode.TREE)
     end = skip + PAGE_ENTRIES
     return {
         "rev": str(commit),
         "kind": "folder",
-        "entries": [_entry(store, each) for each in entries[skip:end]],
+        "entries": [_entry(store, child) for child in entries[skip:end]],
         "next": end if len(entries) > end else None,
     }
 
@@ -76,7 +75,7 @@ def preview(
 ) -> dict[str, Json]:
     """Return the `kind` and `size` of a file, and its content as `html`, `text` or `image`.
 
-    `as_html` takes a process, so it is for one file in a request.
+    `as_html` starts a process, so use it for only one file in a request.
     """
     mode, oid = file
     if (size := store.blob_size(oid)) > MAX_SHOWN:
@@ -119,13 +118,13 @@ def changes(documents: Documents, revision: str, base: str, skip: int) -> Json:
     Without a base, these are the files that the commit changed, as `pyvcs show` defines them.
     """
     replica, oid = documents.replica, documents.commit(revision)
-    before: Oid | None = documents.commit(base) if base else None
-    files = with_renames(
-        diff_commits(replica, before, oid) if base else diff_of_commit(replica, oid)
-    )
+    if base:
+        files = with_renames(diff_commits(replica, documents.commit(base), oid))
+    else:
+        files = with_renames(diff_of_commit(replica, oid))
     end = skip + PAGE_FILES
     return {
-        **documents.entry(oid),
+        **documents.commit_json(oid),
         "changed": len(files),
         "files": [_file(replica.store, file) for file in files[skip:end]],
         "next": end if len(files) > end else None,
@@ -137,7 +136,7 @@ def _file(store: ObjectStore, file: FileDiff) -> Json:
     shape: dict[str, Json] = {"path": path_json(file.path), "change": file.word}
     if file.source is not None:
         shape["source"] = path_json(file.source)
-    if file.before and file.after and file.before[1] == file.after[1]:
+    if file.has_same_content:
         return shape
     if values := file.json_changes():
         shown: list[Json] = [_change(change) for change in values[:MAX_CHANGES]]

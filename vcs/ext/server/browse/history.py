@@ -26,7 +26,9 @@ PAGE_ROWS = 50
 
 def status(documents: Documents) -> Json:
     """Return the current branch, the names of the others, and for the owner the working tree."""
-    replica, refs, branch = documents.replica, documents.visible_refs(), documents.branch
+    replica = documents.replica
+    refs = documents.visible_refs()
+    branch = documents.branch
     is_owner = documents.rights.is_owner
     tip = commit_or_tip(replica, None) if is_owner else refs.tips.get(branch)
     return {
@@ -35,7 +37,7 @@ def status(documents: Documents) -> Json:
         "rev": None if tip is None else str(tip),
         "conflicts": 0 if tip is None else count_conflicts(replica, tip),
         "branches": {name: str(oid) for name, oid in _branches(refs).items()},
-        "tags": {name: [*map(str, oids)] for name, oids in _tags(replica, refs).items()},
+        "tags": {name: [str(oid) for oid in oids] for name, oids in _tags(replica, refs).items()},
         **({"worktree": _worktree(replica)} if is_owner and replica.has_worktree else {}),
     }
 
@@ -55,11 +57,12 @@ def _worktree(replica: Replica) -> Json:
     snapshot = WorktreeSnapshot(replica, refs.position.commit)
     conflicts = conflicts_in_worktree(snapshot)
     uncommitted = {conflict.path for conflict in conflicts if conflict.file in snapshot.changes}
+    blocking = blocking_edits(replica) if refs.is_behind else ()
     return {
         "changed": len(snapshot.changes),
-        "in_conflict": [*map(path_json, sorted(uncommitted))],
+        "in_conflict": [path_json(path) for path in sorted(uncommitted)],
         "behind": refs.is_behind,
-        "in_the_way": [*map(path_json, blocking_edits(replica) if refs.is_behind else ())],
+        "in_the_way": [path_json(path) for path in blocking],
     }
 
 
@@ -67,17 +70,21 @@ def branches_and_tags(documents: Documents) -> Json:
     """Return the branches and tags with their commits, the newest first."""
     replica, refs = documents.replica, documents.visible_refs()
 
-    def listed(named: Iterable[tuple[str, Oid]]) -> list[dict[str, Json]]:
-        newest = sorted(named, key=lambda each: -replica.store.commit(each[1]).committed.seconds)
-        return [{"name": name, "commit": documents.entry(oid)} for name, oid in newest]
+    def commit_time(ref: tuple[str, Oid]) -> int:
+        _, oid = ref
+        return replica.store.commit(oid).committed.seconds
+
+    def newest_first(named: Iterable[tuple[str, Oid]]) -> list[dict[str, Json]]:
+        newest = sorted(named, key=commit_time, reverse=True)
+        return [{"name": name, "commit": documents.commit_json(oid)} for name, oid in newest]
 
     tags = ((name, oid) for name, oids in _tags(replica, refs).items() for oid in oids)
     return {
         "branches": [
             {**branch, "private": branch["name"] in refs.private}
-            for branch in listed(_branches(refs).items())
+            for branch in newest_first(_branches(refs).items())
         ],
-        "tags": [*listed(tags)],
+        "tags": list(newest_first(tags)),
     }
 
 
@@ -88,11 +95,12 @@ def log(documents: Documents, revision: str, path: bytes, skip: int) -> Json:
     commits that rows above have as parents.
     """
     replica, refs = documents.replica, documents.visible_refs()
-    branches = {*_branches(refs).values()}
+    branches = set(_branches(refs).values())
     tips = branches if revision == ALL_BRANCHES else {documents.commit(revision)}
     named = branches.union(*_tags(replica, refs).values())
     steps = walk(replica, sorted(tips), paths=[path] if path else (), by_lines=True)
-    runs = (run for run in _runs(replica.store, steps, named) if any(x.is_shown for x in run))
+    all_runs = _runs(replica.store, steps, named)
+    runs = (run for run in all_runs if any(step.is_shown for step in run))
     page = list(islice(runs, skip, skip + PAGE_ROWS + 1))
     parents: set[Oid] = set()
     rows: list[Json] = []
@@ -113,21 +121,26 @@ def _runs(
     parents: set[Oid] = set()
     for step in steps:
         is_live = _is_live(objects, step.oid)
-        if run and not (is_live and step.oid in parents and step.oid not in named):
+        continues_run = is_live and step.oid in parents and step.oid not in named
+        if run and not continues_run:
             yield run
             run, parents = [], set()
         run.append(step)
-        parents.update(step.parents if is_live else ())
+        if is_live:
+            parents.update(step.parents)
     if run:
         yield run
 
 
 def _is_live(objects: ObjectReader, oid: Oid) -> bool:
+    """Return whether a commit is a live edit, or an automatic merge of such edits."""
     commit = objects.commit(oid)
     if not commit.is_automatic:
         return _is_typing(commit)
-    parents = [*map(objects.commit, commit.parents)]
-    return any(map(_is_typing, parents)) and all(x.is_automatic or _is_typing(x) for x in parents)
+    parents = [objects.commit(parent) for parent in commit.parents]
+    if not any(_is_typing(parent) for parent in parents):
+        return False
+    return all(parent.is_automatic or _is_typing(parent) for parent in parents)
 
 
 def _is_typing(commit: Commit) -> bool:
@@ -135,8 +148,8 @@ def _is_typing(commit: Commit) -> bool:
     return commit.is_live_edit and commit.message.startswith("edit ")
 
 
-def _row(documents: Documents, run: list[WalkStep], awaited: set[Oid]) -> Json:
-    row = documents.entry(run[0].oid)
+def _row(documents: Documents, run: list[WalkStep], parents_above: set[Oid]) -> Json:
+    row = documents.commit_json(run[0].oid)
     shown = (documents.replica.store.commit(step.oid) for step in run if step.is_shown)
     edits = [commit for commit in shown if not commit.is_automatic]
     if len(run) == 1 or not edits:
@@ -145,12 +158,12 @@ def _row(documents: Documents, run: list[WalkStep], awaited: set[Oid]) -> Json:
     parents = dict.fromkeys(oid for step in run for oid in step.parents if oid not in inside)
     return {
         **row,
-        "parents": [*map(str, parents)],
+        "parents": [str(parent) for parent in parents],
         "run": {
             "edits": len(edits),
-            "authors": [*dict.fromkeys(edit.author.name for edit in edits if edit.author)],
-            "paths": [*dict.fromkeys(edit.subject.removeprefix("edit ") for edit in edits)],
-            "ids": [*map(str, sorted(inside & awaited))],
+            "authors": list(dict.fromkeys(edit.author.name for edit in edits if edit.author)),
+            "paths": list(dict.fromkeys(edit.subject.removeprefix("edit ") for edit in edits)),
+            "ids": [str(oid) for oid in sorted(inside & parents_above)],
             "base": str(run[-1].parents[0]) if run[-1].parents else None,
         },
     }

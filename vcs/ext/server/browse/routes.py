@@ -45,8 +45,13 @@ def _changes(documents: Documents, request: Request) -> Json:
 
 
 def _file_or_folder(documents: Documents, request: Request) -> Json:
-    place = _query(request, "rev"), file_path(request), _skip(request)
-    return files.file_or_folder(documents, *place, with_content=_query(request, "content") == "1")
+    return files.file_or_folder(
+        documents,
+        revision=_query(request, "rev"),
+        path=file_path(request),
+        skip=_skip(request),
+        with_content=_query(request, "content") == "1",
+    )
 
 
 def _raw(documents: Documents, request: Request) -> Response:
