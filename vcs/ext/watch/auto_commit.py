@@ -77,7 +77,7 @@ class AutoCommitter:
         """What the last poll did not commit, and why; and what looked like an accident."""
         self._hooks = hooks
         self._with_hint = with_hint
-        self._seen: list[ChangedFile] = []
+        self._last_changes: list[ChangedFile] = []
         self._renamed: set[bytes] = set()
         self._failed: dict[_Group, str] = {}
         self._question = question
@@ -96,31 +96,37 @@ class AutoCommitter:
         self.warnings = warnings
 
     def _poll(self, replica: Replica) -> list[str]:
+        """Commit the changes that have settled and look intended; return the warnings."""
         current = status(replica)
-        before, changes = self._seen, list(current.changes)
-        if changes != before:
-            self._seen, self._renamed = changes, _renamed_paths(replica, changes)
-        unmoved = [change for change in changes if change.path not in self._renamed]
-        vanished = vanished_content(replica, unmoved)
+        previous = self._last_changes
+        changes = list(current.changes)
+        if changes != previous:
+            self._renamed = _renamed_paths(replica, changes)
+            self._last_changes = changes
+        not_renamed = [change for change in changes if change.path not in self._renamed]
+        vanished = vanished_content(replica, not_renamed)
         self._check_vanished(vanished)
         if current.branch is None:
             raise Refused("you are not on a branch", hint="`pyvcs switch BRANCH` goes back")
+
         waiting_for_update = self._tied_to_held(replica, changes)
-        free = [change for change in unmoved if change.path not in waiting_for_update]
-        added = [change for change in free if change.before is None]
-        doubts = dict(_doubts(added, is_first=current.commit is None))
-        doubts.update(_open_databases(replica.worktree, changes))
-        held = {path for paths in doubts.values() for path in paths}
-        held |= waiting_for_update
-        ready = {change for change in _settled(changes, before) if change.path not in held}
+        not_waiting = [change for change in not_renamed if change.path not in waiting_for_update]
+        added = [change for change in not_waiting if change.before is None]
+        paths_by_warning = dict(_suspicious_additions(added, is_first=current.commit is None))
+        paths_by_warning.update(_open_databases(replica.worktree, changes))
+        excluded = {path for paths in paths_by_warning.values() for path in paths}
+        excluded |= waiting_for_update
+
+        ready = {change for change in _settled(changes, previous) if change.path not in excluded}
         settled = [group for group in _grouped(changes) if ready.issuperset(group)]
         self._commit_settled(replica, settled)
+
         skipped = [
             f"not committed: {path_text(path)} ({reason}); list it in .pyvcsignore to hide this"
             for path, reason in sorted(current.skipped)
         ]
         return [
-            *doubts,
+            *paths_by_warning,
             *self._failure_lines(),
             *skipped,
             *_loss_warnings(vanished, current.commit),
@@ -173,14 +179,19 @@ class AutoCommitter:
             self._commit_or_split(replica, groups[middle:])
 
     def _commit(self, replica: Replica, changes: list[ChangedFile]) -> None:
-        paths, deleted = [change.path for change in changes], _deleted(changes)
-        is_all = len(changes) == len(self._seen)
+        paths = [change.path for change in changes]
+        deleted = _deleted(changes)
+        is_all = len(changes) == len(self._last_changes)
 
-        def choose(found: list[ChangedFile], _skipped: Mapping[bytes, str]) -> Contents:
+        def choose(after_hook: list[ChangedFile], _skipped: Mapping[bytes, str]) -> Contents:
             """Take the files as the hook left them, but no deletion that is new."""
             wanted = set(paths)
-            chosen = [each for each in found if each.path in wanted]
-            return {it.path: it.found for it in chosen if it.found or it.path in deleted}
+            chosen = [change for change in after_hook if change.path in wanted]
+            return {
+                change.path: change.found
+                for change in chosen
+                if change.found is not None or change.path in deleted
+            }
 
         summary = _message(changes, _renames(replica, changes), machine_name(replica.config))
         message = self._hooks.before_commit([] if is_all else paths, summary)
@@ -238,8 +249,12 @@ def _grouped(changes: list[ChangedFile]) -> list[_Group]:
 
 def _settled(changes: list[ChangedFile], before: list[ChangedFile]) -> list[ChangedFile]:
     """Return the changes that were there before. Deletions settle together: `rm -r` takes time."""
-    known, is_deleting = set(before), _deleted(changes) != _deleted(before)
-    return [each for each in changes if each in known and (each.found or not is_deleting)]
+    previous = set(before)
+    stable = [change for change in changes if change in previous]
+    is_still_deleting = _deleted(changes) != _deleted(before)
+    if is_still_deleting:
+        return [change for change in stable if change.found is not None]
+    return stable
 
 
 def _renamed_paths(replica: Replica, changes: list[ChangedFile]) -> set[bytes]:
@@ -250,8 +265,10 @@ def _renamed_paths(replica: Replica, changes: list[ChangedFile]) -> set[bytes]:
 
 def _renames(replica: Replica, changes: list[ChangedFile]) -> dict[bytes, bytes]:
     """Return the new path of each renamed file, by its old path."""
-    candidates = [each for each in changes if each.before is None or each.found is None]
-    if len(_deleted(changes)) in (0, len(candidates)):
+    candidates = [change for change in changes if change.before is None or change.found is None]
+    has_deletions = any(change.found is None for change in candidates)
+    has_additions = any(change.found is not None for change in candidates)
+    if not (has_deletions and has_additions):
         return {}
     try:
         files = diff_changes(replica, candidates)
@@ -260,20 +277,28 @@ def _renames(replica: Replica, changes: list[ChangedFile]) -> dict[bytes, bytes]
     return {file.source: file.path for file in files if file.source}
 
 
-def _doubts(added: list[ChangedFile], *, is_first: bool) -> Iterator[tuple[str, list[bytes]]]:
+def _suspicious_additions(
+    added: list[ChangedFile], *, is_first: bool
+) -> Iterator[tuple[str, list[bytes]]]:
     """Yield a warning and its paths for new files that people often add by mistake."""
     folders = {} if is_first else new_files_by_folder([change.path for change in added])
     crowded = tuple(folder for folder, count in folders.items() if count >= MANY_FILES)
     for folder in crowded:
         paths = [change.path for change in added if change.path.startswith(folder)]
-        yield _doubt(folder, f"has {MANY_FILES:,} new files or more"), paths
+        yield _addition_warning(folder, f"has {MANY_FILES:,} new files or more"), paths
     for change in added:
         if change.found is None or change.path.startswith(crowded):
             continue
         if is_secret(change.path):
-            yield _doubt(change.path, "may contain passwords or private keys"), [change.path]
+            yield (
+                _addition_warning(change.path, "may contain passwords or private keys"),
+                [change.path],
+            )
         elif change.found.stat.size > MAX_NEW_BYTES:
-            yield _doubt(change.path, f"is larger than {MAX_NEW_BYTES >> 20} MiB"), [change.path]
+            yield (
+                _addition_warning(change.path, f"is larger than {MAX_NEW_BYTES >> 20} MiB"),
+                [change.path],
+            )
 
 
 def _open_databases(
@@ -284,7 +309,7 @@ def _open_databases(
         yield unfinished_warning(paths), paths
 
 
-def _doubt(path: bytes, why: str) -> str:
+def _addition_warning(path: bytes, why: str) -> str:
     command = f"pyvcs commit -m add {shlex.quote(os.fsdecode(path))}"
     return f"not committed: {path_text(path)} {why}; run `{command}`, or list it in .pyvcsignore"
 

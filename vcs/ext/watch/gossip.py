@@ -135,26 +135,36 @@ class Gossip:
                 "there is nothing to sync with: no remote, and no peer",
                 hint="`pyvcs remote add origin ADDRESS` adds one",
             )
-        folders = [each for each in addresses if not is_url(address_of(replica, each))]
+        folders = [address for address in addresses if not is_url(address_of(replica, address))]
         now_ms = replica.now_ms()
-        due = [each for each in addresses if each not in folders and self._is_due(each, now_ms)]
-        return [*folders, self._random.choice(due)] if due else folders
+        due = [
+            address
+            for address in addresses
+            if address not in folders and self._is_due(address, now_ms)
+        ]
+        if not due:
+            return folders
+        return [*folders, self._random.choice(due)]
 
     def _addresses(self, replica: Replica) -> list[str]:
         if self._only:
             return list(self._only)
         patterns = patterns_of(replica)
         store = PeerStore(replica.backend)
-        named_here = _configured_addresses(replica)
-        known = [
+        configured = _configured_addresses(replica)
+        trusted_peers = [
             peer.address
             for peer in store.read().live()
             if peer.stamp.replica == replica.id
-            or peer.address in named_here
+            or peer.address in configured
             or any(pattern.matches(peer.address) for pattern in patterns)
         ]
-        named = [address_of(replica, remote.name) for remote in remotes(replica)]
-        return [each for each in dict.fromkeys(known + named) if each not in self._own]
+        of_remotes = [address_of(replica, remote.name) for remote in remotes(replica)]
+        return [
+            address
+            for address in dict.fromkeys(trusted_peers + of_remotes)
+            if address not in self._own
+        ]
 
     def _is_due(self, address: str, now_ms: int) -> bool:
         record = self._records.get(address)
@@ -207,7 +217,10 @@ def backoff_seconds(failures: int, every: float) -> float:
     >>> [backoff_seconds(n, 5.0) for n in (0, 1, 2, 30)]
     [0.0, 5.0, 10.0, 60.0]
     """
-    return min(every * 2.0 ** (min(failures, 40) - 1), MAX_BACKOFF_SECONDS) if failures else 0.0
+    if failures == 0:
+        return 0.0
+    doublings = min(failures, 40) - 1  # The limit keeps the power from overflowing.
+    return min(every * 2.0**doublings, MAX_BACKOFF_SECONDS)
 
 
 @dataclass(frozen=True, slots=True)
@@ -233,7 +246,9 @@ class AddressPattern:
         scheme, _, rest = text.partition("://")
         host, _, port = rest.rstrip("/").partition(":")
         number = None if port == "*" else _number(port or str(_PORTS.get(scheme, "")))
-        if scheme not in _PORTS or not host or set(host) & set("/@?#[]") or number == 0:
+        is_valid_host = bool(host) and set(host).isdisjoint("/@?#[]")
+        is_valid_port = number != 0
+        if not (scheme in _PORTS and is_valid_host and is_valid_port):
             raise InvalidConfig(
                 f"{text!r} is not a valid pattern for peer addresses",
                 hint="for example: pyvcs config gossip.learn 'https://*.example.org'",
@@ -243,16 +258,16 @@ class AddressPattern:
     def matches(self, address: str) -> bool:
         """Return whether an address matches. An invalid address never does."""
         try:
-            found = urlsplit(address)
-            port = found.port or _PORTS.get(found.scheme)
+            url = urlsplit(address)
+            port = url.port or _PORTS.get(url.scheme)
             if _IP_PATTERN.fullmatch(self.host):
-                IPv4Address(found.hostname or "")  # raises ValueError for a name
+                IPv4Address(url.hostname or "")  # raises ValueError for a name
         except ValueError:
             return False
         return (
-            found.scheme == self.scheme
-            and "@" not in found.netloc
-            and fnmatchcase(found.hostname or "", self.host)
+            url.scheme == self.scheme
+            and "@" not in url.netloc
+            and fnmatchcase(url.hostname or "", self.host)
             and self.port in (None, port)
         )
 

@@ -124,7 +124,9 @@ def prepare_watch(
         _ignore_litter(replica)
         remote = None if address is None else _connect(replica, address, token, notes)
         _name_author(replica, notes)
-        is_new = not replica.refs.tips and (address is not None or not remotes(replica))
+        # Without an address nothing was received, so a remote may still bring its own rules.
+        awaits_first_sync = address is None and bool(remotes(replica))
+        is_new = not replica.refs.tips and not awaits_first_sync
         if is_new and replica.worktree.is_free(RULES_PATH):
             replace_file(os.fsdecode(replica.worktree.absolute(RULES_PATH)), RULES)
             notes.append("Created .pyvcs.toml, so that *.md and *.txt merge by words")
@@ -149,15 +151,15 @@ def _open_or_create(path: FilePath, notes: list[str], *, may_create: bool) -> It
     else:
         yield Replica.open(location.name, search=False)
         return
-    own = RepositoryLocation.of_worktree(path).folder
-    existed = os.path.lexists(own)
+    repository_folder = RepositoryLocation.of_worktree(path).folder
+    existed = os.path.lexists(repository_folder)
     replica = Replica.init(path)
-    notes.append(f"Created a repository in {os.fsdecode(own)}")
+    notes.append(f"Created a repository in {os.fsdecode(repository_folder)}")
     try:
         yield replica
     except BaseException:
         if not existed and not replica.refs.tips:
-            shutil.rmtree(own, ignore_errors=True)
+            shutil.rmtree(repository_folder, ignore_errors=True)
         raise
 
 
@@ -196,7 +198,7 @@ def _connect(replica: Replica, address: str, token: str | None, notes: list[str]
         _receive(replica, name or address, token, notes)
     if name is None:
         names = (DEFAULT_REMOTE if number == 1 else f"remote{number}" for number in count(1))
-        name = next(each for each in names if remote_called(replica, each) is None)
+        name = next(candidate for candidate in names if remote_called(replica, candidate) is None)
         add_remote(replica, name, address)
         notes.append(f"Added the remote {name}: {address}")
     return name
@@ -253,7 +255,9 @@ def _check_path(replica: Replica, path: Path) -> None:
         raise Refused(
             f"{path} is in the watched folder", hint="choose a folder outside, as on a stick"
         )
-    if not _holds_history(path) and (not path.parent.is_dir() or _is_unmounted(path.resolve())):
+    if _holds_history(path):
+        return
+    if not path.parent.is_dir() or _is_unmounted(path.resolve()):
         raise NotARepository(
             f"{path} seems to be on a drive that is not connected",
             hint="connect it, and try again; `pyvcs init --folder PATH` creates the folder anyway",
@@ -271,10 +275,14 @@ def _holds_history(path: Path) -> bool:
 
 def _is_unmounted(path: Path) -> bool:
     """Return whether a path is where systems mount drives, but not on one."""
-    folders = [
-        each for each in (path, *path.parents) if any(map(each.is_relative_to, MOUNT_FOLDERS))
+    possible_mounts = [
+        folder
+        for folder in (path, *path.parents)
+        if any(folder.is_relative_to(mounts) for mounts in MOUNT_FOLDERS)
     ]
-    return bool(folders) and not any(map(os.path.ismount, folders))
+    if not possible_mounts:
+        return False
+    return not any(os.path.ismount(folder) for folder in possible_mounts)
 
 
 def _receive(replica: Replica, remote: str, token: str | None, notes: list[str]) -> None:
