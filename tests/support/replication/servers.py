@@ -88,9 +88,11 @@ class Server:
 @contextmanager
 def serving(there: Replica, address: str = "127.0.0.1:0", **options: Any) -> Iterator[str]:
     """The URL of an `HttpServer` in a thread, which starts sooner than a process."""
-    from pyvcs.ext.server.serve import HttpServer
+    from pyvcs.ext.server.limits import Limits
+    from pyvcs.ext.server.serve import ClientPolicy, HttpServer
 
-    server = HttpServer(root_of(there), address, **options)
+    limits = options.pop("limits", Limits())
+    server = HttpServer(root_of(there), address, limits=limits, clients=ClientPolicy(**options))
     thread = threading.Thread(target=server.run)
     thread.start()
     try:

@@ -6,6 +6,7 @@ import os
 import random
 import threading
 from collections.abc import Callable, Collection
+from dataclasses import dataclass
 from functools import partial
 
 from pyvcs.errors import INSTALL, Refused
@@ -18,23 +19,49 @@ from pyvcs.state.location import is_bucket
 from pyvcs.sync.open_replica import open_replica
 from pyvcs.sync.peers import add_peer
 
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ClientPolicy:
+    """Who may use a server. By default, every client needs a token of the repository."""
+
+    public_read: bool = False
+    """Whether clients may read without a token."""
+    hosts: Collection[str] = ()
+    """The names of this server under which they may do so, besides localhost."""
+    allow_origins: Collection[str] = ()
+    """Other sites whose pages may use the server (CORS), such as "http://localhost:5173"."""
+    proxies: Collection[str] = ()
+    """The IP addresses whose header X-Forwarded-For is trusted."""
+    owner_token: str | None = None
+    """The only secret to accept, as in `pyvcs ui`. The page then also shows private branches,
+    commits under your name, and updates the working tree."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Peering:
+    """How a server syncs with other servers by itself."""
+
+    peers: Collection[str] = ()
+    advertise: str | None = None
+    """The URL under which the peers can reach this server."""
+    every: float = EVERY_SECONDS
+    """The average pause between two syncs, in seconds."""
+    token: str | None = None
+    """The secret to send to the peers."""
+
+
 _DEFAULT_LIMITS = Limits()
+_TOKENS_ONLY = ClientPolicy()
+_NO_PEERS = Peering()
 
 
 class HttpServer:
     """A server for sync, live documents and the page in a browser. See docs/serving.md.
 
     It serves the repository at `path`, a folder or an address in object storage, and listens on
-    `address`, "HOST:PORT"; port 0 picks a free one. Clients need a token, but with `public_read`
-    not for reads under the names in `hosts`. `tls_cert` and `tls_key` are PEM files. `proxies` are
-    IP addresses whose X-Forwarded-For is trusted.
-    Pages from `allow_origins`, such as "http://localhost:5173", may use the server, too (CORS).
-    With `owner_token`, only this secret is accepted, as in `pyvcs ui`: the page also shows private
-    branches, commits under your name, and updates the working tree.
+    `address`, "HOST:PORT"; port 0 picks a free one. `tls_cert` and `tls_key` are PEM files.
 
-    The server syncs with `peers` by itself, every `every` seconds on average, sends them `token`,
-    and tells them `advertise` as its own URL. Raises NotARepository, OSError if the address is in
-    use, and Refused without the extra `server`.
+    Raises NotARepository, OSError if the address is in use, and Refused without the extra `server`.
     """
 
     url: str
@@ -50,17 +77,10 @@ class HttpServer:
         address: str,
         *,
         limits: Limits = _DEFAULT_LIMITS,
-        public_read: bool = False,
-        hosts: Collection[str] = (),
+        clients: ClientPolicy = _TOKENS_ONLY,
+        peering: Peering = _NO_PEERS,
         tls_cert: str | None = None,
         tls_key: str | None = None,
-        proxies: Collection[str] = (),
-        allow_origins: Collection[str] = (),
-        owner_token: str | None = None,
-        peers: Collection[str] = (),
-        advertise: str | None = None,
-        every: float = EVERY_SECONDS,
-        token: str | None = None,
     ) -> None:
         try:
             from pyvcs.ext.server import run
@@ -74,18 +94,22 @@ class HttpServer:
         replica = open_replica(folder)
         if is_bucket(folder):
             replica.ref_store.read()  # fills the cache, before many requests try to at once
-        self._gossip = _gossip(folder, peers, advertise, every=every, token=token)
+        self._gossip = _gossip(folder, peering)
         tls = None if tls_cert is None else run.Tls(tls_cert, tls_key)
-        access = (
-            OwnerAccess(folder, limits=limits, token=owner_token)
-            if owner_token
-            else Access(folder, limits=limits, public_read=public_read, names=hosts)
-        )
+        access: Access
+        if clients.owner_token:
+            access = OwnerAccess(folder, limits=limits, token=clients.owner_token)
+        else:
+            access = Access(
+                folder, limits=limits, public_read=clients.public_read, names=clients.hosts
+            )
         api = Api(access)
-        origins = check_several("allow_origins", allow_origins, str)
+        origins = check_several("allow_origins", clients.allow_origins, str)
         app = create_app(access, api, limits=limits, origins=list(origins))
-        self._server = run.prepare(app, api.events.stop, limits=limits, tls=tls, proxies=proxies)
-        self.is_usable = public_read or bool(owner_token) or has_tokens(replica)
+        self._server = run.prepare(
+            app, api.events.stop, limits=limits, tls=tls, proxies=clients.proxies
+        )
+        self.is_usable = clients.public_read or bool(clients.owner_token) or has_tokens(replica)
         self._socket = run.listen(address, limits)
         self.url = run.url_of(self._socket, tls)
         self.is_private = tls is not None or run.is_loopback(self._socket)
@@ -112,15 +136,19 @@ class HttpServer:
         self._server.should_exit = True
 
 
-def _gossip(
-    folder: str, peers: Collection[str], advertise: str | None, *, every: float, token: str | None
-) -> Gossip | None:
+def _gossip(folder: str, peering: Peering) -> Gossip | None:
     """Add the peers and the server's own address to the list, and return who syncs with them."""
-    if not (peers or advertise):
+    if not (peering.peers or peering.advertise):
         return None
     replica = open_replica(folder)
     patterns_of(replica)  # raises an error now if they are invalid
-    own = [] if advertise is None else [advertise]
-    for address in (*peers, *own):
+    own = [] if peering.advertise is None else [peering.advertise]
+    for address in (*peering.peers, *own):
         add_peer(replica, address)
-    return Gossip(partial(open_replica, folder), random.Random(), every=every, own=own, token=token)
+    return Gossip(
+        partial(open_replica, folder),
+        random.Random(),
+        every=peering.every,
+        own=own,
+        token=peering.token,
+    )

@@ -18,7 +18,7 @@ from servers import Server, new_token, serving
 from waiting import PATIENCE_SECONDS, wait_until
 
 from pyvcs.errors import Usage
-from pyvcs.ext.server.serve import HttpServer
+from pyvcs.ext.server.serve import ClientPolicy, HttpServer
 from pyvcs.operations.branch import share_branch, switch
 from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.fsck import check
@@ -422,7 +422,9 @@ def test_only_the_origins_that_were_named_may_use_the_server(replica: Replica) -
         )
         assert form.status_code == 400  # a browser sends this type without asking
     with pytest.raises(Usage, match="not an origin"):
-        HttpServer(root_of(replica), "127.0.0.1:0", allow_origins=["app.example"])
+        HttpServer(
+            root_of(replica), "127.0.0.1:0", clients=ClientPolicy(allow_origins=["app.example"])
+        )
 
 
 def test_a_tag_with_a_message_does_not_stop_edits(replica: Replica, ada: httpx.Client) -> None:
