@@ -110,24 +110,31 @@ def _bases_of(block: bytes) -> tuple[Bases, int]:
     end = at + named * SHORT_OID_BYTES
     if max(named, numbered) > MAX_BASES or end + numbered * _NUMBER_BYTES > len(block):
         raise RemoteProtocolError(f"the other side sent a block with {named} and {numbered} bases")
-    common = tuple(block[start : start + SHORT_OID_BYTES] for start in range(at, end, 8))
+    common = tuple(
+        block[start : start + SHORT_OID_BYTES] for start in range(at, end, SHORT_OID_BYTES)
+    )
     numbers = struct.unpack_from(f"<{numbered}I", block, end)
     return Bases(common, numbers), end + numbered * _NUMBER_BYTES
 
 
 def records(content: bytes) -> Iterator[WireRecord]:
     """Yield the records in a block, in order. Raises RemoteProtocolError if one is missing."""
-    match_head, kinds = _HEAD.match, _KINDS
-    at, size = 0, len(content)
+    at = 0
+    size = len(content)
     while at < size:
-        match = match_head(content, at)
-        start = at if match is None else match.end()
-        end = -1 if match is None else start + int(match[2])
-        if match is None or match[1] not in kinds or end > size:
-            raise RemoteProtocolError(
-                f"the other side sent a block with no valid object at byte {at}"
-            )
-        word = match[1]
-        is_chunk_list = word == b"chunks"
-        yield start if is_chunk_list else at, end, kinds[word], is_chunk_list
+        header = _HEAD.match(content, at)
+        if header is None:
+            raise _invalid_record(at)
+        kind_name, length = header.groups()
+        end = header.end() + int(length)
+        if kind_name not in _KINDS or end > size:
+            raise _invalid_record(at)
+        # The header is part of an object's canonical bytes, but not of a chunk list.
+        is_chunk_list = kind_name == b"chunks"
+        start = header.end() if is_chunk_list else at
+        yield start, end, _KINDS[kind_name], is_chunk_list
         at = end
+
+
+def _invalid_record(at: int) -> RemoteProtocolError:
+    return RemoteProtocolError(f"the other side sent a block with no valid object at byte {at}")

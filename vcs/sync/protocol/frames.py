@@ -12,7 +12,9 @@ from struct import Struct
 from pyvcs.errors import Corrupt, RemoteProtocolError
 from pyvcs.objects.packs.block import compressed, decompressed
 
-_U8, _U16, _U32 = Struct("<B"), Struct("<H"), Struct("<I")
+_U8 = Struct("<B")
+_U16 = Struct("<H")
+_U32 = Struct("<I")
 
 HEAD = Struct("<BI")
 """The kind of the message, and the length of its body in bytes."""
@@ -46,8 +48,8 @@ def frame(code: int, body: bytes, *, compress: bool = False) -> bytes:
 
 def _decompressed(body: bytes) -> bytes:
     """Decompress a body, after checking the length that it gives."""
-    length = _U32.unpack_from(body)[0] if len(body) > _U32.size else MAX_BODY + 1
-    if length > MAX_BODY:
+    length = int.from_bytes(body[: _U32.size], "little")
+    if len(body) <= _U32.size or length > MAX_BODY:
         raise RemoteProtocolError("the other side sent a compressed message with an invalid length")
     try:
         return decompressed(body[_U32.size :], length)

@@ -37,6 +37,8 @@ _ROOM = MAX_BODY // 2
 
 _CLOCK_BYTES = 10
 _STAMP_BYTES = 16 + _CLOCK_BYTES
+_MIN_ENTRY_BYTES = _STAMP_BYTES + 5
+"""The size of an entry without its two texts: a stamp, a flag and two lengths."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -183,7 +185,7 @@ class KnownPeers:
         room = _ROOM
         updates = peers.newer_than(known).entries.values()
         for peer in sorted(updates, key=lambda peer: peer.stamp):
-            room -= len(peer.address.encode()) + len(peer.name.encode()) + _STAMP_BYTES + 5
+            room -= len(peer.address.encode()) + len(peer.name.encode()) + _MIN_ENTRY_BYTES
             if room < 0:
                 break
             entries[peer.address] = peer
@@ -208,7 +210,7 @@ def read_known_peers(body: FieldReader) -> KnownPeers:
     try:
         stamps = [_read_stamp(body) for _ in range(body.count(MAX_PEERS, _STAMP_BYTES))]
         digest = {stamp.replica: stamp.clock for stamp in stamps}
-        entries = [_read_entry(body) for _ in range(body.count(MAX_PEERS, _STAMP_BYTES + 5))]
+        entries = [_read_entry(body) for _ in range(body.count(MAX_PEERS, _MIN_ENTRY_BYTES))]
     except InvalidObject as error:
         raise RemoteProtocolError(f"the other side sent an invalid peer: {error}") from None
     if len({peer.address for peer in entries}) < len(entries) or len(digest) < len(stamps):

@@ -155,8 +155,14 @@ TRANSITIONS: Mapping[State, Mapping[type, State]] = MappingProxyType(
 
 REQUEST_STATES = frozenset(
     {
-        *(S.IDLE, S.REQUEST, S.REQUEST_PEERS, S.REQUEST_FETCH, S.REQUEST_HAVES, S.REQUEST_RESUME),
-        *(S.REQUEST_REFS, S.REQUEST_OBJECTS),
+        S.IDLE,
+        S.REQUEST,
+        S.REQUEST_PEERS,
+        S.REQUEST_FETCH,
+        S.REQUEST_HAVES,
+        S.REQUEST_RESUME,
+        S.REQUEST_REFS,
+        S.REQUEST_OBJECTS,
     }
 )
 
@@ -185,19 +191,20 @@ class Session:
         """Number of complete responses."""
         self._frames = FrameReader()
         self._pieces = bytearray()
-        self._refs = 0
+        self._received_refs = 0
 
     @property
-    def is_ours(self) -> bool:
+    def is_our_turn(self) -> bool:
         """Whether this side may send now."""
-        return (self.state in REQUEST_STATES) == (self.role is Role.CLIENT)
+        sender = Role.CLIENT if self.state in REQUEST_STATES else Role.SERVER
+        return self.role is sender
 
     def send(self, message: Message) -> bytes:
         """Return the bytes of a message. Raises LocalProtocolError if it is not allowed now."""
-        following = self._following(message, is_ours=True)
-        if following is None:
-            raise self._fail(LocalProtocolError(self._wrong(message, "we cannot send")))
-        self._go(following, message)
+        next_state = self._next_state(message, is_sending=True)
+        if next_state is None:
+            raise self._fail(LocalProtocolError(self._unexpected(message, "we cannot send")))
+        self._enter(next_state, message)
         # Blocks of objects are already compressed.
         data = frame(*encode_message(message), compress=not isinstance(message, Objects))
         self.sent_bytes += len(data)
@@ -218,18 +225,18 @@ class Session:
         return events
 
     def _received(self, message: Message) -> list[Event]:
-        following = self._following(message, is_ours=False)
-        if following is None:
-            raise RemoteProtocolError(self._wrong(message, "the other side sent"))
+        next_state = self._next_state(message, is_sending=False)
+        if next_state is None:
+            raise RemoteProtocolError(self._unexpected(message, "the other side sent"))
         if isinstance(message, Hello):
             _check_version(message)
         if isinstance(message, RefStates):
-            self._refs += len(message.refs)
-            if self._refs > MAX_REFS:
+            self._received_refs += len(message.refs)
+            if self._received_refs > MAX_REFS:
                 raise RemoteProtocolError(f"the other side sent more than {MAX_REFS} refs")
         if isinstance(message, RefStates) and self._pieces:
             raise RemoteProtocolError("the other side stopped in the middle of a block of objects")
-        self._go(following, message)
+        self._enter(next_state, message)
         return self._whole_block(message) if isinstance(message, Objects) else [message]
 
     def _whole_block(self, message: Objects) -> list[Event]:
@@ -242,18 +249,22 @@ class Session:
         self._pieces.clear()
         return [block]
 
-    def _following(self, message: Message, *, is_ours: bool) -> State | None:
+    def _next_state(self, message: Message, *, is_sending: bool) -> State | None:
+        """Return the state after a message, or None if the message is not allowed now."""
         if isinstance(message, Failure):
             return State.FAILED
-        return TRANSITIONS[self.state].get(type(message)) if self.is_ours == is_ours else None
+        if is_sending != self.is_our_turn:
+            return None
+        return TRANSITIONS[self.state].get(type(message))
 
-    def _go(self, following: State, message: Message) -> None:
+    def _enter(self, next_state: State, message: Message) -> None:
         if isinstance(message, EndOfMessage):
-            self._refs = 0
-            self.round_trips += following is State.IDLE
-        self.state = following
+            self._received_refs = 0
+            if next_state is State.IDLE:
+                self.round_trips += 1
+        self.state = next_state
 
-    def _wrong(self, message: Message, what: str) -> str:
+    def _unexpected(self, message: Message, what: str) -> str:
         return f"{what} a {type(message).__name__} while the session is {self.state.value!r}"
 
     def _fail(self, error: _Error) -> _Error:

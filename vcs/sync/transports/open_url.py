@@ -12,7 +12,7 @@ from pyvcs.sync.transports.base import SILENT_SECONDS, Transport
 from pyvcs.sync.transports.pipe import PipeTransport, SshUrl
 
 GROUP_SECRET_KEY = "gossip.token"
-_A_DAY = 24 * 60 * 60.0
+_MAX_TIMEOUT_SECONDS = 24 * 60 * 60.0
 _HTTP = ("http://", "https://")
 
 
@@ -37,15 +37,17 @@ def open_transport(
 
 def _timeout_seconds(replica: Replica) -> float:
     """Return how many seconds the other side may be silent."""
-    found = replica.config.get("sync.timeout")
-    if found is None:
+    seconds = replica.config.get("sync.timeout")
+    if seconds is None:
         return SILENT_SECONDS
-    if isinstance(found, bool) or not isinstance(found, int | float) or not found > 0:
+    if isinstance(seconds, bool) or not isinstance(seconds, int | float) or not seconds > 0:
         raise InvalidConfig(
-            f"sync.timeout is {found!r}, but must be a number of seconds",
+            f"sync.timeout is {seconds!r}, but must be a number of seconds",
             hint="for example: pyvcs config sync.timeout 60",
         )
-    return min(found, _A_DAY)  # larger numbers would be too large for the system calls
+    return min(
+        seconds, _MAX_TIMEOUT_SECONDS
+    )  # larger numbers would be too large for the system calls
 
 
 def token_for(replica: Replica, url: str, given: str | None) -> str | None:
@@ -60,19 +62,19 @@ def token_for(replica: Replica, url: str, given: str | None) -> str | None:
 def _token_of(replica: Replica, url: str) -> str | None:
     """Return the token of a remote. It is only sent to the server that it was set for."""
     for remote in remotes(replica):
-        found = replica.config.get(f"remote.{remote.name}.token")
-        if remote.url == url and found is not None:
-            return str(found)
+        token = replica.config.get(f"remote.{remote.name}.token")
+        if remote.url == url and token is not None:
+            return str(token)
     return None
 
 
 def _group_secret(replica: Replica, url: str) -> str | None:
     """Return the setting `gossip.token` if the URL is a peer or a remote, else None."""
-    found = replica.config.get(GROUP_SECRET_KEY)
-    if found is None:
+    secret = replica.config.get(GROUP_SECRET_KEY)
+    if secret is None:
         return None
     known = PeerStore(replica.backend).addresses() | {remote.url for remote in remotes(replica)}
-    return str(found) if url in known else None
+    return str(secret) if url in known else None
 
 
 def is_http(remote: str) -> bool:

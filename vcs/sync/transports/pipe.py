@@ -80,7 +80,7 @@ class PipeTransport:
         data = self._read(output)
         if not data:
             raise ConnectionLost(
-                f"{self.address} sent no answer and exited with {self._ended()}",
+                f"{self.address} sent no answer and exited with {self._wait_for_exit()}",
                 hint="is pyvcs installed there, and is the path right?",
             )
         while data:
@@ -89,7 +89,7 @@ class PipeTransport:
 
     def _read(self, descriptor: int) -> bytes:
         if _CAN_WAIT and not select.select([descriptor], [], [], self._seconds)[0]:
-            raise self._silent("said")
+            raise self._kill_after_timeout("said")
         return os.read(descriptor, _READ_BYTES)
 
     def _write(self, descriptor: int, data: bytes) -> None:
@@ -100,18 +100,18 @@ class PipeTransport:
         rest = memoryview(data)
         while rest:
             if not select.select([], [descriptor], [], self._seconds)[1]:
-                raise self._silent("took")
+                raise self._kill_after_timeout("took")
             with suppress(BlockingIOError):
                 rest = rest[os.write(descriptor, rest) :]
 
-    def _silent(self, did: str) -> ConnectionLost:
+    def _kill_after_timeout(self, verb: str) -> ConnectionLost:
         self._process.kill()
         return ConnectionLost(
-            f"{self.address} {did} nothing for {self._seconds:g} s",
+            f"{self.address} {verb} nothing for {self._seconds:g} s",
             hint="sync again: it continues where this one stopped; `sync.timeout` sets the timeout",
         )
 
-    def _ended(self) -> int | None:
+    def _wait_for_exit(self) -> int | None:
         with suppress(subprocess.TimeoutExpired):
             self._process.wait(_SECONDS_TO_END)
         return self._process.returncode
@@ -123,7 +123,7 @@ class PipeTransport:
         for pipe in (self._process.stdin, self._process.stdout):
             if pipe is not None:
                 pipe.close()
-        if self._ended() is None:
+        if self._wait_for_exit() is None:
             self._process.kill()
             self._process.wait()
 
@@ -133,12 +133,13 @@ def serve_pipe(
 ) -> None:
     """Respond to requests on two file descriptors until the client disconnects or errs."""
     server = Server(replica, rights=rights)
-    more = True
-    while more and server.session.state is not State.FAILED:
-        more = False
+    while server.session.state is not State.FAILED:
+        has_answered = False
         for data in server.answer(read_pieces(incoming)):
             write_all(outgoing, data)
-            more = True
+            has_answered = True
+        if not has_answered:  # There was no further request.
+            return
 
 
 def read_pieces(descriptor: int) -> Iterator[bytes]:
@@ -173,9 +174,10 @@ class SshUrl:
 
     def command(self, environ: Mapping[str, str]) -> list[str]:
         """Return the command that runs `pyvcs serve --stdio` there."""
-        program = split_words(environ.get(SSH_VARIABLE, "")) or [
-            environ.get(SSH_VARIABLE, "").strip() or "ssh"
-        ]
+        setting = environ.get(SSH_VARIABLE, "")
+        program = split_words(setting)
+        if not program:  # The setting is empty, or can't be split into words.
+            program = [setting.strip() or "ssh"]
         port = [] if self.port is None else ["-p", str(self.port)]
         target = self.host if self.user is None else f"{self.user}@{self.host}"
         path = self.path.removeprefix("/~/")
