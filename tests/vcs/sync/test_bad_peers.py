@@ -45,7 +45,7 @@ from pyvcs.sync.protocol.messages import (
 )
 from pyvcs.sync.protocol.permissions import READ_ONLY
 from pyvcs.sync.protocol.ref_digest import BRANCH, NamedRef, digest_of
-from pyvcs.sync.protocol.session import Role, Session
+from pyvcs.sync.protocol.session import Role, SyncSession
 from pyvcs.sync.server import Server
 from pyvcs.sync.transfer.send import in_pieces
 
@@ -90,7 +90,7 @@ def answer_to(turn: Iterable[bytes]) -> tuple[Replica, list[object]]:
     receiver = Replica.in_memory(now_ms=lambda: START_MS)
     before = receiver.refs
     answer = Server(receiver).answer(turn)
-    client = Session(Role.CLIENT)
+    client = SyncSession(Role.CLIENT)
     client.state = type(client.state).REQUEST_END
     events: list[object] = [event for data in answer for event in client.receive(data)]
     if not any(isinstance(event, Report) for event in events):

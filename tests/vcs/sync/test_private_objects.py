@@ -38,7 +38,7 @@ from pyvcs.sync.protocol.messages import (
 )
 from pyvcs.sync.protocol.permissions import Rights
 from pyvcs.sync.protocol.ref_digest import BRANCH, NamedRef, digest_of
-from pyvcs.sync.protocol.session import Role, Session
+from pyvcs.sync.protocol.session import Role, SyncSession
 from pyvcs.sync.server import Server
 from pyvcs.sync.sync import sync
 from pyvcs.sync.transfer.send import in_pieces
@@ -61,7 +61,7 @@ def there(tmp_path: Path) -> Replica:
 def ask(there: Replica, *messages: object) -> list[object]:
     """What a guest gets for a request."""
     hello = Hello(1, 1, ReplicaId("ab" * 16))
-    session = Session(Role.CLIENT)
+    session = SyncSession(Role.CLIENT)
     request = [session.send(each) for each in (hello, *messages, EndOfMessage())]  # type: ignore[arg-type]
     answer = Server(
         Replica.open(os.fspath(root_of(there))), rights=GUEST, can_read_folder=False

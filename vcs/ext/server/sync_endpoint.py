@@ -26,7 +26,7 @@ from pyvcs.ext.server.limits import Limits
 from pyvcs.ext.server.request import read_body
 from pyvcs.ext.server.request_log import Event, event_of
 from pyvcs.sync.protocol.messages import failure_of
-from pyvcs.sync.protocol.session import Role, Session
+from pyvcs.sync.protocol.session import Role, SyncSession
 from pyvcs.sync.server import Server
 from pyvcs.sync.transfer.receive import PublishQueue
 from pyvcs.sync.transports.base import MEDIA_TYPE
@@ -100,7 +100,7 @@ class SyncEndpoint:
         except ConnectionLost:
             return
         except (PyvcsError, OSError) as error:
-            yield Session(Role.SERVER).send(failure_of(error))
+            yield SyncSession(Role.SERVER).send(failure_of(error))
 
 
 def _in_pieces(parts: Iterable[bytes]) -> Generator[bytes]:

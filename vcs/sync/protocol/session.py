@@ -1,4 +1,4 @@
-"""Session: the state machine of the sync protocol, without a socket, for client and server.
+"""SyncSession: the state machine of the protocol, without a socket, for client and server.
 
 A client sends a request and the server a response. Each is a series of messages that ends with
 EndOfMessage. This works for pipes and for HTTP, and the two sides never wait for each other.
@@ -15,16 +15,16 @@ docs/formats/wire.md has the table as a grammar; a test compares them.
 
 >>> from pyvcs.objects.clock import ReplicaId
 >>> from pyvcs.sync.protocol.messages import Acknowledgments, EndOfMessage, FetchRequest
->>> from pyvcs.sync.protocol.messages import Haves, Hello, Status
+>>> from pyvcs.sync.protocol.messages import Haves, Hello, FetchStatus
 >>> from pyvcs.sync.protocol.ref_digest import digest_of
->>> ada, bob = Session(Role.CLIENT), Session(Role.SERVER)
+>>> ada, bob = SyncSession(Role.CLIENT), SyncSession(Role.SERVER)
 >>> nothing = digest_of([], 1)
 >>> request = [Hello(1, 1, ReplicaId("0a" * 16)), FetchRequest(nothing, pull=True, push=True),
 ...            Haves((), complete=True), EndOfMessage()]
 >>> stream = b"".join(map(ada.send, request))
 >>> [type(event).__name__ for event in bob.receive(stream)]
 ['Hello', 'FetchRequest', 'Haves', 'EndOfMessage']
->>> acks = Acknowledgments(Status.READY, nothing.root, (), ())
+>>> acks = Acknowledgments(FetchStatus.READY, nothing.root, (), ())
 >>> reply = [Hello(1, 1, ReplicaId("0b" * 16)), acks, EndOfMessage()]
 >>> for message in reply:
 ...     ada.receive(bob.send(message))[0] == message
@@ -179,7 +179,7 @@ Event: TypeAlias = Message | Block
 """What a session receives. The pieces in `Objects` arrive as whole blocks."""
 
 
-class Session:
+class SyncSession:
     """One side of a session. `send` returns bytes for the transport, `receive` reads its bytes."""
 
     def __init__(self, role: Role) -> None:

@@ -26,7 +26,7 @@ from pyvcs.sync.clone import clone
 from pyvcs.sync.protocol.messages import EndOfMessage, Hello, Message, RefStates
 from pyvcs.sync.protocol.permissions import READ_ONLY
 from pyvcs.sync.protocol.ref_digest import BRANCH, NamedRef
-from pyvcs.sync.protocol.session import Role, Session
+from pyvcs.sync.protocol.session import Role, SyncSession
 from pyvcs.sync.transfer.send import in_pieces
 from pyvcs.sync.transports.base import MEDIA_TYPE
 
@@ -105,7 +105,7 @@ def test_clients_that_never_read_do_not_keep_the_server_from_stopping(there: Rep
 def test_blocks_that_unpack_to_much_more_share_the_memory(there: Replica) -> None:
     """Eight clients send 2 KB each, which become 63 MiB each, and 660 MiB if all come at once."""
     token = new_token(there)
-    session = Session(Role.CLIENT)
+    session = SyncSession(Role.CLIENT)
     states = RefStates((NamedRef(BRANCH, "x", Ref().moved([Oid(b"1" * 32)])),))
     block = encode_block(codec.encode(bytes(63 * 1024 * 1024)))
     hello = Hello(1, 1, ReplicaId("ab" * 16))

@@ -16,7 +16,7 @@ from pyvcs.replica import Replica
 from pyvcs.sync.client import Client
 from pyvcs.sync.protocol.frames import FrameReader, frame
 from pyvcs.sync.protocol.messages import decode_message, encode_message
-from pyvcs.sync.protocol.session import Role, Session, State
+from pyvcs.sync.protocol.session import Role, State, SyncSession
 from pyvcs.sync.report import SyncOptions
 
 SESSIONS = sorted(ROOT.glob("fixtures/releases/*/sync/*.json"))
@@ -35,7 +35,7 @@ def test_there_are_recorded_sessions() -> None:
 
 @pytest.mark.parametrize("path", SESSIONS, ids=lambda path: path.stem)
 def test_a_recorded_session_is_read_and_said_again(path: Path) -> None:
-    client, server = Session(Role.CLIENT), Session(Role.SERVER)
+    client, server = SyncSession(Role.CLIENT), SyncSession(Role.SERVER)
     said = []
     for up, down in turns_of(path):
         for speaker, listener, stream in ((client, server, up), (server, client, down)):

@@ -17,6 +17,7 @@ from pyvcs.sync.protocol.messages import (
     EndOfMessage,
     Failure,
     FetchRequest,
+    FetchStatus,
     Haves,
     Hello,
     Message,
@@ -24,11 +25,10 @@ from pyvcs.sync.protocol.messages import (
     RefStates,
     Report,
     ResumeFrom,
-    Status,
     encode_message,
 )
 from pyvcs.sync.protocol.ref_digest import digest_of
-from pyvcs.sync.protocol.session import REQUEST_STATES, TRANSITIONS, Role, Session, State
+from pyvcs.sync.protocol.session import REQUEST_STATES, TRANSITIONS, Role, State, SyncSession
 
 NOTHING = digest_of([], 1)
 HELLO = Hello(1, 1, ReplicaId("0a" * 16))
@@ -39,7 +39,7 @@ SAMPLES: dict[type, Message] = {
     ResumeFrom: ResumeFrom(()),
     RefStates: RefStates(()),
     Objects: Objects(b"", last=True),
-    Acknowledgments: Acknowledgments(Status.READY, NOTHING.root, (), ()),
+    Acknowledgments: Acknowledgments(FetchStatus.READY, NOTHING.root, (), ()),
     Report: Report(True, NOTHING.root, 0, ()),
     EndOfMessage: EndOfMessage(),
 }
@@ -69,7 +69,7 @@ def test_the_grammar_on_the_page_allows_what_the_table_allows() -> None:
 def test_the_example_of_a_hello_is_one() -> None:
     found = format_example("wire.md", "hello-example")
     data = bytes.fromhex("".join(line.partition("#")[0] for line in found.splitlines()))
-    (hello,) = Session(Role.SERVER).receive(data)
+    (hello,) = SyncSession(Role.SERVER).receive(data)
     assert hello == Hello(1, 1, ReplicaId("3d81fdabf4ef560374d7cfe1786d92a5"))
     assert frame(*encode_message(hello)) == data
 
@@ -84,8 +84,8 @@ def test_the_table_is_whole() -> None:
             assert passes == (message is EndOfMessage)
 
 
-def at(state: State, role: Role) -> Session:
-    session = Session(role)
+def at(state: State, role: Role) -> SyncSession:
+    session = SyncSession(role)
     session.state = state
     return session
 
@@ -130,18 +130,18 @@ def test_a_failure_ends_the_talk_at_any_moment(state: State) -> None:
 def test_an_end_that_is_too_old_is_told_in_a_sentence(newest: int, oldest: int, words: str) -> None:
     data = frame(*encode_message(Hello(newest, oldest, HELLO.replica)))
     with pytest.raises(UnsupportedFormat) as caught:
-        Session(Role.SERVER).receive(data)
+        SyncSession(Role.SERVER).receive(data)
     assert re.search(words, f"{caught.value.message} {caught.value.hint}")
 
 
 def test_a_newer_hello_may_say_more() -> None:
     code, body = encode_message(HELLO)
-    session = Session(Role.SERVER)
+    session = SyncSession(Role.SERVER)
     assert session.receive(frame(code, body + b"what version 2 adds")) == [HELLO]
 
 
 def test_bytes_may_come_one_by_one() -> None:
-    session = Session(Role.SERVER)
+    session = SyncSession(Role.SERVER)
     data = frame(*encode_message(HELLO)) + frame(*encode_message(SAMPLES[FetchRequest]))
     events = [event for byte in data for event in session.receive(bytes([byte]))]
     assert events == [HELLO, SAMPLES[FetchRequest]]
@@ -159,4 +159,4 @@ def test_bytes_may_come_one_by_one() -> None:
 )
 def test_what_is_no_talk_is_refused_in_a_sentence(data: bytes) -> None:
     with pytest.raises(RemoteProtocolError):
-        Session(Role.SERVER).receive(data)
+        SyncSession(Role.SERVER).receive(data)

@@ -12,7 +12,7 @@ from replicas import START_MS, assert_whole
 from pyvcs.errors import ConnectionLost, PyvcsError
 from pyvcs.replica import Replica
 from pyvcs.sync.protocol.messages import Failure, Report
-from pyvcs.sync.protocol.session import Role, Session, State
+from pyvcs.sync.protocol.session import Role, State, SyncSession
 from pyvcs.sync.server import Server
 
 TURNS = [
@@ -47,7 +47,7 @@ def test_an_answering_end_survives_a_damaged_turn(data: st.DataObject) -> None:
     turn = data.draw(st.sampled_from(TURNS).flatmap(lambda both: damaged(both[0])))
     replica = Replica.in_memory(now_ms=lambda: START_MS + 10**7)
     before = replica.refs
-    client = Session(Role.CLIENT)
+    client = SyncSession(Role.CLIENT)
     client.state = State.REQUEST_END
     events: list[object] = []
     try:
@@ -67,7 +67,7 @@ def test_an_answering_end_survives_a_damaged_turn(data: st.DataObject) -> None:
 @given(st.data())
 def test_a_calling_end_survives_a_damaged_answer(data: st.DataObject) -> None:
     down = data.draw(st.sampled_from(TURNS).flatmap(lambda both: damaged(both[1])))
-    client = Session(Role.CLIENT)
+    client = SyncSession(Role.CLIENT)
     client.state = State.REQUEST_END
     told = "nothing was wrong"
     try:
