@@ -38,34 +38,34 @@ def merge_conflicting_edits(
 ) -> FileChanges | None:
     """Merge the edits at some paths with the commit `to`. `label` names their side of a conflict.
 
-    Returns each file that is edited before or afterwards, with both versions. Returns None if a
-    file is too large, if a version was erased, if a person is editing between markers, or if
-    the merge would change a path that stays `held`.
+    Returns each file that is edited before or afterwards, with both versions. A file that is too
+    large is left out, so it still blocks the checkout. Returns None if a version was erased, if a
+    person is editing between markers, or if the merge would change a path that stays `held`.
     """
     on_disk: dict[bytes, File | None] = {}
-    edits: dict[bytes, File | None] = {}
-    staying = TiedPaths(held)
-    free = [change for change in changes(worktree, cache) if change.path not in staying]
-    for change in _related(free, paths):
+    without_markers: dict[bytes, File | None] = {}
+    held_paths = TiedPaths(held)
+    unheld_edits = [change for change in changes(worktree, cache) if change.path not in held_paths]
+    for change in _related(unheld_edits, paths):
         if change.found is None:
-            on_disk[change.path] = edits[change.path] = None
+            on_disk[change.path] = without_markers[change.path] = None
         elif change.found.stat.size <= MAX_MERGE_BYTES:
             content = worktree.content(change.found)
             unmarked = unmarked_content(worktree, change.path, content)
             if unmarked is None:
                 return None
             on_disk[change.path] = change.found.mode, put_file(draft, draft, content)
-            edits[change.path] = change.found.mode, put_file(draft, draft, unmarked)
+            without_markers[change.path] = change.found.mode, put_file(draft, draft, unmarked)
     base = side_of(draft, cache.commit) if cache.commit else TreeSide(Tree(), "nothing")
     base_tree = apply_changes(draft, draft, draft.put(base.tree), held_versions(draft, cache.held))
     base = replace(base, tree=draft.tree(base_tree))
-    our_tree = apply_changes(draft, draft, base_tree, edits)
+    our_tree = apply_changes(draft, draft, base_tree, without_markers)
     ours = TreeSide(draft.tree(our_tree), label)
     merged = merge_trees(draft, base=base, ours=ours, theirs=side_of(draft, to))
     if draft.missed:
         return None
     for difference in differences(draft, draft.commit(to).tree, merged.tree):
-        if difference.path in staying:
+        if difference.path in held_paths:
             return None
         on_disk.setdefault(difference.path, file_at(draft, our_tree, difference.path))
     return {path: (file, file_at(draft, merged.tree, path)) for path, file in on_disk.items()}

@@ -74,20 +74,25 @@ def limits_of(folder: bytes) -> Limit:
     """
     status = os.stat(folder)
     identity = f"{sys.platform} {status.st_dev} {status.st_ino} {status.st_mode:o}"
-    known, known_identity = _read_record(folder)
-    if known_identity == identity:
-        return known
+    recorded, recorded_identity = _read_record(folder)
+    if recorded_identity == identity:
+        return recorded
+    # pyvcs never makes this file executable, but a disk without modes shows every file so.
     has_lost_modes = _is_executable(os.path.join(folder, FORMAT_KEY.encode()))
     try:
-        found = _probe(folder) | (Limit.MODES if has_lost_modes else Limit.NONE)
+        probed = _probe(folder)
     except OSError:
-        return known | (_FAT if has_lost_modes or _IS_WINDOWS else Limit.SPELLING)
-    if known_identity and Limit.SYMLINKS in found & ~known:
-        found |= Limit.LOST_SYMLINKS
-    names = " ".join(str(limit.name).lower() for limit in known | found)
+        may_be_fat = has_lost_modes or _IS_WINDOWS
+        return recorded | (_FAT if may_be_fat else Limit.SPELLING)
+    if has_lost_modes:
+        probed |= Limit.MODES
+    had_symlinks = recorded_identity != "" and Limit.SYMLINKS not in recorded
+    if had_symlinks and Limit.SYMLINKS in probed:
+        probed |= Limit.LOST_SYMLINKS
+    names = " ".join(str(limit.name).lower() for limit in recorded | probed)
     with suppress(OSError), open(os.path.join(folder, KEY), "wb") as file:
         file.write(f"{names}\n{identity}\n".encode())
-    return known | found
+    return recorded | probed
 
 
 def _read_record(folder: bytes) -> tuple[Limit, str]:
@@ -103,21 +108,21 @@ def _read_record(folder: bytes) -> tuple[Limit, str]:
 def _probe(folder: bytes) -> Limit:
     """Try out what the disk stores. Raises OSError if it is read-only or full."""
     stem = temporary_path(folder)
-    whole, decomposed = (stem + normalize(form, "é").encode() for form in ("NFC", "NFD"))
+    precomposed, decomposed = (stem + normalize(form, "é").encode() for form in ("NFC", "NFD"))
     with _new_file(stem + b"a") as path:
-        found = {
+        has_limit = {
             Limit.SPELLING: os.path.lexists(stem + b"A"),
             Limit.MODES: not _keeps_modes(path),
             Limit.SYMLINKS: _IS_WINDOWS or not _makes_symlinks(stem + b"link"),
         }
-    if _can_create(whole):
-        with _new_file(whole):
-            found[Limit.SPELLING] |= os.path.lexists(decomposed)
-            found[Limit.COMPOSITION] = os.path.basename(decomposed) in os.listdir(folder)
+    if _can_create(precomposed):
+        with _new_file(precomposed):
+            has_limit[Limit.SPELLING] |= os.path.lexists(decomposed)
+            has_limit[Limit.COMPOSITION] = os.path.basename(decomposed) in os.listdir(folder)
     # Other systems allow more names on the disks of Windows, but a stick may get there next.
-    is_of_windows = found[Limit.SPELLING] and found[Limit.MODES]
-    found[Limit.NAMES] = _IS_WINDOWS or is_of_windows or not _can_create(stem + b"?")
-    return Limit(sum(limit.value for limit, applies in found.items() if applies))
+    is_of_windows = has_limit[Limit.SPELLING] and has_limit[Limit.MODES]
+    has_limit[Limit.NAMES] = _IS_WINDOWS or is_of_windows or not _can_create(stem + b"?")
+    return Limit(sum(limit.value for limit, applies in has_limit.items() if applies))
 
 
 def is_out_of_space(error: OSError) -> bool:
@@ -177,7 +182,10 @@ def _keeps_modes(path: bytes) -> bool:
 
 
 def _makes_symlinks(path: bytes) -> bool:
-    """Not for Windows, which needs to know what a link points to. Git for Windows has none too."""
+    """Return whether a symlink can be created at a free path.
+
+    Don't ask on Windows, where a link must know the type of its target. Git makes none there.
+    """
     with _suppress_unsupported():
         os.symlink(b"nowhere", path)
         is_link = os.path.islink(path)
@@ -282,25 +290,27 @@ class Listings:
         """
         folder, _, name = path.rpartition(b"/")
         key = likeness(name)
-        known = self._folders.get(folder)
-        if known is None or (key not in known and os.path.lexists(self._absolute(path))):
+        if folder not in self._folders:
             self._folders[folder] = self._list(folder)
+        elif key not in self._folders[folder] and os.path.lexists(self._absolute(path)):
+            self._folders[folder] = self._list(folder)  # The file has appeared since.
         similar = self._folders[folder].get(key, [])
         if name in similar:
             return name
-        spellings = [each for each in similar if folded(each) == folded(name)]
+        spellings = [listed for listed in similar if folded(listed) == folded(name)]
         if spellings:
             return spellings[0]
-        if (similar or b"~" in name) and os.path.lexists(self._absolute(path)):
+        may_be_alias = bool(similar) or b"~" in name
+        if may_be_alias and os.path.lexists(self._absolute(path)):
             return similar[0] if similar else b""
         return None
 
     def _list(self, folder: bytes) -> dict[str, list[bytes]]:
-        found: dict[str, list[bytes]] = {}
+        by_likeness: dict[str, list[bytes]] = {}
         try:
             for name in os.listdir(self._absolute(folder)):
-                found.setdefault(likeness(name), []).append(name)
+                by_likeness.setdefault(likeness(name), []).append(name)
         except OSError as error:
             if error.errno not in ABSENT:
                 raise
-        return found
+        return by_likeness

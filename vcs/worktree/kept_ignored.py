@@ -48,7 +48,7 @@ class KeptIgnored:
     """The recorded paths of a working tree. `named` are paths that a person wants to commit."""
 
     def __init__(self, worktree: Worktree, named: Collection[bytes] = ()) -> None:
-        self._paths = _RECORD.read(DirectoryBackend(os.fsdecode(worktree.aside)))
+        self._paths = _RECORD.read(DirectoryBackend(os.fsdecode(worktree.repository_folder)))
         self._named = named
 
     def hides(self, path: bytes) -> bool:
@@ -83,7 +83,7 @@ class IgnoreChange:
         self._files = files
         self._moves = moves
         self._kept = KeptIgnored(worktree)
-        excludes = partial(local_excludes, worktree.aside)
+        excludes = partial(local_excludes, worktree.repository_folder)
         self._before = Ignore(worktree.read, excludes)
         self._after = Ignore(self._read_after, excludes)
 

@@ -5,13 +5,12 @@ from __future__ import annotations
 import os
 from collections.abc import Iterable
 from enum import Enum
-from functools import partial
 
 from pyvcs.errors import ChangedWhileRead
 from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.worktree.changes import version_of
 from pyvcs.worktree.files import Worktree, WorktreeEntry, parts
-from pyvcs.worktree.ignore import Ignore, local_excludes
+from pyvcs.worktree.ignore import worktree_ignore
 from pyvcs.worktree.kept_ignored import KeptIgnored
 from pyvcs.worktree.open_files import is_being_written, is_open_database
 from pyvcs.worktree.stat_cache import StatCache
@@ -32,19 +31,19 @@ def find_obstacles(
     worktree: Worktree, cache: StatCache, wanted: Iterable[Difference]
 ) -> dict[bytes, Obstacle]:
     """Return the obstacles to some changes by path, as far as they are known before writing."""
-    ignore = Ignore(worktree.read, partial(local_excludes, worktree.aside))
-    kept = KeptIgnored(worktree)
+    ignore = worktree_ignore(worktree)
+    kept_ignored = KeptIgnored(worktree)
 
     def is_private(path: bytes) -> bool:
-        return is_secret(path) or ignore.is_ignored(path, is_dir=False) or kept.hides(path)
+        return is_secret(path) or ignore.is_ignored(path, is_dir=False) or kept_ignored.hides(path)
 
     obstacles = {}
     for path, _, after in wanted:
-        found = worktree.look(path)
-        is_untracked = found is not None and cache.get(path) is None
-        if found and is_untracked and _has_version(worktree, found, after):
+        entry = worktree.look(path)
+        is_untracked = entry is not None and cache.get(path) is None
+        if entry and is_untracked and _has_version(worktree, entry, after):
             continue
-        if found and (is_open_database(worktree, path) or is_being_written(worktree, path)):
+        if entry and (is_open_database(worktree, path) or is_being_written(worktree, path)):
             obstacles[path] = Obstacle.IN_USE
         elif not _is_folder_writable(worktree, path):
             obstacles[path] = Obstacle.UNWRITABLE
@@ -53,9 +52,9 @@ def find_obstacles(
     return obstacles
 
 
-def _has_version(worktree: Worktree, found: WorktreeEntry, version: File | None) -> bool:
+def _has_version(worktree: Worktree, entry: WorktreeEntry, version: File | None) -> bool:
     try:
-        return version_of(worktree, found, version) == version
+        return version_of(worktree, entry, version) == version
     except (PermissionError, ChangedWhileRead):
         return False
 

@@ -38,7 +38,8 @@ def is_open_database(worktree: Worktree, path: bytes) -> bool:
     if worktree.look(log) is not None:
         return database_of(worktree, log) is not None
     journal = database + b"-journal"
-    return any(_header(worktree, journal)) and database_of(worktree, journal) is not None
+    has_content = any(byte != 0 for byte in _header(worktree, journal))
+    return has_content and database_of(worktree, journal) is not None
 
 
 def unfinished_database_files(worktree: Worktree, changes: Iterable[ChangedFile]) -> list[bytes]:
@@ -94,8 +95,8 @@ def _has_writer(path: bytes) -> bool:
 
 
 def _header(worktree: Worktree, path: bytes) -> bytes:
-    found = worktree.look(path)
-    if found is None or not found.mode.is_file:
+    entry = worktree.look(path)
+    if entry is None or not entry.mode.is_file:
         return b""
     try:
         with open(worktree.absolute(path), "rb") as file:

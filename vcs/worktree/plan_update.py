@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from functools import partial
 
 from pyvcs.errors import WouldOverwrite
 from pyvcs.objects.oid import Oid
@@ -18,7 +17,7 @@ from pyvcs.worktree.changes import store_file, version_of
 from pyvcs.worktree.disk import Limit
 from pyvcs.worktree.files import Worktree, is_below, parts
 from pyvcs.worktree.held_files import check_not_held
-from pyvcs.worktree.ignore import Ignore, local_excludes
+from pyvcs.worktree.ignore import worktree_ignore
 from pyvcs.worktree.path_text import in_quotes
 from pyvcs.worktree.plan_checkout import CheckoutPlan, plan_checkout
 from pyvcs.worktree.replace_files import Replacement, same_name
@@ -207,7 +206,7 @@ def _check_spellings(worktree: Worktree, replacements: Sequence[Replacement]) ->
     if Limit.SPELLING in worktree.limits:
         _check_spelled_alike(new_paths)
     removed_paths = {file.path for file in replacements if file.after is None}
-    ignore = Ignore(worktree.read, partial(local_excludes, worktree.aside))
+    ignore = worktree_ignore(worktree)
     clashes = {clash for path in new_paths if (clash := worktree.clash(path))}
     for wanted, existing in sorted(clashes):
         if worktree.is_folder(existing):

@@ -35,19 +35,24 @@ def checkout_differences(
     objects: ObjectReader, before: Oid | None, after: Oid | None, left_out: Collection[bytes] = ()
 ) -> CheckoutDifferences:
     """Return the differences between two commits. `left_out` are skipped folders of the old one."""
-    found = list(islice(commit_differences(objects, before, after), MAX_FILES + 1))
-    if len(found) <= MAX_FILES and not left_out:
-        return CheckoutDifferences(found, ())
+    differences = list(islice(commit_differences(objects, before, after), MAX_FILES + 1))
+    if len(differences) <= MAX_FILES and not left_out:
+        return CheckoutDifferences(differences, ())
     tree = None if after is None else objects.commit(after).tree
-    if len(found) <= MAX_FILES:
-        still = [path for path in left_out if tree is not None and entry_at(objects, tree, path)]
-        return CheckoutDifferences(found, tuple(still))
+    if len(differences) <= MAX_FILES:
+        remaining = [
+            path for path in left_out if tree is not None and entry_at(objects, tree, path)
+        ]
+        return CheckoutDifferences(differences, tuple(remaining))
+    # There are too many files, so compare again without the repeated folders.
     repeated: set[Oid] = set()
     for commit in (before, after):
         if commit is not None:
             repeated |= repeated_folders(objects, objects.commit(commit).tree)
-    found = list(commit_differences(objects, before, after, without=repeated))
-    return CheckoutDifferences(found, () if tree is None else folders_at(objects, tree, repeated))
+    differences = list(commit_differences(objects, before, after, without=repeated))
+    return CheckoutDifferences(
+        differences, () if tree is None else folders_at(objects, tree, repeated)
+    )
 
 
 def listed_files(
@@ -64,27 +69,27 @@ def left_out_of(objects: ObjectReader, tree: Oid) -> tuple[bytes, ...]:
 
 def repeated_folders(objects: ObjectReader, root: Oid) -> set[Oid]:
     """Return the trees below `root` that its checkout leaves out."""
-    files: dict[Oid, int] = {}
-    below: dict[Oid, list[Oid]] = {}
+    file_counts: dict[Oid, int] = {}
+    subtrees: dict[Oid, list[Oid]] = {}
 
     def count(tree: Oid, depth: int = 0) -> int:
-        if tree not in files:
+        if tree not in file_counts:
             entries = tree_entries(objects.canonical(tree)) if depth < MAX_DEPTH else []
-            below[tree] = [Oid(oid) for letter, _, oid in entries if letter == FOLDER]
-            inside = sum([count(each, depth + 1) for each in below[tree]])
-            files[tree] = len(entries) - len(below[tree]) + inside
-        return files[tree]
+            subtrees[tree] = [Oid(oid) for letter, _, oid in entries if letter == FOLDER]
+            inside = sum([count(subtree, depth + 1) for subtree in subtrees[tree]])
+            file_counts[tree] = len(entries) - len(subtrees[tree]) + inside
+        return file_counts[tree]
 
     if count(root) <= MAX_FILES:
         return set()
-    copies = dict.fromkeys(files, 0) | {root: 1}
-    for tree in reversed(files):  # parent folders first
-        for each in below[tree]:
-            copies[each] += copies[tree]
+    copies = dict.fromkeys(file_counts, 0) | {root: 1}
+    for tree in reversed(file_counts):  # parent folders first
+        for subtree in subtrees[tree]:
+            copies[subtree] += copies[tree]
     return {
         tree
         for tree, number in copies.items()
-        if number > MAX_COPIES and number * files[tree] > MAX_FILES
+        if number > MAX_COPIES and number * file_counts[tree] > MAX_FILES
     }
 
 
@@ -92,10 +97,12 @@ def folders_at(
     objects: ObjectReader, tree: Oid, wanted: Collection[Oid], folder: bytes = b""
 ) -> tuple[bytes, ...]:
     """Return the paths of some trees below `tree`. Doesn't search inside them."""
-    found: list[bytes] = []
-    for name, mode, oid in objects.tree(tree) if wanted else ():
+    if not wanted:
+        return ()
+    paths: list[bytes] = []
+    for name, mode, oid in objects.tree(tree):
         if oid in wanted:
-            found.append(folder + name)
+            paths.append(folder + name)
         elif mode is Mode.TREE:
-            found += folders_at(objects, oid, wanted, folder + name + b"/")
-    return tuple(found)
+            paths += folders_at(objects, oid, wanted, folder + name + b"/")
+    return tuple(paths)

@@ -63,7 +63,7 @@ def pack(rows: Mapping[bytes, Row]) -> bytes:
 def unpack(packed: bytes) -> dict[bytes, Row]:
     """Unpack what `pack` returned."""
     names, numbers, files = marshal.loads(packed)
-    stats = zip(*[iter(numbers)] * _NUMBERS, strict=True)
+    stats = zip(*[iter(numbers)] * _NUMBERS, strict=True)  # in groups of four
     begins = range(0, len(files), _FILE_BYTES)
     return {
         name: (files[at : at + 1], files[at + 1 : at + _FILE_BYTES], *stat)
@@ -78,40 +78,42 @@ def changed_names(directory: bytes, packed: bytes | None) -> dict[bytes, bool]:
     find a file under another name. `packed` are the rows in the stat cache. Raises OSError if
     `directory` is not a directory, or is a symlink to one.
     """
-    names, numbers, _ = marshal.loads(packed) if packed else ((), [], b"")
+    names, cached_numbers, _ = marshal.loads(packed) if packed else ((), [], b"")
     descriptor = os.open(directory, _DIRECTORY) if _HAS_DIR_FD else None
     try:
         listed = set(os.listdir(directory))
         changed = listed.difference(names)
         paths = names
-        if len(listed) - len(changed) < len(names):
+        some_are_gone = len(listed) - len(changed) < len(names)
+        if some_are_gone:
             paths = [name if name in listed else b"" for name in names]  # no file has this path
         if not _HAS_DIR_FD:
-            paths = [name and os.path.join(directory, name) for name in paths]
-        found = _stat_numbers(paths, descriptor)
+            paths = [os.path.join(directory, name) if name else b"" for name in paths]
+        current_numbers = _stat_numbers(paths, descriptor)
     finally:
         if descriptor is not None:
             os.close(descriptor)
-    if found != numbers:
-        for at, name in enumerate(names):
-            stat = slice(at * _NUMBERS, (at + 1) * _NUMBERS)
-            if found[stat] != numbers[stat]:
+    if current_numbers != cached_numbers:
+        for index, name in enumerate(names):
+            stat = slice(index * _NUMBERS, (index + 1) * _NUMBERS)
+            if current_numbers[stat] != cached_numbers[stat]:
                 changed.add(name)
     return {name: name in listed for name in sorted(changed)}
 
 
 def _stat_numbers(paths: Sequence[bytes], directory: int | None) -> list[int]:
     """Return the numbers of all stats. `status` spends most of its time here."""
-    lstat, numbers = os.lstat, stat_numbers
-    found: list[int] = []
+    lstat = os.lstat  # Local names are faster in the loop.
+    numbers_of = stat_numbers
+    all_numbers: list[int] = []
     for path in paths:
         try:
-            found += numbers(lstat(path, dir_fd=directory))
+            all_numbers += numbers_of(lstat(path, dir_fd=directory))
         except OSError as error:
             if error.errno not in ABSENT:
                 raise
-            found += _GONE
-    return found
+            all_numbers += _GONE
+    return all_numbers
 
 
 def scan(
@@ -124,7 +126,7 @@ def scan(
     repository is visited if the commit has files in it.
     """
     changes = compare(worktree, enter, {}, start)
-    return (found for _, _, found in changes if found is not None)
+    return (entry for _, _, entry in changes if entry is not None)
 
 
 def compare(
@@ -139,39 +141,54 @@ def compare(
     with a row are compared.
     """
     unvisited = dict(cached)
-    folders = cache(lambda: {worktree.spelling(it): it for each in cached for it in parts(each)})
+
+    @cache
+    def committed_folders() -> dict[bytes, bytes]:
+        return {worktree.spelling(part): part for folder in cached for part in parts(folder)}
+
     waiting = [start]
     while waiting:
         directory = waiting.pop()
         packed = cached.get(directory)
         names = _changed_names(worktree, directory, packed)
-        if directory != start and (
-            (b".git" in names and packed is None)
-            or (FOLDER in names and worktree.is_repository(directory))
-        ):
+        if directory != start and _is_nested_repository(worktree, directory, names, packed):
             worktree.skipped[directory] = _REPOSITORY
             continue
         unvisited.pop(directory, None)
         rows = unpack(packed) if names and packed is not None else {}
         prefix = join(directory, b"")
         if not all(map(bytes.isascii, names)) and Limit.COMPOSITION in worktree.limits:
-            names = _as_committed(worktree, prefix, names, rows, folders())
+            names = _as_committed(worktree, prefix, names, rows, committed_folders())
         for name, is_listed in names.items():
             if name in REPOSITORY_FOLDERS and name not in rows:
                 continue  # belongs to a submodule, or to another git working tree
             path = prefix + name
             status = worktree.listed_status(path) if is_listed else None
-            found = None if status is None else entry_of_stat(path, status)
+            entry = None if status is None else entry_of_stat(path, status)
             is_directory = status is not None and S_ISDIR(status.st_mode)
             if is_directory and name in rows and worktree.is_submodule(path):
                 continue
-            if found is not None or name in rows:
-                yield path, rows.get(name), found
+            if entry is not None or name in rows:
+                yield path, rows.get(name), entry
             if is_directory and not belongs_to_repository(name) and enter(path):
                 waiting.append(path)
+    yield from _unvisited_files(worktree, unvisited)
+
+
+def _is_nested_repository(
+    worktree: Worktree, directory: bytes, names: Mapping[bytes, bool], packed: bytes | None
+) -> bool:
+    """Return whether a directory is a repository of pyvcs, or one of git without files of ours."""
+    if b".git" in names and packed is None:
+        return True
+    return FOLDER in names and worktree.is_repository(directory)
+
+
+def _unvisited_files(worktree: Worktree, unvisited: Mapping[bytes, bytes]) -> Iterator[StatChange]:
+    """Look one by one at the committed files of directories that are gone, or were skipped."""
     unreadable = [path for path, why in worktree.skipped.items() if why != _REPOSITORY]
     for directory, packed in unvisited.items():
-        if any(is_below(directory, each) for each in unreadable):
+        if any(is_below(directory, folder) for folder in unreadable):
             continue  # its files count as unchanged
         for name, row in unpack(packed).items():
             path = join(directory, name)
@@ -187,16 +204,17 @@ def _as_committed(
 ) -> dict[bytes, bool]:
     """Return names that the disk has decomposed as the commit has them, and new ones composed."""
     committed = {worktree.spelling(name): name for name in files}
-    found: dict[bytes, bool] = {}
+    respelled: dict[bytes, bool] = {}
     for name, is_listed in names.items():
-        key = worktree.spelling(name)
-        folder = folders.get(worktree.spelling(prefix + name), key).rpartition(b"/")[2]
-        known = committed.get(key, folder)
-        found[known] = is_listed or found.get(known, False)
-    return found
+        composed = worktree.spelling(name)
+        folder_name = folders.get(worktree.spelling(prefix + name), composed).rpartition(b"/")[2]
+        committed_name = committed.get(composed, folder_name)
+        respelled[committed_name] = is_listed or respelled.get(committed_name, False)
+    return respelled
 
 
 def _changed_names(worktree: Worktree, directory: bytes, packed: bytes | None) -> dict[bytes, bool]:
+    """Return `changed_names`, also for a directory that is gone or can't be read."""
     try:
         return changed_names(worktree.absolute(directory), packed)
     except (FileNotFoundError, NotADirectoryError):  # removed in the meantime
