@@ -1,7 +1,8 @@
 """Live documents: JSON files that several programs, pages and people edit at the same time."""
 
-from importlib import import_module
 from typing import TYPE_CHECKING
+
+from pyvcs.lazy_names import lazy_getattr
 
 if TYPE_CHECKING:
     from pyvcs.ext.live.document import Document, ValueChange
@@ -18,12 +19,7 @@ _MODULE_OF = {
 }
 
 if not TYPE_CHECKING:  # or type checkers would accept any name
-
-    def __getattr__(name: str) -> object:
-        """Import a public name on first use, because commands run this file, too."""
-        if name not in __all__:
-            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-        return getattr(import_module(_MODULE_OF[name]), name)
+    __getattr__ = lazy_getattr(__name__, _MODULE_OF)
 
 
 def __dir__() -> list[str]:
