@@ -35,10 +35,10 @@ class CommittedFiles(PlannedFiles):
     def _uncommitted(self) -> set[bytes]:
         return set()
 
-    def _there(self, path: bytes) -> File | None:
+    def _original_file(self, path: bytes) -> File | None:
         return file_at(self.replica.store, self._tree, path)
 
-    def _listed(self, path: bytes) -> list[bytes]:
+    def _original_paths(self, path: bytes) -> list[bytes]:
         entry = entry_at(self.replica.store, self._tree, path)
         if entry is None:
             return []

@@ -71,7 +71,9 @@ def describe_conflicts(
     def read(path: bytes) -> bytes | None:
         if in_worktree or commit is None:
             content = replica.worktree.read(path)
-            return content and unmarked_content(replica.worktree, path, content)
+            if content is None:
+                return None
+            return unmarked_content(replica.worktree, path, content)
         return content_at(replica.store, replica.store.commit(commit).tree, path)
 
     @cache
@@ -105,7 +107,8 @@ def describe_conflicts(
         base = _readable(conflict, document, conflict.place.base)
         return ConflictDetails(conflict, base, sides, ours, suggestion)
 
-    return list(map(describe, conflicts, our_sides(replica, conflicts)))
+    indices = our_sides(replica, conflicts)
+    return [describe(conflict, ours) for conflict, ours in zip(conflicts, indices, strict=True)]
 
 
 def _readable(conflict: Conflict, document: SideValue, content: bytes) -> bytes:

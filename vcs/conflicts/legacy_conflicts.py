@@ -23,23 +23,23 @@ def has_legacy_conflicts(objects: ObjectReader, tip: Oid | None) -> bool:
 
 
 def warn_of_legacy_conflicts(replica: Replica, branches: Iterable[str]) -> None:
-    """Add a note that says what to do, for each of the branches that has such conflicts."""
+    """Add a warning that says what to do, for each of the branches that has such conflicts."""
     tips = replica.refs.tips
     for branch in sorted(branches):
         tip = tips.get(branch)
         if tip is None or not replica.store.has(tip):  # `fsck` reports a missing commit
             continue
         if has_legacy_conflicts(replica.store, tip):
-            note = (
+            warning = (
                 f"{branch} has open conflicts from pyvcs 0.2.0, which this version can't list."
                 f" {_advice(replica.store, tip)}"
             )
-            if note not in replica.warnings:
-                replica.warnings.append(note)
+            if warning not in replica.warnings:
+                replica.warnings.append(warning)
 
 
 def warn_of_closed_conflicts(replica: Replica, parent: Oid) -> None:
-    """Add the note that a new commit on top of `parent` closes such conflicts."""
+    """Warn that a new commit on top of `parent` closes such conflicts."""
     replica.warnings.append(
         "this commit closes the conflicts from pyvcs 0.2.0, and keeps the files as they are."
         f" To see both sides, run {_diff_commands(replica.store, parent)}"

@@ -28,11 +28,12 @@ def move_files(files: PlannedFiles, moves: Mapping[bytes, bytes]) -> None:
         check_path(new)  # anybody can write a conflict file
     # A file leaves its folder before that moves, and arrives after it.
     lifted = {old: _lift(files, old) for old in sorted(moves, reverse=True)}
-    for old in sorted(moves, key=moves.__getitem__):
+    for old in sorted(moves, key=lambda path: moves[path]):
         _put_down(files, lifted[old], moves[old])
 
 
 def _lift(files: PlannedFiles, top: bytes) -> _Lifted:
+    """Plan to remove a file or folder with its conflict files, and return them."""
     lifted = _Lifted({}, {})
     for path in files.below(top):
         if file := files.file(path):
@@ -48,6 +49,7 @@ def _lift(files: PlannedFiles, top: bytes) -> _Lifted:
 
 
 def _put_down(files: PlannedFiles, lifted: _Lifted, top: bytes) -> None:
+    """Plan to write what was lifted at its new path, `top`."""
     if lifted.files:
         _make_room(files, top)
     for rest, file in lifted.files.items():
@@ -59,10 +61,11 @@ def _put_down(files: PlannedFiles, lifted: _Lifted, top: bytes) -> None:
 
 
 def _make_room(files: PlannedFiles, target: bytes) -> None:
+    """Plan to move whatever blocks a path to a free name beside it."""
     for path in _blocking(files, target):
         lifted = _lift(files, path)
         oid = min(oid for _, oid in lifted.files.values())
-        _put_down(files, lifted, aside_path(path, oid, lambda free: bool(files.below(free))))
+        _put_down(files, lifted, aside_path(path, oid, lambda name: bool(files.below(name))))
 
 
 def _blocking(files: PlannedFiles, target: bytes) -> Iterator[bytes]:

@@ -27,8 +27,12 @@ MAX_OPERATIONS = 1_000
 
 MAX_CHECKED_OUT = 64
 
-_THE_FILE, _THE_COPY = range(2)
+# The two sides of a conflict that is stored as a copy.
+_THE_FILE = 0
+_THE_COPY = 1
+
 _WANTS_THE_NAME = 1
+"""The side of the file, if a file and a folder have the same name."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,20 +45,9 @@ class _Checkout:
 
 def our_sides(replica: Replica, conflicts: Collection[Conflict]) -> list[int | None]:
     """Return for each conflict the index of our side in `place.sides`, or None if none is ours."""
-    checkouts = _recent_checkouts(replica) if conflicts else []
-    checked_out = _checked_out(replica, checkouts)
-    edits = _our_edits(replica, conflicts)
-    ours = {
-        conflict: _our_side(replica, conflict, checked_out, edits, checkouts)
-        for conflict in conflicts
-    }
-    our_files = {conflict.path for conflict, index in ours.items() if index is not None}
-    for conflict, index in ours.items():
-        # Our version may have joined a file after that had stepped aside for a folder.
-        stepped_aside = conflict.kind is ConflictKind.FILE_DIRECTORY
-        if index is None and stepped_aside and conflict.path in our_files:
-            ours[conflict] = _WANTS_THE_NAME
-    return [ours[conflict] for conflict in conflicts]
+    if not conflicts:
+        return []
+    return _SideFinder(replica, conflicts).our_sides()
 
 
 def closest_sides(replica: Replica, conflicts: Collection[Conflict]) -> list[int]:
@@ -62,30 +55,166 @@ def closest_sides(replica: Replica, conflicts: Collection[Conflict]) -> list[int
 
     If somebody went on with our change, the side is theirs, but it still has our work.
     """
-    checked_out = _checked_out(replica, _recent_checkouts(replica)) if conflicts else []
+    if not conflicts:
+        return []
+    finder = _SideFinder(replica, conflicts)
     return [
-        _most_familiar_side(replica, conflict, checked_out) if index is None else index
-        for conflict, index in zip(conflicts, our_sides(replica, conflicts), strict=True)
+        finder.most_familiar_side(conflict) if index is None else index
+        for conflict, index in zip(conflicts, finder.our_sides(), strict=True)
     ]
 
 
-def _most_familiar_side(replica: Replica, conflict: Conflict, checked_out: Sequence[Oid]) -> int:
-    """Return the first side with the most new words that our file had before the conflict."""
-    store = replica.store
-    before = next((oid for oid in checked_out if not _has_conflict(replica, oid, conflict)), None)
-    if before is None:
+class _SideFinder:
+    """Compares the sides of some conflicts with what this replica had before.
+
+    A conflict file is the same on every replica, so it can't say which side is ours.
+    """
+
+    def __init__(self, replica: Replica, conflicts: Collection[Conflict]) -> None:
+        self._replica = replica
+        self._store = replica.store
+        self._conflicts = conflicts
+        self._checkouts = _recent_checkouts(replica)
+        self._checked_out = [checkout.old_commit for checkout in self._checkouts]
+        """The commits that the working tree has been on, beginning with the current one."""
+        if current := replica.refs.position.commit:
+            self._checked_out.insert(0, current)
+        self._our_labels = _labels_of_our_edits(replica, conflicts)
+
+    def our_sides(self) -> list[int | None]:
+        """Return the index of our side for each conflict, or None."""
+        ours = {conflict: self._our_side(conflict) for conflict in self._conflicts}
+        our_files = {conflict.path for conflict, index in ours.items() if index is not None}
+        for conflict, index in ours.items():
+            # Our version may have joined a file after that had stepped aside for a folder.
+            stepped_aside = conflict.kind is ConflictKind.FILE_DIRECTORY
+            if index is None and stepped_aside and conflict.path in our_files:
+                ours[conflict] = _WANTS_THE_NAME
+        return [ours[conflict] for conflict in self._conflicts]
+
+    def most_familiar_side(self, conflict: Conflict) -> int:
+        """Return the first side with the most new words that our file had before the conflict."""
+        for commit in self._checked_out:
+            if not self._has_conflict(commit, conflict):
+                our_content = self._content(commit, conflict.path)
+                our_words = _words(our_content) - _words(conflict.place.base)
+                counts = [len(our_words & _words(side)) for side in conflict.place.contents]
+                return counts.index(max(counts))
         return 0
-    our_content = content_at(store, store.commit(before).tree, conflict.path) or b""
-    our_words = _words(our_content) - _words(conflict.place.base)
-    counts = [len(our_words & _words(content)) for content in conflict.place.contents]
-    return counts.index(max(counts))
+
+    def _our_side(self, conflict: Conflict) -> int | None:
+        if conflict.form is Form.COPY:
+            return self._side_of_copy(conflict)
+        for index, side in enumerate(conflict.place.sides):
+            if side.label in self._our_labels:
+                return index
+        if self._edit_agreed_with_merge(conflict):
+            return conflict.place.contents.index(conflict.place.shown)
+        return self._side_by_commits(conflict)
+
+    def _side_by_commits(self, conflict: Conflict) -> int | None:
+        """Return the side whose commits we had checked out first, or made ourselves."""
+        sides = [commits_of_side(self._replica, side) for side in conflict.place.sides]
+        made_here = [index for index, commits in enumerate(sides) if self._made_any(commits)]
+        if len(sides) == 2:
+            # A revert merges an earlier commit into ours, so the later side is ours.
+            if self._contains_all(later=sides[0], earlier=sides[1]):
+                return 0
+            if self._contains_all(later=sides[1], earlier=sides[0]):
+                return 1
+        elif len(made_here) == 1:
+            return made_here[0]
+        # Go back through the commits that were checked out, until one contains only one side.
+        for commit in self._checked_out:
+            contained = [
+                index for index, side in enumerate(sides) if self._contains_any(commit, side)
+            ]
+            if len(contained) == 1 and not self._has_conflict(commit, conflict):
+                return contained[0]
+        return made_here[0] if made_here else None
+
+    def _side_of_copy(self, conflict: Conflict) -> int | None:
+        """Return `_THE_FILE` or `_THE_COPY`, whichever we had before the conflict."""
+        for commit in self._checked_out:
+            if self._file(commit, conflict.file) is not None:
+                continue  # This commit has the conflict already.
+            like_copy = self._paths_like_copy(commit, conflict)
+            if commit == self._checked_out[0]:
+                # The conflict is not committed, so our side is the edit: what the commit lacks.
+                return _THE_FILE if like_copy else _THE_COPY
+            was_copy_already = any(parse_conflict_name(path) for path in like_copy)
+            if not was_copy_already:
+                return _THE_COPY if like_copy else _THE_FILE
+        return None
+
+    def _paths_like_copy(self, commit: Oid, copy: Conflict) -> list[bytes]:
+        """Return the paths at which a commit has the content of a copy, whose id is its hash."""
+        # The file may have had another path then, so look at all that have changed since.
+        changed = commit_differences(self._store, commit, self._checked_out[0])
+        files = {difference.path: difference.before for difference in changed}
+        files[copy.path] = self._file(commit, copy.path)
+        blobs = {path: file[1] for path, file in files.items() if file is not None}
+        return [path for path, blob in blobs.items() if short_id(blob) == copy.place.id]
+
+    def _edit_agreed_with_merge(self, conflict: Conflict) -> bool:
+        """Return whether we had edited the file to the side that is shown, before the conflict.
+
+        Such an edit merges cleanly, so it leaves no label. Only the operation log knows of it.
+        """
+        if conflict.place.shown not in conflict.place.contents:
+            return False
+        checkout = self._checkout_that_brought(conflict)
+        if checkout is None:
+            return False
+        edited = checkout.old_edits.get(conflict.path)
+        if edited is None:
+            return False
+        _, blob = edited
+        if not self._store.has(blob) or self._store.is_stub(blob):
+            return False
+        was_committed = _has_shown_side(self._content(checkout.old_commit, conflict.path), conflict)
+        return not was_committed and _has_shown_side(self._store.blob(blob), conflict)
+
+    def _checkout_that_brought(self, conflict: Conflict) -> _Checkout | None:
+        for checkout in self._checkouts:
+            if not self._has_conflict(checkout.old_commit, conflict):
+                return checkout
+        return None
+
+    def _has_conflict(self, commit: Oid, conflict: Conflict) -> bool:
+        """Return whether a commit has a conflict already.
+
+        Its history can't tell: after a rebase, that contains only one of the sides.
+        """
+        content = self._content(commit, conflict.file)
+        sides = conflict.place.sides
+        prefixes = [prefix for side in sides for prefix in commit_prefixes(side.label)]
+        return all(prefix.encode() in content for prefix in prefixes)
+
+    def _made_any(self, commits: Sequence[Oid]) -> bool:
+        return any(self._store.commit(oid).replica == self._replica.id for oid in commits)
+
+    def _contains_any(self, later: Oid, earlier: Sequence[Oid]) -> bool:
+        return any(self._replica.history.is_ancestor(oid, later) for oid in earlier)
+
+    def _contains_all(self, *, later: Sequence[Oid], earlier: Sequence[Oid]) -> bool:
+        if not earlier:
+            return False
+        is_ancestor = self._replica.history.is_ancestor
+        return all(any(is_ancestor(old, new) for new in later) for old in earlier)
+
+    def _file(self, commit: Oid, path: bytes) -> File | None:
+        return file_at(self._store, self._store.commit(commit).tree, path)
+
+    def _content(self, commit: Oid, path: bytes) -> bytes:
+        return content_at(self._store, self._store.commit(commit).tree, path) or b""
 
 
 def _words(content: bytes) -> set[str]:
     return set(re.findall(r"\w+", content.decode(errors="replace")))
 
 
-def _our_edits(replica: Replica, conflicts: Collection[Conflict]) -> set[str]:
+def _labels_of_our_edits(replica: Replica, conflicts: Collection[Conflict]) -> set[str]:
     """Return the labels of the sides that were uncommitted edits of this replica.
 
     A repository gets a new id when you move or copy it. So an edit with another id is ours, too,
@@ -105,70 +234,6 @@ def _labels(conflicts: Collection[Conflict]) -> set[str]:
     return {side.label for conflict in conflicts for side in conflict.place.sides}
 
 
-def _our_side(
-    replica: Replica,
-    conflict: Conflict,
-    checked_out: Sequence[Oid],
-    our_edits: Collection[str],
-    checkouts: Sequence[_Checkout],
-) -> int | None:
-    """Go back through the commits that were checked out, until one contains only one side."""
-    if conflict.form is Form.COPY:
-        return _our_version(replica, conflict, checked_out)
-    for index, side in enumerate(conflict.place.sides):
-        if side.label in our_edits:
-            return index
-    if _edit_agreed_with_merge(replica, conflict, checkouts):
-        return conflict.place.contents.index(conflict.place.shown)
-    sides = [commits_of_side(replica, side) for side in conflict.place.sides]
-    made_here = [
-        index
-        for index, commits in enumerate(sides)
-        if any(replica.store.commit(oid).replica == replica.id for oid in commits)
-    ]
-    if len(sides) == 2:  # a revert goes back, so the later side is ours
-        if _contains(replica, later=sides[0], earlier=sides[1]):
-            return 0
-        if _contains(replica, later=sides[1], earlier=sides[0]):
-            return 1
-    elif len(made_here) == 1:
-        return made_here[0]
-    for head in checked_out:
-        contained = [
-            index
-            for index, commits in enumerate(sides)
-            if any(replica.history.is_ancestor(oid, head) for oid in commits)
-        ]
-        if len(contained) == 1 and not _has_conflict(replica, head, conflict):
-            return contained[0]
-    return made_here[0] if made_here else None
-
-
-def _edit_agreed_with_merge(
-    replica: Replica, conflict: Conflict, checkouts: Sequence[_Checkout]
-) -> bool:
-    """Return whether we had edited the place to the side that is shown, before the conflict came.
-
-    Such an edit merges cleanly, so it leaves no label. Only the operation log knows of it.
-    """
-    if conflict.place.shown not in conflict.place.contents:
-        return False
-    store = replica.store
-    for checkout in checkouts:
-        if _has_conflict(replica, checkout.old_commit, conflict):
-            continue
-        edited = checkout.old_edits.get(conflict.path)
-        if edited is None:
-            return False
-        _, blob = edited
-        if not store.has(blob) or store.is_stub(blob):
-            return False
-        committed = content_at(store, store.commit(checkout.old_commit).tree, conflict.path) or b""
-        was_committed = _has_shown_side(committed, conflict)
-        return not was_committed and _has_shown_side(store.blob(blob), conflict)
-    return False
-
-
 def _has_shown_side(content: bytes, conflict: Conflict) -> bool:
     """Return whether a version of a file has the value or the lines that the merge shows."""
     place = conflict.place
@@ -183,38 +248,6 @@ def _has_shown_side(content: bytes, conflict: Conflict) -> bool:
     return sides_found == [place.shown]
 
 
-def _has_conflict(replica: Replica, commit: Oid, conflict: Conflict) -> bool:
-    """Return whether a commit has a conflict already. After a rebase, it contains only one side."""
-    content = content_at(replica.store, replica.store.commit(commit).tree, conflict.file) or b""
-    prefixes = [prefix for side in conflict.place.sides for prefix in commit_prefixes(side.label)]
-    return all(prefix.encode() in content for prefix in prefixes)
-
-
-def _contains(replica: Replica, *, later: Sequence[Oid], earlier: Sequence[Oid]) -> bool:
-    is_ancestor = replica.history.is_ancestor
-    return bool(earlier) and all(any(is_ancestor(old, new) for new in later) for old in earlier)
-
-
-def _our_version(replica: Replica, conflict: Conflict, checked_out: Sequence[Oid]) -> int | None:
-    """Return whether we had the file or its copy. A copy has no labels, but its id is a hash."""
-    store = replica.store
-    for commit in checked_out:
-        tree = store.commit(commit).tree
-        if file_at(store, tree, conflict.file):
-            continue
-        # The file may have had another path then, so look at all that have changed since.
-        files = {path: old for path, old, _ in commit_differences(store, commit, checked_out[0])}
-        files[conflict.path] = file_at(store, tree, conflict.path)
-        like_copy = [
-            path for path, file in files.items() if file and short_id(file[1]) == conflict.place.id
-        ]
-        if commit == checked_out[0]:  # the copy is not committed, so our edit is what is new
-            return _THE_FILE if like_copy else _THE_COPY
-        if not any(map(parse_conflict_name, like_copy)):
-            return _THE_COPY if like_copy else _THE_FILE
-    return None
-
-
 def _recent_checkouts(replica: Replica) -> list[_Checkout]:
     """Return the moves of the working tree, latest first, and the current branch's before all."""
     branch = replica.refs.position.branch
@@ -227,10 +260,3 @@ def _recent_checkouts(replica: Replica) -> list[_Checkout]:
     )
     available = (checkout for checkout in checkouts if replica.store.has(checkout.old_commit))
     return list(islice(available, MAX_CHECKED_OUT))
-
-
-def _checked_out(replica: Replica, checkouts: Sequence[_Checkout]) -> list[Oid]:
-    """Return the commit that is checked out, and then those that some checkouts have left."""
-    current = replica.refs.position.commit
-    earlier = [checkout.old_commit for checkout in checkouts]
-    return [current, *earlier] if current else earlier
