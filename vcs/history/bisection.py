@@ -39,11 +39,14 @@ def choose(
     candidates = missing(parents_of, wants=[bad], haves=good)
     weights = ancestor_counts(parents_of, candidates)
     count = len(candidates)
-    best, most = None, 0
+    best = None
+    most_ruled_out = 0
     for node in candidates:
-        halves = min(weights[node], count - weights[node])
-        if halves > most and node != bad and node not in skipped:
-            best, most = node, halves
+        # Whatever the test shows, it rules out at least this many candidates.
+        ruled_out = min(weights[node], count - weights[node])
+        if ruled_out > most_ruled_out and node != bad and node not in skipped:
+            best = node
+            most_ruled_out = ruled_out
     return Choice(tuple(candidates), best)
 
 
@@ -55,21 +58,21 @@ def ancestor_counts(
     `nodes` are sorted, parents first.
     """
     inside = set(nodes)
-    parents = {node: [p for p in parents_of(node) if p in inside] for node in nodes}
-    children = dict.fromkeys(nodes, 0)
+    parents = {node: [parent for parent in parents_of(node) if parent in inside] for node in nodes}
+    unvisited_children = dict.fromkeys(nodes, 0)
     for node in nodes:
         for parent in parents[node]:
-            children[parent] += 1
+            unvisited_children[parent] += 1
     counts: dict[int, int] = {}
-    reached: dict[int, int] = {}
+    ancestor_bits: dict[int, int] = {}
     for number, node in enumerate(nodes):
         bits = 1 << number
         for parent in parents[node]:
-            bits |= reached[parent]
-            children[parent] -= 1
-            if not children[parent]:
-                del reached[parent]  # not needed any more: only keep the frontier
+            bits |= ancestor_bits[parent]
+            unvisited_children[parent] -= 1
+            if not unvisited_children[parent]:
+                del ancestor_bits[parent]  # not needed any more: only keep the frontier
         counts[node] = bits.bit_count()
-        if children[node]:
-            reached[node] = bits
+        if unvisited_children[node]:
+            ancestor_bits[node] = bits
     return counts

@@ -28,23 +28,25 @@ def closures_within(
     packs.sort(key=lambda pack: (-len(pack.index), pack.key))
     chain: list[PackReader] = []
     while True:
-        last = chain[-1].index.digest if chain else None
-        following = (pack for pack in packs if pack.index.closure.after == last)
-        found = next((pack for pack in following if _is_within(store, history, pack, wants)), None)
-        if found is None:
+        last_digest = chain[-1].index.digest if chain else None
+        following = (pack for pack in packs if pack.index.closure.after == last_digest)
+        next_pack = next(
+            (pack for pack in following if _is_within(store, history, pack, wants)), None
+        )
+        if next_pack is None:
             return chain
-        chain.append(found)
+        chain.append(next_pack)
 
 
 def _is_within(
     store: ObjectStore, history: CommitHistory, pack: PackReader, wants: Collection[Oid]
 ) -> bool:
     """Return whether `wants` reach the heads of a pack's closure, and its blobs are up to date."""
-    others = set(pack.index.closure.heads).difference(wants)
+    unnamed_heads = set(pack.index.closure.heads).difference(wants)
     try:
-        if any(store.local_kind(oid) is not Kind.COMMIT for oid in others):
+        if any(store.local_kind(oid) is not Kind.COMMIT for oid in unnamed_heads):
             return False
-        if others and history.missing(wants=others, haves=store.commits_of(wants)):
+        if unnamed_heads and history.missing(wants=unnamed_heads, haves=store.commits_of(wants)):
             return False
         pack.index.verify(pack.key)  # a flipped bit must not move the end of the closure
     except (NotFound, Corrupt):
