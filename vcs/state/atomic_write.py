@@ -32,7 +32,7 @@ def replacing_file(path: str, *, is_private: bool = False) -> Iterator[IO[bytes]
     given path.
     """
     target = os.path.realpath(path)
-    aside = os.path.join(os.path.dirname(target), f".pyvcs-{os.getpid()}.tmp")
+    temporary = os.path.join(os.path.dirname(target), f".pyvcs-{os.getpid()}.tmp")
     try:
         if path == STDOUT:
             with BufferedWriter(_Stream(1, "w", closefd=False)) as stream:
@@ -43,18 +43,18 @@ def replacing_file(path: str, *, is_private: bool = False) -> Iterator[IO[bytes]
             with open(path, "wb") as file:
                 yield file
             return
-        with open(aside, "xb", opener=_open_private if is_private else None) as file:
+        with open(temporary, "xb", opener=_open_private if is_private else None) as file:
             yield file
             file.flush()
             flush_file(file.fileno())
         if mode is not None and not is_private:
-            os.chmod(aside, stat.S_IMODE(mode))
-        retry_if_in_use(os.replace, aside, target)
+            os.chmod(temporary, stat.S_IMODE(mode))
+        retry_if_in_use(os.replace, temporary, target)
     except OSError as error:
         raise OSError(error.errno, error.strerror, path) from None
     finally:
-        if os.path.exists(aside):
-            os.unlink(aside)
+        if os.path.exists(temporary):
+            os.unlink(temporary)
 
 
 class _Stream(FileIO):

@@ -33,7 +33,7 @@ def command_line(words: Sequence[str], environ: Mapping[str, str] = os.environ) 
 
 
 def shell_command(text: str, *arguments: str, environ: Mapping[str, str] = os.environ) -> list[str]:
-    """Return the same for a command that someone wrote for a shell, with more arguments.
+    """Return what to give to `subprocess`, to run a shell command with more arguments.
 
     On Windows, a program with words and `$VARIABLES` needs no shell, and keeps its backslashes.
     Anything else raises FileNotFoundError if `sh` is not installed.
@@ -50,7 +50,8 @@ def shell_command(text: str, *arguments: str, environ: Mapping[str, str] = os.en
 def split_words(text: str) -> list[str]:
     """Split a command at spaces outside quotes. Returns [] if a quote is not closed."""
     lexer = shlex.shlex(text, posix=True)
-    lexer.whitespace_split, lexer.commenters = True, ""
+    lexer.whitespace_split = True
+    lexer.commenters = ""
     if _IS_WINDOWS:
         lexer.escape = ""
     try:
@@ -74,7 +75,9 @@ def _folders(environ: Mapping[str, str]) -> Iterator[str]:
     """Yield the folders of PATH, then those of Git for Windows, which has only git in PATH."""
     listed = list(filter(os.path.isabs, os.get_exec_path(environ)))
     yield from listed
-    for folder in listed if _IS_WINDOWS else ():
+    if not _IS_WINDOWS:
+        return
+    for folder in listed:
         if os.path.isfile(os.path.join(folder, "git.exe")):
             top = os.path.dirname(os.path.normpath(folder))
             yield os.path.join(top, "bin")  # this sh finds the other programs of git
@@ -95,11 +98,13 @@ def _interpreter(path: str) -> list[str]:
         return []
     with open(path, "rb") as file:
         line = file.readline(500).decode("utf-8", "replace")
-    words = line[2:].split() if line.startswith("#!") else []
-    if words:
-        words[0] = os.path.basename(words[0])
-    return words[1:] if words[:1] == ["env"] else words
+    words = line.removeprefix("#!").split()
+    if not line.startswith("#!") or not words:
+        return []
+    program = os.path.basename(words[0])
+    arguments = words[1:]
+    return arguments if program == "env" else [program, *arguments]
 
 
 def _expanded(word: str, environ: Mapping[str, str]) -> str:
-    return _VARIABLE.sub(lambda found: environ.get(found[1], ""), os.path.expanduser(word))
+    return _VARIABLE.sub(lambda match: environ.get(match[1], ""), os.path.expanduser(word))

@@ -63,12 +63,14 @@ class StateFile(Generic[Value]):
             return self.empty()
         try:
             document = json.loads(content)
-            if (number := document["format"]) == FORMAT:
+            number = document["format"]
+            if number == FORMAT:
                 return self.from_json(document)
         except DECODE_ERRORS as error:
-            if self.repair_hint is not None:
-                message = self.if_damaged or f"the file `{self.key}` is damaged"
-                raise Corrupt(f"{message}: {error!r}", hint=self.repair_hint) from None
+            if self.repair_hint is None:
+                return self.empty()
+            message = self.if_damaged or f"the file `{self.key}` is damaged"
+            raise Corrupt(f"{message}: {error!r}", hint=self.repair_hint) from None
         if self.repair_hint is not None:
             raise UnsupportedFormat(
                 f"the file `{self.key}` has format {number!r}, but this pyvcs reads {FORMAT}",
