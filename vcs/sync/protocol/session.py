@@ -168,14 +168,14 @@ REQUEST_STATES = frozenset(
 
 
 @dataclass(frozen=True, slots=True)
-class Block:
+class ReceivedBlock:
     """A complete block of objects, not yet checked. `total` is that of `Objects`."""
 
     content: bytes
     total: int = 0
 
 
-Event: TypeAlias = Message | Block
+Event: TypeAlias = Message | ReceivedBlock
 """What a session receives. The pieces in `Objects` arrive as whole blocks."""
 
 
@@ -245,7 +245,7 @@ class SyncSession:
             raise RemoteProtocolError(f"the other side sent a block of more than {MAX_BLOCK} bytes")
         if not message.last:
             return []
-        block = Block(bytes(self._pieces), message.total)
+        block = ReceivedBlock(bytes(self._pieces), message.total)
         self._pieces.clear()
         return [block]
 
