@@ -8,7 +8,7 @@ from typing import cast
 
 from pyvcs.errors import InvalidValue
 from pyvcs.merge.json.pointer import join_pointer
-from pyvcs.merge.json.value import MAX_BITS, MAX_DEPTH, Json, Number
+from pyvcs.merge.json.value import MAX_BITS, MAX_DEPTH, Json, Number, members_of
 
 _VALID = {str, bool, type(None), Number}
 """Types whose values are all valid."""
@@ -30,12 +30,12 @@ def check_json(value: object) -> Json:
                 _check_scalar(item)
         level = []
         names: set[object] = set()
-        for each in containers.values():
-            if isinstance(each, dict):
-                names.update(each)
-                level.extend(each.values())
+        for container in containers.values():
+            if isinstance(container, dict):
+                names.update(container)
+                level.extend(container.values())
             else:
-                level.extend(each)
+                level.extend(container)
         if not all(isinstance(name, str) for name in names):
             raise ValueError("the keys of an object must be strings")
         if not level:
@@ -74,12 +74,13 @@ def check_argument(name: str, value: object) -> None:
 def _path_to_error(value: object) -> Iterator[str]:
     """Yield the keys and indices that lead to the innermost value that is not JSON."""
     for _ in range(MAX_DEPTH):
-        items = value.items() if isinstance(value, dict) else ()
-        members = enumerate(value) if isinstance(value, list) else items
-        found = next(((key, item) for key, item in members if not _is_json(item)), None)
-        if found is None:
+        if not isinstance(value, (dict, list)):
             return
-        key, value = found
+        invalid = ((key, child) for key, child in members_of(value) if not _is_json(child))
+        first_invalid = next(invalid, None)
+        if first_invalid is None:
+            return
+        key, value = first_invalid
         yield str(key)
 
 

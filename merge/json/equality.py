@@ -16,8 +16,8 @@ from typing import Any
 
 from pyvcs.merge.json.value import Json, Number, SideValue, decimal
 
-_written: Callable[[Any, int], bytes] = marshal.dumps
-_PLAIN = 2
+_marshal: Callable[[Any, int], bytes] = marshal.dumps
+_MARSHAL_VERSION = 2
 """Version of marshal's format. Later versions may write the same value in different ways."""
 
 
@@ -43,7 +43,7 @@ def _written_alike(a: SideValue, b: SideValue) -> bool:
     if type(a) is str or (type(a) is type(b) is list and all(map(is_, a, b))):
         return True
     try:
-        return _written(a, _PLAIN) == _written(b, _PLAIN)
+        return _marshal(a, _MARSHAL_VERSION) == _marshal(b, _MARSHAL_VERSION)
     except ValueError:  # a Number, or nested too deeply
         return False
 
@@ -109,44 +109,46 @@ class ValueKeys:
     `marshal` bytes, so containers must not change.
     """
 
-    __slots__ = ("_known", "_numbers", "_seen")
+    __slots__ = ("_by_bytes", "_by_id", "_serials")
 
     def __init__(self) -> None:
-        self._known: dict[int, tuple[Json, Hashable]] = {}  # keeps the value alive
-        self._numbers: dict[Hashable, int] = {}
-        self._seen: dict[bytes, Hashable] = {}  # by marshal bytes
+        self._by_id: dict[int, tuple[Json, Hashable]] = {}  # keeps the value alive
+        self._serials: dict[Hashable, int] = {}
+        self._by_bytes: dict[bytes, Hashable] = {}
 
     def of(self, value: Json) -> Hashable:
         """Return the key of a value."""
         if type(value) is str:
             return value
         if isinstance(value, (dict, list)):
-            known = self._known.get(id(value))
+            known = self._by_id.get(id(value))
             if known is None:
-                known = self._known[id(value)] = value, self._as_written(value)
+                known = self._by_id[id(value)] = value, self._container_key(value)
             return known[1]
         return _scalar_key(value)
 
-    def _as_written(self, value: dict[str, Json] | list[Json]) -> Hashable:
+    def _container_key(self, value: dict[str, Json] | list[Json]) -> Hashable:
         try:
-            written = _written(value, _PLAIN)
+            written = _marshal(value, _MARSHAL_VERSION)
         except ValueError:  # a Number, or nested too deeply
-            return self._walked(value)
-        key = self._seen.get(written)
+            return self._compute_key(value)
+        key = self._by_bytes.get(written)
         if key is None:
-            key = self._seen[written] = self._walked(value)
+            key = self._by_bytes[written] = self._compute_key(value)
         return key
 
-    def _walked(self, value: Json) -> Hashable:
+    def _compute_key(self, value: Json) -> Hashable:
+        """Compute a key. Each distinct container gets a serial number, so that keys stay small."""
         parts: Hashable
         if isinstance(value, dict):
-            walked = self._walked
-            kind, parts = "object", frozenset([(key, walked(of)) for key, of in value.items()])
+            kind = "object"
+            parts = frozenset([(key, self._compute_key(member)) for key, member in value.items()])
         elif isinstance(value, list):
-            kind, parts = "list", tuple(map(self._walked, value))
+            kind = "list"
+            parts = tuple(map(self._compute_key, value))
         else:
             return _scalar_key(value)
-        return kind, self._numbers.setdefault(parts, len(self._numbers))
+        return kind, self._serials.setdefault(parts, len(self._serials))
 
 
 def _scalar_key(value: str | float | Number | None) -> Hashable:
@@ -156,7 +158,7 @@ def _scalar_key(value: str | float | Number | None) -> Hashable:
     rounded to the same float.
     """
     if type(value) is int and value.bit_length() <= _SMALL_BITS:
-        return value  # by far the most
+        return value  # This is by far the most common case.
     if isinstance(value, bool):
         return "bool", value
     if isinstance(value, Number) or type(value) is int:
@@ -173,14 +175,12 @@ def canonical_text(value: Json) -> str:
     JSON.
     """
     if isinstance(value, dict):
-        return (
-            "{"
-            + ",".join(f"{quote(key)}:{canonical_text(value[key])}" for key in sorted(value))
-            + "}"
-        )
+        members = (f"{quote(key)}:{canonical_text(value[key])}" for key in sorted(value))
+        return "{" + ",".join(members) + "}"
     if isinstance(value, list):
         return "[" + ",".join(map(canonical_text, value)) + "]"
     if isinstance(value, (int, float, Number)) and not isinstance(value, bool):
         negative, digits, power = decimal(value)
-        return f"{'-' * negative}{digits or '0'}e{power}"
+        sign = "-" if negative else ""
+        return f"{sign}{digits or '0'}e{power}"
     return quote(value) if isinstance(value, str) else repr(value)

@@ -69,11 +69,14 @@ def renamed_members(
     >>> renamed_members({"a": 1, "b": 2}, {"b": 1, "c": 1, "d": 1}, ValueKeys())
     {'c': 'a'}
     """
-    old: dict[Hashable, list[str]] = {}
+    deleted_by_value: dict[Hashable, list[str]] = {}
     for key in sorted(before.keys() - after.keys(), reverse=True):
-        old.setdefault(keys.of(before[key]), []).append(key)
-    added = [key for key in after if key not in before]
-    return {key: same.pop() for key in added if (same := old.get(keys.of(after[key])))}
+        deleted_by_value.setdefault(keys.of(before[key]), []).append(key)
+    old_keys = {}
+    for key, value in after.items():
+        if key not in before and (candidates := deleted_by_value.get(keys.of(value))):
+            old_keys[key] = candidates.pop()
+    return old_keys
 
 
 class _Differ:
@@ -98,38 +101,41 @@ class _Differ:
             del self.changes[done:]
             self.changes.append(JsonChange(Operation("replace", pointer, after), before))
 
-    def _compare_objects(self, at: str, before: dict[str, Json], after: dict[str, Json]) -> bool:
+    def _compare_objects(
+        self, pointer: str, before: dict[str, Json], after: dict[str, Json]
+    ) -> bool:
         """Add the changes of an object; return False if it has nothing in common with `after`."""
-        sources = renamed_members(before, after, self.keys)
+        old_keys = renamed_members(before, after, self.keys)
         added = [key for key in after if key not in before]
-        for key in sorted(before.keys() - after.keys() - set(sources.values())):
-            self._remove(f"{at}/{escape_token(key)}", before[key])
+        for key in sorted(before.keys() - after.keys() - set(old_keys.values())):
+            self._remove(f"{pointer}/{escape_token(key)}", before[key])
         for key in added:
-            path = f"{at}/{escape_token(key)}"
-            if key in sources:
-                self._move(f"{at}/{escape_token(sources[key])}", path)
+            path = f"{pointer}/{escape_token(key)}"
+            if key in old_keys:
+                self._move(f"{pointer}/{escape_token(old_keys[key])}", path)
             else:
                 self._add(path, after[key])
         for key, value in after.items():
             if key in before:
-                self.compare(f"{at}/{escape_token(key)}", before[key], value)
-        return len(added) - len(sources) < len(after) or not after or not before
+                self.compare(f"{pointer}/{escape_token(key)}", before[key], value)
+        keeps_a_member = bool(old_keys) or len(added) < len(after)
+        return keeps_a_member or not after or not before
 
-    def _compare_lists(self, at: str, before: list[Json], after: list[Json]) -> bool:
+    def _compare_lists(self, pointer: str, before: list[Json], after: list[Json]) -> bool:
         """Add the changes of a list; return False if it has nothing in common with `after`."""
-        old_of = _matching_items(before, after, self.keys)
-        kept = set(old_of.values())
-        for n in reversed(range(len(before))):
-            if n not in kept:
-                self._remove(f"{at}/{n}", before[n])
-        for source, target in _moves([old_of[n] for n in sorted(old_of)]):
-            self._move(f"{at}/{source}", f"{at}/{target}")
-        for n, item in enumerate(after):
-            if n not in old_of:
-                self._add(f"{at}/{n}", item)
-        for n, old in sorted(old_of.items()):
-            self.compare(f"{at}/{n}", before[old], after[n])
-        return bool(old_of) or not after or not before
+        old_indices = _matching_items(before, after, self.keys)
+        kept = set(old_indices.values())
+        for index in reversed(range(len(before))):
+            if index not in kept:
+                self._remove(f"{pointer}/{index}", before[index])
+        for source, target in _moves([old_indices[index] for index in sorted(old_indices)]):
+            self._move(f"{pointer}/{source}", f"{pointer}/{target}")
+        for index, item in enumerate(after):
+            if index not in old_indices:
+                self._add(f"{pointer}/{index}", item)
+        for index, old in sorted(old_indices.items()):
+            self.compare(f"{pointer}/{index}", before[old], after[index])
+        return bool(old_indices) or not after or not before
 
     def _remove(self, path: str, before: Json) -> None:
         self.changes.append(JsonChange(Operation("remove", path), before))
@@ -145,10 +151,10 @@ def _matching_items(before: list[Json], after: list[Json], keys: ValueKeys) -> d
     """Return indices into `before` by those into `after`; without moves, if those are too many."""
     matches = match_lists(before, after, keys)
     indices = sorted(matches)
-    stayed = longest_increasing([matches[n] for n in indices])
+    stayed = longest_increasing([matches[index] for index in indices])
     if len(indices) - len(stayed) <= MAX_MOVES:
         return matches
-    return {indices[n]: matches[indices[n]] for n in stayed}
+    return {indices[index]: matches[indices[index]] for index in stayed}
 
 
 def _moves(wanted: Sequence[int]) -> list[tuple[int, int]]:
@@ -160,23 +166,31 @@ def _moves(wanted: Sequence[int]) -> list[tuple[int, int]]:
     >>> _moves([3, 1, 2]), _moves([1, 2, 3])
     ([(2, 0)], [])
     """
-    stays = longest_increasing(wanted)
-    waiting = sorted(set(wanted).difference(wanted[n] for n in stays))
-    spine = [wanted[n] for n in stays]
+    anchor_positions = longest_increasing(wanted)
+    anchors = [wanted[position] for position in anchor_positions]  # The numbers that stay.
+    anchor_set = set(anchors)
+    waiting = sorted(set(wanted) - anchor_set)
+    anchors_passed = 0
     moves: list[tuple[int, int]] = []
-    on_spine = set(spine)
-    passed = 0
-    for target, item in enumerate(wanted):
-        if item in on_spine:
-            passed += 1
+    for position, number in enumerate(wanted):
+        if number in anchor_set:
+            anchors_passed += 1
             continue
-        before = bisect_left(waiting, item)
-        del waiting[before]
-        anchor = bisect_left(waiting, spine[passed - 1]) if passed else 0
-        below = bisect_left(spine, item)
-        # In front of it are the items already in place, up to the end of the unmoved ones there.
-        in_front = target + below - passed if below >= passed else stays[below]
-        moves.append((before + in_front, target + anchor))
+        # To get an index, count the numbers in front of it: those that are still waiting for their
+        # move, and those that are placed, because they have moved or are anchors.
+        waiting_before_source = bisect_left(waiting, number)
+        del waiting[waiting_before_source]
+        smaller_anchors = bisect_left(anchors, number)
+        if smaller_anchors >= anchors_passed:
+            placed_before_source = position + smaller_anchors - anchors_passed
+        else:
+            placed_before_source = anchor_positions[smaller_anchors]
+        waiting_before_target = 0
+        if anchors_passed > 0:
+            waiting_before_target = bisect_left(waiting, anchors[anchors_passed - 1])
+        source = placed_before_source + waiting_before_source
+        target = position + waiting_before_target
+        moves.append((source, target))
     return moves
 
 
@@ -191,8 +205,8 @@ def find_previous_paths(
     {'/b': '/a', '/l/1': '/l/0'}
     """
     previous = _PreviousPaths(before, after)
-    found = ((pointer, previous.find(pointer, changed_too=changed_too)) for pointer in pointers)
-    return {pointer: place for pointer, place in found if place is not None}
+    pairs = ((pointer, previous.find(pointer, changed_too=changed_too)) for pointer in pointers)
+    return {pointer: old_pointer for pointer, old_pointer in pairs if old_pointer is not None}
 
 
 class _PreviousPaths:
@@ -202,7 +216,6 @@ class _PreviousPaths:
                  value; an item of a list matches as in `json_diff`. The values at the end must be
                  equal.
     Cost.        Matches each pair of lists and objects on the way once, for all pointers.
-    Source.      Our own.
     Not handled. A key that was renamed and its value edited; moves from one container into another.
     """
 
@@ -213,14 +226,14 @@ class _PreviousPaths:
     def find(self, pointer: str, *, changed_too: bool) -> str | None:
         """Return the earlier pointer of a value, as `find_previous_paths` does, or None."""
         before, after = self._roots
-        at = ""
+        old_pointer = ""
         for step in split_pointer(pointer):
-            old = self._step(before, after, step)
-            if old is None:
+            old_step = self._step(before, after, step)
+            if old_step is None:
                 return None
-            before, after = member_at(before, old), member_at(after, step)
-            at += f"/{escape_token(old)}"
-        return at if changed_too or equal_values(before, after) else None
+            before, after = member_at(before, old_step), member_at(after, step)
+            old_pointer += f"/{escape_token(old_step)}"
+        return old_pointer if changed_too or equal_values(before, after) else None
 
     def _step(self, before: Json, after: Json, step: str) -> str | None:
         """Return the key or index in `before` that matches one in `after`."""
@@ -235,8 +248,8 @@ class _PreviousPaths:
 def _matches(before: Json, after: Json) -> Iterator[tuple[str, str]]:
     """Yield pairs of a later and an earlier index, or of an added and a deleted key."""
     if isinstance(before, list) and isinstance(after, list):
-        found = _matching_items(before, after, ValueKeys())
-        yield from ((str(new), str(old)) for new, old in found.items())
+        old_indices = _matching_items(before, after, ValueKeys())
+        yield from ((str(new), str(old)) for new, old in old_indices.items())
     elif isinstance(before, dict) and isinstance(after, dict):
         yield from renamed_members(before, after, ValueKeys()).items()
 
@@ -251,7 +264,7 @@ def leaf_pointers(value: Json, pointer: str) -> Iterator[str]:
         for key, member in value.items():
             yield from leaf_pointers(member, f"{pointer}/{escape_token(key)}")
     elif isinstance(value, list) and value:
-        for n, item in enumerate(value):
-            yield from leaf_pointers(item, f"{pointer}/{n}")
+        for index, item in enumerate(value):
+            yield from leaf_pointers(item, f"{pointer}/{index}")
     else:
         yield pointer

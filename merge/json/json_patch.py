@@ -75,7 +75,7 @@ class Splice:
     def from_json(cls, written: Mapping[str, Any]) -> Splice:
         """Return the splice for a JSON object. Raises PatchError if it is invalid."""
         fields: list[Any] = [written.get(name) for name in ("path", "at", "remove", "value")]
-        if [*map(type, fields)] != [str, int, int, str]:
+        if [type(field) for field in fields] != [str, int, int, str]:
             raise PatchError("a splice has the strings path and value, the integers at and remove")
         return cls(*fields)
 
@@ -100,8 +100,8 @@ def patch_json(value: object, operations: Iterable[Operation | Mapping[str, obje
 
     check_argument("value", value)
     steps = [
-        Operation.from_json(each) if not isinstance(each, Operation) else each
-        for each in operations
+        operation if isinstance(operation, Operation) else Operation.from_json(operation)
+        for operation in operations
     ]
     return check_json(patch_in_place(JsonPatch([]).apply(value), steps))
 

@@ -38,12 +38,12 @@ def merge_counter(base: SideValue, ours: Json, theirs: Json) -> SideValue:
     >>> merge_counter(10, 12, 9)
     11
     """
-    start: SideValue = 0 if isinstance(base, Missing) else base
-    exact = [_exact(each) for each in (start, ours, theirs)]
-    if None in exact:
+    base_count = _exact(0 if base is ABSENT else base)
+    our_count = _exact(ours)
+    their_count = _exact(theirs)
+    if base_count is None or our_count is None or their_count is None:
         return ABSENT
-    old, one, other = (each for each in exact if each is not None)
-    return _json(_EXACT.subtract(_EXACT.add(one, other), old))
+    return _as_json_number(_EXACT.subtract(_EXACT.add(our_count, their_count), base_count))
 
 
 def merge_max(base: SideValue, ours: Json, theirs: Json) -> SideValue:
@@ -61,8 +61,9 @@ def merge_run_count(_base: SideValue, ours: Json, theirs: Json) -> SideValue:
     >>> merge_run_count(3, None, 7)
     7
     """
-    one, other = theirs if ours is None else ours, ours if theirs is None else theirs
-    return merge_max(ABSENT, one, other)
+    our_count = theirs if ours is None else ours
+    their_count = ours if theirs is None else theirs
+    return merge_max(ABSENT, our_count, their_count)
 
 
 def merge_min(base: SideValue, ours: Json, theirs: Json) -> SideValue:
@@ -71,23 +72,24 @@ def merge_min(base: SideValue, ours: Json, theirs: Json) -> SideValue:
 
 
 def _extreme(base: SideValue, ours: Json, theirs: Json, *, larger: bool) -> SideValue:
-    """Return the larger or smaller side, or base if neither side may go beyond it."""
-    found = _larger_or_smaller(ours, theirs, larger=larger)
-    if isinstance(base, Missing) or isinstance(found, Missing):
-        return found
-    beyond = _larger_or_smaller(base, found, larger=larger)
-    return found if beyond is ABSENT else beyond
+    """Return the largest or smallest version. Base only counts if it has the type of the sides."""
+    of_sides = _larger_or_smaller(ours, theirs, larger=larger)
+    if isinstance(base, Missing) or isinstance(of_sides, Missing):
+        return of_sides
+    of_all = _larger_or_smaller(base, of_sides, larger=larger)
+    return of_sides if of_all is ABSENT else of_all
 
 
 def _larger_or_smaller(ours: Json, theirs: Json, *, larger: bool) -> SideValue:
     if isinstance(ours, str) and isinstance(theirs, str):
         return max(ours, theirs) if larger else min(ours, theirs)
-    one, other = _exact(ours), _exact(theirs)
-    if one is None or other is None:
+    our_number, their_number = _exact(ours), _exact(theirs)
+    if our_number is None or their_number is None:
         return ABSENT
-    if one == other:  # the same number, written differently
+    if our_number == their_number:  # the same number, written differently
         return max(ours, theirs, key=ascii)
-    return ours if (one > other) is larger else theirs
+    ours_wins = our_number > their_number if larger else our_number < their_number
+    return ours if ours_wins else theirs
 
 
 def _exact(value: object) -> Decimal | None:
@@ -100,7 +102,7 @@ def _exact(value: object) -> Decimal | None:
     return Decimal((int(negative), tuple(map(int, digits or "0")), power))
 
 
-def _json(number: Decimal) -> Json:
+def _as_json_number(number: Decimal) -> Json:
     if number == number.to_integral_value(context=_EXACT):
         return int(number)
     spelling = format(number.normalize(_EXACT), "f")
@@ -121,10 +123,14 @@ def merge_set(base: SideValue, ours: Json, theirs: Json) -> SideValue:
     if not isinstance(ours, list) or not isinstance(theirs, list):
         return ABSENT
     keys = ValueKeys()
-    old = _by_key(base if isinstance(base, list) else [], keys)
-    one, other = _by_key(ours, keys), _by_key(theirs, keys)
-    kept = [item for key, item in old.items() if key in one and key in other]
-    new = {key: item for key, item in (*one.items(), *other.items()) if key not in old}
+    base_items = _by_key(base if isinstance(base, list) else [], keys)
+    our_items, their_items = _by_key(ours, keys), _by_key(theirs, keys)
+    kept = [item for key, item in base_items.items() if key in our_items and key in their_items]
+    new = {
+        key: item
+        for key, item in (*our_items.items(), *their_items.items())
+        if key not in base_items
+    }
     return [*kept, *sorted(new.values(), key=canonical_text)]
 
 
@@ -157,19 +163,19 @@ def merge_two_phase_set(base: SideValue, ours: Json, theirs: Json) -> SideValue:
 
 
 def _items(versions: Iterable[dict[str, Json]], part: str) -> list[Json]:
-    found: list[Json] = []
+    all_items: list[Json] = []
     for version in versions:
         items = version.get(part)
-        found += items if isinstance(items, list) else []
-    return found
+        all_items += items if isinstance(items, list) else []
+    return all_items
 
 
 def _by_key(items: Iterable[Json], keys: ValueKeys) -> dict[Hashable, Json]:
     """Return the items by value; the choice between equal ones doesn't depend on the sides."""
-    found: dict[Hashable, Json] = {}
+    representatives: dict[Hashable, Json] = {}
     for item in sorted(items, key=ascii):
-        found.setdefault(keys.of(item), item)
-    return {keys.of(item): found[keys.of(item)] for item in items}
+        representatives.setdefault(keys.of(item), item)
+    return {keys.of(item): representatives[keys.of(item)] for item in items}
 
 
 def _sorted(items: Iterable[Json]) -> list[Json]:
@@ -205,13 +211,13 @@ def register_by(field: str) -> Merger:
             return ABSENT
         if field not in ours or field not in theirs:
             return ABSENT
-        one, other = ours[field], theirs[field]
-        later = merge_max(ABSENT, one, other)
+        our_time, their_time = ours[field], theirs[field]
+        later = merge_max(ABSENT, our_time, their_time)
         if later is ABSENT:
             return ABSENT
-        if one == other:
+        if our_time == their_time:
             return max(ours, theirs, key=canonical_text)
-        return ours if later == one else theirs
+        return ours if later == our_time else theirs
 
     return merge_register
 

@@ -69,10 +69,13 @@ def set_pointer(document: Json, pointer: str, new: SideValue) -> Json:
         else:
             members[key] = new
         return set_pointer(document, parent, members)
-    if isinstance(container, list) and is_index(key, len(container) + (new is not ABSENT)):
-        start, end = int(key), int(key) + 1
-        items = [] if new is ABSENT else [new]
-        return set_pointer(document, parent, [*container[:start], *items, *container[end:]])
+    if isinstance(container, list):
+        replacement = [] if new is ABSENT else [new]
+        is_appended = new is not ABSENT and key == str(len(container))
+        if is_appended or is_index(key, len(container)):
+            index = int(key)
+            items = [*container[:index], *replacement, *container[index + 1 :]]
+            return set_pointer(document, parent, items)
     raise KeyError(f"there is nothing at {pointer!r}")
 
 

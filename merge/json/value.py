@@ -34,12 +34,12 @@ _PLAIN = re.compile(r"(?:0|-?[1-9][0-9]{0,14})|-?(?:0|[1-9][0-9]{0,14})\.[0-9]{1
 _GRAMMAR = re.compile(r"(-?)(0|[1-9][0-9]*)(?:\.([0-9]+))?(?:[eE]([+-]?[0-9]+))?")
 
 _STRING = r'"(?>[^"\\]|\\.)*+"'
-_FIRST_PLACE = re.compile(r"[ \t\r\n]*+[\[{]([ \t\r\n]*+)(?![\]} \t\r\n])")
+_SPACE_BEFORE_FIRST_MEMBER = re.compile(r"[ \t\r\n]*+[\[{]([ \t\r\n]*+)(?![\]} \t\r\n])")
 _FIRST_KEY = re.compile(
     r"[^\"{]*+(?:" + _STRING + r"[^\"{]*+)*?\{\s*+" + _STRING + r"(\s*:\s*)", re.ASCII
 )
 _FIRST_COMMA = re.compile(r"(?>[^\",]|" + _STRING + r")*+,([ \t]*)")
-_SCALAR_LIST = re.compile(
+_STRING_OR_SCALAR_LIST = re.compile(
     _STRING + r"|\[([ \t\r\n]*+)(?:" + _STRING + r"|[-a-zA-Z0-9.+]++)(,[ \t]*)?"
 )
 _SLASH = re.compile(r"(?<!\\)(?>\\\\)*+\\/")
@@ -84,7 +84,8 @@ class Number:
     def __hash__(self) -> int:
         negative, digits, exponent = decimal(self)
         if exponent >= 0 and len(digits) + exponent <= MAX_NUMBER_LENGTH:
-            return hash(int(f"{'-' * negative}{digits or '0'}{'0' * exponent}"))
+            sign = "-" if negative else ""
+            return hash(int(f"{sign}{digits or '0'}{'0' * exponent}"))
         return hash(float(self.spelling))
 
 
@@ -99,15 +100,16 @@ def decimal(number: float | Number) -> Decimal:
     ((True, '125', -1), (False, '', 0))
     """
     spelling = number.spelling if isinstance(number, Number) else repr(number)
-    found = _GRAMMAR.fullmatch(spelling)
-    if not found:
+    match = _GRAMMAR.fullmatch(spelling)
+    if not match:
         raise ValueError(f"{spelling} is not a JSON number")
-    sign, whole, fraction, power = found.groups(default="")
+    sign, whole, fraction, power = match.groups(default="")
     digits = (whole + fraction).lstrip("0")
-    short = digits.rstrip("0")
-    if not short:
+    significant = digits.rstrip("0")
+    if not significant:
         return False, "", 0
-    return bool(sign), short, int(power or "0") - len(fraction) + len(digits) - len(short)
+    trailing_zeros = len(digits) - len(significant)
+    return bool(sign), significant, int(power or "0") - len(fraction) + trailing_zeros
 
 
 def _read_int(spelling: str) -> int | Number:
@@ -163,37 +165,47 @@ COMPACT = JsonStyle(item_separator=",", key_separator=":")
 
 def style_of(text: str, *, bom: bool, like: JsonStyle | None) -> JsonStyle:
     """Return the style of a valid text. `like` provides settings that the text doesn't show."""
-    unseen = like or USUAL
+    default = like or USUAL
     body = text.rstrip(" \t\r\n")
-    gap = _FIRST_PLACE.match(body)
-    indent = unseen.indent if gap is None else None
-    if gap and "\n" in gap[1]:
-        indent = gap[1].rpartition("\n")[2]
-        last = body.rpartition("\n")[0].rpartition("\n")[2]
-        if last[: len(last) - len(last.lstrip(" \t"))] == unseen.indent:
-            indent = unseen.indent  # only the first line is indented in another way
+    indent = _indent_of(body, default.indent)
     key = _FIRST_KEY.match(body)
-    comma = _FIRST_COMMA.match(body) if indent is None else None
     if indent is not None:
         separator = ","
-    elif comma is not None:
+    elif comma := _FIRST_COMMA.match(body):
         separator = "," + comma[1]
     elif like is None and key is not None and key[1] == ":":
-        separator = ","  # without a space after colons, there is usually none after commas
+        separator = ","  # Without a space after colons, there is usually none after commas.
+    elif default.indent is None:
+        separator = default.item_separator
     else:
-        separator = (unseen if unseen.indent is None else USUAL).item_separator
-    is_plain = body.isascii() and "\\u" not in body
+        separator = USUAL.item_separator
+    newline = "\r\n" if "\r\n" in text else "\n"
+    has_unicode = not body.isascii() or "\\u" in body
     return JsonStyle(
         indent=indent,
         item_separator=separator,
-        key_separator=key[1].replace("\r", "").replace("\n", "") if key else unseen.key_separator,
-        newline=("\r\n" if "\r\n" in text else "\n") if "\n" in text else unseen.newline,
+        key_separator=key[1].replace("\r", "").replace("\n", "") if key else default.key_separator,
+        newline=newline if "\n" in text else default.newline,
         ending=text[len(body) :],
         bom=bom,
-        ascii_only=unseen.ascii_only if is_plain else body.isascii(),
-        escaped_slashes=_escapes_slashes(body) if "/" in body else unseen.escaped_slashes,
+        ascii_only=body.isascii() if has_unicode else default.ascii_only,
+        escaped_slashes=_escapes_slashes(body) if "/" in body else default.escaped_slashes,
         inline_lists=_inline_lists(body) if indent is not None else None,
     )
+
+
+def _indent_of(body: str, default: str | None) -> str | None:
+    """Return the white space of one level, or None if the first member doesn't begin a line."""
+    space = _SPACE_BEFORE_FIRST_MEMBER.match(body)
+    if space is None:
+        return default  # The document is a scalar, or an empty container.
+    if "\n" not in space[1]:
+        return None
+    last_inner_line = body.rpartition("\n")[0].rpartition("\n")[2]
+    last_indent = last_inner_line.removesuffix(last_inner_line.lstrip(" \t"))
+    if last_indent == default:
+        return default  # A first line that is indented in another way doesn't change the style.
+    return space[1].rpartition("\n")[2]
 
 
 def _escapes_slashes(body: str) -> bool:
@@ -206,18 +218,24 @@ def _inline_lists(body: str) -> str | None:
     Strings end on the line where they start, so one line is enough to tell if a bracket is in a
     string.
     """
-    outside, bracket = 0, body.find("[")
+    searched = 0  # This position is never inside a string.
+    bracket = body.find("[")
     while bracket >= 0:
-        start = max(outside, body.rfind("\n", outside, bracket) + 1)
-        for found in _SCALAR_LIST.finditer(body, start):
-            if found[1] is not None:
-                return None if "\n" in found[1] else found[2] or ", "
-            if found.end() > bracket:
+        line_start = body.rfind("\n", searched, bracket) + 1
+        for token in _STRING_OR_SCALAR_LIST.finditer(body, max(searched, line_start)):
+            space_after_bracket, separator = token.groups()
+            is_list = space_after_bracket is not None
+            if is_list and "\n" in space_after_bracket:
+                return None
+            if is_list:
+                return separator or ", "
+            if token.end() > bracket:
                 break
         else:
             return None
-        outside = found.end() if found.start() < bracket else bracket + 1
-        bracket = body.find("[", outside)
+        bracket_is_in_string = token.start() < bracket
+        searched = token.end() if bracket_is_in_string else bracket + 1
+        bracket = body.find("[", searched)
     return None
 
 
@@ -255,25 +273,29 @@ def _write(
     if not isinstance(value, (dict, list)) or not value:
         put(_scalar(value, quote))
         return
+    before_item = after_items = ""
+    inner_line = line
     if style.indent is None:
-        start, between, stop, inner = "", style.item_separator, "", line
+        separator = style.item_separator
     elif style.inline_lists is not None and isinstance(value, list) and _is_flat(value):
-        start, between, stop, inner = "", style.inline_lists, "", line
+        separator = style.inline_lists
     else:
-        inner = line + style.indent
-        start, between, stop = inner, style.item_separator + inner, line
+        inner_line = line + style.indent
+        before_item = inner_line
+        separator = style.item_separator + inner_line
+        after_items = line
     put("{" if isinstance(value, dict) else "[")
     if isinstance(value, dict):
         for key, item in value.items():
-            put(start + quote(key) + style.key_separator)
-            _write(put, item, style, quote, inner)
-            start = between
+            put(before_item + quote(key) + style.key_separator)
+            _write(put, item, style, quote, inner_line)
+            before_item = separator
     else:
         for item in value:
-            put(start)
-            _write(put, item, style, quote, inner)
-            start = between
-    put(stop + ("}" if isinstance(value, dict) else "]"))
+            put(before_item)
+            _write(put, item, style, quote, inner_line)
+            before_item = separator
+    put(after_items + ("}" if isinstance(value, dict) else "]"))
 
 
 def _is_flat(value: list[Json]) -> bool:
@@ -318,7 +340,7 @@ ABSENT: Final = Missing.ABSENT
 
 SideValue: TypeAlias = Json | Literal[Missing.ABSENT]
 
-_HALF_PAIR = re.compile(rb"\\u[dD][89a-fA-F]")
+_ESCAPED_SURROGATE = re.compile(rb"\\u[dD][89a-fA-F]")
 
 _CONTAINERS = frozenset({dict, list})
 _DEPTH_STEPS = dict(zip(b"[{]}", (1, 1, -1, -1), strict=True))
@@ -348,7 +370,7 @@ def parse_json(content: bytes, *, like: JsonStyle | None = None) -> JsonDocument
     value = parse_value(content)
     text = content.decode("utf-8")
     bom = text.startswith("\ufeff")
-    return JsonDocument(value, style_of(text[bom:], bom=bom, like=like))
+    return JsonDocument(value, style_of(text.removeprefix("\ufeff"), bom=bom, like=like))
 
 
 def decode_json(content: bytes) -> str:
@@ -376,7 +398,7 @@ def parse_value(content: bytes) -> Json:
         raise NotJson(f"not JSON: {error}") from None
     if len(content) > MAX_KEYS_LENGTH:
         check_depth(value)
-    if b"\\u" in content and _HALF_PAIR.search(content):
+    if b"\\u" in content and _ESCAPED_SURROGATE.search(content):
         _check_strings(value)
     return value
 
