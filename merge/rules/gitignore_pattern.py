@@ -21,8 +21,10 @@ import re
 from collections.abc import Callable
 from dataclasses import dataclass
 
-ONE_NAME, ANY_FOLDERS, ANYTHING = b"*", b"**/", b"**"
-"""Kinds of stars: part of one name; any number of whole folders; anything, including slashes."""
+# The three kinds of stars.
+ONE_NAME = b"*"  # Part of one name.
+ANY_FOLDERS = b"**/"  # Any number of whole folders.
+ANYTHING = b"**"  # Anything, including slashes.
 
 _SPECIAL = re.compile(rb"[*?\[\\]")
 _STARS = re.compile(rb"\*+")
@@ -79,7 +81,7 @@ def _matcher(glob: bytes, *, by_name: bool) -> Callable[[bytes], object] | None:
     ending = glob[1:]
     if by_name and glob.startswith(b"*") and not _SPECIAL.search(ending):
         return lambda name: name.endswith(ending)
-    items = _items(glob, crossing=not by_name)
+    items = _split_at_stars(glob, crossing=not by_name)
     return None if items is None else re.compile(_regex(items), re.DOTALL).match
 
 
@@ -90,7 +92,7 @@ def _without_trailing_spaces(line: bytes) -> bytes:
     return line[: len(stripped) + backslashes % 2]
 
 
-def _items(glob: bytes, *, crossing: bool) -> list[tuple[bytes, bytes]] | None:
+def _split_at_stars(glob: bytes, *, crossing: bool) -> list[tuple[bytes, bytes]] | None:
     """Return the glob as pairs of a star and the regular expression that follows it.
 
     The first star is b"". With `crossing`, the glob matches whole paths. Returns None if it matches
@@ -141,37 +143,48 @@ def _piece(glob: bytes, at: int) -> tuple[bytes | None, int]:
 
 
 def _bracket(glob: bytes, at: int) -> tuple[bytes | None, int]:
-    """Like `_piece`, for `[…]` after its bracket. As in git, `glob` ends with a NUL."""
-    negated = glob[at] in b"!^"
-    at += negated
+    """Translate a set such as `[a-z]`, from after its `[`, and return the same as `_piece`.
+
+    As in git, `glob` ends with a NUL. A set that reaches it was never closed.
+    """
+    is_negated = glob[at] in b"!^"
+    if is_negated:
+        at += 1
+    first = at  # A `]` in this position is an ordinary member.
     members: set[int] = set()
-    low, first, class_at = 0, True, _CLASS.match
-    while first or glob[at] != ord("]"):
-        first = False
-        named = class_at(glob, at)
-        if glob[at] == ord("-") and low and glob[at + 1] not in b"\0]":
-            at += 2 if glob[at + 1] == ord("\\") else 1
-            members.update(range(low, glob[at] + 1))
-            low = 0
-        elif named is not None and named[1].endswith(b":"):
-            characters = _CLASSES.get(named[1][:-1], rb"\0")
-            members.update(*re.findall(b"[" + characters + b"]", bytes(range(128))))
-            at = named.end() - 1
-            low = 0
-        else:
-            if glob.startswith(b"[:", at) and named is None:
+    range_start = None
+    while at == first or glob[at] != ord("]"):
+        named_class = _CLASS.match(glob, at)
+        if glob[at] == ord("-") and range_start is not None and glob[at + 1] not in b"\0]":
+            at = _skip_backslash(glob, at + 1)
+            members.update(range(range_start, glob[at] + 1))
+            range_start = None
+        elif named_class is not None and named_class[1].endswith(b":"):
+            characters = _CLASSES.get(named_class[1].removesuffix(b":"))
+            if characters is None:
                 return None, at
-            at += glob[at] == ord("\\")
-            low = glob[at]
-            members.add(low)
-        if not glob[at] or 0 in members:
+            members.update(*re.findall(b"[" + characters + b"]", bytes(range(128))))
+            at = named_class.end() - 1
+            range_start = None
+        elif named_class is None and glob.startswith(b"[:", at):
+            return None, at
+        else:
+            at = _skip_backslash(glob, at)
+            members.add(glob[at])
+            range_start = glob[at]
+        if glob[at] == 0:
             return None, at
         at += 1
-    chosen = set(range(256)) - members if negated else members
+    chosen = set(range(256)) - members if is_negated else members
     return _class_of(chosen - {ord("/")}), at + 1
 
 
+def _skip_backslash(glob: bytes, at: int) -> int:
+    return at + 1 if glob[at] == ord("\\") else at
+
+
 def _class_of(members: set[int]) -> bytes:
+    """Return a regular expression that matches one of these bytes."""
     if not members:
         return b"(?!)"
     firsts = sorted(member for member in members if member - 1 not in members)
@@ -180,6 +193,7 @@ def _class_of(members: set[int]) -> bytes:
 
 
 def _regex(items: list[tuple[bytes, bytes]]) -> bytes:
+    """Join the pairs of `_split_at_stars` into a regex, with a group for each double star."""
     groups: list[bytes] = []
     for number, (star, piece) in enumerate(items):
         text = piece + (rb"\Z" if number == len(items) - 1 else b"")
