@@ -62,14 +62,23 @@ def _chunks(
     base_ids, our_ids, their_ids = interned(base, ours, theirs)
     with_ours = match(base_ids, our_ids)
     with_theirs = with_ours if our_ids == their_ids else match(base_ids, their_ids)
-    i = j = k = 0
+    base_end = our_end = their_end = 0
     end = (len(base), len(ours), len(theirs), 0)
-    for b, o, t, length in (*_stable_runs(with_ours, with_theirs), end):
-        if i < b or j < o or k < t:
-            yield Chunk.unstable(base[i:b], ours[j:o], theirs[k:t])
-        i, j, k = b + length, o + length, t + length
+    for base_start, our_start, their_start, length in (*_stable_runs(with_ours, with_theirs), end):
+        if base_end < base_start or our_end < our_start or their_end < their_start:
+            yield Chunk.unstable(
+                base[base_end:base_start], ours[our_end:our_start], theirs[their_end:their_start]
+            )
+        base_end = base_start + length
+        our_end = our_start + length
+        their_end = their_start + length
         if length:
-            yield Chunk(ChunkKind.STABLE, tuple(base[b:i]), tuple(ours[o:j]), tuple(theirs[t:k]))
+            yield Chunk(
+                ChunkKind.STABLE,
+                tuple(base[base_start:base_end]),
+                tuple(ours[our_start:our_end]),
+                tuple(theirs[their_start:their_end]),
+            )
 
 
 def _match_from_side(base: list[int], side: list[int]) -> list[Run]:

@@ -32,14 +32,23 @@ length."""
 AROUND = 100
 """How far around a frequent element to look for elements that the other side does not have."""
 
-ALONE, MATCHED, COMMON = 0, 1, 2
+# How often the other side has an element. With a byte for each, `bytes.find` does the scanning.
+UNMATCHED = 0
+MATCHED = 1
+FREQUENT = 2
 
 Elements: TypeAlias = Sequence[Hashable]
 """Two sequences to match must have the same type, because their slices are compared."""
 
 _FROM_A_CHANGE = re.compile(rb"\0[\0\2]*+")
+"""An UNMATCHED element, and all that follow it up to the next MATCHED one."""
 
 Change: TypeAlias = tuple[int, int]
+"""Consecutive elements without a match, as (kept, size).
+
+`kept` is not an index: it counts only the matched elements before the change. So a deletion and
+the insertion that replaces it have the same number.
+"""
 
 
 def interned(*sequences: Iterable[Hashable]) -> list[list[int]]:
@@ -51,63 +60,77 @@ def interned(*sequences: Iterable[Hashable]) -> list[list[int]]:
 
 def matched_runs(a: Elements, b: Elements) -> list[Run]:
     """Return the runs of equal elements of a and b, see the top of this file."""
-    changes_a, changes_b = _compared(a, b)
+    changes_a, changes_b = _find_changes(a, b)
     changes_a = _compact_changes(a, changes_a, {kept for kept, _ in changes_b})
     changes_b = _compact_changes(b, changes_b, {kept for kept, _ in changes_a})
     return _runs(changes_a, changes_b, len(a))
 
 
-def _compared(a: Elements, b: Elements) -> tuple[list[Change], list[Change]]:
+def _find_changes(a: Elements, b: Elements) -> tuple[list[Change], list[Change]]:
     """Return the changes of a and of b, before they move to their final position."""
     head = common_prefix(a, b)
     tail = common_suffix(a[head:], b[head:])
-    a1, b1 = len(a) - tail, len(b) - tail
-    part_a, part_b = a[head:a1], b[head:b1]
+    part_a = a[head : len(a) - tail]
+    part_b = b[head : len(b) - tail]
     if set(part_a).isdisjoint(part_b):
-        return [(head, len(part_a))] if part_a else [], [(head, len(part_b))] if part_b else []
+        changes_a = [(head, len(part_a))] if part_a else []
+        changes_b = [(head, len(part_b))] if part_b else []
+        return changes_a, changes_b
     kept_a = _keep_matchable(part_a, b, len(a))
     kept_b = _keep_matchable(part_b, a, len(b))
-    left_a, left_b = list(compress(part_a, kept_a)), list(compress(part_b, kept_b))
-    if left_a != left_b:
-        places_a, places_b = list(compress(count(), kept_a)), list(compress(count(), kept_b))
-        i = j = 0
-        for x, y, length in (*shortest_edit(left_a, left_b), (len(left_a), len(left_b), 0)):
-            for place in places_a[i:x]:
-                kept_a[place] = ALONE
-            for place in places_b[j:y]:
-                kept_b[place] = ALONE
-            i, j = x + length, y + length
+    _discard_edited(part_a, part_b, kept_a, kept_b)
     return _changes(head, kept_a), _changes(head, kept_b)
 
 
-def _keep_matchable(part: Elements, other: Elements, size: int) -> bytearray:
-    """Return a byte for each element of a part: whether to search for it in `other`.
+def _discard_edited(a: Elements, b: Elements, kept_a: bytearray, kept_b: bytearray) -> None:
+    """Run Myers' algorithm on the kept elements, and set those without a match to UNMATCHED."""
+    candidates_a = list(compress(a, kept_a))
+    candidates_b = list(compress(b, kept_b))
+    if candidates_a == candidates_b:
+        return
+    indices_a = list(compress(count(), kept_a))
+    indices_b = list(compress(count(), kept_b))
+    end: Run = (len(candidates_a), len(candidates_b), 0)
+    done_a = done_b = 0
+    for start_a, start_b, length in (*shortest_edit(candidates_a, candidates_b), end):
+        for index in indices_a[done_a:start_a]:
+            kept_a[index] = UNMATCHED
+        for index in indices_b[done_b:start_b]:
+            kept_b[index] = UNMATCHED
+        done_a = start_a + length
+        done_b = start_b + length
 
+
+def _keep_matchable(part: Elements, other: Elements, size: int) -> bytearray:
+    """Return a byte for each element: MATCHED to search for it in `other`, or else UNMATCHED.
+
+    A frequent element among new ones, such as a blank line in a new paragraph, is not searched for.
     `size` is the length of the whole sequence.
     """
     limit = min(OFTEN, rough_root(size))
-    there = Counter(filter(set(part).__contains__, other))
-    kinds = {element: COMMON if times >= limit else MATCHED for element, times in there.items()}
-    classes = bytes(map(kinds.get, part, repeat(ALONE)))
-    kept = bytearray(classes.replace(bytes([COMMON]), bytes([MATCHED])))
-    if COMMON not in classes:
+    counts = Counter(filter(set(part).__contains__, other))
+    kinds = {element: FREQUENT if times >= limit else MATCHED for element, times in counts.items()}
+    classes = bytes(map(kinds.get, part, repeat(UNMATCHED)))
+    kept = bytearray(classes.replace(bytes([FREQUENT]), bytes([MATCHED])))
+    if FREQUENT not in classes:
         return kept
     for run in _FROM_A_CHANGE.finditer(classes):
         start, stop = run.span()
-        place = classes.find(COMMON, start, stop)
-        while place >= 0:
-            kept[place] = not _is_mostly_discarded(classes, place)
-            place = classes.find(COMMON, place + 1, stop)
+        index = classes.find(FREQUENT, start, stop)
+        while index >= 0:
+            if _is_mostly_discarded(classes, index):
+                kept[index] = UNMATCHED
+            index = classes.find(FREQUENT, index + 1, stop)
     return kept
 
 
-def _is_mostly_discarded(classes: bytes, place: int) -> bool:
+def _is_mostly_discarded(classes: bytes, index: int) -> bool:
     """Return whether most elements around a frequent one have no match."""
-    low, high = max(0, place - AROUND), min(len(classes), place + AROUND + 1)
-    start = classes.rfind(MATCHED, low, place) + 1 or low
-    stop = classes.find(MATCHED, place, high)
+    low, high = max(0, index - AROUND), min(len(classes), index + AROUND + 1)
+    start = classes.rfind(MATCHED, low, index) + 1 or low
+    stop = classes.find(MATCHED, index, high)
     stop = high if stop < 0 else stop
-    before, after = classes.count(ALONE, start, place), classes.count(ALONE, place, stop)
+    before, after = classes.count(UNMATCHED, start, index), classes.count(UNMATCHED, index, stop)
     if not before or not after:
         return False
     common = stop - start - before - after + 1  # the element itself counts in both directions
@@ -151,19 +174,20 @@ def longest_increasing(numbers: Sequence[int]) -> list[int]:
     """
     if all(map(lt, numbers, numbers[1:])):
         return list(range(len(numbers)))
-    tails: list[int] = []
-    ends: list[int] = []
-    before: list[int] = []
-    for n, number in enumerate(numbers):
-        pile = bisect_left(tails, number)
-        before.append(ends[pile - 1] if pile else -1)
-        tails[pile : pile + 1] = [number]
-        ends[pile : pile + 1] = [n]
+    # Patience sorting: the top of pile k is the lowest end of a subsequence of length k + 1.
+    tops: list[int] = []
+    top_positions: list[int] = []
+    predecessors: list[int] = []
+    for position, number in enumerate(numbers):
+        pile = bisect_left(tops, number)
+        predecessors.append(top_positions[pile - 1] if pile else -1)
+        tops[pile : pile + 1] = [number]
+        top_positions[pile : pile + 1] = [position]
     chosen: list[int] = []
-    n = ends[-1]
-    while n >= 0:
-        chosen.append(n)
-        n = before[n]
+    position = top_positions[-1]
+    while position >= 0:
+        chosen.append(position)
+        position = predecessors[position]
     chosen.reverse()
     return chosen
 
@@ -201,8 +225,9 @@ def _movable(elements: Sequence[object], changes: Sequence[Change]) -> Iterator[
         start = kept + changed
         changed += size
         end = kept + changed
-        is_up = start > 0 and elements[start - 1] == elements[end - 1]
-        if is_up or (end < len(elements) and elements[start] == elements[end]):
+        can_move_up = start > 0 and elements[start - 1] == elements[end - 1]
+        can_move_down = end < len(elements) and elements[start] == elements[end]
+        if can_move_up or can_move_down:
             yield n
 
 

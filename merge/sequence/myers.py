@@ -24,6 +24,7 @@ from operator import ne
 from typing import TypeAlias
 
 Run: TypeAlias = tuple[int, int, int]
+"""Equal elements, as (start in a, start in b, length)."""
 Box: TypeAlias = tuple[int, int, int, int]
 """The part a[a0:a1] and b[b0:b1], as (a0, a1, b0, b1)."""
 Point: TypeAlias = tuple[int, int]
@@ -32,19 +33,20 @@ MAX_ROUNDS = 256
 """Rounds after which a search stops."""
 
 MAX_STEPS = 4_000_000
-"""Steps of a whole comparison before searches stop after CHEAP rounds."""
+"""Steps of a whole comparison before searches stop after MIN_ROUNDS rounds."""
 
-CHEAP = 16
+MIN_ROUNDS = 16
 
 LONG = 1 << 14
-"""Length of both sides from which they are split into pieces, with PIECE unique elements each."""
+"""Sequences are split into pieces if both are longer than this."""
 
 PIECE = 256
+"""The number of unique elements between two borders that are tried."""
 
-NEAR = 8
+CONTEXT = 8
 """How many elements before and after a split must be equal."""
 
-FAR = 1 << 60
+INFINITY = 1 << 60
 
 
 def shortest_edit(a: Sequence[Hashable], b: Sequence[Hashable]) -> list[Run]:
@@ -63,7 +65,7 @@ def shortest_edit(a: Sequence[Hashable], b: Sequence[Hashable]) -> list[Run]:
             a1, b1 = a1 - tail, b1 - tail
             runs.append((a1, b1, tail))
         if a0 < a1 and b0 < b1:
-            max_rounds = MAX_ROUNDS if steps < MAX_STEPS else CHEAP
+            max_rounds = MAX_ROUNDS if steps < MAX_STEPS else MIN_ROUNDS
             x, y, taken = _middle(a, b, (a0, a1, b0, b1), max_rounds)
             steps += taken
             boxes += (x, a1, y, b1), (a0, x, b0, y)
@@ -78,18 +80,20 @@ def _pieces(a: Sequence[Hashable], b: Sequence[Hashable]) -> list[Box]:
     border of a piece.
     """
     pieces: list[Box] = []
-    i = j = 0
+    a_start = b_start = 0
     if min(len(a), len(b)) > LONG:
         unique = _unique(a) & _unique(b)
         in_a, in_b = ([x for x in side if x in unique] for side in (a, b))
-        moved: set[Hashable] = set()  # before the border on one side, and after it on the other
-        for n in range(PIECE, len(unique), PIECE):
-            moved ^= {*in_a[n - PIECE : n]} ^ {*in_b[n - PIECE : n]}
-            x, y = a.index(in_a[n], i), b.index(in_b[n], j)
-            if not moved and a[x - NEAR : x + NEAR] == b[y - NEAR : y + NEAR]:
-                pieces.append((i, x, j, y))
-                i, j = x, y
-    return [*pieces, (i, len(a), j, len(b))]
+        # The unique elements that are before the border on one side, and after it on the other.
+        crossing: set[Hashable] = set()
+        for border in range(PIECE, len(unique), PIECE):
+            crossing ^= set(in_a[border - PIECE : border]) ^ set(in_b[border - PIECE : border])
+            x, y = a.index(in_a[border], a_start), b.index(in_b[border], b_start)
+            has_equal_context = a[x - CONTEXT : x + CONTEXT] == b[y - CONTEXT : y + CONTEXT]
+            if has_equal_context and not crossing:
+                pieces.append((a_start, x, b_start, y))
+                a_start, b_start = x, y
+    return [*pieces, (a_start, len(a), b_start, len(b))]
 
 
 def _unique(elements: Sequence[Hashable]) -> set[Hashable]:
@@ -156,7 +160,7 @@ def _middle(
         front.widen(low, high, -1)
         met = _forward(a, b, box, front, back if odd else None)
         if met is None:
-            back.widen(low, high, FAR)
+            back.widen(low, high, INFINITY)
             met = _backward(a, b, box, back, None if odd else front)
         steps += len(front.diagonals()) + len(back.diagonals())
         if met is not None:
@@ -205,10 +209,15 @@ def _backward(
 def _furthest(box: Box, front: _Frontier, back: _Frontier) -> Point:
     """Return the furthest point of either search."""
     a0, a1, b0, b1 = box
-    ahead = [(min(front.reach[k], a1, b1 + k), k) for k in front.diagonals()]
-    behind = [(max(back.reach[k], a0, b0 + k), k) for k in back.diagonals()]
-    x, k = max(ahead, key=lambda point: 2 * point[0] - point[1])
-    x_back, k_back = min(behind, key=lambda point: 2 * point[0] - point[1])
-    if a1 + b1 - (2 * x_back - k_back) < 2 * x - k - (a0 + b0):
-        return x, x - k
-    return x_back, x_back - k_back
+    ahead = [_on_diagonal(k, x=min(front.reach[k], a1, b1 + k)) for k in front.diagonals()]
+    behind = [_on_diagonal(k, x=max(back.reach[k], a0, b0 + k)) for k in back.diagonals()]
+    # The sum of the coordinates of a point is the number of elements before it.
+    forward = max(ahead, key=sum)
+    backward = min(behind, key=sum)
+    forward_progress = sum(forward) - (a0 + b0)
+    backward_progress = (a1 + b1) - sum(backward)
+    return forward if forward_progress > backward_progress else backward
+
+
+def _on_diagonal(diagonal: int, *, x: int) -> Point:
+    return x, x - diagonal
