@@ -13,13 +13,21 @@ Not handled. Exceptions in ignore files, such as `!keep.log`: the last pattern t
 from __future__ import annotations
 
 import re
-from typing import TypeAlias
+from typing import NamedTuple, TypeAlias
 
 Lines: TypeAlias = list[bytes]
 
 BLANKS = b" \t\r\n"
 
 _ISSUE = re.compile(rb"#([0-9]{1,9})\b")
+
+
+class _Insertion(NamedTuple):
+    """Inserted lines, apart from the blank lines at their start and at their end."""
+
+    blanks_above: Lines
+    body: Lines
+    blanks_below: Lines
 
 
 def _without_ending(line: bytes) -> bytes:
@@ -36,21 +44,21 @@ def join_patterns(base: Lines, ours: Lines, theirs: Lines) -> Lines | None:
     is_one_enough = contains(ours, theirs) or contains(theirs, ours)
     if filled(base) or (has_exceptions and not is_one_enough):
         return None
-    return _join(ours, theirs)
+    return _join(_split_off_blanks(ours), _split_off_blanks(theirs))
 
 
-def _join(one: Lines, other: Lines) -> Lines:
+def _join(ours: _Insertion, theirs: _Insertion) -> Lines:
     """Return two insertions as one. Lines that both have are there once."""
-    (lead, one, end), (other_lead, other, other_end) = _trimmed(one), _trimmed(other)
-    lead, end = max(lead, other_lead), max(end, other_end)  # the one with more blank lines
-    first, last = sorted((one, other), key=_position)
+    above = max(ours.blanks_above, theirs.blanks_above)
+    below = max(ours.blanks_below, theirs.blanks_below)
+    first, last = sorted((ours.body, theirs.body), key=_position)
     if contains(first, last) or contains(last, first):
-        return [*lead, *max(first, last, key=len), *end]
-    known = {*map(_without_ending, filled(first))}
-    last = [line for line in last if _without_ending(line) not in known]
-    has_comment = any(line.startswith(b"#") for line in last[:1])  # it begins a paragraph
-    between = lead if has_comment else []
-    return [*lead, *first, *between, *last, *end]
+        return above + max(first, last, key=len) + below
+    in_first = {_without_ending(line) for line in filled(first)}
+    last = [line for line in last if _without_ending(line) not in in_first]
+    begins_paragraph = bool(last) and last[0].startswith(b"#")
+    between = above if begins_paragraph else []
+    return above + first + between + last + below
 
 
 def _position(lines: Lines) -> tuple[bool, int, Lines]:
@@ -62,7 +70,7 @@ def _position(lines: Lines) -> tuple[bool, int, Lines]:
 
 def contains(lines: Lines, others: Lines) -> bool:
     """Whether lines contain all the others, in the same order."""
-    rest = iter(lines)
+    rest = iter(lines)  # Each search consumes the iterator, so it starts after the last match.
     return all(line in rest for line in others)
 
 
@@ -71,8 +79,10 @@ def filled(lines: Lines) -> Lines:
     return [line for line in lines if line.strip(BLANKS)]
 
 
-def _trimmed(lines: Lines) -> tuple[Lines, Lines, Lines]:
-    """Return the blank lines at the start, the rest, and the blank lines at the end."""
-    places = [n for n, line in enumerate(lines) if line.strip(BLANKS)]
-    start, end = (places[0], places[-1] + 1) if places else (0, 0)
-    return lines[:start], lines[start:end], lines[end:]
+def _split_off_blanks(lines: Lines) -> _Insertion:
+    with_text = [index for index, line in enumerate(lines) if line.strip(BLANKS)]
+    if not with_text:
+        return _Insertion(blanks_above=[], body=[], blanks_below=lines)
+    start = with_text[0]
+    end = with_text[-1] + 1
+    return _Insertion(lines[:start], lines[start:end], lines[end:])

@@ -13,7 +13,9 @@ from typing import TypeVar
 
 from pyvcs.merge.sequence.matching import matched_runs
 
-LF, CRLF, MIXED = b"\n", b"\r\n", b""
+LF = b"\n"
+CRLF = b"\r\n"
+MIXED = b""
 
 T = TypeVar("T")
 
@@ -39,10 +41,13 @@ def line_ending(content: bytes) -> bytes | None:
     >>> line_ending(b"a\r\nb"), line_ending(b"a\nb\r\n"), line_ending(b"a")
     (b'\r\n', b'', None)
     """
-    both, with_cr = content.count(LF), content.count(CRLF)
-    if not both:
+    all_endings = content.count(LF)
+    crlf_endings = content.count(CRLF)
+    if all_endings == 0:
         return None
-    return CRLF if with_cr == both else MIXED if with_cr else LF
+    if crlf_endings == 0:
+        return LF
+    return CRLF if crlf_endings == all_endings else MIXED
 
 
 def merge_line_endings(*, base: bytes, ours: bytes, theirs: bytes) -> bytes:
@@ -54,10 +59,14 @@ def merge_line_endings(*, base: bytes, ours: bytes, theirs: bytes) -> bytes:
     >>> merge_line_endings(base=b"a\nb\n", ours=b"a\r\nb\r\n", theirs=b"a\nB\n")
     b'\r\n'
     """
-    before, *after = map(line_ending, (base or LF, ours, theirs))
-    converted = {end for end in after if end and end != before}
-    found = converted or {before, *after} - {None}
-    return found.pop() or MIXED if len(found) == 1 else MIXED
+    base_ending = line_ending(base or LF)
+    side_endings = {line_ending(ours), line_ending(theirs)}
+    converted_to = side_endings - {base_ending, MIXED, None}
+    in_use = {base_ending, *side_endings} - {None}
+    candidates = converted_to or in_use
+    if candidates == {LF}:
+        return LF
+    return CRLF if candidates == {CRLF} else MIXED
 
 
 def with_line_ending(content: bytes, ending: bytes) -> bytes:
@@ -96,8 +105,9 @@ def encode_merged(text: str, *, base: bytes, ours: bytes, theirs: bytes) -> byte
     lines = split_lines(content)
     merged: list[bytes] = []
     ending = LF  # a new line ends like the one above it
-    for line, *found in zip(lines, *(_endings_in(each, lines) for each in versions), strict=True):
-        ending = merge_setting(*found) or found[0] or ending
+    endings = [_endings_in(version, lines) for version in versions]
+    for line, in_base, in_ours, in_theirs in zip(lines, *endings, strict=True):
+        ending = merge_setting(in_base, in_ours, in_theirs) or in_base or ending
         merged.append(line.replace(LF, ending))
     return b"".join(merged)
 
@@ -114,7 +124,11 @@ def _codec(content: bytes) -> str:
 
 def merge_setting(base: T, ours: T, theirs: T) -> T:
     """Return the setting of the side that changed it; if both did, the one that sorts last."""
-    return ours if theirs == base else theirs if ours == base else max(ours, theirs, key=ascii)
+    if theirs == base:
+        return ours
+    if ours == base:
+        return theirs
+    return max(ours, theirs, key=ascii)
 
 
 def _endings_in(version: bytes, lines: list[bytes]) -> list[bytes]:
@@ -123,12 +137,14 @@ def _endings_in(version: bytes, lines: list[bytes]) -> list[bytes]:
     An edited line has the ending of the line that it replaces.
     """
     endings = [b""] * len(lines)
-    own = [line_ending(line) or b"" for line in split_lines(version)]
+    old_endings = [line_ending(line) or b"" for line in split_lines(version)]
     runs = matched_runs(lines, split_lines(with_line_ending(version, LF)))
-    i = j = 0
-    for n, at, length in (*runs, (len(lines), len(own), 0)):
-        edited = min(n - i, at - j)
-        endings[i : i + edited] = own[j : j + edited]
-        i, j = n + length, at + length
-        endings[n:i] = own[at:j]
+    end = (len(lines), len(old_endings), 0)
+    done = old_done = 0
+    for start, old_start, length in (*runs, end):
+        edited = min(start - done, old_start - old_done)
+        endings[done : done + edited] = old_endings[old_done : old_done + edited]
+        done = start + length
+        old_done = old_start + length
+        endings[start:done] = old_endings[old_start:old_done]
     return endings

@@ -8,7 +8,6 @@ Idea.        Group the entries by the name of their package, and merge each grou
 Invariant.   An entry never combines the source or hash of one side with a change of the other one.
 Cost.        Linear, plus diff3 of the names and of the lines that both sides changed.
 Result.      Chunks of lines. If both sides are sorted as their tool sorts, the result is, too.
-Source.      Our own.
 Not handled. Whether the result has exactly the packages that the project needs.
 """
 
@@ -49,7 +48,9 @@ def merge_lock_entries(*, base: _Parts, ours: _Parts, theirs: _Parts) -> MergedS
     b'\nash@1:\n\noak@1:\n'
     """
     texts = [b"".join(lines) for lines in (base, ours, theirs)]
-    if not all(text.endswith(LF) for text in texts) or len({*map(line_ending, texts)}) > 1:
+    have_final_newline = all(text.endswith(LF) for text in texts)
+    line_endings = {line_ending(text) for text in texts}
+    if not have_final_newline or len(line_endings) > 1:
         return diff3_as_git(base=base, ours=ours, theirs=theirs)
     blank = line_ending(texts[0]) or LF  # so that an entry in the first line has one above it
     heads, entries, tails = zip(*(_split(blank + text) for text in texts), strict=True)
@@ -69,11 +70,12 @@ def _split(text: bytes) -> tuple[bytes, list[bytes], bytes]:
 
 
 def _without_first_line(chunks: Iterable[Chunk[bytes]]) -> Iterator[Chunk[bytes]]:
-    rest = (chunk for chunk in chunks if chunk.is_conflict or chunk.result)
-    for first in rest:
+    """Remove the blank line that `merge_lock_entries` has put in front of each version."""
+    visible = (chunk for chunk in chunks if chunk.is_conflict or chunk.result)
+    first = next(visible, None)
+    if first is not None:
         yield Chunk(first.kind, first.base[1:], first.ours[1:], first.theirs[1:])
-        break
-    yield from rest
+        yield from visible
 
 
 def _by_name(sides: Iterable[_Parts], name_of: Callable[[bytes], bytes]) -> Iterator[Chunk[bytes]]:
@@ -85,7 +87,7 @@ def _by_name(sides: Iterable[_Parts], name_of: Callable[[bytes], bytes]) -> Iter
     base, ours, theirs = groups
     kept = [name for name in base if name in ours and name in theirs]
     names: list[bytes] = []
-    for chunk in diff3(base=kept, ours=[*ours], theirs=[*theirs]).chunks:
+    for chunk in diff3(base=kept, ours=list(ours), theirs=list(theirs)).chunks:
         names += sorted({*chunk.ours, *chunk.theirs}) if chunk.is_conflict else chunk.result
     for name in dict.fromkeys(names):
         yield Chunk.unstable(*(group.get(name, ()) for group in groups))
@@ -98,9 +100,11 @@ def _merge_package(package: Chunk[bytes]) -> Sequence[Chunk[bytes]]:
     if _keeps_pins(package):
         return _by_lines(*package.base, *package.ours, *package.theirs)
     families = _families(package)
-    entries = [*map(_merge_family, families)]
-    if None not in entries and not _are_rivals(package, families):
-        return [_resolved(sorted(sorted(chain(*filter(None, entries))), key=_rank))]
+    merged_families = [_merge_family(family) for family in families]
+    if None not in merged_families and not _are_rivals(package, families):
+        entries = [entry for family in merged_families if family for entry in family]
+        entries.sort(key=lambda entry: (_rank(entry), entry))
+        return [_resolved(entries)]
     sides = package.base, package.ours, package.theirs
     return [Chunk.unstable(*(split_lines(b"".join(side)) for side in sides))]
 
@@ -112,12 +116,16 @@ def _resolved(entries: _Parts) -> Chunk[bytes]:
 
 def _keeps_pins(entries: Chunk[bytes]) -> bool:
     """Whether each version has one entry, with the same source and hashes."""
-    sides = entries.base, entries.ours, entries.theirs
-    return {*map(len, sides)} == {1} and len({(*_PIN.findall(side[0]),) for side in sides}) == 1
+    versions = entries.base, entries.ours, entries.theirs
+    if any(len(version) != 1 for version in versions):
+        return False
+    base_pins, our_pins, their_pins = (_PIN.findall(version[0]) for version in versions)
+    return base_pins == our_pins == their_pins
 
 
 def _families(package: Chunk[bytes]) -> list[Chunk[bytes]]:
     """Split the entries of a package into those that share no specifier and no version."""
+    # This is union-find: each entry is joined with its version and with each of its specifiers.
     parents: dict[bytes, bytes] = {}
 
     def root(key: bytes) -> bytes:
@@ -128,16 +136,18 @@ def _families(package: Chunk[bytes]) -> list[Chunk[bytes]]:
 
     sides = package.base, package.ours, package.theirs
     for entry in chain(*sides):
-        for claim in (*_RELEASE.findall(entry), *_specifiers(entry)):
-            parents[root(claim)] = root(entry)
+        for release_or_specifier in (*_RELEASE.findall(entry), *_specifiers(entry)):
+            parents[root(release_or_specifier)] = root(entry)
     families: dict[bytes, tuple[list[bytes], ...]] = {}
-    for n, side in enumerate(sides):
+    for side_index, side in enumerate(sides):
         for entry in side:
-            families.setdefault(root(entry), ([], [], []))[n].append(entry)
+            family = families.setdefault(root(entry), ([], [], []))
+            family[side_index].append(entry)
     return [Chunk.unstable(*family) for family in families.values()]
 
 
 def _merge_family(family: Chunk[bytes]) -> _Parts | None:
+    """Return the merged entries of a family, or None if they conflict."""
     if not family.is_conflict:
         return family.result
     if not _keeps_pins(family):
@@ -166,17 +176,17 @@ def _by_lines(base: bytes, ours: bytes, theirs: bytes) -> tuple[Chunk[bytes], ..
 
 def _merge_dependencies(*sides: list[bytes]) -> list[bytes] | None:
     """Merge lines that each name a dependency; return None for others, or for a conflict."""
-    names = {line: found[1] for line in chain(*sides) if (found := _DEPENDENCY.match(line))}
+    names = {line: match[1] for line in chain(*sides) if (match := _DEPENDENCY.match(line))}
     if any(line not in names for line in chain(*sides)):
         return None
     merged = MergedSequence(tuple(_by_name(sides, names.__getitem__)))
-    return [*merged.result] if merged.is_clean else None
+    return list(merged.result) if merged.is_clean else None
 
 
 def _package_name(entry: bytes) -> bytes:
     """Return the name that an entry is sorted by. For Yarn, it includes the `@` after it."""
-    found = _TOML_NAME.search(entry)
-    return found[1] if found else next(_YARN_NAME.finditer(_rank(entry)))[0]
+    match = _TOML_NAME.search(entry)
+    return match[1] if match else next(_YARN_NAME.finditer(_rank(entry)))[0]
 
 
 def _rank(entry: bytes) -> bytes:
@@ -189,4 +199,6 @@ def _rank(entry: bytes) -> bytes:
 def _specifiers(entry: bytes) -> list[bytes]:
     """Return the specifiers in the first line of an entry of Yarn; other tools have none."""
     header = entry.lstrip().partition(LF)[0]
-    return [] if header[:1] == b"[" else [each.strip(b'?": \r') for each in header.split(b", ")]
+    if header.startswith(b"["):
+        return []
+    return [specifier.strip(b'?": \r') for specifier in header.split(b", ")]
