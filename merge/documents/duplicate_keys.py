@@ -5,7 +5,6 @@ Idea.        In values, each duplicate key has a name of its own. Count the valu
              doesn't notice that both sides added a key at different places.
 Invariant.   Duplicates that a side created itself are not reported.
 Cost.        Linear in the values.
-Source.      Our own. `git merge-file` duplicates keys silently.
 Not handled. Two objects that change places.
 """
 
@@ -36,11 +35,11 @@ def numbered(members: Iterable[tuple[str, T]]) -> dict[str, T]:
     {'a': 1, 'b': 1, 'a\\x002': 2}
     """
     times: dict[str, int] = {}
-    found: dict[str, T] = {}
+    by_key: dict[str, T] = {}
     for key, value in members:
         times[key] = times.get(key, 0) + 1
-        found[f"{key}\0{times[key]}" if times[key] > 1 else key] = value
-    return found
+        by_key[f"{key}\0{times[key]}" if times[key] > 1 else key] = value
+    return by_key
 
 
 def duplicate_keys(value: Json) -> set[str]:
@@ -61,23 +60,31 @@ def new_duplicate_keys(base: Json, ours: Json, theirs: Json, result: Json) -> li
     """Return the keys that the merge has duplicated or mixed, sorted."""
     versions = base, ours, theirs, result
     keys = {key for version in versions for key in duplicate_keys(version)}
-    old, one, other, new = (_values_by_key(version, keys) for version in versions)
+    in_base, in_ours, in_theirs, in_result = (_values_by_key(version, keys) for version in versions)
     return sorted(
         key
         for key in keys
-        if not keeps_edits(base=old[key], ours=one[key], theirs=other[key], result=new[key])
+        if not keeps_edits(
+            base=in_base[key], ours=in_ours[key], theirs=in_theirs[key], result=in_result[key]
+        )
     )
 
 
 def _values_by_key(value: Json, keys: Collection[str]) -> dict[str, Counter[str]]:
     """Count the values of some keys. Several ones in one object count as a whole."""
-    found: dict[str, Counter[str]] = {key: Counter() for key in keys}
-    for item in all_values(value) if keys else ():
-        same: dict[str, list[Json]] = {}
-        for name, each in item.items() if isinstance(item, dict) else ():
-            if (key := _NUMBER.sub("", name)) in keys:
-                same.setdefault(key, []).append(each)
-        for key, values in same.items():
-            if len(values) > 1 or not isinstance(values[0], list):
-                found[key][canonical_text(values)] += 1
-    return found
+    if not keys:
+        return {}
+    counts: dict[str, Counter[str]] = {key: Counter() for key in keys}
+    for container in all_values(value):
+        if not isinstance(container, dict):
+            continue
+        values_by_key: dict[str, list[Json]] = {}
+        for numbered_key, member in container.items():
+            key = _NUMBER.sub("", numbered_key)
+            if key in keys:
+                values_by_key.setdefault(key, []).append(member)
+        for key, values in values_by_key.items():
+            is_single_list = len(values) == 1 and isinstance(values[0], list)
+            if not is_single_list:
+                counts[key][canonical_text(values)] += 1
+    return counts

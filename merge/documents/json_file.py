@@ -79,7 +79,7 @@ def _write(path: bytes, value: Json, old: bytes | None) -> bytes:
         if old is not None:
             document = parse_document(path, old)
             changes = compare_json(with_plain_numbers(document.value), value)
-            edited = patched(document.value, [each.operation for each in changes])
+            edited = patched(document.value, [change.operation for change in changes])
             return replace_value(document, edited).content
     if format_of(path) == "jsonl" and isinstance(value, list):
         return b"".join(dump_json(record, USUAL) + b"\n" for record in value)

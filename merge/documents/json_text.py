@@ -73,7 +73,7 @@ _COMMENTS_ON_LINE = re.compile(
 
 def _comments_in(text: str) -> list[str]:
     """Return the comments of a document. Raises NotJson if one is not closed."""
-    comments = [found[1] for found in re.finditer(_COMMENTS, text) if found[1]]
+    comments = [match[1] for match in re.finditer(_COMMENTS, text) if match[1]]
     if any(comment[1] == "*" and not comment.endswith("*/", 2) for comment in comments):
         raise NotJson("a comment is not closed")
     return comments
@@ -92,7 +92,7 @@ def without_comments(text: str) -> str:
 def _blanked(pattern: str, text: str) -> str:
     """Replace what the group of a pattern matches by blanks, except line breaks."""
     return re.sub(
-        pattern, lambda found: re.sub(r"[^\r\n]", " ", found[0]) if found[1] else found[0], text
+        pattern, lambda match: re.sub(r"[^\r\n]", " ", match[0]) if match[1] else match[0], text
     )
 
 
@@ -113,37 +113,44 @@ def escape_json(content: bytes) -> bytes:
     """
     if _MARK in content:
         raise NotJson("the document has a null character")
-    objects: list[Counter[bytes]] = [Counter()]
+    open_objects: list[Counter[bytes]] = [Counter()]
 
-    def escaped(found: re.Match[bytes]) -> bytes:
-        if found["bracket"] == b"{":
-            objects.append(Counter())
-        elif found["bracket"] and len(objects) > 1:
-            objects.pop()
-        elif found["word"]:
-            return b'"%s%s"' % (_MARK, found["word"])
-        elif found["text"]:
-            text, colon = _UNUSUAL.sub(_spelled_out, found["text"]), found["colon"] or b""
-            objects[-1][text] += bool(colon)
-            if objects[-1][text] > 1 and colon:
-                return b'%s%s%d"%s' % (text[:-1], _MARK, objects[-1][text], colon)
-            return text + colon
-        return found[0]
+    def escaped(match: re.Match[bytes]) -> bytes:
+        if match["bracket"] == b"{":
+            open_objects.append(Counter())
+        elif match["bracket"] and len(open_objects) > 1:
+            open_objects.pop()
+        elif match["word"]:
+            return b'"%s%s"' % (_MARK, match["word"])
+        elif match["text"]:
+            string = _UNUSUAL.sub(_spelled_out, match["text"])
+            if match["colon"]:
+                return _numbered_key(string, open_objects[-1]) + match["colon"]
+            return string
+        return match[0]
 
     return _TOKEN.sub(escaped, content)
 
 
-def _spelled_out(found: re.Match[bytes]) -> bytes:
+def _numbered_key(key: bytes, keys_so_far: Counter[bytes]) -> bytes:
+    """Count a quoted key of an object. If it is a duplicate, add its number before the quote."""
+    keys_so_far[key] += 1
+    if keys_so_far[key] == 1:
+        return key
+    return b'%s%s%d"' % (key[:-1], _MARK, keys_so_far[key])
+
+
+def _spelled_out(match: re.Match[bytes]) -> bytes:
     """Escape a single byte; keep valid escapes and characters."""
-    return found[0] if len(found[0]) > 1 else b"%s %02x" % (_MARK, found[0][0])
+    return match[0] if len(match[0]) > 1 else b"%s %02x" % (_MARK, match[0][0])
 
 
 def unescape_json(content: bytes) -> bytes:
     """Return the original document."""
 
-    def unescaped(found: re.Match[bytes]) -> bytes:
-        word, quote, other = found.groups()
-        return word or quote or bytes.fromhex(other.decode())
+    def unescaped(match: re.Match[bytes]) -> bytes:
+        word, quote, hex_digits = match.groups()
+        return word or quote or bytes.fromhex(hex_digits.decode())
 
     return _ESCAPED.sub(unescaped, content)
 
@@ -171,9 +178,9 @@ def _document(
     plain = text if form is JSON else without_comments(text)
     if value is ABSENT:
         value = parse_value(content if form is JSON else plain.encode())
-    bom = text.startswith("\ufeff")
-    style = style_of(plain[bom:], bom=bom, like=like.style if like else None)
-    text = text[bom:].replace("\r\n", "\n")
+    has_bom = text.startswith("\ufeff")
+    style = style_of(plain.removeprefix("\ufeff"), bom=has_bom, like=like.style if like else None)
+    text = text.removeprefix("\ufeff").replace("\r\n", "\n")
     return Document(content, text, value, style, form, partial(_indented, form, text, value, style))
 
 
@@ -235,24 +242,25 @@ def _lines(text: str, value: Json) -> Node:
 
 def _node(text: str, value: Json, start: int, end: int, parse: Content) -> Node:
     has_members = value and isinstance(value, (dict, list))
-    return Node(text, value, start, end, parse if has_members else None, True)
+    return Node(text, value, start, end, parse if has_members else None, is_flow=True)
 
 
 def _members(plain: str, container: Node) -> Iterator[Member]:
     """Parse the members of an object or a list. `plain` is the whole text as strict JSON."""
-    text, value, parse = container.text, container.value, container.content
+    text = container.text
+    value = container.value
+    parse = container.content
     assert isinstance(value, (dict, list))
-    before, items = (
-        (_BEFORE_VALUE, value.values()) if isinstance(value, dict) else (_BEFORE_ITEM, value)
-    )
+    label_pattern = _BEFORE_VALUE if isinstance(value, dict) else _BEFORE_ITEM
+    items = value.values() if isinstance(value, dict) else value
     end = container.start + 1
     for item in items:
-        label = before.match(plain, end)
+        label = label_pattern.match(plain, end)
         assert label is not None
         start = label.end()
         _, end = _scan(plain, start)
         node = _node(text, item, start, end, parse)
-        if text is not plain:
+        if text is not plain:  # only then can it have comments
             comments = _COMMENTS_ON_LINE.match(text, end)
             end = comments.end() if comments else end
         yield Member(label.start(1), start, node, end)
@@ -265,11 +273,10 @@ def _formatting(style: JsonStyle) -> tuple[FormatValue, str]:
     def format_value(new: Json, _like: str, indent: str) -> str:
         return dump_document(new, replace(plain, newline="\n" + indent)).decode()
 
-    space = ", " if style.key_separator.endswith(" ") else ","
-    return (
-        format_value,
-        style.item_separator if style.indent is None else style.inline_lists or space,
-    )
+    if style.indent is None:
+        return format_value, style.item_separator
+    default_comma = ", " if style.key_separator.endswith(" ") else ","
+    return format_value, style.inline_lists or default_comma
 
 
 def _comments(text: str) -> Counter[str]:
@@ -287,7 +294,7 @@ def escaped(form: DocumentFormat) -> DocumentFormat:
     """Return the format for documents with duplicate keys or invalid values, such as NaN."""
 
     def read(content: bytes, like: Document | None, value: SideValue) -> Document:
-        return replace(form.read(escape_json(content), like, value), format=found)
+        return replace(form.read(escape_json(content), like, value), format=escaping_format)
 
-    found = replace(form, parse=read, is_strict=False, unescape=unescape_json)
-    return found
+    escaping_format = replace(form, parse=read, is_strict=False, unescape=unescape_json)
+    return escaping_format

@@ -31,10 +31,13 @@ Content: TypeAlias = "Layout | Callable[[Node], Iterable[Member]] | None"
 class Node(NamedTuple):
     """A value and its position: `text[start:end]`.
 
-    `is_flow`: a container is written between brackets, with commas between its members. Otherwise,
-    each member starts on a new line, at `column`. `content` returns the members, if there are any.
-    With `is_stream`, they are the documents of a YAML file. Two values have the same `scope` if
-    nothing between them changes the meaning of later text, as an anchor of YAML does.
+    Attributes:
+        content: A function that returns the members of this node; None if it has none.
+        is_flow: Whether a container is written between brackets, with commas between its members.
+        column: Otherwise each member starts on a new line, in this column.
+        scope: Equal for two values if nothing between them changes the meaning of later text, as
+            an anchor of YAML does.
+        is_stream: Whether the members are the documents of a YAML file.
     """
 
     text: str
@@ -48,10 +51,15 @@ class Node(NamedTuple):
     is_stream: bool = False
 
     @property
+    def is_block(self) -> bool:
+        """Whether this is a container without brackets, whose members each start a line."""
+        return self.content is not None and not self.is_flow
+
+    @property
     def members(self) -> Sequence[Member]:
         """The members of a container, in the order of `value`."""
-        found = self.each_member()
-        return found if isinstance(found, Sequence) else tuple(found)
+        members = self.each_member()
+        return members if isinstance(members, Sequence) else tuple(members)
 
     def each_member(self) -> Iterable[Member]:
         """Return the members one by one, without keeping them."""
@@ -73,8 +81,17 @@ class Shape(NamedTuple):
     @classmethod
     def of(cls, member: Member) -> Shape:
         """Return the shape of a member."""
-        at, label_end, (_, _, start, stop, content, is_flow, column, scope, _), end = member
-        return cls(label_end - at, start - at, stop - at, end - at, content, is_flow, column, scope)
+        start, label_end, node, end = member
+        return cls(
+            label_end - start,
+            node.start - start,
+            node.end - start,
+            end - start,
+            node.content,
+            node.is_flow,
+            node.column,
+            node.scope,
+        )
 
     def member(self, text: str, at: int, value: Json) -> Member:
         """Return the member that starts at a position."""
@@ -102,17 +119,20 @@ class _LaidOut(Sequence[Member]):
 
     def __init__(self, layout: Layout, container: Node) -> None:
         self._offsets, self._shapes = layout
-        self._text, value, self._start = container[:3]
+        self._text = container.text
+        self._start = container.start
+        value = container.value
         assert isinstance(value, (dict, list))
-        self._values = [*value.values()] if isinstance(value, dict) else value
+        self._values = list(value.values()) if isinstance(value, dict) else value
 
     def __len__(self) -> int:
         return len(self._shapes)
 
-    def __getitem__(self, n: Any) -> Any:
-        if isinstance(n, slice):
-            return [self[each] for each in range(len(self))[n]]
-        return self._shapes[n].member(self._text, self._start + self._offsets[n], self._values[n])
+    def __getitem__(self, index: Any) -> Any:
+        if isinstance(index, slice):
+            return [self[position] for position in range(len(self))[index]]
+        start = self._start + self._offsets[index]
+        return self._shapes[index].member(self._text, start, self._values[index])
 
 
 def layout_of(members: Collection[Member], start: int, known: dict[Shape, Shape]) -> Layout | None:
@@ -126,23 +146,25 @@ def layout_of(members: Collection[Member], start: int, known: dict[Shape, Shape]
 
 def stream_of(documents: Sequence[Node]) -> Node:
     """Return a list of the documents of a YAML file."""
-    members = tuple(Member(each.start, each.start, each, each.end) for each in documents)
-    values = [each.value for each in documents]
-    text, start, end = documents[0].text, members[0].start, members[-1].end
+    members = tuple(Member(node.start, node.start, node, node.end) for node in documents)
+    values = [node.value for node in documents]
+    text = documents[0].text
+    start = members[0].start
+    end = members[-1].end
     return Node(text, values, start, end, layout_of(members, start, {}), is_stream=True)
 
 
-def column_of(text: str, place: int) -> int:
+def column_of(text: str, position: int) -> int:
     """Return the column of a position, starting from 0."""
-    return place - text.rfind("\n", 0, place) - 1
+    return position - text.rfind("\n", 0, position) - 1
 
 
 def table(text: str, members: dict[str, Member], end: int, known: dict[Shape, Shape]) -> Node:
     """Return a mapping with these members, each on a new line. An empty one ends at `end`."""
     if not members:
         return Node(text, {}, end, end)
-    found = tuple(members.values())
+    in_order = tuple(members.values())
     value: dict[str, Json] = {name: member.node.value for name, member in members.items()}
-    start = found[0].start
-    content = layout_of(found, start, known)
-    return Node(text, value, start, found[-1].end, content, column=column_of(text, start))
+    start = in_order[0].start
+    content = layout_of(in_order, start, known)
+    return Node(text, value, start, in_order[-1].end, content, column=column_of(text, start))

@@ -32,24 +32,27 @@ def formats_of(name: str, *, lenient: bool = False) -> Iterator[DocumentFormat]:
         yield INI
     else:
         # Some files only have the name of JSON Lines.
-        found = (JSONL, JSON, JSONC) if name == "jsonl" else (JSON, JSONC)
-        yield from found
+        json_formats = (JSONL, JSON, JSONC) if name == "jsonl" else (JSON, JSONC)
+        yield from json_formats
         if lenient:
-            yield from (escaped(form) for form in found if form is not JSON)
+            yield from (escaped(form) for form in json_formats if form is not JSON)
 
 
 def first_valid(formats: Iterable[DocumentFormat], read: Callable[[DocumentFormat], T]) -> T:
-    """Return what the first format reads that can. Raises the error of the first if none can."""
-    first: NotJson | None = None
+    """Call `read` with each format, and return the first result.
+
+    Raises the error of the first format if all fail, and OverLimit at once.
+    """
+    first_error: NotJson | None = None
     for form in formats:
         try:
             return read(form)
         except OverLimit:
             raise
         except NotJson as error:
-            first = first or error
-    assert first is not None
-    raise first
+            first_error = first_error or error
+    assert first_error is not None
+    raise first_error
 
 
 def parse_document(path: bytes, content: bytes, file_format: str = "") -> Document:
@@ -59,10 +62,10 @@ def parse_document(path: bytes, content: bytes, file_format: str = "") -> Docume
     Raises NotJson if it is invalid, or has a duplicate key.
     """
     name = file_format or format_of(path, content) or "json"
-    found = first_valid(formats_of(name), lambda form: form.read(content))
-    if not found.format.is_strict and (keys := duplicate_keys(found.value)):
+    document = first_valid(formats_of(name), lambda form: form.read(content))
+    if not document.format.is_strict and (keys := duplicate_keys(document.value)):
         raise InvalidDocument(f"it contains the key {min(keys)!r} twice")
-    return found
+    return document
 
 
 def stays_valid(name: str, *, ours: bytes, theirs: bytes, merged: bytes) -> bool:

@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from collections.abc import Iterator
 
 from pyvcs.errors import InvalidDocument
 from pyvcs.merge.documents.document import node_format
@@ -25,8 +26,8 @@ from pyvcs.merge.json.value import Json
 _BLANK = re.compile(r"(?:[ \t]*(?:[#;!][^\n]*)?\n)*(?:[ \t]*[#;!][^\n]*\Z|[ \t]+\Z)?")
 _HEADER = re.compile(r"(\[[^\]\n]+\])[^\n]*")
 _PAIR = re.compile(
-    r"([ \t]*)([^\s=:\[][^=:\n]*)[=:][ \t]*+(?!(?:\"[^\"\n]*|'[^'\n]*)(?:\n|\Z))"
-    r"((?:[^\n]*\\\n)*[^\n]*(?:\n(?>[ \t]*(?:[#;][^\n]*)?\n)*+\1[ \t]+[^\s#;][^\n]*)*)",
+    r"([ \t]*)(?P<key>[^\s=:\[][^=:\n]*)[=:][ \t]*+(?!(?:\"[^\"\n]*|'[^'\n]*)(?:\n|\Z))"
+    r"(?P<value>(?:[^\n]*\\\n)*[^\n]*(?:\n(?>[ \t]*(?:[#;][^\n]*)?\n)*+\1[ \t]+[^\s#;][^\n]*)*)",
     re.ASCII,
 )
 _COMMENT = re.compile(r"(?m)^[ \t]*[#;!][^\n]*")
@@ -36,47 +37,49 @@ def read_ini(text: str) -> Node:
     """Parse a text. Raises InvalidDocument for invalid lines."""
     top: list[tuple[str, Member]] = []
     shapes: dict[Shape, Shape] = {}
-    place = 0
-    while (place := _end(_BLANK, text, place)) < len(text):
-        header = _HEADER.match(text, place)
+    position = _read_pairs(text, 0, top)
+    while header := _HEADER.match(text, position):
         section: list[tuple[str, Member]] = []
-        if header is None:
-            place = _read_pairs(text, place, top)
-            continue
-        place = _read_pairs(text, header.end(), section)
-        first: dict[bytes, str] = {}  # programs that know sections ignore the case of keys
-        section = [(first.setdefault(_lower(key.encode()), key), each) for key, each in section]
-        node = table(text, numbered(section), header.end(), shapes)
+        position = _read_pairs(text, header.end(), section)
+        node = table(text, numbered(_with_first_spellings(section)), header.end(), shapes)
         top.append((header[1], Member(header.start(), header.end(), node, node.end)))
     return table(text, numbered(top), 0, shapes)
 
 
+def _with_first_spellings(section: list[tuple[str, Member]]) -> Iterator[tuple[str, Member]]:
+    """Spell keys that differ only in case alike: programs that know sections ignore case."""
+    spellings: dict[bytes, str] = {}
+    for key, member in section:
+        yield spellings.setdefault(_lower(key.encode()), key), member
+
+
 def _read_pairs(text: str, start: int, members: list[tuple[str, Member]]) -> int:
     """Read the keys up to the next section, and return the start of that section."""
-    place = _end(_BLANK, text, start + text.startswith("\n", start))
-    while place < len(text) and not _HEADER.match(text, place):
-        pair = _PAIR.match(text, place)
+    position = _skip_blank_lines(text, start)
+    while position < len(text) and not _HEADER.match(text, position):
+        pair = _PAIR.match(text, position)
         if pair is None:
-            raise InvalidDocument(
-                f"line {text.count(chr(10), 0, place) + 1} is not a key with a value"
-            )
-        node, label = Node(text, pair[3], pair.start(3), pair.end()), pair[2].rstrip(" \t")
-        # a shell reads `export HOST=a`, and allows no blank before the sign
-        name = label.removeprefix("export ") if label == pair[2] else label
-        label_end = pair.start(2) + len(label)
-        members.append((name, Member(pair.start(2), label_end, node, node.end)))
-        place = _end(_BLANK, text, pair.end() + text.startswith("\n", pair.end()))
-    return place
+            line_number = text.count("\n", 0, position) + 1
+            raise InvalidDocument(f"line {line_number} is not a key with a value")
+        node = Node(text, pair["value"], pair.start("value"), pair.end())
+        label = pair["key"].rstrip(" \t")
+        # A shell reads `export HOST=a`, and allows no blank before the sign.
+        may_be_shell = label == pair["key"]
+        name = label.removeprefix("export ") if may_be_shell else label
+        label_start = pair.start("key")
+        members.append((name, Member(label_start, label_start + len(label), node, node.end)))
+        position = _skip_blank_lines(text, pair.end())
+    return position
 
 
 def _lower(key: bytes) -> bytes:
     return key.lower()
 
 
-def _end(pattern: re.Pattern[str], text: str, place: int) -> int:
-    """Return the end of a pattern's match at a position."""
-    found = pattern.match(text, place)
-    return found.end() if found else place
+def _skip_blank_lines(text: str, position: int) -> int:
+    """Return the position after the line breaks, blank lines and comments that start here."""
+    blank = _BLANK.match(text, position)
+    return blank.end() if blank else position
 
 
 def _ini_comments(text: str) -> Counter[str]:

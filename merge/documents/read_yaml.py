@@ -55,7 +55,7 @@ _MAYBE_TYPED = re.compile(
 )
 _ALIAS_IN_JSON = re.compile(r'"\\u0000(\*[^"\\]*)(?:\\u0000[0-9]+\\u0000)?"')
 # Each alternative starts with its sign, so that the search skips all other characters.
-_MARK = re.compile(
+_TRIVIA = re.compile(
     r"#(?<!\S#)[^\n]*|&(?<=[\s\[{,]&)[^\s,\[\]{}&=]+|!(?<=[\s\[{,]!)[^\s,\[\]{}&=]+", re.ASCII
 )
 
@@ -72,8 +72,10 @@ def _format_block(value: str, like: str, indent: str) -> str | None:
     old = _BLOCK.match(like)
     if old is None or not value.strip(" \t\n"):
         return None
-    width = int(old["flags"].strip("+-") or 0) or len(old["margin"]) - len(indent)
-    width = width if width > 0 else 2
+    declared_width = old["flags"].strip("+-")
+    width = int(declared_width) if declared_width else len(old["margin"]) - len(indent)
+    if width <= 0:
+        width = 2
     margin = indent + " " * width
     text = value.removesuffix("\n")
     if old["style"].endswith(">"):
@@ -86,8 +88,12 @@ def _format_block(value: str, like: str, indent: str) -> str | None:
 def _flags(value: str, old: str, width: int) -> str:
     """Return the indicators for the indentation and for the line breaks at the end (chomping)."""
     has_width = old.strip("+-") or value.lstrip("\n")[0] in " \t"
-    keeps_breaks = "+" in old or value.endswith("\n\n")
-    chomping = "-" if not value.endswith("\n") else "+" if keeps_breaks else ""
+    if not value.endswith("\n"):
+        chomping = "-"
+    elif "+" in old or value.endswith("\n\n"):
+        chomping = "+"
+    else:
+        chomping = ""
     flags = (str(width) if has_width else "") + chomping
     return old if sorted(old) == sorted(flags) else flags
 
@@ -97,24 +103,35 @@ def _fold(text: str, body: str) -> str:
 
     In such a block, a line break means a space, except around a line that is indented further.
     """
-    old, new = _WORD.findall(body), _WORD.findall(text)
-    ends = {n for n, gap in enumerate(_WORD.split(body)) if gap.count("\n") == 1}
-    breaks: set[int] = set()  # the words that begin a line
-    before = -1
-    for i, j, length in matched_runs(old, new):
+    words = _WORD.findall(text)
+    line_starts = _line_starts(words, body)
+    gaps = _WORD.split(text)  # the gap before each word, and one after the last
+    is_indented = gaps[0].endswith((" ", "\t"))
+    for index, gap in enumerate(gaps[1:-1], start=1):
+        if "\n" in gap:
+            was_indented = is_indented
+            is_indented = gap.endswith((" ", "\t"))
+            if not was_indented and not is_indented:
+                gaps[index] += "\n"  # a single break would be read as a space
+        elif gap == " " and index in line_starts and not is_indented:
+            gaps[index] = "\n"
+    return "".join(gap + word for gap, word in zip(gaps, [*words, ""], strict=True))
+
+
+def _line_starts(words: list[str], old_body: str) -> set[int]:
+    """Return the indices of the words that begin a line if they wrap as the old block does."""
+    old_gaps = _WORD.split(old_body)
+    old_line_starts = {index for index, gap in enumerate(old_gaps) if gap.count("\n") == 1}
+    line_starts = set()
+    previous_end = None
+    for old_start, new_start, length in matched_runs(_WORD.findall(old_body), words):
         # If words were only inserted at a break, it is already before them.
-        breaks.update(j + n for n in range(i == before, length + 1) if i + n in ends)
-        before = i + length
-    gaps = _WORD.split(text)
-    is_indented = False
-    for n, gap in enumerate(gaps[:-1]):
-        if "\n" in gap or not n:
-            was_indented, is_indented = is_indented, gap[-1:] in (" ", "\t")
-            if n and not was_indented and not is_indented:
-                gaps[n] += "\n"
-        elif gap == " " and n in breaks and not is_indented:
-            gaps[n] = "\n"
-    return "".join(gap + word for gap, word in zip(gaps, [*new, ""], strict=True))
+        first_offset = 1 if old_start == previous_end else 0
+        for offset in range(first_offset, length + 1):
+            if old_start + offset in old_line_starts:
+                line_starts.add(new_start + offset)
+        previous_end = old_start + length
+    return line_starts
 
 
 def read_yaml(text: str) -> Node:
@@ -182,7 +199,9 @@ class _Reader:
 
     def _value(self, event: Event, depth: int) -> Node:
         """Return the value that starts with an event."""
-        start, end, scope = event.start_mark.index, event.end_mark.index, self._scope
+        start = event.start_mark.index
+        end = event.end_mark.index
+        scope = self._scope
         if event.anchor:
             if isinstance(event, self._yaml.AliasEvent):
                 if event.anchor not in self._anchors:
@@ -217,16 +236,16 @@ class _Reader:
     def _sequence(self, opening: Event, depth: int, scope: bytes) -> Node:
         value: list[Json] = []
         members: list[Member] = []
-        place = opening.start_mark.index
+        position = opening.start_mark.index
         while not isinstance(event := self._next(), self._yaml.SequenceEndEvent):
             node = self._value(event, depth)
             start = label_end = node.start
             if not opening.flow_style:
-                start = self._dash(place)
+                start = self._dash(position)
                 label_end = start + 1
             value.append(node.value)
             members.append(Member(start, label_end, node, self._member_end(opening, node)))
-            place = members[-1].end
+            position = members[-1].end
         return self._container(value, members, opening, event, scope)
 
     def _container(
@@ -240,9 +259,9 @@ class _Reader:
         content = layout_of(members, start, self._shapes)
         return Node(self._text, value, start, end, content, flow, column, scope)
 
-    def _dash(self, place: int) -> int:
+    def _dash(self, position: int) -> int:
         """Return the position of the next dash in a block sequence, after comments and spaces."""
-        for line in _LINE.finditer(self._text, place):
+        for line in _LINE.finditer(self._text, position):
             if _DASH.match(line[2]):
                 return line.start(2)
             if line[2] and line[2][0] not in "#&!":
@@ -261,9 +280,11 @@ class _Reader:
         """Return the end of a scalar; for a block scalar, that of its last line."""
         if event.style not in ("|", ">"):
             return end
-        if "+" in self._text[start:end].partition("\n")[0]:  # keeps blank lines at the end
-            return end - self._text[start:end].endswith("\n")
-        last = start + len(self._text[start:end].rstrip(" \n"))
+        block = self._text[start:end]
+        header, _, _ = block.partition("\n")
+        if "+" in header:  # the blank lines at the end belong to the value
+            return start + len(block.removesuffix("\n"))
+        last = start + len(block.rstrip(" \n"))
         return last + len(self._text[last:end].partition("\n")[0])
 
 
@@ -276,7 +297,7 @@ def _scalar(event: Event) -> Json:
 
 def _yaml_trivia(text: str) -> Counter[str]:
     """Count comments, anchors and tags, which values don't contain."""
-    return Counter(mark.rstrip(" \t") for mark in _MARK.findall(text))
+    return Counter(trivia.rstrip(" \t") for trivia in _TRIVIA.findall(text))
 
 
 def _format_yaml_value(value: Json, like: str, indent: str = "") -> str:

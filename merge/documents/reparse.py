@@ -55,12 +55,12 @@ class _Row(NamedTuple):
     keys: list[str]
     values: list[Json]
 
-    def fill(self, other: _Row) -> None:
+    def fill(self, cut_row: _Row) -> None:
         """Insert the inner members of another row before the last member of this one."""
-        self.starts[-1:-1] = other.starts[1:-1]
-        self.shapes[-1:-1] = other.shapes[1:-1]
-        self.keys[-1:-1] = other.keys[1:-1]
-        self.values[-1:-1] = other.values[1:-1]
+        self.starts[-1:-1] = cut_row.starts[1:-1]
+        self.shapes[-1:-1] = cut_row.shapes[1:-1]
+        self.keys[-1:-1] = cut_row.keys[1:-1]
+        self.values[-1:-1] = cut_row.values[1:-1]
 
 
 class _Cut(NamedTuple):
@@ -91,7 +91,8 @@ def reparse(
     """
     runs = _outermost(_common_runs(old.text, text))
     if cuts := sorted(_cuts(old, runs), key=attrgetter("start")):
-        starts, ends = [0, *(cut.end for cut in cuts)], [*(cut.start for cut in cuts), len(text)]
+        starts = [0, *(cut.end for cut in cuts)]
+        ends = [*(cut.start for cut in cuts), len(text)]
         rest = "".join(text[start:end] for start, end in zip(starts, ends, strict=True))
         with suppress(NotJson, _ReadDifferently):
             validate(text)
@@ -101,26 +102,30 @@ def reparse(
 
 def _common_runs(old: str, new: str) -> Iterator[_Run]:
     """Yield runs that don't overlap in the new text. Each starts with a line that old has once."""
-    places: dict[str, int | None] = {}
-    for each in _LINE.finditer(old):
-        places[each[0]] = None if each[0] in places else each.start()
-    at = 0
-    while line := _LINE.match(new, at):
-        start, at = places.get(line[0]), line.end()
-        if start is not None:
-            shift = line.start() - start
-            end = old.rfind("\n", start, _end_of_equal(old, new, start, shift)) + 1
-            yield _Run(start, end, shift)
-            at = end + shift
+    old_starts: dict[str, int | None] = {}  # None for a line that is there several times
+    for old_line in _LINE.finditer(old):
+        text = old_line[0]
+        old_starts[text] = None if text in old_starts else old_line.start()
+    position = 0
+    while line := _LINE.match(new, position):
+        start = old_starts.get(line[0])
+        if start is None:
+            position = line.end()
+            continue
+        shift = line.start() - start
+        first_difference = _end_of_equal(old, new, start, shift)
+        end = old.rfind("\n", start, first_difference) + 1
+        yield _Run(start, end, shift)
+        position = end + shift
 
 
 def _outermost(runs: Iterable[_Run]) -> list[_Run]:
     """Return runs in the order of the old text, without those inside another one: copied lines."""
-    found: list[_Run] = []
+    outermost: list[_Run] = []
     for run in sorted(runs):
-        if not found or run.end > found[-1].end:
-            found.append(run)
-    return found
+        if not outermost or run.end > outermost[-1].end:
+            outermost.append(run)
+    return outermost
 
 
 def _end_of_equal(old: str, new: str, at: int, shift: int) -> int:
@@ -129,7 +134,8 @@ def _end_of_equal(old: str, new: str, at: int, shift: int) -> int:
     while step:
         piece = old[at : at + step]
         if piece and new.startswith(piece, at + shift):
-            at, step = at + len(piece), step * 2
+            at += len(piece)
+            step *= 2
         else:
             step //= 2
     return at
@@ -140,41 +146,58 @@ def _cuts(node: Node, runs: Sequence[_Run]) -> Iterator[_Cut]:
     layout = node.content
     if not isinstance(layout, Layout):
         return
-    starts, (keys, values) = [node.start + each for each in layout.offsets], _parts(node.value)
-    rows = groupby(range(len(starts)), lambda n: (_run_at(starts[n], runs), layout.shapes[n].scope))
-    for (run, _), (first, *rest) in rows:
-        if run and rest[1:] and (lines := _lines(node, starts[rest[0]], starts[rest[-1]])):
-            part = slice(first, rest[-1] + 1)
-            moved = [start + run.shift for start in starts[part]]
-            row = _Row(moved, [*layout.shapes[part]], keys[part], values[part])
-            yield _Cut(lines[0] + run.shift, lines[1] + run.shift, row, node)
-            del rest[:-1]
-        for n in first, *rest:
-            yield from _cuts(layout.shapes[n].member(node.text, starts[n], values[n]).node, runs)
+    starts = [node.start + offset for offset in layout.offsets]
+    keys, values = _keys_and_values(node.value)
+
+    def run_and_scope(index: int) -> tuple[_Run | None, bytes]:
+        return _run_at(starts[index], runs), layout.shapes[index].scope
+
+    for (run, _), group in groupby(range(len(starts)), run_and_scope):
+        uncut = list(group)
+        first, last = uncut[0], uncut[-1]
+        has_inner_members = len(uncut) > 2
+        if (
+            run
+            and has_inner_members
+            and (lines := _lines_to_cut(node, starts[first + 1], starts[last]))
+        ):
+            cut_start, cut_end = lines
+            members = slice(first, last + 1)
+            new_starts = [start + run.shift for start in starts[members]]
+            row = _Row(new_starts, list(layout.shapes[members]), keys[members], values[members])
+            yield _Cut(cut_start + run.shift, cut_end + run.shift, row, node)
+            uncut = [first, last]
+        for index in uncut:
+            member = layout.shapes[index].member(node.text, starts[index], values[index])
+            yield from _cuts(member.node, runs)
 
 
-def _run_at(place: int, runs: Sequence[_Run]) -> _Run | None:
+def _run_at(position: int, runs: Sequence[_Run]) -> _Run | None:
     """Return the run that has a position of the old text."""
-    found = bisect_right(runs, place, key=attrgetter("start"))
-    return runs[found - 1] if found and place < runs[found - 1].end else None
+    index = bisect_right(runs, position, key=attrgetter("start")) - 1
+    if index >= 0 and position < runs[index].end:
+        return runs[index]
+    return None
 
 
-def _lines(parent: Node, second: int, last: int) -> tuple[int, int] | None:
+def _lines_to_cut(parent: Node, second: int, last: int) -> tuple[int, int] | None:
     """Return the lines from the start of one member to that of another, if they can be cut out."""
     text = parent.text
     start, end = second - column_of(text, second), last - column_of(text, last)
     if not (_INDENT.fullmatch(text, start, second) and _INDENT.fullmatch(text, end, last)):
         return None
     # Whether YAML allows a tab between brackets depends on the indentation around them.
-    return None if parent.is_flow and text.find("\t", start, end) >= 0 else (start, end)
+    if parent.is_flow and text.find("\t", start, end) >= 0:
+        return None
+    return start, end
 
 
-def _parts(value: Json) -> tuple[list[str], list[Json]]:
+def _keys_and_values(value: Json) -> tuple[list[str], list[Json]]:
     """Return the keys and the values of a container."""
     if isinstance(value, dict):
-        return [*value], [*value.values()]
+        return list(value), list(value.values())
     assert isinstance(value, list)
-    return [], [*value]
+    return [], list(value)
 
 
 class _Splice:
@@ -183,54 +206,76 @@ class _Splice:
     def __init__(self, text: str, cuts: Sequence[_Cut]) -> None:
         self._text = text
         self._removed = [0, *accumulate(cut.end - cut.start for cut in cuts)]
-        self._places = [cut.start - n for cut, n in zip(cuts, self._removed, strict=False)]
-        self._open = {(cut.row.starts[0], cut.row.starts[-1]): cut for cut in cuts}
+        self._cut_positions = [
+            cut.start - removed for cut, removed in zip(cuts, self._removed, strict=False)
+        ]
+        # A cut is found again by the starts of the two members around it.
+        self._pending_cuts = {(cut.row.starts[0], cut.row.starts[-1]): cut for cut in cuts}
 
     def document(self, rest: Node) -> Node:
         """Return the tree of the whole text. Raises _ReadDifferently."""
-        found = self._node(rest)
-        if self._open:
+        root = self._node(rest)
+        if self._pending_cuts:
             raise _ReadDifferently
-        return found
+        return root
 
-    def _at(self, place: int) -> int:
+    def _in_whole_text(self, position: int) -> int:
         """Return the position in the whole text of a position in its rest."""
-        return place + self._removed[bisect_right(self._places, place)]
+        return position + self._removed[bisect_right(self._cut_positions, position)]
 
     def _node(self, node: Node) -> Node:
-        found = node._replace(text=self._text, start=self._at(node.start), end=self._at(node.end))
+        moved = node._replace(
+            text=self._text,
+            start=self._in_whole_text(node.start),
+            end=self._in_whole_text(node.end),
+        )
         if not node.content:
-            return found
+            return moved
         starts, shapes, keys, values = self._members(node)
-        if len(keys) > len(_parts(node.value)[0]) and _has_duplicates(keys):
+        has_gained_keys = isinstance(node.value, dict) and len(keys) > len(node.value)
+        if has_gained_keys and _has_duplicates(keys):
             raise _ReadDifferently
         value = dict(zip(keys, values, strict=True)) if keys else values
-        layout = Layout(tuple(start - found.start for start in starts), tuple(shapes))
-        return found._replace(value=value, content=layout)
+        layout = Layout(tuple(start - moved.start for start in starts), tuple(shapes))
+        return moved._replace(value=value, content=layout)
 
     def _members(self, node: Node) -> _Row:
         """Return the members of a container, with those that were cut out."""
-        row, (keys, _) = _Row([], [], [], []), _parts(node.value)
-        for n, (start, label_end, inner, end) in enumerate(node.each_member()):
-            member = Member(self._at(start), self._at(label_end), self._node(inner), self._at(end))
+        row = _Row(starts=[], shapes=[], keys=[], values=[])
+        keys, _ = _keys_and_values(node.value)
+        for index, parsed in enumerate(node.each_member()):
+            member = Member(
+                self._in_whole_text(parsed.start),
+                self._in_whole_text(parsed.label_end),
+                self._node(parsed.node),
+                self._in_whole_text(parsed.end),
+            )
             row.starts.append(member.start)
             row.shapes.append(Shape.of(member))
-            row.keys.extend(keys[n : n + 1])
             row.values.append(member.node.value)
-            if n and (cut := self._open.pop((row.starts[-2], member.start), None)):
-                if _state(node, row, -2) != _state(cut.parent, cut.row, 0):
-                    raise _ReadDifferently
-                row.fill(cut.row)
+            if keys:
+                row.keys.append(keys[index])
+            if index > 0:
+                self._restore_cut(node, row)
         return row
 
+    def _restore_cut(self, parent: Node, row: _Row) -> None:
+        """Put back what was cut out between the last two members of a row, if anything was."""
+        cut = self._pending_cuts.pop((row.starts[-2], row.starts[-1]), None)
+        if cut is None:
+            return
+        if _parser_state(parent, row, first=-2) != _parser_state(cut.parent, cut.row, first=0):
+            raise _ReadDifferently
+        row.fill(cut.row)
 
-def _state(parent: Node, row: _Row, first: int) -> object:
+
+def _parser_state(parent: Node, row: _Row, first: int) -> object:
     """Return what shows the state of the parser at a member of a row, and at its last one."""
-    keys = row.keys and (row.keys[first], row.keys[-1])
+    keys = (row.keys[first], row.keys[-1]) if row.keys else None
     last = row.shapes[-1].label_end, row.shapes[-1].scope  # its value may have changed
     return parent.is_flow, parent.is_stream, keys, row.shapes[first], row.values[first], last
 
 
 def _has_duplicates(keys: Sequence[str]) -> bool:
     """Whether a key is there twice, or was: its number (`numbered`) depends on all other keys."""
-    return len({*keys}) < len(keys) or "\0" in "".join(keys)
+    return len(set(keys)) < len(keys) or "\0" in "".join(keys)

@@ -67,8 +67,8 @@ def test_a_text_is_the_sum_of_its_pieces(
     node = document.node(document.style)
     format_value, _ = document.format.formatting(document.style)
     # never copy values as a whole
-    monkeypatch.setattr(writer, "_changed_place", lambda _value, _places: None)
-    monkeypatch.setattr(writer._Container, "_unchanged", lambda _self, _n, _item: None)
+    monkeypatch.setattr(writer, "_changed_side", lambda _value, _texts: None)
+    monkeypatch.setattr(writer._ContainerWriter, "_copied_member", lambda _self, _n, _item: None)
     written = write_document(
         node.value, base=node, ours=node, theirs=node, format_value=format_value
     )
