@@ -22,7 +22,7 @@ from pyvcs.merge.sequence.diff3 import diff3_as_git
 from pyvcs.merge.suggestions.parse_changelog import (
     ENTRY,
     PLAIN,
-    Block,
+    ChangelogBlock,
     Key,
     entries_of,
     entry_name,
@@ -34,7 +34,7 @@ from pyvcs.merge.text.lines import MIXED, merge_line_endings, with_line_ending
 
 _ISSUE = re.compile(rb"#([0-9]{1,9})\b")
 
-Children = Mapping[Key, Block]
+Children = Mapping[Key, ChangelogBlock]
 
 
 class _Unclear(Exception):
@@ -50,79 +50,95 @@ def suggest_changelog(*, base: bytes, ours: bytes, theirs: bytes) -> bytes | Non
     newline = merge_line_endings(base=base, ours=ours, theirs=theirs)
     if newline == MIXED:
         return None
-    old, one, other = parse_changelogs(base, *sorted((ours, theirs)))  # whichever side is ours
+    # The sides are sorted, so that the result doesn't depend on which one is ours.
+    base_tree, our_tree, their_tree = parse_changelogs(base, *sorted((ours, theirs)))
     try:
-        merged = _merge_trees(base=old, ours=one, theirs=other)
+        merged = _merge_trees(base=base_tree, ours=our_tree, theirs=their_tree)
     except _Unclear:
         return None
-    lines = _write(merged, base=old, sides=(one, other))
+    lines = _write(merged, base=base_tree, sides=(our_tree, their_tree))
     if _outline(parse_changelogs(lines, base, ours, theirs)[0]) != _outline(merged):
         return None  # a block would seem to belong to another heading
-    marks, _, ends = zip(*map(split_ends, (base, ours, theirs)), strict=True)
-    content = _changed(*marks) + lines.removesuffix(b"\n") + _changed(*ends)
+    boms, _, ends = zip(*map(split_ends, (base, ours, theirs)), strict=True)
+    content = _merge_spacing(*boms) + lines.removesuffix(b"\n") + _merge_spacing(*ends)
     return with_line_ending(content, newline)
 
 
-def _changed(base: bytes | None, *sides: bytes) -> bytes:
+def _merge_spacing(base: bytes | None, *sides: bytes) -> bytes:
     """Return the white space of the side that changed it, or the larger one if both did."""
     return max(sides, key=lambda side: (side != base, len(side), side))
 
 
-def _outline(block: Block) -> list[tuple[int, bytes]]:
+def _outline(block: ChangelogBlock) -> list[tuple[int, bytes]]:
     """Return the depth and the text of all blocks in a block, without the blank lines."""
     return [(0, block.text), *((len(path), path[-1].text) for path in block.walk())]
 
 
-def _merge_trees(*, base: Block, ours: Block, theirs: Block) -> Block:
+def _merge_trees(
+    *, base: ChangelogBlock, ours: ChangelogBlock, theirs: ChangelogBlock
+) -> ChangelogBlock:
     """Merge three changelogs. Raises _Unclear if a person has to decide."""
-    ours, theirs = (
-        _without(side, base, _released_by(other, base=base, still_unreleased=side))
-        for side, other in ((ours, theirs), (theirs, ours))
-    )
-    one, other = _places(ours), _places(theirs)
-    moved = {name for name, _ in _places(base).keys() - one.keys() - other.keys()}
-    if not moved.isdisjoint(name for name, _ in one.keys() ^ other.keys()):
+    released_by_us = _released_by(ours, base=base, still_unreleased=theirs)
+    released_by_them = _released_by(theirs, base=base, still_unreleased=ours)
+    ours = _without(ours, base, released_by_them)
+    theirs = _without(theirs, base, released_by_us)
+
+    in_base, in_ours, in_theirs = map(_entries_by_release, (base, ours, theirs))
+    moved_by_both = {name for name, _ in in_base.keys() - in_ours.keys() - in_theirs.keys()}
+    placed_differently = {name for name, _ in in_ours.keys() ^ in_theirs.keys()}
+    if moved_by_both & placed_differently:
         raise _Unclear  # one side released an entry that the other changed, or released elsewhere
+
     new_releases = (_releases(ours) | _releases(theirs)) - _releases(base)
-    facts = _Facts({name for name, _ in one & other}, bool(new_releases))
+    facts = _Facts(
+        kept={name for name, _ in in_ours & in_theirs}, has_new_release=bool(new_releases)
+    )
     merged = _merge_block(facts, base, ours, theirs)
-    if _places(merged) - (one | other) or _versions(merged) - (_versions(ours) | _versions(theirs)):
+    surplus_entries = _entries_by_release(merged) - (in_ours | in_theirs)
+    surplus_releases = _versions(merged) - (_versions(ours) | _versions(theirs))
+    if surplus_entries or surplus_releases:
         raise _Unclear  # an entry is twice in one release, or a release has two headings
     return merged
 
 
-def _places(tree: Block) -> Counter[tuple[bytes, bytes]]:
+def _entries_by_release(tree: ChangelogBlock) -> Counter[tuple[bytes, bytes]]:
     """Count the names of entries, each with that of its release."""
     return Counter((entry.name, entry.release.name) for entry in entries_of(tree))
 
 
-def _releases(tree: Block) -> set[bytes]:
+def _releases(tree: ChangelogBlock) -> set[bytes]:
     return {path[-1].name for path in tree.walk() if path[-1].is_published}
 
 
-def _versions(tree: Block) -> Counter[object]:
+def _versions(tree: ChangelogBlock) -> Counter[object]:
     versions = (version_of(path[-1].title) for path in tree.walk())
     return Counter(version for version in versions if version[0])
 
 
-def _released_by(side: Block, *, base: Block, still_unreleased: Block) -> set[bytes]:
+def _released_by(
+    side: ChangelogBlock, *, base: ChangelogBlock, still_unreleased: ChangelogBlock
+) -> set[bytes]:
     """Return the entries that both sides added, and that only `side` added to a release."""
-    old, one, other = (
-        Counter(e.name for e in entries_of(t)) for t in (base, side, still_unreleased)
+    in_base, in_side, in_opposite = (
+        Counter(entry.name for entry in entries_of(tree)) for tree in (base, side, still_unreleased)
     )
-    elsewhere = _places(base) | _places(still_unreleased)
-    return {
-        entry.name
-        for entry in entries_of(side)
-        if entry.block.marker and entry.release.is_published
-        if min(one[entry.name], other[entry.name]) > old[entry.name]
-        if (entry.name, entry.release.name) not in elsewhere
-    }
+    added_by_both = (in_side & in_opposite) - in_base
+    elsewhere = _entries_by_release(base) | _entries_by_release(still_unreleased)
+    released = set()
+    for entry in entries_of(side):
+        is_only_here = (entry.name, entry.release.name) not in elsewhere
+        is_released_here = entry.release.is_published and is_only_here
+        if entry.block.marker and entry.name in added_by_both and is_released_here:
+            released.add(entry.name)
+    return released
 
 
 def _without(
-    block: Block, base: Block | None, names: Collection[bytes], above: tuple[Block, ...] = ()
-) -> Block:
+    block: ChangelogBlock,
+    base: ChangelogBlock | None,
+    names: Collection[bytes],
+    above: tuple[ChangelogBlock, ...] = (),
+) -> ChangelogBlock:
     """Return a block without these new unreleased entries, and the new sections that they fill."""
     if not names or block.is_published:
         return block
@@ -131,8 +147,10 @@ def _without(
     for key, child in block.by_key().items():
         rest = _without(child, old.get(key), names, (*above, child))
         is_section = child.is_heading and not child.is_release
-        is_spent = child.children if is_section else entry_name((*above, child)) in names
-        if key in old or rest.children or not is_spent:
+        # A section that was empty from the start stays.
+        may_go = bool(child.children) if is_section else entry_name((*above, child)) in names
+        is_dropped = may_go and key not in old and not rest.children
+        if not is_dropped:
             children.append(rest)
     return replace(block, children=tuple(children))
 
@@ -147,40 +165,58 @@ class _Facts:
 
 
 def _merge_block(
-    facts: _Facts, base: Block, ours: Block, theirs: Block, above: tuple[Block, ...] = ()
-) -> Block:
+    facts: _Facts,
+    base: ChangelogBlock,
+    ours: ChangelogBlock,
+    theirs: ChangelogBlock,
+    above: tuple[ChangelogBlock, ...] = (),
+) -> ChangelogBlock:
     """Merge the versions of a block, which `above` ends with."""
-    before, one, other = map(_outline, (base, ours, theirs))
-    if before in (one, other) or one == other:
-        return theirs if before == one else ours
-    if len({base.text, ours.text, theirs.text}) == 3 and ours.text.split() != theirs.text.split():
+    base_outline, our_outline, their_outline = map(_outline, (base, ours, theirs))
+    if our_outline == base_outline:
+        return theirs
+    if their_outline in (base_outline, our_outline):
+        return ours
+    both_changed_text = base.text not in (ours.text, theirs.text)
+    if both_changed_text and ours.text.split() != theirs.text.split():
         raise _Unclear
-    old, new, others = base.by_key(), ours.by_key(), theirs.by_key()
-    _check_removals(facts, old, new, others, above)
-    _check_layout(facts, old, new, others, above)
-    merged = {}
-    for key, like in {**new, **others}.items():
-        child = _merge_child(facts, old.get(key), new.get(key), others.get(key), (*above, like))
-        if child is not None:
-            merged[key] = child
-    children = [merged[key] for key in _order(old, new, others, merged)]
+    children = _merge_children(facts, base.by_key(), ours.by_key(), theirs.by_key(), above)
     if not any(map(_has_needless_placeholder, (ours.children, theirs.children))):
-        children = [each for each in children if not each.is_placeholder] or children
-    text = _changed(base.text, ours.text, theirs.text)
+        children = [child for child in children if not child.is_placeholder] or children
+    text = _merge_spacing(base.text, ours.text, theirs.text)
     return replace(ours if text == ours.text else theirs, children=tuple(children))
 
 
-def _has_needless_placeholder(blocks: Sequence[Block]) -> bool:
-    return len({block.is_placeholder for block in blocks}) == 2
+def _merge_children(
+    facts: _Facts,
+    base: Children,
+    ours: Children,
+    theirs: Children,
+    above: tuple[ChangelogBlock, ...],
+) -> list[ChangelogBlock]:
+    _check_removals(facts, base, ours, theirs, above)
+    _check_layout(facts, base, ours, theirs, above)
+    merged = {}
+    for key, block in {**ours, **theirs}.items():
+        child = _merge_child(facts, base.get(key), ours.get(key), theirs.get(key), (*above, block))
+        if child is not None:
+            merged[key] = child
+    return [merged[key] for key in _order(base, ours, theirs, merged)]
+
+
+def _has_needless_placeholder(blocks: Sequence[ChangelogBlock]) -> bool:
+    """Return whether there is a line such as `- None.` beside real entries."""
+    placeholders = [block for block in blocks if block.is_placeholder]
+    return 0 < len(placeholders) < len(blocks)
 
 
 def _merge_child(
     facts: _Facts,
-    base: Block | None,
-    ours: Block | None,
-    theirs: Block | None,
-    path: tuple[Block, ...],
-) -> Block | None:
+    base: ChangelogBlock | None,
+    ours: ChangelogBlock | None,
+    theirs: ChangelogBlock | None,
+    path: tuple[ChangelogBlock, ...],
+) -> ChangelogBlock | None:
     """Merge a block that at least one side has. Returns None if it is removed."""
     if ours and theirs:
         return _merge_block(facts, base or replace(ours, text=b"", children=()), ours, theirs, path)
@@ -191,14 +227,19 @@ def _merge_child(
         return None
     # A release took the heading away. It stays for the entries that are new.
     is_label = base.is_heading or base.name.rstrip(b"*_").endswith(b":")
-    if not (is_label and facts.has_new_release) or _releases(replace(base, children=(base,))):
+    has_published_release = base.is_published or bool(_releases(base))
+    if has_published_release or not (is_label and facts.has_new_release):
         raise _Unclear
     rest = _merge_block(facts, base, kept, replace(base, children=()), path)
     return rest if rest.children else None
 
 
 def _check_removals(
-    facts: _Facts, base: Children, ours: Children, theirs: Children, above: tuple[Block, ...]
+    facts: _Facts,
+    base: Children,
+    ours: Children,
+    theirs: Children,
+    above: tuple[ChangelogBlock, ...],
 ) -> None:
     """Raise _Unclear if both sides may have changed an entry, in different ways."""
     if ours.keys() - base.keys() == theirs.keys() - base.keys():
@@ -211,12 +252,16 @@ def _check_removals(
 
 
 def _check_layout(
-    facts: _Facts, base: Children, ours: Children, theirs: Children, above: tuple[Block, ...]
+    facts: _Facts,
+    base: Children,
+    ours: Children,
+    theirs: Children,
+    above: tuple[ChangelogBlock, ...],
 ) -> None:
     """Raise _Unclear if a changed block may be a heading that we can't tell from others."""
     added = [(key, side[key]) for side in (ours, theirs) for key in side.keys() - base.keys()]
     removed = [(key, base[key]) for side in (ours, theirs) for key in base.keys() - side.keys()]
-    if any(later and block.is_heading for (_, later), block in added + removed):
+    if any(later_namesakes and block.is_heading for (_, later_namesakes), block in added + removed):
         raise _Unclear
     if _body(base) in (_body(ours), _body(theirs)):
         return
@@ -238,18 +283,19 @@ def _check_layout(
 def _body(children: Children) -> list[list[tuple[int, bytes]]]:
     """Return what a block has above its first release, or its first heading with marks."""
     return [
-        _outline(each) for each in children.values() if each.level >= PLAIN and not each.is_release
+        _outline(child)
+        for child in children.values()
+        if child.level >= PLAIN and not child.is_release
     ]
 
 
 def _order(base: Children, ours: Children, theirs: Children, merged: Children) -> list[Key]:
     """Return the keys of the merged blocks in their order."""
-    ages = [[_age(b) for b in side.values() if b.is_release] for side in (base, ours, theirs)]
-    is_newest_first = not any(each[:1] < each[-1:] for each in ages)
+    is_newest_first = not any(map(_is_oldest_first, (base, ours, theirs)))
     # A heading that stays although a side removed it counts as new.
     old = [key for key in base if key not in merged or (key in ours and key in theirs)]
     keys: list[Key] = []
-    for chunk in diff3_as_git(base=old, ours=[*ours], theirs=[*theirs]).chunks:
+    for chunk in diff3_as_git(base=old, ours=list(ours), theirs=list(theirs)).chunks:
         keys += _joined(chunk, merged, is_newest_first) if chunk.is_conflict else chunk.result
     keys = [key for key in dict.fromkeys(keys) if key in merged]
     if len(keys) < len(merged):
@@ -257,15 +303,21 @@ def _order(base: Children, ours: Children, theirs: Children, merged: Children) -
     return keys
 
 
+def _is_oldest_first(children: Children) -> bool:
+    releases = [block for block in children.values() if block.is_release]
+    return bool(releases) and _recency(releases[0]) < _recency(releases[-1])
+
+
 def _joined(chunk: Chunk[Key], merged: Children, is_newest_first: bool) -> list[Key]:
     """Return the blocks that both sides put at one place: entries, sections, then releases."""
-    is_shared = not merged.keys().isdisjoint({*chunk.ours} & {*chunk.theirs})
+    sides_overlap = bool(merged.keys() & set(chunk.ours) & set(chunk.theirs))
 
     def position(run: Sequence[Key]) -> tuple[object, ...]:
         new = [key for key in run if key in merged]
         issues = [int(number) for key in new for number in _ISSUE.findall(key[0])]
         below = run.index(new[0]) if new else 0  # old entries that the other side replaced
-        return -len(new) * is_shared, below, max(issues, default=0), new
+        longer_first = -len(new) if sides_overlap else 0
+        return longer_first, below, max(issues, default=0), new
 
     keys = [
         key
@@ -277,45 +329,49 @@ def _joined(chunk: Chunk[Key], merged: Children, is_newest_first: bool) -> list[
     others = [key for key in keys if not merged[key].is_release]
     if all(merged[key].is_heading or merged[key].marker for key in others):
         others.sort(key=lambda key: -min(merged[key].level, ENTRY))
-    return others + sorted(releases, key=lambda key: _age(merged[key]), reverse=is_newest_first)
+    return others + sorted(releases, key=lambda key: _recency(merged[key]), reverse=is_newest_first)
 
 
-def _age(release: Block) -> tuple[bool, tuple[tuple[int, ...], bytes]]:
+def _recency(release: ChangelogBlock) -> tuple[bool, tuple[tuple[int, ...], bytes]]:
     """Return a sort key: unreleased changes are newer than any release."""
     return not release.is_published, version_of(release.title)
 
 
-def _write(merged: Block, *, base: Block, sides: Sequence[Block]) -> bytes:
+def _write(
+    merged: ChangelogBlock, *, base: ChangelogBlock, sides: Sequence[ChangelogBlock]
+) -> bytes:
     """Return the text of a tree, with the blank lines that the sides have between such blocks."""
-    old, *gaps = map(_gaps, (base, *sides))
+    base_gaps, *gaps = map(_gaps, (base, *sides))
     parts = []
-    for likenesses, block in _neighbours(merged):
+    for descriptions, block in _neighbours(merged):
         gap = b"" if block.marker else b"\n"
-        for like in likenesses:
-            if found := [side[like] for side in gaps if like in side]:
-                gap = _changed(old.get(like), *found)
+        for description in descriptions:
+            if side_gaps := [side[description] for side in gaps if description in side]:
+                gap = _merge_spacing(base_gaps.get(description), *side_gaps)
                 break
         parts += [gap, block.text]
     return b"".join(parts)
 
 
-def _gaps(tree: Block) -> dict[object, bytes]:
+def _gaps(tree: ChangelogBlock) -> dict[object, bytes]:
     """Return the blank lines between neighbours. Of similar pairs, the first one counts."""
-    pairs = reversed([*_neighbours(tree)])
-    return {like: block.gap for likenesses, block in pairs for like in likenesses}
+    pairs = reversed(list(_neighbours(tree)))
+    return {description: block.gap for descriptions, block in pairs for description in descriptions}
 
 
-def _neighbours(tree: Block) -> Iterator[tuple[list[object], Block]]:
+def _neighbours(tree: ChangelogBlock) -> Iterator[tuple[list[object], ChangelogBlock]]:
     """Yield each block, with descriptions of it and the one above, from exact to general."""
     for (upper, above), (lower, block) in pairwise(_flattened(tree, ())):
         kind = min(above.level, ENTRY), bool(above.marker)
-        likenesses: list[object] = [(upper, lower), (kind, lower), (upper, block.level)]
+        descriptions: list[object] = [(upper, lower), (kind, lower), (upper, block.level)]
         if block.is_heading or block.marker:
-            likenesses.append((kind, block.level))
-        yield likenesses, block
+            descriptions.append((kind, block.level))
+        yield descriptions, block
 
 
-def _flattened(block: Block, keys: tuple[Key, ...]) -> Iterator[tuple[tuple[Key, ...], Block]]:
+def _flattened(
+    block: ChangelogBlock, keys: tuple[Key, ...]
+) -> Iterator[tuple[tuple[Key, ...], ChangelogBlock]]:
     yield keys, block
     for key, child in block.by_key().items():
         yield from _flattened(child, (*keys, key))

@@ -8,7 +8,7 @@ from difflib import get_close_matches
 
 from pyvcs.merge.suggestions.parse_changelog import (
     PLAIN,
-    Block,
+    ChangelogBlock,
     Entry,
     entries_of,
     has_date,
@@ -29,27 +29,35 @@ def changelog_faults(*, base: bytes, sides: Sequence[bytes], merged: bytes) -> l
     ["the new entry '- b' is in the published release '# 1.0'"]
     """
     old, result, *trees = parse_changelogs(base, merged, *sides)
-    late = [
-        f"the new entry {_quoted(each.block)} is in the published release {_quoted(each.release)}"
-        for each in _late_entries(old, trees, result)
-    ]
-    known = {names for tree in trees for names in _repeated_headings(tree)}
-    repeated = [each for names, each in _repeated_headings(result).items() if names not in known]
-    return late + [f"the heading {_quoted(each)} is there twice" for each in repeated]
+    faults = []
+    for entry in _late_entries(old, trees, result):
+        release = _quoted(entry.release)
+        faults.append(f"the new entry {_quoted(entry.block)} is in the published release {release}")
+    repeated_by_a_side = {names for tree in trees for names in _repeated_headings(tree)}
+    for names, heading in _repeated_headings(result).items():
+        if names not in repeated_by_a_side:
+            faults.append(f"the heading {_quoted(heading)} is there twice")
+    return faults
 
 
-def _late_entries(base: Block, sides: Sequence[Block], result: Block) -> list[Entry]:
+def _late_entries(
+    base: ChangelogBlock, sides: Sequence[ChangelogBlock], result: ChangelogBlock
+) -> list[Entry]:
     """Return the new entries that are in a release into which no side wrote them."""
-    known = {_place(entry) for side in sides for entry in entries_of(side)}
+    known = {_with_release(entry) for side in sides for entry in entries_of(side)}
     moved = [
         entry
         for entry in entries_of(result)
-        if entry.release.is_published and entry.block.marker != b"[" and _place(entry) not in known
+        if entry.release.is_published
+        and entry.block.marker != b"["
+        and _with_release(entry) not in known
     ]
     if not moved:
         return []
-    old, *counts = (Counter(e.block.name for e in entries_of(tree)) for tree in (base, *sides))
-    changes = [(count - old, [*(old - count)]) for count in counts]
+    old, *counts = (
+        Counter(entry.block.name for entry in entries_of(tree)) for tree in (base, *sides)
+    )
+    changes = [(count - old, list(old - count)) for count in counts]
     # An entry that resembles one that its side removed is a correction of that one.
     return [
         entry
@@ -61,23 +69,26 @@ def _late_entries(base: Block, sides: Sequence[Block], result: Block) -> list[En
     ]
 
 
-def _place(entry: Entry) -> tuple[bytes, object]:
+def _with_release(entry: Entry) -> tuple[bytes, object]:
     """Return an entry with its release. A release with a corrected date is still the same."""
     title = entry.release.name
     return entry.block.name, version_of(title) if has_date(title) else title
 
 
-def _repeated_headings(tree: Block) -> dict[tuple[bytes, ...], Block]:
+def _repeated_headings(tree: ChangelogBlock) -> dict[tuple[bytes, ...], ChangelogBlock]:
     """Return the headings that have a sibling of the same name, by the names of their path."""
-    return {
-        (*(block.name for block in path), name): child
-        for path in [(), *tree.walk()]
-        for (name, later), child in (path[-1] if path else tree).by_key().items()
-        if later and (child.level < PLAIN or child.is_release)
-    }
+    repeated = {}
+    for path in [(), *tree.walk()]:
+        parent = path[-1] if path else tree
+        for (name, later_namesakes), child in parent.by_key().items():
+            is_certain_heading = child.level < PLAIN or child.is_release
+            if later_namesakes and is_certain_heading:
+                names = (*(block.name for block in path), name)
+                repeated[names] = child
+    return repeated
 
 
-def _quoted(block: Block) -> str:
+def _quoted(block: ChangelogBlock) -> str:
     """Return the first line of a block that is not an overline, in quotes."""
     lines = block.text.splitlines()
     line = next((line for line in lines if line.strip(b"-=~^*#")), lines[0])

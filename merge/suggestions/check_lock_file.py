@@ -13,13 +13,22 @@ import re
 import tomllib
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
-from typing import Any
+from itertools import chain
+from typing import Any, NamedTuple
 
 from pyvcs.merge.documents.read_document import parse_document
 
 Table = Mapping[str, Any]
-Faults = Iterator[tuple[Hashable, str]]
-"""Each fault: what identifies it in all versions of the file, and a sentence about it."""
+
+
+class Fault(NamedTuple):
+    """A fault of a lock file. Its `key` identifies it in all versions of the file."""
+
+    key: Hashable
+    sentence: str
+
+
+Faults = Iterator[Fault]
 
 MAX_RANGE_LENGTH = 256
 """Longer ranges and versions are not read, since the libraries match them with patterns."""
@@ -39,20 +48,22 @@ def lock_file_faults(path: bytes, *, sides: Sequence[bytes], merged: bytes) -> l
     if find is None:
         return []
     try:
-        faults = [*find(merged)]
-        known = {key for side in sides for key, _ in find(side)} if faults else set()
+        faults = list(find(merged))
+        if not faults:
+            return []
+        known = {fault.key for side in sides for fault in find(side)}
     except (ValueError, RecursionError):  # a version doesn't parse
         return []
-    return [*dict.fromkeys(sentence for key, sentence in faults if key not in known)]
+    return list(dict.fromkeys(fault.sentence for fault in faults if fault.key not in known))
 
 
-def _missing(owner: str, name: str) -> tuple[Hashable, str]:
-    return (owner, name), f"{owner} needs {name}, which is missing"
+def _missing(owner: str, name: str) -> Fault:
+    return Fault((owner, name), f"{owner} needs {name}, which is missing")
 
 
-def _out_of_range(owner: str, name: str, wanted: str, found: str) -> tuple[Hashable, str]:
+def _out_of_range(owner: str, name: str, wanted: str, locked: str) -> Fault:
     """An override applies to all who need a package, so only the name identifies this fault."""
-    return name, f"{owner} needs {name} {wanted}, but the file has {found}"
+    return Fault(name, f"{owner} needs {name} {wanted}, but the file has {locked}")
 
 
 def _npm_faults(content: bytes) -> Faults:
@@ -65,15 +76,18 @@ def _npm_faults(content: bytes) -> Faults:
             yield _missing(owner, _text(package.get("resolved")))
         if folder.startswith("../"):
             continue  # npm doesn't install what a linked folder outside the project needs
-        needs = {name: each for kind in _NPM_KINDS for name, each in _texts(package.get(kind))}
+        needs = dict(pair for kind in _NPM_KINDS for pair in _texts(package.get(kind)))
         for name, wanted in needs.items():
             yield from _npm_edge(owner, name, wanted, _npm_lookup(packages, folder, name))
         options = _tables(package.get("peerDependenciesMeta"))
         for name, wanted in _texts(package.get("peerDependencies")):
-            found = _npm_lookup(packages, folder, name)
-            if name not in needs and (found or not options.get(name, {}).get("optional")):
-                # If a side has any such fault, the project ignores peers: `legacy-peer-deps`.
-                yield from ((None, text) for _, text in _npm_edge(owner, name, wanted, found))
+            peer = _npm_lookup(packages, folder, name)
+            is_optional = options.get(name, {}).get("optional")
+            if name in needs or (is_optional and not peer):
+                continue
+            # These faults share one key. If a side has any, the project uses `legacy-peer-deps`.
+            for fault in _npm_edge(owner, name, wanted, peer):
+                yield fault._replace(key=None)
 
 
 def _npm_v1_packages(entry: Table, prefix: str) -> Iterator[tuple[str, Table]]:
@@ -90,14 +104,14 @@ def _npm_lookup(packages: Mapping[str, Table], folder: str, name: str) -> Table 
         if not folder:
             return None
         folder = folder.rpartition("/")[0]
-    found = packages[key]
-    return packages.get(_text(found.get("resolved")), found) if found.get("link") else found
+    package = packages[key]
+    return packages.get(_text(package.get("resolved")), package) if package.get("link") else package
 
 
-def _npm_edge(owner: str, name: str, wanted: str, found: Table | None) -> Faults:
-    if found is None:
+def _npm_edge(owner: str, name: str, wanted: str, package: Table | None) -> Faults:
+    if package is None:
         yield _missing(owner, name)
-    elif not _npm_allows(wanted, version := _text(found.get("version"))):
+    elif not _npm_allows(wanted, version := _text(package.get("version"))):
         yield _out_of_range(owner, name, wanted, version)
 
 
@@ -110,7 +124,7 @@ def _npm_allows(wanted: str, version: str) -> bool:
     import nodesemver
 
     wanted, version = (
-        each.rpartition("@")[2] if each.startswith("npm:") else each for each in (wanted, version)
+        text.rpartition("@")[2] if text.startswith("npm:") else text for text in (wanted, version)
     )
     if not version or max(len(wanted), len(version)) > MAX_RANGE_LENGTH:
         return True
@@ -134,14 +148,16 @@ def _pnpm_faults(content: bytes) -> Faults:
             yield from _pnpm_references("the project" if owner == "." else owner, entry, entries)
         for key in entries:
             if key not in packages and key.partition("(")[0] not in packages:
-                yield (key,), f"{key} has a snapshot, but is missing in `packages`"
+                yield Fault((key,), f"{key} has a snapshot, but is missing in `packages`")
 
 
 def _pnpm_references(owner: str, entry: Table, entries: Table) -> Faults:
     specifiers = _table(entry.get("specifiers"))
-    for name, each in (pair for kind in _NPM_KINDS for pair in _table(entry.get(kind)).items()):
-        version = _text(_table(each).get("version", each))
-        wanted = _text(_table(each).get("specifier", specifiers.get(name)))
+    for name, reference in (
+        pair for kind in _NPM_KINDS for pair in _table(entry.get(kind)).items()
+    ):
+        version = _text(_table(reference).get("version", reference))
+        wanted = _text(_table(reference).get("specifier", specifiers.get(name)))
         keys = f"{name}@{version}", f"/{name}@{version}", f"/{name}/{version}", version
         if not version or version.startswith("link:"):
             continue
@@ -157,9 +173,9 @@ def _yarn_faults(content: bytes) -> Faults:
     needs: list[tuple[str, str, str]] = []
     owner = section = ""
     for line in content.decode().replace('"', "").splitlines():
-        if found := re.fullmatch(r" {4}([^ :]+):? (.*)", line):
+        if dependency := re.fullmatch(r" {4}([^ :]+):? (.*)", line):
             if section in _NPM_KINDS:
-                needs.append((owner, found[1], found[2]))
+                needs.append((owner, dependency[1], dependency[2]))
         elif line.startswith(" "):
             section = line.strip(" :")
         elif line[:1] not in ("", "#", ":"):
@@ -168,22 +184,24 @@ def _yarn_faults(content: bytes) -> Faults:
             owner = specifiers[0]
     for owner, name, wanted in needs:
         if known.isdisjoint((f"{name}@{wanted}", f"{name}@npm:{wanted}")):
-            yield (name, wanted), f"{owner} needs {name}@{wanted}, which is missing"
+            yield Fault((name, wanted), f"{owner} needs {name}@{wanted}, which is missing")
 
 
 def _uv_faults(content: bytes) -> Faults:
     """Yield the faults of a uv.lock. It has ranges only for the packages of the project."""
     lock = tomllib.loads(content.decode())
     packages = _by_name(lock)
-    overridden = {
-        _text(each.get("name")) for each in _rows(_table(lock.get("manifest")), "overrides")
-    }
-    for owner, package in ((name, each) for name in packages for each in packages[name]):
+    overrides = _rows(_table(lock.get("manifest")), "overrides")
+    overridden = {_text(override.get("name")) for override in overrides}
+    for package in chain.from_iterable(packages.values()):
+        owner = _text(package.get("name"))
         versions: defaultdict[str, list[str]] = defaultdict(list)
         for need in _rows(package, "dependencies", "optional-dependencies", "dev-dependencies"):
-            found = _matching(packages, need)
-            yield from _unless_one(owner, need, found)
-            versions[_text(need.get("name"))] += [_text(each.get("version")) for each in found]
+            targets = _matching(packages, need)
+            yield from _missing_or_ambiguous(owner, need, targets)
+            versions[_text(need.get("name"))] += [
+                _text(target.get("version")) for target in targets
+            ]
         for need in _rows(_table(package.get("metadata")), "requires-dist", "requires-dev"):
             name, wanted = _text(need.get("name")), _text(need.get("specifier"))
             locked = [] if name in overridden else versions[name]
@@ -204,31 +222,33 @@ def _python_allows(wanted: str, version: str) -> bool:
 def _cargo_faults(content: bytes) -> Faults:
     """Yield the faults of a Cargo.lock, whose references are `name version (source)`, or less."""
     lock = tomllib.loads(content.decode())
-    packages, needed = _by_name(lock), set()
+    packages = _by_name(lock)
+    needed: set[str] = set()
     for package in _rows(lock, "package"):
         for reference in filter(None, map(_text, _items(package.get("dependencies")))):
             words = reference.removesuffix(")").replace(" (", " ").split(" ")
             need = dict(zip(("name", "version", "source"), words, strict=False))
-            found = _matching(packages, need)
+            targets = _matching(packages, need)
             if "version" in need:  # without a source, it means a package of the project, if any
-                found = [each for each in found if "source" not in each] or found
-            needed |= {*map(_label, found)}
-            yield from _unless_one(_text(package.get("name")), need, found)
-            if "source" in package and len(found) == 1:
-                yield _cargo_series(package, found[0])
+                targets = [target for target in targets if "source" not in target] or targets
+            needed |= set(map(_label, targets))
+            yield from _missing_or_ambiguous(_text(package.get("name")), need, targets)
+            if "source" in package and len(targets) == 1:
+                yield _cargo_series(package, targets[0])
     for package in _rows(lock, "package"):
         if "source" in package and _label(package) not in needed:  # `cargo --locked` rejects it
-            yield (_label(package),), f"no package needs {_label(package)}"
+            yield Fault((_label(package),), f"no package needs {_label(package)}")
 
 
-def _cargo_series(package: Table, found: Table) -> tuple[Hashable, str]:
-    """Return a fault for any reference. It counts if no side leads it to a compatible version.
+def _cargo_series(package: Table, target: Table) -> Fault:
+    """Return a possible fault for a reference, with the target's compatible series in its key.
 
-    The file has no ranges, but those of a published package never change.
+    The file has no ranges, but those of a published package never change. If a side has the same
+    key, it locked a compatible version, and the fault is dropped like any that a side has too.
     """
-    series = re.match(r"(?:0\.)*[0-9]*", _text(found.get("version")))
-    key = _label(package), _text(found.get("name")), series and series[0]
-    return key, f"{_label(package)} was locked with another version than {_label(found)}"
+    series = re.match(r"(?:0\.)*[0-9]*", _text(target.get("version")))
+    key = _label(package), _text(target.get("name")), series and series[0]
+    return Fault(key, f"{_label(package)} was locked with another version than {_label(target)}")
 
 
 def _label(package: Table) -> str:
@@ -257,12 +277,14 @@ def _without_commit(value: object) -> object:
     return value.partition("#")[0] if isinstance(value, str) else value
 
 
-def _unless_one(owner: str, need: Table, found: Sequence[Table]) -> Faults:
+def _missing_or_ambiguous(owner: str, need: Table, targets: Sequence[Table]) -> Faults:
     name = _label(need)
-    if not found:
+    if not targets:
         yield _missing(owner, name)
-    elif len(found) > 1:
-        yield (owner, name), f"{owner} needs {name}, but doesn't say which of {len(found)} entries"
+    elif len(targets) > 1:
+        yield Fault(
+            (owner, name), f"{owner} needs {name}, but doesn't say which of {len(targets)} entries"
+        )
 
 
 def _table(value: object) -> Table:
@@ -278,17 +300,22 @@ def _text(value: object) -> str:
 
 
 def _tables(value: object) -> dict[str, Table]:
-    return {key: _table(each) for key, each in _table(value).items()}
+    return {key: _table(member) for key, member in _table(value).items()}
 
 
 def _texts(value: object) -> list[tuple[str, str]]:
-    return [(key, each) for key, each in _table(value).items() if isinstance(each, str)]
+    return [(key, member) for key, member in _table(value).items() if isinstance(member, str)]
 
 
 def _rows(table: Table, *keys: str) -> list[Table]:
     """Return the tables in the lists at these keys. A key may have a list for each group."""
-    lists = [each for key in keys for each in (table.get(key), *_table(table.get(key)).values())]
-    return [row for each in lists for row in _items(each) if isinstance(row, dict)]
+    rows: list[Table] = []
+    for key in keys:
+        value = table.get(key)
+        groups = value.values() if isinstance(value, dict) else [value]
+        for group in groups:
+            rows += [row for row in _items(group) if isinstance(row, dict)]
+    return rows
 
 
 LOCK_FILES: Mapping[bytes, Callable[[bytes], Faults]] = {

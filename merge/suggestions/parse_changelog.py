@@ -13,8 +13,11 @@ Key = tuple[bytes, int]
 UNRELEASED = b"unreleased"
 """The name of the heading of unreleased changes, however it is written."""
 
-PLAIN, ENTRY = 50, 100
-"""Levels: `#` is 2, `##` is 4, a heading without marks is PLAIN, an entry ENTRY plus its indent."""
+PLAIN = 50
+"""The level of a heading without marks. Those with marks are above it: `#` is 2, `##` is 4."""
+
+ENTRY = 100
+"""The level of an entry. Its indentation is added."""
 
 MAX_INDENT = 40
 """Deeper entries count as siblings, which bounds the depth of the tree."""
@@ -60,7 +63,7 @@ _BOM = b"\xef\xbb\xbf"
 
 
 @dataclass(frozen=True, slots=True)
-class Block:
+class ChangelogBlock:
     """A heading, an entry, or another line, with the blocks that belong to it.
 
     `gap` are the blank lines above it. `name` is its text without differences in white space.
@@ -73,7 +76,7 @@ class Block:
     level: int
     marker: bytes = b""
     title: bytes = b""
-    children: tuple[Block, ...] = ()
+    children: tuple[ChangelogBlock, ...] = ()
 
     @property
     def is_heading(self) -> bool:
@@ -95,23 +98,23 @@ class Block:
         """Whether this only says that there are no entries, as `- None.` does."""
         return not self.children and bool(_PLACEHOLDER.fullmatch(self.name))
 
-    def by_key(self) -> dict[Key, Block]:
+    def by_key(self) -> dict[Key, ChangelogBlock]:
         """Return the children in their order, each with a key that no sibling has."""
         later = Counter(child.name for child in self.children)
-        found = {}
+        children = {}
         for child in self.children:
             later[child.name] -= 1
-            found[child.name, later[child.name]] = child
-        return found
+            children[child.name, later[child.name]] = child
+        return children
 
-    def walk(self, above: tuple[Block, ...] = ()) -> Iterator[tuple[Block, ...]]:
+    def walk(self, above: tuple[ChangelogBlock, ...] = ()) -> Iterator[tuple[ChangelogBlock, ...]]:
         """Yield the path to each block below this one, in the order of the text."""
         for child in self.children:
             yield (*above, child)
             yield from child.walk((*above, child))
 
 
-ROOT = Block(b"", b"", b"", 0)
+ROOT = ChangelogBlock(b"", b"", b"", 0)
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,11 +122,11 @@ class Entry:
     """An entry or another line. `name` includes the entries in which it is nested."""
 
     name: bytes
-    block: Block
-    release: Block
+    block: ChangelogBlock
+    release: ChangelogBlock
 
 
-def entries_of(tree: Block) -> Iterator[Entry]:
+def entries_of(tree: ChangelogBlock) -> Iterator[Entry]:
     """Yield everything but headings and placeholders. Outside of releases, `release` is ROOT."""
     for path in tree.walk():
         if not path[-1].is_heading and not path[-1].is_placeholder:
@@ -131,7 +134,7 @@ def entries_of(tree: Block) -> Iterator[Entry]:
             yield Entry(entry_name(path), path[-1], release)
 
 
-def entry_name(path: Sequence[Block]) -> bytes:
+def entry_name(path: Sequence[ChangelogBlock]) -> bytes:
     """Return the name of the entry at the end of a path."""
     return b"\n".join(block.name for block in path if not block.is_heading)
 
@@ -147,14 +150,14 @@ def version_of(title: bytes) -> tuple[tuple[int, ...], bytes]:
     >>> version_of(b"[1.10.0-rc.2] - 2020-02-03"), version_of(b"v1.10.0"), version_of(b"fixed")
     (((1, 10, 0), b'-rc.000000002'), ((1, 10, 0), b'~'), ((), b''))
     """
-    found = _ANY_RELEASE.search(title)
-    if not found:
+    match = _ANY_RELEASE.search(title)
+    if not match:
         return (), b""
-    rest = re.sub(rb"\d+", lambda number: number[0].zfill(9), found[2] or b"~")  # rc10 is above rc9
-    return tuple(map(int, re.split(rb"[.-]", found[1]))), rest
+    rest = re.sub(rb"\d+", lambda number: number[0].zfill(9), match[2] or b"~")  # rc10 is above rc9
+    return tuple(map(int, re.split(rb"[.-]", match[1]))), rest
 
 
-def parse_changelogs(*texts: bytes) -> list[Block]:
+def parse_changelogs(*texts: bytes) -> list[ChangelogBlock]:
     """Return the tree of each text. The texts are versions of one changelog.
 
     >>> [tree] = parse_changelogs(b"## 1.1\\n- a\\n### Fixed\\n- b\\n")
@@ -163,14 +166,18 @@ def parse_changelogs(*texts: bytes) -> list[Block]:
     """
     is_outline = any(b"\n** " in text for text in texts)
     versions = [
-        [_block(found, is_outline) for found in _BLOCK.finditer(split_ends(text)[1])]
+        [_block(match, is_outline) for match in _BLOCK.finditer(split_ends(text)[1])]
         for text in texts
     ]
     top = _level_of_releases([block for blocks in versions for block in blocks if block.is_heading])
-    versions = [[*_with_releases(_with_status(blocks), top)] for blocks in versions]
-    if any(sum(block.name == UNRELEASED for block in blocks) > 1 for blocks in versions):
-        versions = [[*map(_with_number, blocks)] for blocks in versions]
-    return [*map(_tree, versions)]
+    versions = [list(_with_releases(_with_status(blocks), top)) for blocks in versions]
+    if any(_has_several_unreleased(blocks) for blocks in versions):
+        versions = [[_with_number(block) for block in blocks] for blocks in versions]
+    return [_tree(blocks) for blocks in versions]
+
+
+def _has_several_unreleased(blocks: Sequence[ChangelogBlock]) -> bool:
+    return [block.name for block in blocks].count(UNRELEASED) > 1
 
 
 def split_ends(text: bytes) -> tuple[bytes, bytes, bytes]:
@@ -189,64 +196,76 @@ def split_ends(text: bytes) -> tuple[bytes, bytes, bytes]:
     return mark, text[:end] + b"\n", text[end:]
 
 
-def _block(found: re.Match[bytes], is_outline: bool) -> Block:
-    text, marker, indent = found["text"], found["marker"] or b"", found["indent"] or b""
+def _block(match: re.Match[bytes], is_outline: bool) -> ChangelogBlock:
+    text = match["text"]
+    marker = match["marker"] or b""
+    indent = match["indent"] or b""
     words = b" ".join(text[len(indent + marker) :].split())
-    title, level = _heading(found, words, is_outline)
+    title, level = _heading(match, words, is_outline)
     if not title:
         level = ENTRY + min(len(indent.expandtabs()), MAX_INDENT)
-        return Block(text, found["gap"], words, level, marker)
-    name = b" ".join(re.sub(rb"\]\([^()]*\)", b"]", title).lower().split())
-    return Block(text, found["gap"], name.translate(None, b"[]*").strip(b":#= "), level)
+        return ChangelogBlock(text, match["gap"], words, level, marker)
+    without_links = re.sub(rb"\]\([^()]*\)", b"]", title)
+    name = b" ".join(without_links.lower().split())
+    return ChangelogBlock(text, match["gap"], name.translate(None, b"[]*").strip(b":#= "), level)
 
 
-def _heading(found: re.Match[bytes], words: bytes, is_outline: bool) -> tuple[bytes, int]:
+def _heading(match: re.Match[bytes], words: bytes, is_outline: bool) -> tuple[bytes, int]:
     """Return the title of a block and its level. The title is empty if it is not a heading."""
-    if found["underlined"]:
-        return found["underlined"], 2 * (1 + _UNDERLINES.index(found["u"])) - bool(found["over"])
-    if found["marks"]:
-        return found["marked"], 2 * len(found["marks"])
-    if is_outline and (stars := re.match(rb"\*{1,6} ", found["text"])):  # as GNU's NEWS
+    if match["underlined"]:
+        level = 2 * (1 + _UNDERLINES.index(match["u"]))
+        if match["over"]:  # an overline ranks a heading above those with only this underline
+            level -= 1
+        return match["underlined"], level
+    if match["marks"]:
+        return match["marked"], 2 * len(match["marks"])
+    if is_outline and (stars := re.match(rb"\*{1,6} ", match["text"])):  # as GNU's NEWS
         return words, 2 * (stars.end() - 1)
-    if found["text"][:1].isspace():
+    if match["text"][:1].isspace():
         is_heading = False
-    elif found["marker"]:
+    elif match["marker"]:
         is_heading = bool(_ONLY_RELEASE.fullmatch(words.lower()))
     else:
-        stands_alone = found["gap"] or not found.start() or words.endswith(b":")
-        is_heading = bool(found["plain"] or (stands_alone and _TITLE.fullmatch(words.lower())))
+        stands_alone = match["gap"] or not match.start() or words.endswith(b":")
+        is_heading = bool(match["plain"] or (stands_alone and _TITLE.fullmatch(words.lower())))
     return words if is_heading else b"", PLAIN
 
 
-def _level_of_releases(headings: Sequence[Block]) -> int:
+def _level_of_releases(headings: Sequence[ChangelogBlock]) -> int:
     """Return the highest level of releases: some changelogs have larger headings for some."""
-    for candidates in ([each for each in headings if each.level < PLAIN], headings):
+    with_marks = [block for block in headings if block.level < PLAIN]
+    for candidates in (with_marks, headings):
         for says_release in (_RELEASE.match, _ANY_RELEASE.search, _UNRELEASED.search):
-            if levels := [each.level for each in candidates if says_release(each.name)]:
+            if levels := [block.level for block in candidates if says_release(block.name)]:
                 return min(levels)
     return 0
 
 
-def _with_status(blocks: Sequence[Block]) -> list[Block]:
+def _with_status(blocks: Sequence[ChangelogBlock]) -> list[ChangelogBlock]:
     """Return the blocks. A line such as `Released 2026-01-01` is part of the heading above it."""
-    found: list[Block] = []
+    joined: list[ChangelogBlock] = []
     for block in blocks:
         is_status = block.level >= PLAIN and _STATUS.fullmatch(block.text)
-        if is_status and found and found[-1].level < PLAIN and _ANY_RELEASE.search(found[-1].name):
-            heading = found.pop()
+        if (
+            is_status
+            and joined
+            and joined[-1].level < PLAIN
+            and _ANY_RELEASE.search(joined[-1].name)
+        ):
+            heading = joined.pop()
             name = heading.name + b" " + block.name.lower()
             block = replace(heading, text=heading.text + block.gap + block.text, name=name)
-        found.append(block)
-    return found
+        joined.append(block)
+    return joined
 
 
-def _with_number(block: Block) -> Block:
+def _with_number(block: ChangelogBlock) -> ChangelogBlock:
     """Tell the unreleased changes of several branches apart, by their future versions."""
-    found = _ANY_RELEASE.search(block.title) if block.name == UNRELEASED else None
-    return replace(block, name=UNRELEASED + b" " + found[0]) if found else block
+    match = _ANY_RELEASE.search(block.title) if block.name == UNRELEASED else None
+    return replace(block, name=UNRELEASED + b" " + match[0]) if match else block
 
 
-def _with_releases(blocks: Sequence[Block], top: int) -> Iterator[Block]:
+def _with_releases(blocks: Sequence[ChangelogBlock], top: int) -> Iterator[ChangelogBlock]:
     """Yield the blocks, with all releases at the level `top`, and their sections below it."""
     is_inside = False
     for block in blocks:
@@ -261,23 +280,35 @@ def _with_releases(blocks: Sequence[Block], top: int) -> Iterator[Block]:
         if is_release:
             is_inside = True
             yield replace(block, name=name, level=top, title=block.name)
+        elif block.level < top:
+            is_inside = False
+            yield block
+        elif is_inside and block.level == top:  # a section whose heading is as large as a release's
+            yield replace(block, level=top + 1)
         else:
-            is_inside &= block.level >= top
-            yield replace(block, level=top + 1) if is_inside and block.level == top else block
+            yield block
 
 
-def _tree(blocks: Sequence[Block]) -> Block:
+def _tree(blocks: Sequence[ChangelogBlock]) -> ChangelogBlock:
     """Nest the blocks by their levels. Only headings and entries have children."""
-    stack: list[tuple[Block, list[Block]]] = [(ROOT, [])]
-    for block in [*blocks, replace(ROOT, level=1)]:
-        while len(stack) > 1 and not _contains(stack[-1][0], block):
-            done, children = stack.pop()
-            stack[-1][1].append(replace(done, children=tuple(children)))
-        stack.append((block, []))
-    return replace(ROOT, children=tuple(stack[0][1]))
+    open_blocks = [ROOT]
+    children: list[list[ChangelogBlock]] = [[]]  # those of each open block so far
+
+    def close_innermost() -> None:
+        closed = replace(open_blocks.pop(), children=tuple(children.pop()))
+        children[-1].append(closed)
+
+    for block in blocks:
+        while len(open_blocks) > 1 and not _contains(open_blocks[-1], block):
+            close_innermost()
+        open_blocks.append(block)
+        children.append([])
+    while len(open_blocks) > 1:
+        close_innermost()
+    return replace(ROOT, children=tuple(children[0]))
 
 
-def _contains(parent: Block, block: Block) -> bool:
+def _contains(parent: ChangelogBlock, block: ChangelogBlock) -> bool:
     if parent.level >= PLAIN and not parent.is_release and not block.marker:
         return False  # this line may be a heading that we don't recognize
     return (parent.is_heading or bool(parent.marker)) and parent.level < block.level

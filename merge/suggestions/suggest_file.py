@@ -21,7 +21,7 @@ def with_suggestions(
     path: bytes, merged: MergedFile, *, base: bytes | None, ours: bytes, theirs: bytes
 ) -> MergedFile:
     """Return the merge of three versions of a file, with suggestions in its conflicts."""
-    has_values = any(each.pointer is not None for each in merged.conflicts)
+    has_values = any(conflict.pointer is not None for conflict in merged.conflicts)
     try:
         document = read_document(path, merged.content) if has_values else None
     except NotJson:  # only a rule says what format the file has
@@ -35,7 +35,9 @@ def with_suggestions(
             return suggest_text(path, base=base, ours=ours, theirs=theirs)
         return suggest_at_pointer(path, conflict, document)
 
-    conflicts = tuple(replace(each, suggestion=suggest(each)) for each in merged.conflicts)
+    conflicts = tuple(
+        replace(conflict, suggestion=suggest(conflict)) for conflict in merged.conflicts
+    )
     return replace(merged, conflicts=conflicts)
 
 
@@ -57,36 +59,38 @@ def accept_suggestions(
     `merged` comes from `with_suggestions`. `like` are other versions of the file, which show how to
     write a value. If a value can't be written, nothing is accepted.
     """
-    chosen = {
-        n: each.suggestion
-        for n, each in enumerate(merged.conflicts)
-        if each.suggestion and each.suggestion.name in names
-    }
-    accepted = tuple(merged.conflicts[n] for n in chosen)
-    left = [each for n, each in enumerate(merged.conflicts) if n not in chosen]
+    accepted = []
+    suggestions = []
+    remaining = []
+    values = {}
+    for conflict in merged.conflicts:
+        suggestion = conflict.suggestion
+        if suggestion is None or suggestion.name not in names:
+            remaining.append(conflict)
+            continue
+        accepted.append(conflict)
+        suggestions.append(suggestion)
+        if conflict.kind is not ConflictKind.ORDER:  # its list already shows the suggestion
+            values[conflict.pointer or ""] = suggestion.value
     if not accepted:
         return merged, ()
-    if accepted[0].pointer is None:
-        return replace(merged, content=chosen[min(chosen)].value, conflicts=tuple(left)), accepted
-    # The list of an order conflict already shows its suggestion.
-    values = {
-        merged.conflicts[n].pointer or "": suggestion.value
-        for n, suggestion in chosen.items()
-        if merged.conflicts[n].kind is not ConflictKind.ORDER
-    }
-    # No side has the text of a merge by words. The side that isn't shown has what else is missing.
-    is_new = any(each.name == "words" for each in chosen.values())
-    like = () if is_new else sorted(like, key=lambda side: (side == merged.content, side))
+    if accepted[0].pointer is None:  # the suggestion for a text is its whole content
+        content = suggestions[0].value
+        return replace(merged, content=content, conflicts=tuple(remaining)), tuple(accepted)
+    if any(suggestion.name == "words" for suggestion in suggestions):
+        like = ()  # no side has the text of a merge by words
+    hidden_side_first = sorted(like, key=lambda side: (side == merged.content, side))
     try:
         document = read_document(path, merged.content)
+        # Go from last to first, so that a removal doesn't shift the items that are yet to be set.
         for pointer in sorted(values, key=position, reverse=True):
             if values[pointer] is ABSENT:
-                left = [_after_removal(each, pointer, document) for each in left]
+                remaining = [_after_removal(conflict, pointer, document) for conflict in remaining]
             document = set_pointer(document, pointer, values[pointer])
-        content = document_with(path, merged.content, document, like=like)
+        content = document_with(path, merged.content, document, like=hidden_side_first)
     except (NotJson, KeyError):
         return merged, ()
-    return replace(merged, content=content, conflicts=tuple(left)), accepted
+    return replace(merged, content=content, conflicts=tuple(remaining)), tuple(accepted)
 
 
 def position(pointer: str) -> list[tuple[int, str]]:
@@ -97,9 +101,11 @@ def position(pointer: str) -> list[tuple[int, str]]:
 def _after_removal(conflict: FileConflict, removed: str, document: Json) -> FileConflict:
     """Return a conflict with the pointer that it has after a value is removed."""
     *parent, index = split_pointer(removed)
-    steps, depth = split_pointer(conflict.pointer or ""), len(parent)
-    is_item = isinstance(resolve_pointer(document, join_pointer(parent)), list)
-    if is_item and steps[:depth] == parent and steps[depth:] and int(steps[depth]) > int(index):
+    steps = split_pointer(conflict.pointer or "")
+    depth = len(parent)
+    is_list = isinstance(resolve_pointer(document, join_pointer(parent)), list)
+    is_in_same_list = is_list and len(steps) > depth and steps[:depth] == parent
+    if is_in_same_list and int(steps[depth]) > int(index):
         steps[depth] = str(int(steps[depth]) - 1)
         return replace(conflict, pointer=join_pointer(steps))
     return conflict

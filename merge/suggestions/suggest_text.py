@@ -48,10 +48,12 @@ def _containing_side(base: Lines, ours: Lines, theirs: Lines) -> Lines | None:
     A side that has fewer lines than the base may have deleted what the other one edited.
     """
     smaller, larger = sorted((ours, theirs), key=len)
-    old, few, many = (Counter(filled(lines)) for lines in (base, smaller, larger))
-    has_removed = any(many[line] > few[line] for line in old - few)
+    in_base, in_smaller, in_larger = (Counter(filled(lines)) for lines in (base, smaller, larger))
+    added = in_smaller - in_base
+    removed = in_base - in_smaller
+    keeps_a_removed_line = any(in_larger[line] > in_smaller[line] for line in removed)
     is_contained = len(smaller) >= len(base) and contains(larger, smaller)
-    return larger if few - old and is_contained and not has_removed else None
+    return larger if added and is_contained and not keeps_a_removed_line else None
 
 
 def _contained_or_by_words(base: Lines, ours: Lines, theirs: Lines) -> Lines | None:
@@ -66,8 +68,10 @@ _WAYS: tuple[tuple[str, str, Resolve], ...] = (
 
 def _is_valid(path: bytes, *contents: bytes) -> bool:
     """Return whether versions of a file parse, if the file is a document."""
+    if format_of(path, *contents) not in BY_VALUE:
+        return True
     try:
-        for content in contents if format_of(path, *contents) in BY_VALUE else ():
+        for content in contents:
             parse_document(path, content)
     except NotJson:
         return False

@@ -17,7 +17,7 @@ from pyvcs.merge.json.value_merge import JsonConflict
 from pyvcs.merge.result import ConflictKind, Suggestion
 from pyvcs.merge.suggestions.suggest_text import BY_WORDS
 from pyvcs.merge.suggestions.versions import (
-    Versions,
+    VersionFields,
     is_dependency,
     is_raised,
     supersedes,
@@ -65,7 +65,7 @@ def suggest_value(conflict: JsonConflict, document: Json, path: bytes = b"") -> 
     )
 
 
-def _higher_version(conflict: JsonConflict, versions: Versions) -> Suggestion | None:
+def _higher_version(conflict: JsonConflict, versions: VersionFields) -> Suggestion | None:
     base = None if conflict.base is ABSENT else _version(conflict.base)
     for winner, loser in ((conflict.ours, conflict.theirs), (conflict.theirs, conflict.ours)):
         is_higher = supersedes(
@@ -77,7 +77,9 @@ def _higher_version(conflict: JsonConflict, versions: Versions) -> Suggestion | 
     return None
 
 
-def _keep_removal(conflict: JsonConflict, versions: Versions, path: bytes) -> Suggestion | None:
+def _keep_removal(
+    conflict: JsonConflict, versions: VersionFields, path: bytes
+) -> Suggestion | None:
     kept = conflict.theirs if conflict.ours is ABSENT else conflict.ours
     if (
         is_dependency(versions, path, conflict.pointer)
@@ -93,15 +95,15 @@ def _version(value: object) -> object:
     return value.get("version", ABSENT) if isinstance(value, dict) else value
 
 
-def _is_rest_equal(one: Json, other: Json, versions: Versions) -> bool:
+def _is_rest_equal(first: Json, second: Json, versions: VersionFields) -> bool:
     """Return whether two dependencies differ only in their version, and in what follows from it."""
-    rests: list[Json] = [
-        {key: value for key, value in each.items() if key != "version"}
-        if isinstance(each, dict)
-        else {}
-        for each in (one, other)
-    ]
-    return versions.is_locked or equal_values(*rests)
+    return versions.is_locked or equal_values(_without_version(first), _without_version(second))
+
+
+def _without_version(dependency: Json) -> Json:
+    if not isinstance(dependency, dict):
+        return {}
+    return {key: value for key, value in dependency.items() if key != "version"}
 
 
 def _later_time(conflict: JsonConflict) -> Suggestion | None:
@@ -124,7 +126,7 @@ def _time(value: Any) -> tuple[Any, Any]:
 
 def _keep_both(conflict: JsonConflict, document: Json) -> Suggestion | None:
     keys, shown = ValueKeys(), resolve_pointer(document, conflict.pointer)
-    if not all(isinstance(each, list) for each in (shown, conflict.ours, conflict.theirs)):
+    if not all(isinstance(value, list) for value in (shown, conflict.ours, conflict.theirs)):
         return None
     old = set(map(keys.of, conflict.base if isinstance(conflict.base, list) else ()))
     ours, theirs = comparable([conflict.ours, conflict.theirs], keys)
@@ -167,13 +169,13 @@ def _unite(conflict: JsonConflict) -> Suggestion | None:
     return None if united is ABSENT else Suggestion("unite", why, united)
 
 
-def _united(one: Json, other: Json) -> SideValue:
+def _united(first: Json, second: Json) -> SideValue:
     """Return an object with the members of both; ABSENT if they disagree about one."""
-    if not isinstance(one, dict) or not isinstance(other, dict):
-        return one if equal_values(one, other) else ABSENT
-    united = one | other
-    for key in one.keys() & other.keys():
-        if (value := _united(one[key], other[key])) is ABSENT:
+    if not isinstance(first, dict) or not isinstance(second, dict):
+        return first if equal_values(first, second) else ABSENT
+    united = first | second
+    for key in first.keys() & second.keys():
+        if (value := _united(first[key], second[key])) is ABSENT:
             return ABSENT
         united[key] = value
     return united

@@ -35,14 +35,14 @@ _WILDCARDS = re.compile(r"(?:\.[*x])+$")
 _LIMITS = ("<", "<=", "!=")
 
 
-class Version(NamedTuple):
+class PackageVersion(NamedTuple):
     """A version. It is at least as high as another one if each of its `ranks` is."""
 
     major: int
     is_final: bool
     ranks: tuple[Any, ...]
 
-    def reaches(self, other: Version) -> bool:
+    def reaches(self, other: PackageVersion) -> bool:
         """Return whether this version is at least as high as another one, in all orders."""
         return all(mine >= theirs for mine, theirs in zip(self.ranks, other.ranks, strict=True))
 
@@ -51,7 +51,7 @@ class Constraint(NamedTuple):
     """A version or a range. Only constraints with the same `source` can be compared."""
 
     source: str
-    lowest: tuple[Version, ...]
+    lowest: tuple[PackageVersion, ...]
     terms: frozenset[str]
 
 
@@ -71,9 +71,9 @@ def pep440(text: str) -> Constraint:
 
 def requirement(text: str) -> Constraint:
     """Parse a requirement of Python, such as `click[extra]>=8.1; python_version < "3.14"`."""
-    found = Requirement(text)
-    source = f"{canonicalize_name(found.name)} {sorted(found.extras)} {found.marker}"
-    return pep440(str(found.specifier))._replace(source=source)
+    parsed = Requirement(text)
+    source = f"{canonicalize_name(parsed.name)} {sorted(parsed.extras)} {parsed.marker}"
+    return pep440(str(parsed.specifier))._replace(source=source)
 
 
 def is_raised(parse: Parse, *, old: object, new: object) -> bool:
@@ -96,7 +96,7 @@ def supersedes(parse: Parse, *, base: object, winner: object, loser: object) -> 
     >>> supersedes(semver, base=">=1.0", winner=">=2.0", loser=">=1.1 <2")
     False
     """
-    old, high, low = (_parsed(parse, each) for each in (base, winner, loser))
+    old, high, low = (_parsed(parse, text) for text in (base, winner, loser))
     if high is None or low is None or not _is_above(high, low):
         return False
     if base is not None and not (old and _is_above(low, old) and _is_above(high, old)):
@@ -110,15 +110,18 @@ def supersedes(parse: Parse, *, base: object, winner: object, loser: object) -> 
 
 def _is_above(new: Constraint, old: Constraint) -> bool:
     """Return whether each old alternative is still there, or raised, or below all new ones."""
-
-    def is_covered(version: Version) -> bool:
-        same_major = [each for each in new.lowest if each.major == version.major]
-        return all(each.reaches(version) for each in same_major or new.lowest)
-
     if new.source != old.source or set(new.lowest) == set(old.lowest):
         return False
-    is_lowered = not all(any(map(each.reaches, old.lowest)) for each in new.lowest)
-    return not is_lowered and all(map(is_covered, old.lowest))
+    for version in new.lowest:
+        is_lowered = not any(version.reaches(old_version) for old_version in old.lowest)
+        if is_lowered:
+            return False
+    for old_version in old.lowest:
+        same_major = [version for version in new.lowest if version.major == old_version.major]
+        successors = same_major or new.lowest
+        if not all(version.reaches(old_version) for version in successors):
+            return False
+    return True
 
 
 def _is_final(constraint: Constraint) -> bool:
@@ -132,37 +135,48 @@ def _parsed(parse: Parse, text: object) -> Constraint | None:
         return None
 
 
-def _constraint(text: str, version: Callable[[str], Version]) -> Constraint:
+def _constraint(text: str, parse_version: Callable[[str], PackageVersion]) -> Constraint:
+    """Parse a constraint. Raises ValueError unless each alternative has one lowest version."""
     parts = _SOURCE.fullmatch(text)
     assert parts is not None
-    lowest: list[Version] = []
+    prefix, alternatives, suffix = parts.groups()
+    lowest: list[PackageVersion] = []
     terms: set[str] = set()
-    for alternative in re.split(r"\|\|?", parts[2]):
-        found = _TERM.findall(alternative)
-        [(sign, number)] = [term for term in found if term[0] not in _LIMITS]  # or ValueError
-        exact = _WILDCARDS.sub("", number)
-        lowest.append(version(exact))
-        terms |= {sign + "*" * (exact != number), *("".join(t) for t in found if t[0] in _LIMITS)}
-    return Constraint(f"{parts[1]} {parts[3]}", tuple(lowest), frozenset(terms))
+    for alternative in re.split(r"\|\|?", alternatives):
+        lower_bounds = []
+        for operator, number in _TERM.findall(alternative):
+            if operator in _LIMITS:
+                terms.add(operator + number)
+                continue
+            exact = _WILDCARDS.sub("", number)
+            lower_bounds.append(exact)
+            terms.add(operator if exact == number else operator + "*")
+        if len(lower_bounds) != 1:
+            raise ValueError(f"no single lowest version: {alternative!r}")
+        lowest.append(parse_version(lower_bounds[0]))
+    return Constraint(f"{prefix} {suffix}", tuple(lowest), frozenset(terms))
 
 
-def _python_version(text: str) -> Version:
+def _python_version(text: str) -> PackageVersion:
     version = PythonVersion(text)
-    return Version(version.major, not version.is_prerelease, (version,))
+    return PackageVersion(version.major, not version.is_prerelease, (version,))
 
 
-def _semantic_version(text: str) -> Version:
+def _semantic_version(text: str) -> PackageVersion:
     """Rank a version as SemVer does, as people read it, and by its build number.
 
     App stores refuse a build number that doesn't grow.
     """
-    if not (found := _SEMVER.fullmatch(text)):
+    if not (match := _SEMVER.fullmatch(text)):
         raise ValueError(f"not a version: {text!r}")
-    release, stage, build = found.groups("")
+    release, stage, build = match.groups("")
     numbers = (*map(int, release.split(".")), 0, 0, 0)[:4]
-    orders = stage.split("."), re.findall("[0-9]+|[a-z]+", stage.lower())
-    ranks = ((numbers, not stage, tuple(map(_identifier, parts))) for parts in orders)
-    return Version(numbers[0], not stage, (*ranks, int(build) if build.isdecimal() else 0))
+    is_final = not stage
+    semver_stage = tuple(map(_identifier, stage.split(".")))
+    natural_stage = tuple(map(_identifier, re.findall("[0-9]+|[a-z]+", stage.lower())))
+    build_number = int(build) if build.isdecimal() else 0
+    ranks = (numbers, is_final, semver_stage), (numbers, is_final, natural_stage), build_number
+    return PackageVersion(numbers[0], is_final, ranks)
 
 
 def _identifier(text: str) -> tuple[bool, int, str]:
@@ -170,7 +184,7 @@ def _identifier(text: str) -> tuple[bool, int, str]:
     return (False, int(text), "") if text.isdecimal() else (True, 0, text)
 
 
-class Versions(NamedTuple):
+class VersionFields(NamedTuple):
     """Pointers at which some files have versions. Names and pointers are separated by spaces.
 
     A value there is a version, or an object with the member `version`. With `is_locked`, the other
@@ -187,48 +201,50 @@ class Versions(NamedTuple):
 _NPM_LOCKS = "package-lock.json npm-shrinkwrap.json"
 
 _TABLE = (
-    Versions(
+    VersionFields(
         "package.json bower.json",
         semver,
         "/*ependencies/* /overrides/** /resolutions/* /pnpm/overrides/* /engines/* /packageManager",
         "/version",
     ),
-    Versions("lerna.json manifest.json jsr.json", semver, "", "/version"),
-    Versions("deno.json deno.jsonc", semver, "/imports/*", "/version"),
-    Versions("pnpm-workspace.yaml", semver, "/catalog/* /catalogs/*/*"),
-    Versions(_NPM_LOCKS, semver, "/packages/*/*ependencies/*", "/version /packages//version"),
-    Versions(_NPM_LOCKS, semver, "/packages/*node_modules* /**/dependencies/*", is_locked=True),
-    Versions("composer.json", pep440, "/require/* /require-dev/*", "/version"),
-    Versions("composer.lock", pep440, "/packages/* /packages-dev/*", is_locked=True),
-    Versions(
+    VersionFields("lerna.json manifest.json jsr.json", semver, "", "/version"),
+    VersionFields("deno.json deno.jsonc", semver, "/imports/*", "/version"),
+    VersionFields("pnpm-workspace.yaml", semver, "/catalog/* /catalogs/*/*"),
+    VersionFields(_NPM_LOCKS, semver, "/packages/*/*ependencies/*", "/version /packages//version"),
+    VersionFields(
+        _NPM_LOCKS, semver, "/packages/*node_modules* /**/dependencies/*", is_locked=True
+    ),
+    VersionFields("composer.json", pep440, "/require/* /require-dev/*", "/version"),
+    VersionFields("composer.lock", pep440, "/packages/* /packages-dev/*", is_locked=True),
+    VersionFields(
         "Cargo.toml",
         semver,
         "/**/*dependencies/* /**/*dependencies/*/version",
         "/package/version /workspace/package/version",
     ),
-    Versions(
+    VersionFields(
         "pyproject.toml",
         requirement,
         "/project/dependencies/* /project/optional-dependencies/*/* /dependency-groups/*/*"
         " /build-system/requires/* /tool/uv/dev-dependencies/*",
     ),
-    Versions(
+    VersionFields(
         "pyproject.toml",
         pep440,
         "/project/requires-python /tool/poetry/**/*dependencies/*"
         " /tool/poetry/**/*dependencies/*/version",
         "/project/version /tool/poetry/version",
     ),
-    Versions("Pipfile.lock", pep440, "/default/* /develop/*", is_locked=True),
-    Versions("pubspec.yaml", semver, "/*dependencies/* /environment/*", "/version"),
-    Versions("Chart.yaml", semver, "/dependencies/* /dependencies/*/version", "/version"),
-    Versions("*.versions.toml", pep440, "/versions/* /libraries/*/version /plugins/*/version"),
-    Versions(".pre-commit-config.yaml", pep440, "/repos/*/rev"),
-    Versions("workflows/*.yml workflows/*.yaml", semver, "/jobs/*/uses /jobs/*/steps/*/uses"),
+    VersionFields("Pipfile.lock", pep440, "/default/* /develop/*", is_locked=True),
+    VersionFields("pubspec.yaml", semver, "/*dependencies/* /environment/*", "/version"),
+    VersionFields("Chart.yaml", semver, "/dependencies/* /dependencies/*/version", "/version"),
+    VersionFields("*.versions.toml", pep440, "/versions/* /libraries/*/version /plugins/*/version"),
+    VersionFields(".pre-commit-config.yaml", pep440, "/repos/*/rev"),
+    VersionFields("workflows/*.yml workflows/*.yaml", semver, "/jobs/*/uses /jobs/*/steps/*/uses"),
 )
 
 
-def versions_at(path: bytes, pointer: str) -> Versions | None:
+def versions_at(path: bytes, pointer: str) -> VersionFields | None:
     """Return the row of the table for a value, or None if its format doesn't make it a version.
 
     >>> versions_at(b"web/package.json", "/dependencies/tide").parse is semver
@@ -236,24 +252,26 @@ def versions_at(path: bytes, pointer: str) -> Versions | None:
     >>> versions_at(b"web/package.json", "/config/port")
     """
     file = PurePosixPath(path.decode("utf-8", "replace"))
-    rows = (row for row in _TABLE if any(map(file.match, row.files.split())))
-    found = (row for row in rows if _matches(f"{row.dependencies} {row.own}", path, pointer))
-    return next(found, None)
+    for row in _TABLE:
+        is_for_file = any(file.match(pattern) for pattern in row.files.split())
+        if is_for_file and _matches(f"{row.dependencies} {row.own}", path, pointer):
+            return row
+    return None
 
 
-def is_dependency(row: Versions, path: bytes, pointer: str) -> bool:
+def is_dependency(row: VersionFields, path: bytes, pointer: str) -> bool:
     """Return whether a value is a dependency as a whole, and not only its version."""
     is_version = pointer.endswith(("/version", ".version"))
     return _matches(row.dependencies, path, pointer) and not is_version
 
 
 def _matches(patterns: str, path: bytes, pointer: str) -> bool:
-    readings = [pointer]
+    spellings = [pointer]
     if path.endswith(b".toml"):  # `tool.poetry` is two steps, but a package's name may have a dot
         table, slash, key = pointer.rpartition("/")
-        readings = [pointer.replace(".", "/"), table.replace(".", "/") + slash + key]
+        spellings = [pointer.replace(".", "/"), table.replace(".", "/") + slash + key]
     return any(
-        PointerPattern.parse(pattern).matches(tuple(split_pointer(reading)))
+        PointerPattern.parse(pattern).matches(tuple(split_pointer(spelling)))
         for pattern in patterns.split()
-        for reading in readings
+        for spelling in spellings
     )
