@@ -132,7 +132,7 @@ def content_with_value(document: Document, value: Json, like: Iterable[bytes]) -
 def choice_at(
     addresses: Addresses, place: Place, side: bytes, *, overwrite: bool = False
 ) -> Choice | None:
-    """Return the change that takes a side, for `take`. Returns None if the answer stops."""
+    """Return the change that takes a side, for `take`; None if it no longer fits the document."""
     path, now = addresses.locate(decode_value(place.address))
     if now is ABSENT:
         return None

@@ -35,7 +35,10 @@ class GitMarkers:
         return write_markers(text, style=self.style, length=self.length)
 
     def around_lines(self, versions: Sequence[bytes]) -> bytes:
-        """Return base, ours and theirs as one text. If no lines conflict, all changes do."""
+        """Return base, ours and theirs as one text with markers.
+
+        If their lines merge cleanly, ignore the base, so that every difference gets markers.
+        """
         base, ours, theirs = versions
         for old in base, b"":
             text = merge_blocks(
@@ -46,26 +49,26 @@ class GitMarkers:
         return self.around_blocks(text)
 
     def around_items(
-        self, path: bytes, merged: bytes, marks: ValueConflicts, versions: Sequence[bytes]
+        self, path: bytes, merged: bytes, conflicts: ValueConflicts, versions: Sequence[bytes]
     ) -> bytes | None:
-        """Return a merged document with markers at its marks; a notebook stays valid.
+        """Return a merged document with markers at its conflicts; a notebook stays valid.
 
         `versions` are base, ours and theirs. Returns None if the sides can't be written.
         """
         with suppress(NotJson):
             document = parse_document(path, merged)
             base = document.read_like(versions[0]).value if versions[0] else ABSENT
-            values, conflicts = narrow(document.value, marks, base)
+            values, spans = narrow(document.value, conflicts, base)
             if all(map(is_notebook, values[1:])):
                 notebook = notebook_with_markers(values, self.around_lines)
                 return replace_value(document, notebook).content
-            if conflicts is None:
+            if spans is None:
                 return None
             sides = [
                 replace_value(document, value, like=[version] if version else [])
                 for value, version in zip(values, versions, strict=True)
             ]
-            chunks = item_chunks(sides, values, conflicts)
+            chunks = item_chunks(sides, values, spans)
             if any(chunk.is_conflict for chunk in chunks):
                 blocks = [
                     self._block(chunk) if chunk.is_conflict else b"".join(chunk.ours)

@@ -22,9 +22,11 @@ from pyvcs.merge.text.lines import split_lines
 from pyvcs.objects.arguments import check_bytes
 
 TAB = 8
-PER_COLUMN, NOT_BEHIND_BLANK, BEFORE_BLANK = 10, 5, 15
-"""Costs of a split: for each column of indentation of the line after it, if no blank line is before
-it, and if a blank line is after it."""
+
+# The costs of splitting a text between two lines.
+PER_COLUMN = 10  # for each column of indentation after the split
+NOT_BEHIND_BLANK = 5
+BEFORE_BLANK = 15
 
 MAX_SLIDE = 100
 """How many lines a hunk moves at most, in each direction."""
@@ -48,42 +50,56 @@ def apply_indent_heuristic(
 ) -> tuple[Hunk[bytes], ...]:
     """Return the hunks, each moved to the position where it is easiest to read."""
     placed: list[Hunk[bytes]] = []
-    for n, hunk in enumerate(hunks):
+    for index, hunk in enumerate(hunks):
         if hunk.removed and hunk.added:
             placed.append(hunk)
             continue
+        # One unchanged line has to stay between two hunks.
+        top = _base_end(placed[-1]) + 1 if placed else 0
+        is_last = index == len(hunks) - 1
+        bottom = len(base) if is_last else hunks[index + 1].base_start - 1
         lines = base if hunk.removed else other
-        start = hunk.base_start if hunk.removed else hunk.other_start
-        size = len(hunk.removed) + len(hunk.added)
-        lowest = placed[-1].base_start + len(placed[-1].removed) if placed else -1
-        highest = hunks[n + 1].base_start if n + 1 < len(hunks) else len(base) + 1
-        stop = hunk.base_start + len(hunk.removed)
-        end = start + size
-        room = min(hunk.base_start - lowest - 1, start, MAX_SLIDE)
-        up = common_suffix(lines[start - room : start], lines[end - room : end])
-        room = min(highest - stop - 1, MAX_SLIDE)
-        down = common_prefix(lines[start : start + room], lines[end : end + room])
-        if not up and not down:
-            placed.append(hunk)
-            continue
-        at = min(
-            range(start - up, start + down + 1),
-            key=lambda place: (_cost(lines, place) + _cost(lines, place + size), -place),
-        )
-        moved = tuple(lines[at : at + size])
-        removed, added = (moved, ()) if hunk.removed else ((), moved)
-        shift = at - start
-        placed.append(Hunk(hunk.base_start + shift, hunk.other_start + shift, removed, added))
+        placed.append(_slide(hunk, lines, top=top, bottom=bottom))
     return tuple(placed)
 
 
-def _cost(lines: Sequence[bytes], place: int) -> int:
+def _base_end(hunk: Hunk[bytes]) -> int:
+    return hunk.base_start + len(hunk.removed)
+
+
+def _slide(hunk: Hunk[bytes], lines: Sequence[bytes], *, top: int, bottom: int) -> Hunk[bytes]:
+    """Move a hunk to its cheapest position between the lines `top` and `bottom` of the base.
+
+    The hunk only removes or only adds, and `lines` is the version that has its lines.
+    """
+    start = hunk.base_start if hunk.removed else hunk.other_start
+    size = len(hunk.removed) + len(hunk.added)
+    end = start + size
+    room_above = min(hunk.base_start - top, start, MAX_SLIDE)
+    room_below = min(bottom - _base_end(hunk), MAX_SLIDE)
+    up = common_suffix(lines[start - room_above : start], lines[end - room_above : end])
+    down = common_prefix(lines[start : start + room_below], lines[end : end + room_below])
+    if up == down == 0:
+        return hunk
+
+    def cost_at(position: int) -> int:
+        return _cost(lines, position) + _cost(lines, position + size)
+
+    positions = range(start - up, start + down + 1)
+    best = min(reversed(positions), key=cost_at)  # in a tie, the last position wins
+    moved = tuple(lines[best : best + size])
+    removed, added = (moved, ()) if hunk.removed else ((), moved)
+    shift = best - start
+    return Hunk(hunk.base_start + shift, hunk.other_start + shift, removed, added)
+
+
+def _cost(lines: Sequence[bytes], position: int) -> int:
     """Return the cost of a split before a line. Lower is better."""
-    if place >= len(lines):
+    if position >= len(lines):
         return 0
-    behind_blank = place == 0 or not lines[place - 1].strip()
-    before_blank = not lines[place].strip()
-    following = next((n for n in range(place, len(lines)) if lines[n].strip()), None)
+    behind_blank = position == 0 or not lines[position - 1].strip()
+    before_blank = not lines[position].strip()
+    following = next((n for n in range(position, len(lines)) if lines[n].strip()), None)
     columns = 0 if following is None else _indentation(lines[following])
     return (
         PER_COLUMN * columns

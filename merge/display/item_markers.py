@@ -6,7 +6,6 @@ Idea.        Write the document three times, with base, ours and theirs at each 
 Invariant.   Any choice of ours or theirs in each block gives a valid document. If both sides added
              items on lines of their own to a list that has others, keeping both does, too.
 Cost.        Writing and parsing the document three times.
-Source.      Our own.
 """
 
 from __future__ import annotations
@@ -26,7 +25,7 @@ from pyvcs.merge.sequence.myers import common_prefix, common_suffix
 from pyvcs.merge.text.lines import split_lines
 
 
-class _Place(NamedTuple):
+class _LineRange(NamedTuple):
     """The lines of a span. `above` is the line after the member before it, if there is one."""
 
     above: int
@@ -37,48 +36,79 @@ class _Place(NamedTuple):
     """Whether these are the last items between brackets, below a line that ends with a comma."""
 
 
-class _Version:
+class _DocumentLines:
     """One version of a document, with the positions of its members."""
 
     def __init__(self, document: Document, value: Json) -> None:
         self.lines = split_lines(document.content)
+        self._lines_read = 0
         self._root = document.node(document.style)
-        self._ends = [*accumulate(len(line) + 1 for line in self._root.text.split("\n"))]
-        self._members: dict[tuple[int, ...], Sequence[Member]] = {}
-        if isinstance(value, dict) and isinstance(self._root.value, dict):
-            # In TOML, no text is left of an array of tables that became empty.
-            written, end = dict(zip(self._root.value, self._root.members, strict=True)), 0
-            members = []
-            for key in value:
-                nothing = Node(self._root.text, [], end + 1, end + 1)
-                members.append(written.get(key) or Member(end, end, nothing, end))
-                end = members[-1].end
-            self._members[()] = members
+        self._line_ends = list(accumulate(len(line) + 1 for line in self._root.text.split("\n")))
+        self._members: dict[tuple[int, ...], Sequence[Member]] = {
+            (): _top_members(self._root, value)
+        }
 
-    def place(self, span: Span) -> _Place:
+    def read_to(self, stop: int) -> list[bytes]:
+        """Return the lines before `stop` that no earlier call has returned."""
+        start = self._lines_read
+        self._lines_read = max(start, stop)
+        return self.lines[start : self._lines_read]
+
+    def range_of(self, span: Span) -> _LineRange:
         """Return the lines of some members. If there are none, return where they would be."""
         node, members = self._container(span.path)
-        chosen, before = members[span.start : span.stop], members[: span.start][-1:]
+        chosen = members[span.start : span.stop]
+        earlier = members[: span.start]
+        previous = earlier[-1] if earlier else None
         if not chosen:
             first = members[0].start if members else node.start
-            line = self._line(before[0].end - 1) + 1 if before else self._line(first)
-            return _Place(line, line, line)
-        start, stop = self._line(chosen[0].start), self._line(chosen[-1].end - 1) + 1
-        above = min(start, self._line(before[0].end - 1) + 1) if before else start
+            line = self._line_after(previous) if previous else self._line(first)
+            return _LineRange(above=line, start=line, stop=line)
+        start = self._line(chosen[0].start)
         is_list = isinstance(node.value, list)
-        is_string = not is_list and isinstance(chosen[0].node.value, str)
         is_last = is_list and node.is_flow and span.stop == len(members)
-        has_comma = bool(before) and node.text.startswith(",\n", before[0].node.end)
-        return _Place(above, start, stop, is_string, is_last and has_comma)
+        has_comma = previous is not None and node.text.startswith(",\n", previous.node.end)
+        return _LineRange(
+            above=min(start, self._line_after(previous)) if previous else start,
+            start=start,
+            stop=self._line_after(chosen[-1]),
+            is_string=not is_list and isinstance(chosen[0].node.value, str),
+            is_after_comma=is_last and has_comma,
+        )
+
+    def _line_after(self, member: Member) -> int:
+        return self._line(member.end - 1) + 1
 
     def _container(self, path: tuple[int, ...]) -> tuple[Node, Sequence[Member]]:
-        node = self._container(path[:-1])[1][path[-1]].node if path else self._root
+        """Return the container at a path of positions, with its members."""
+        node = self._root
+        if path:
+            _, siblings = self._container(path[:-1])
+            node = siblings[path[-1]].node
         if path not in self._members:
             self._members[path] = node.members
         return node, self._members[path]
 
     def _line(self, position: int) -> int:
-        return bisect_left(self._ends, position + 1)
+        return bisect_left(self._line_ends, position + 1)
+
+
+def _top_members(root: Node, value: Json) -> Sequence[Member]:
+    """Return a member of a document for each member of the value that was written into it.
+
+    In TOML, no text is left of an array of tables that became empty. It gets an empty member.
+    """
+    if not isinstance(value, dict) or not isinstance(root.value, dict):
+        return root.members
+    written = dict(zip(root.value, root.members, strict=True))
+    members = []
+    end = 0
+    for key in value:
+        nothing = Node(root.text, [], end + 1, end + 1)
+        member = written.get(key) or Member(end, end, nothing, end)
+        members.append(member)
+        end = member.end
+    return members
 
 
 def item_chunks(
@@ -88,25 +118,24 @@ def item_chunks(
 
     `conflicts` are the spans of each conflict in the three `values`, in order.
     """
-    versions = [*map(_Version, documents, values)]
+    versions = list(map(_DocumentLines, documents, values))
     chunks: list[Chunk[bytes]] = []
-    done = [0, 0, 0]
 
-    def lines_to(ends: Iterable[int]) -> list[list[bytes]]:
-        starts = [*done]
-        done[:] = map(max, starts, ends)
-        return [x.lines[n:m] for x, n, m in zip(versions, starts, done, strict=True)]
+    def lines_to(stops: Iterable[int]) -> list[list[bytes]]:
+        return [version.read_to(stop) for version, stop in zip(versions, stops, strict=True)]
 
     for spans in conflicts:
-        places = [version.place(span) for version, span in zip(versions, spans, strict=True)]
-        _, ours, theirs = places
+        ranges = [version.range_of(span) for version, span in zip(versions, spans, strict=True)]
+        _, ours, theirs = ranges
         # Comments and blank lines come and go with the item below them.
         is_replaced = all(span.stop == span.start + 1 for span in spans)
-        _extend(chunks, _between(*lines_to(x.start if is_replaced else x.above for x in places)))
-        items = Chunk.unstable(*lines_to(place.stop for place in places))
+        starts = [lines.start if is_replaced else lines.above for lines in ranges]
+        _extend(chunks, _between(*lines_to(starts)))
+        items = Chunk.unstable(*lines_to(lines.stop for lines in ranges))
+        both_append = ours.is_after_comma and theirs.is_after_comma and not items.base
         if ours.is_string and theirs.is_string:
             _extend(chunks, _trimmed(items))
-        elif ours.is_after_comma and theirs.is_after_comma and not items.base and chunks:
+        elif both_append and chunks:
             _extend(chunks, _with_comma(chunks.pop(), items))
         else:
             _extend(chunks, [items])
@@ -117,14 +146,16 @@ def item_chunks(
 def _extend(chunks: list[Chunk[bytes]], more: Iterable[Chunk[bytes]]) -> None:
     """Append chunks. Join neighbours of one kind: a comma may depend on the next item."""
     for chunk in more:
-        base, ours, theirs = chunk.base, chunk.ours, chunk.theirs
-        if not (ours or theirs):
+        if not (chunk.ours or chunk.theirs):
             continue
-        kind = ChunkKind.BOTH if ours == theirs else ChunkKind.CONFLICT
+        kind = ChunkKind.BOTH if chunk.ours == chunk.theirs else ChunkKind.CONFLICT
         if chunks and chunks[-1].kind is kind:
-            last = chunks.pop()
-            base, ours, theirs = last.base + base, last.ours + ours, last.theirs + theirs
-        chunks.append(Chunk(kind, base, ours, theirs))
+            last = chunks[-1]
+            chunks[-1] = Chunk(
+                kind, last.base + chunk.base, last.ours + chunk.ours, last.theirs + chunk.theirs
+            )
+        else:
+            chunks.append(Chunk(kind, chunk.base, chunk.ours, chunk.theirs))
 
 
 def _plain(lines: Sequence[bytes]) -> Chunk[bytes]:
@@ -152,16 +183,24 @@ def _with_comma(before: Chunk[bytes], items: Chunk[bytes]) -> list[Chunk[bytes]]
     If all items end with the same bracket, the sides begin with its line. Otherwise, they begin
     with the comma.
     """
-    line, sides = before.ours[-1:], (items.ours, items.theirs)
-    code = b"".join(line).rstrip()
-    has_comma = any(side[-1].rstrip().endswith(b",") for side in sides if side)
-    if before.is_conflict or not code.endswith(b",") or has_comma or not all(sides):
+    sides = items.ours, items.theirs
+    if before.is_conflict or not before.ours or not all(sides):
         return [before, items]
-    rest, last = _plain(before.ours[:-1]), code[:-1] + line[0][len(code) :]
-    if all(side[-1] == last for side in sides):
-        return [rest, Chunk.unstable((), *(line + side[:-1] for side in sides)), _plain([last])]
+    *earlier_lines, line = before.ours
+    side_has_comma = any(_ends_with_comma(side[-1]) for side in sides)
+    if side_has_comma or not _ends_with_comma(line):
+        return [before, items]
+    code, _, line_ending = line.rpartition(b",")
+    without_comma = code + line_ending
+    if all(side[-1] == without_comma for side in sides):
+        ours, theirs = ((line, *side[:-1]) for side in sides)
+        return [_plain(earlier_lines), Chunk.unstable((), ours, theirs), _plain([without_comma])]
     ours, theirs = ((_after_indent(side[0], b", "), *side[1:]) for side in sides)
-    return [rest, _plain([last]), Chunk.unstable((), ours, theirs)]
+    return [_plain([*earlier_lines, without_comma]), Chunk.unstable((), ours, theirs)]
+
+
+def _ends_with_comma(line: bytes) -> bool:
+    return line.rstrip().endswith(b",")
 
 
 def _after_indent(line: bytes, text: bytes) -> bytes:

@@ -3,13 +3,11 @@
 Invariant.   A side only lacks what it removed itself, and the items that the other side added at
              the place of a conflict. Items that were only moved are in all three.
 Cost.        That of matching the lists on the way to a conflict.
-Source.      Our own.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from itertools import groupby
 from typing import Any, NamedTuple
 
 from pyvcs.merge.json.equality import ValueKeys
@@ -38,7 +36,7 @@ class Narrowed(NamedTuple):
     conflicts: Sequence[Sequence[Span]] | None
 
 
-def narrow(merged: Json, marks: ValueConflicts, base: SideValue) -> Narrowed:
+def narrow(merged: Json, conflicts: ValueConflicts, base: SideValue) -> Narrowed:
     """Return the sides of a merged value. `base` is its real base.
 
     >>> from pyvcs.merge.json.value_conflict import ConflictKind
@@ -46,26 +44,32 @@ def narrow(merged: Json, marks: ValueConflicts, base: SideValue) -> Narrowed:
     >>> narrow(["a", "b", "c"], (order,), ["a"]).values
     [['a'], ['a', 'b'], ['a', 'c']]
     """
-    own = [mark for mark in marks if not mark.path]
-    if not all(mark.is_order for mark in own):
-        values = [take(merged, choices) for choices in _choices(marks)]
-        is_review = all(mark.is_review for mark in own)
+    at_top = [conflict for conflict in conflicts if not conflict.path]
+    if not all(conflict.is_order for conflict in at_top):
+        values = [take(merged, choices) for choices in _choices(conflicts)]
+        is_review = all(conflict.is_review for conflict in at_top)
         return Narrowed(values, _differences(values) if is_review else None)
-    if not marks or not isinstance(merged, (dict, list)):
+    if not conflicts or not isinstance(merged, (dict, list)):
         return Narrowed([merged] * 3, ())
-    inner, olds = by_step(marks), _in_base(merged, base)
+    inner = by_step(conflicts)
+    base_members = _in_base(merged, base)
     members = [
         narrow(value, inner.get(str(key), ()), old)
-        for (key, value), old in zip(members_of(merged), olds, strict=True)
+        for (key, value), old in zip(members_of(merged), base_members, strict=True)
     ]
-    orders = [_order(choices, olds) for choices in _choices(own)]
-    reordered = {n for mark in own for n in range(min(mark.items), max(mark.items) + 1)}
+    orders = [_order(choices, base_members) for choices in _choices(at_top)]
+    reordered: set[int] = set()
+    for conflict in at_top:
+        reordered.update(range(min(conflict.items), max(conflict.items) + 1))
     return _joined(merged, members, orders, reordered)
 
 
-def _choices(marks: Sequence[ValueConflict]) -> list[list[tuple[ValueConflict, Any]]]:
+def _choices(conflicts: Sequence[ValueConflict]) -> list[list[tuple[ValueConflict, Any]]]:
     """Return the answers that take base, those that take ours, and those that take theirs."""
-    return [[(mark, (mark.base, *mark.sides)[n]) for mark in marks] for n in range(3)]
+    take_base = [(conflict, conflict.base) for conflict in conflicts]
+    take_ours = [(conflict, conflict.sides[0]) for conflict in conflicts]
+    take_theirs = [(conflict, conflict.sides[1]) for conflict in conflicts]
+    return [take_base, take_ours, take_theirs]
 
 
 def _in_base(merged: dict[str, Json] | list[Json], base: SideValue) -> list[SideValue]:
@@ -73,18 +77,19 @@ def _in_base(merged: dict[str, Json] | list[Json], base: SideValue) -> list[Side
     if isinstance(merged, dict):
         return [base.get(key, ABSENT) if isinstance(base, dict) else ABSENT for key in merged]
     old = base if isinstance(base, list) else []
-    found = name_items([old, merged, old], NO_RULE, ValueKeys())
-    by_name = dict(zip(found.names[0], old, strict=True))
-    return [by_name.get(name, ABSENT) for name in found.names[1]]
+    named = name_items([old, merged, old], NO_RULE, ValueKeys())
+    by_name = dict(zip(named.names[0], old, strict=True))
+    return [by_name.get(name, ABSENT) for name in named.names[1]]
 
 
 def _order(
-    choices: Sequence[tuple[ValueConflict, Any]], olds: Sequence[SideValue]
+    choices: Sequence[tuple[ValueConflict, Any]], base_members: Sequence[SideValue]
 ) -> list[int | None]:
     """Return the indices of the members in one side's order; None for those it doesn't have."""
-    others = {n for mark, side in choices for n in mark.items - set(side)}
-    order: Any = take([*range(len(olds))], choices)
-    return [None if n in others and olds[n] is ABSENT else n for n in order]
+    not_in_side = {index for conflict, side in choices for index in conflict.items - set(side)}
+    added_elsewhere = {index for index in not_in_side if base_members[index] is ABSENT}
+    order: Any = take(list(range(len(base_members))), choices)
+    return [None if index in added_elsewhere else index for index in order]
 
 
 def _joined(
@@ -97,38 +102,59 @@ def _joined(
     keys = [key for key, _ in members_of(merged)]
     sides: list[dict[Any, Json]] = [{}, {}, {}]
     conflicts: list[Sequence[Span]] = []
-    for single, run in groupby(range(len(keys)), lambda n: None if n in reordered else n):
-        starts, positions = [*map(len, sides)], [*run]
-        for number, (side, order) in enumerate(zip(sides, orders, strict=True)):
-            present = (n for at in positions if (n := order[at]) is not None)
-            values = ((keys[n], members[n].values[number]) for n in present)
-            side.update((key, value) for key, value in values if value is not ABSENT)
-        inner = None if single is None else members[single].conflicts
-        if inner is None:
-            conflicts.append([Span((), n, len(x)) for n, x in zip(starts, sides, strict=True)])
-        conflicts += (
-            [span._replace(path=(n, *span.path)) for n, span in zip(starts, spans, strict=True)]
-            for spans in inner or ()
-        )
-    return Narrowed(
-        sides if isinstance(merged, dict) else [[*x.values()] for x in sides], conflicts
-    )
+    for positions in _runs(len(keys), reordered):
+        spans = []
+        for version, side in enumerate(sides):
+            start = len(side)
+            for position in positions:
+                index = orders[version][position]
+                if index is not None and members[index].values[version] is not ABSENT:
+                    side[keys[index]] = members[index].values[version]
+            spans.append(Span((), start, len(side)))
+        inner_conflicts = members[positions[0]].conflicts
+        if positions[0] in reordered or inner_conflicts is None:
+            conflicts.append(spans)
+        else:
+            conflicts += [list(map(_inside, spans, inner)) for inner in inner_conflicts]
+    if isinstance(merged, dict):
+        return Narrowed(sides, conflicts)
+    return Narrowed([list(side.values()) for side in sides], conflicts)
+
+
+def _runs(length: int, reordered: set[int]) -> list[list[int]]:
+    """Group the positions of a container: reordered neighbours together, and the others alone."""
+    runs: list[list[int]] = []
+    for position in range(length):
+        if position in reordered and position - 1 in reordered:
+            runs[-1].append(position)
+        else:
+            runs.append([position])
+    return runs
+
+
+def _inside(member: Span, inner: Span) -> Span:
+    """Return a span inside a member with its path from the member's container."""
+    return inner._replace(path=(member.start, *inner.path))
 
 
 def _differences(values: Sequence[Any]) -> list[list[Span]] | None:
     """Return where ours and theirs of a container differ; None if they aren't of one type."""
-    if {*map(type, values)} not in ({dict}, {list}):
+    types = {type(value) for value in values}
+    if types not in ({dict}, {list}):
         return None
-    return [*differing_spans(values)]
+    return list(differing_spans(values))
 
 
 def differing_spans(containers: Sequence[Any]) -> Iterator[list[Span]]:
     """Yield the spans in base, ours and theirs of the members in which ours and theirs differ."""
     keys = ValueKeys()
-    base, ours, theirs = (
-        [(isinstance(key, str) and key, keys.of(value)) for key, value in members_of(each)]
-        for each in containers
-    )
+
+    def comparable(container: Any) -> list[tuple[str | None, object]]:
+        if isinstance(container, dict):
+            return [(key, keys.of(value)) for key, value in container.items()]
+        return [(None, keys.of(value)) for value in container]
+
+    base, ours, theirs = map(comparable, containers)
     spans = [Span((), 0, 0)] * 3
     for chunk in diff3(base=base, ours=ours, theirs=theirs).chunks:
         runs = zip(spans, (chunk.base, chunk.ours, chunk.theirs), strict=True)

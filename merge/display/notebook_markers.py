@@ -38,18 +38,25 @@ def _has_source(cell: Json) -> bool:
 
 def notebook_with_markers(versions: Sequence[dict[str, Any]], show: ShowConflict) -> Json:
     """Return one notebook for base, ours and theirs, which are merged except for the conflicts."""
-    if not isinstance(versions[0], dict) or not isinstance(versions[0].get("cells"), list):
-        versions = [{"cells": []}, *versions[1:]]  # both sides added the notebook
-    lists = [[*filter(_has_source, version["cells"])] for version in versions]
-    cells = [*_metadata_conflict(versions, show)]
-    done = 0
-    for spans in differing_spans(lists):
-        runs = [each[span.start : span.stop] for each, span in zip(lists, spans, strict=True)]
-        cells += [*lists[1][done : spans[1].start], *_cells_in_conflict(runs, show)]
-        done = spans[1].stop
-    cells += lists[1][done:]
-    has_ids = any("id" in cell for cell in cells)
-    return {**versions[1], "cells": [*_with_unique_ids(cells)] if has_ids else [*cells]}
+    base, ours, theirs = versions
+    if not isinstance(base, dict) or not isinstance(base.get("cells"), list):
+        versions = [{"cells": []}, ours, theirs]  # both sides added the notebook
+    cell_lists = [list(filter(_has_source, version["cells"])) for version in versions]
+    _, our_cells, _ = cell_lists
+    merged = list(_metadata_conflict(versions, show))
+    position = 0
+    for spans in differing_spans(cell_lists):
+        _, our_span, _ = spans
+        runs = [
+            cells[span.start : span.stop] for cells, span in zip(cell_lists, spans, strict=True)
+        ]
+        merged += our_cells[position : our_span.start]
+        merged += _cells_in_conflict(runs, show)
+        position = our_span.stop
+    merged += our_cells[position:]
+    if any("id" in cell for cell in merged):
+        merged = list(_with_unique_ids(merged))
+    return {**ours, "cells": list(merged)}
 
 
 def _metadata_conflict(versions: Sequence[dict[str, Any]], show: ShowConflict) -> Iterator[Cell]:
@@ -61,18 +68,33 @@ def _metadata_conflict(versions: Sequence[dict[str, Any]], show: ShowConflict) -
 
 
 def _cells_in_conflict(runs: Sequence[Sequence[Cell]], show: ShowConflict) -> list[Cell]:
-    """Return one run of cells for those of base, ours and theirs."""
-    ends: tuple[list[Cell], list[Cell]] = [], []
-    for end, index, rest in ((ends[0], 0, slice(1, None)), (ends[1], -1, slice(-1))):
-        while all(runs) and (cell := _one_cell([run[index] for run in runs], show)):
-            end.append(cell)
-            runs = [run[rest] for run in runs]
-    between = [
-        cell
-        for line in (split_lines(show(_SIDES)) if runs[1] or runs[2] else ())
-        for cell in (runs[_SIDES.index(line)] if line in _SIDES else [_raw_cell(line)])
-    ]
-    return [*ends[0], *between, *reversed(ends[1])]
+    """Return one run of cells for those of base, ours and theirs.
+
+    At both ends, cells that differ only in their source become one cell with markers in it.
+    """
+    leading: list[Cell] = []
+    while all(runs) and (cell := _one_cell([run[0] for run in runs], show)):
+        leading.append(cell)
+        runs = [run[1:] for run in runs]
+    trailing: list[Cell] = []
+    while all(runs) and (cell := _one_cell([run[-1] for run in runs], show)):
+        trailing.append(cell)
+        runs = [run[:-1] for run in runs]
+    return [*leading, *_between_marker_cells(runs, show), *reversed(trailing)]
+
+
+def _between_marker_cells(runs: Sequence[Sequence[Cell]], show: ShowConflict) -> Iterator[Cell]:
+    """Yield the cells of base, ours and theirs, with a raw cell for each marker around them."""
+    _, ours, theirs = runs
+    if not ours and not theirs:
+        return
+    # A conflict between three stand-in lines shows which markers the style has, and where.
+    runs_by_line = dict(zip(_SIDES, runs, strict=True))
+    for line in split_lines(show(_SIDES)):
+        if line in runs_by_line:
+            yield from runs_by_line[line]
+        else:
+            yield _raw_cell(line)
 
 
 def _one_cell(versions: Sequence[Cell], show: ShowConflict) -> Cell | None:
@@ -105,8 +127,9 @@ def _raw_cell(text: bytes) -> Cell:
 def _with_unique_ids(cells: Sequence[Cell]) -> Iterator[Cell]:
     """Yield cells with a new id for each marker, and for the second version of a cell."""
     unused = {str(cell["id"]) for cell in cells if "id" in cell}
-    taken = {*unused}
-    new = (name for n in count(1) if (name := f"conflict-{n}") not in taken)
+    taken = frozenset(unused)
+    new_ids = (name for number in count(1) if (name := f"conflict-{number}") not in taken)
     for cell in cells:
-        yield cell if "id" in cell and str(cell["id"]) in unused else {**cell, "id": next(new)}
+        keeps_id = "id" in cell and str(cell["id"]) in unused
+        yield cell if keeps_id else {**cell, "id": next(new_ids)}
         unused.discard(str(cell.get("id")))

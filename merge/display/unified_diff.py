@@ -16,21 +16,21 @@ def unified_lines(
     old: Sequence[bytes], new: Sequence[bytes], *, ignore_space: bool = False
 ) -> Iterator[str | bytes]:
     """Yield the hunks of a unified diff, with CONTEXT lines around each change."""
-    found = _diff_ignoring_space(old, new) if ignore_space else diff(old, new)
-    for group in _groups(apply_indent_heuristic(old, new, found)):
-        start = max(0, group[0].base_start - CONTEXT)
-        other = max(0, group[0].other_start - CONTEXT)
+    hunks = _diff_ignoring_space(old, new) if ignore_space else diff(old, new)
+    for group in _groups(apply_indent_heuristic(old, new, hunks)):
+        old_start = max(0, group[0].base_start - CONTEXT)
+        new_start = max(0, group[0].other_start - CONTEXT)
         last = group[-1]
-        end = min(len(old), last.base_start + len(last.removed) + CONTEXT)
-        other_end = min(len(new), last.other_start + len(last.added) + CONTEXT)
-        yield f"@@ -{_range(start, end)} +{_range(other, other_end)} @@\n"
-        at = start
+        old_end = min(len(old), last.base_start + len(last.removed) + CONTEXT)
+        new_end = min(len(new), last.other_start + len(last.added) + CONTEXT)
+        yield f"@@ -{_range(old_start, old_end)} +{_range(new_start, new_end)} @@\n"
+        position = old_start
         for hunk in group:
-            yield from (_line(b" ", line) for line in old[at : hunk.base_start])
+            yield from (_line(b" ", line) for line in old[position : hunk.base_start])
             yield from (_line(b"-", line) for line in hunk.removed)
             yield from (_line(b"+", line) for line in hunk.added)
-            at = hunk.base_start + len(hunk.removed)
-        yield from (_line(b" ", line) for line in old[at:end])
+            position = hunk.base_start + len(hunk.removed)
+        yield from (_line(b" ", line) for line in old[position:old_end])
 
 
 def _diff_ignoring_space(old: Sequence[bytes], new: Sequence[bytes]) -> list[Hunk[bytes]]:
