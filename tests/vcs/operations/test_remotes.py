@@ -7,10 +7,12 @@ import re
 from pathlib import Path
 
 import pytest
-from people import new_repository
+from people import commit, new_repository
 
 from pyvcs.errors import NotARepository
 from pyvcs.operations.remotes import add_remote, address_of, open_remote, remove_remote, ssh_url
+from pyvcs.operations.status import status
+from pyvcs.replica import Replica
 
 
 @pytest.mark.parametrize(
@@ -39,6 +41,14 @@ def test_a_remote_on_a_drive_that_is_not_connected_is_named(tmp_path: Path) -> N
     with pytest.raises(NotARepository, match=f"'stick' is at {re.escape(stick)}") as error:
         open_remote(here, "stick")
     assert "connect it" in error.value.hint
+
+
+def test_status_shows_changes_even_if_the_settings_are_invalid(tmp_path: Path) -> None:
+    commit(new_repository(tmp_path), {"a": "1"})
+    (tmp_path / "b").write_text("new")
+    (tmp_path / ".pyvcs" / "config").write_text("[remote.origin")
+    changes = status(Replica.open(str(tmp_path))).changes
+    assert [change.path for change in changes] == [b"b"]
 
 
 def test_a_new_remote_does_not_inherit_the_token_of_a_removed_one(tmp_path: Path) -> None:
