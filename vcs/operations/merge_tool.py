@@ -74,7 +74,9 @@ def _ask_value(replica: Replica, conflict: Conflict, tool: Tool) -> bool:
     values = {}
     for name, take in _SIDES.items():
         value = chosen_content(conflict, take, ours or 0)
-        if value or conflict.kind is ConflictKind.ORDER:  # add the later edits, or the whole list
+        # The conflict file lacks later edits inside the value, and the content of a reordered list.
+        # So the value is read from the version of the document that has this side.
+        if value or conflict.kind is ConflictKind.ORDER:
             document = document_value(conflict.path, versions[name], conflict.place.format)
             value = encode_value(locate(document, decode_value(conflict.place.address)).value)
         values[name] = value + b"\n" if value else b""
@@ -116,7 +118,8 @@ def _versions(replica: Replica, group: Sequence[Conflict]) -> dict[str, bytes] |
         content = files.read(path) or b""
     if group[0].form is Form.COPY:
         sides = [content, files.read(group[0].file) or b""]
-        our_content = sides.pop(ours[group[0]] or 0)
+        our_index = ours[group[0]] or 0  # If no side is ours, the first one takes that role.
+        our_content = sides.pop(our_index)
         [their_content] = sides
         return {"BASE": b"", "OURS": our_content, "THEIRS": their_content, "MERGED": content}
     files.write(path, content)

@@ -82,6 +82,7 @@ class Resolutions:
         theirs = self._content(after)
         if file is None or base is None or ours is None or theirs is None:
             return file
+        # The resolutions are the change from `base` to `theirs`. Keep the later ones out of it.
         for conflict in later:
             base = self._without_resolution(conflict, base)
             if conflict.pointer:
@@ -111,6 +112,7 @@ def _merge_or_keep(path: bytes, *, base: bytes, ours: bytes, theirs: bytes) -> b
     merged = merge_file(path, base=base, ours=ours, theirs=theirs)
     if merged.is_clean:
         return merged.content
+    # Only plain text can be put together line by line. A document might become invalid.
     if merged.format == "binary" or document_value(path, ours) is not ABSENT:
         return ours
     return merge_text(
