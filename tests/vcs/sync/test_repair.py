@@ -22,6 +22,7 @@ from pyvcs.queries.branches import tip
 from pyvcs.queries.commit_files import list_files, read_file
 from pyvcs.queries.log import log
 from pyvcs.queries.revision import resolve_commit
+from pyvcs.refs.operation_log import OperationKind
 from pyvcs.refs.ref_codec import encode_refs
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
@@ -215,6 +216,7 @@ def test_a_branch_goes_back_to_what_is_left_and_the_files_stay(work: Path, sourc
     assert person.run("commit", "-m", "not yet", check=False).code != 0
     told = repair(reopened(work), source=os.fspath(work.parent / source) if source else None)
     assert told[-1] == f"main is back at {synced.short()}: newer commits are lost here"
+    assert next(reopened(work).ref_store.operations()).kind is OperationKind.ADOPT
     assert check(reopened(work)).is_clean
     person.run("commit", "-m", "again")
     assert list_files(reopened(work)) == ["a", "new", "newer"]
