@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import gc
 import os
+import weakref
 from collections.abc import Callable
 from pathlib import Path
 
@@ -273,3 +275,18 @@ def test_an_uncommitted_edit_merges_by_the_rules_of_the_repository(tmp_path: Pat
     write(tmp_path / "here", {"a.json": '{"n": 11}'})
     sync(here, os.fspath(tmp_path / "there"))
     assert files_in(tmp_path / "here")["a.json"] == b'{"n": 12, "x": 1}'
+
+
+def test_a_checkout_does_not_keep_the_store_of_a_closed_repository(tmp_path: Path) -> None:
+    replica = new_repository(tmp_path / "here")
+    first = commit(replica, {"a": "one"})
+    commit(replica, {"a": "two"})
+    gc.collect()
+    gc.disable()  # A reference cycle would keep the store and its packs until the next collection.
+    try:
+        store = weakref.ref(replica.store)
+        replica.planner.plan_checkout(replica.refs.position.commit, first)
+        replica.close()
+        assert store() is None
+    finally:
+        gc.enable()
