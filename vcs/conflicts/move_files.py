@@ -74,6 +74,7 @@ def _blocking(files: PlannedFiles, target: bytes) -> Iterator[bytes]:
         for path in sorted({wanted, *files.children(folder_of(wanted))}):
             if folded(path) != folded(wanted):
                 continue
-            may_be_folder = path == wanted and wanted != target
-            if files.file(path) or (not may_be_folder and files.below(path)):
+            # A folder above the target can stay if it is spelled right. A file never can.
+            folder_can_stay = path == wanted and wanted != target
+            if files.file(path) or (not folder_can_stay and files.below(path)):
                 yield path

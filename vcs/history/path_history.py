@@ -63,6 +63,8 @@ class PathHistory:
         elif unchanged_parents == len(parents):
             is_changed = False
         else:
+            # The merge took the files of one parent. That is a change only if it claims to be
+            # automatic, and merging its parents gives something else.
             is_changed = self._entries(self._remerger.expected_tree(oid), names) != here
         return is_changed, all_names
 

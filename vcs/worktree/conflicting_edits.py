@@ -56,6 +56,8 @@ def merge_conflicting_edits(
                 return None
             on_disk[change.path] = change.found.mode, put_file(draft, draft, content)
             without_markers[change.path] = change.found.mode, put_file(draft, draft, unmarked)
+
+    # Our side is the unedited working tree, with only these edits applied.
     base = side_of(draft, cache.commit) if cache.commit else TreeSide(Tree(), "nothing")
     base_tree = apply_changes(draft, draft, draft.put(base.tree), held_versions(draft, cache.held))
     base = replace(base, tree=draft.tree(base_tree))
@@ -64,6 +66,8 @@ def merge_conflicting_edits(
     merged = merge_trees(draft, base=base, ours=ours, theirs=side_of(draft, to))
     if draft.missed:
         return None
+
+    # The merge may also write to paths that had no edit, such as new conflict files.
     for difference in differences(draft, draft.commit(to).tree, merged.tree):
         if difference.path in held_paths:
             return None

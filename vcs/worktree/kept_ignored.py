@@ -61,8 +61,11 @@ class KeptIgnored:
         recorded = [part for part in parts(path) if part in self._paths]
         if not recorded:
             return False
-        named_inside = [name for name in self._named if is_below(name, recorded[-1])]
-        return not any(is_below(path, name) or is_below(name, path) for name in named_inside)
+        nearest_recorded = recorded[-1]
+        named_inside = [name for name in self._named if is_below(name, nearest_recorded)]
+        is_named = any(is_below(path, name) for name in named_inside)
+        leads_to_named = any(is_below(name, path) for name in named_inside)
+        return not (is_named or leads_to_named)
 
 
 class IgnoreChange:

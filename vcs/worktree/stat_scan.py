@@ -63,7 +63,8 @@ def pack(rows: Mapping[bytes, Row]) -> bytes:
 def unpack(packed: bytes) -> dict[bytes, Row]:
     """Unpack what `pack` returned."""
     names, numbers, files = marshal.loads(packed)
-    stats = zip(*[iter(numbers)] * _NUMBERS, strict=True)  # in groups of four
+    stream = iter(numbers)
+    stats = zip(stream, stream, stream, stream, strict=True)  # Each stat takes the next four.
     begins = range(0, len(files), _FILE_BYTES)
     return {
         name: (files[at : at + 1], files[at + 1 : at + _FILE_BYTES], *stat)
@@ -122,8 +123,7 @@ def scan(
     """Yield every regular file and symlink at or below the directory `start`.
 
     `enter(path)` returns whether to visit a directory. Skips `.pyvcs`, the folders of git and other
-    systems, special files such as sockets, and directories that are repositories themselves. A git
-    repository is visited if the commit has files in it.
+    systems, special files such as sockets, and directories that are repositories themselves.
     """
     changes = compare(worktree, enter, {}, start)
     return (entry for _, _, entry in changes if entry is not None)
@@ -138,7 +138,7 @@ def compare(
     """Yield new, changed and deleted files, by comparing their stats with the cache.
 
     `cached` has the packed rows of each directory. If `enter` skips a directory, only its files
-    with a row are compared.
+    with a row are compared. A nested git repository is visited only if its top folder has rows.
     """
     unvisited = dict(cached)
 
@@ -202,7 +202,12 @@ def _as_committed(
     files: Iterable[bytes],
     folders: Mapping[bytes, bytes],
 ) -> dict[bytes, bool]:
-    """Return names that the disk has decomposed as the commit has them, and new ones composed."""
+    """Undo the disk's Unicode decomposition in the result of `changed_names`.
+
+    One file may be there twice: as missing under its committed name, and as listed under the
+    decomposed one. It gets the name that it has among the committed `files` of this directory, or
+    among all committed `folders`. A new name is composed.
+    """
     committed = {worktree.spelling(name): name for name in files}
     respelled: dict[bytes, bool] = {}
     for name, is_listed in names.items():
