@@ -117,11 +117,17 @@ class Inventory:
         whole = [segment for segment in self.live() if self.is_whole(segment.name)]
         for _, same_level in groupby(whole, lambda segment: segment.header.level):
             lower_heads = segment_heads(usable)
-            for segment in same_level:
-                needs = segment.header.needs
-                if has_all(self._replica, needs) and not lacking(self._replica, needs, lower_heads):
-                    usable.append(segment)
+            usable += [
+                segment for segment in same_level if self._builds_only_on(segment, lower_heads)
+            ]
         return usable
+
+    def _builds_only_on(self, segment: Segment, heads: set[Oid]) -> bool:
+        """Return whether these heads, which we have, reach everything that a segment needs."""
+        needs = segment.header.needs
+        if heads.issuperset(needs):
+            return True  # This is the usual case, and needs no walk through the history.
+        return has_all(self._replica, needs) and not lacking(self._replica, needs, heads)
 
     def skipped(self) -> list[str]:
         """Return the names of the segments whose commits or refs we could not take, sorted."""
@@ -147,7 +153,7 @@ class Inventory:
 def is_received(replica: Replica, segment: Segment) -> bool:
     """Return whether a replica has the heads of a segment and of its refs."""
     header = segment.header
-    if not has_all(replica, [*header.heads, *heads_of(header.refs)]):
+    if not has_all(replica, heads_of(header.refs).union(header.heads)):
         return False
     # A hostile header may name one of our trees or blobs as the head of a branch.
     return all(replica.store.kind(oid) is Kind.COMMIT for oid in branch_heads(header.refs))
