@@ -20,13 +20,8 @@ from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.refs.ref import Position, Refs
 from pyvcs.replica import Replica
-from pyvcs.sync.segments.contents import (
-    lacking,
-)
-from pyvcs.sync.segments.segment import (
-    Segment,
-    by_level,
-)
+from pyvcs.sync.segments.contents import lacking
+from pyvcs.sync.segments.segment import Segment, by_level
 from pyvcs.sync.storages.storage import FileInfo
 from pyvcs.sync.transfer.merge_refs import (
     branch_heads,

@@ -51,10 +51,10 @@ def check_never_encrypted(replica: Replica, address: str) -> None:
     """Raise RemoteMismatch if an address was encrypted, or if its remote has a key."""
     known = known_encryption(replica, address)
     if known is not None:
-        raise known.replaced(address)
+        raise known.mismatch_error(address)
     for setting in _key_settings(replica, address):
         if replica.config.get(setting) is not None:
-            raise KnownEncryption(None, f"pyvcs config --unset {setting}").replaced(address)
+            raise KnownEncryption(None, f"pyvcs config --unset {setting}").mismatch_error(address)
 
 
 def remember_encryption(replica: Replica, address: str, files: StorageFiles) -> None:

@@ -5,9 +5,7 @@
 
 from __future__ import annotations
 
-from pyvcs.errors import (
-    Corrupt,
-)
+from pyvcs.errors import Corrupt
 from pyvcs.refs.ref import Ref
 from pyvcs.replica import Replica
 from pyvcs.sync.segments.contents import (
@@ -29,9 +27,7 @@ from pyvcs.sync.segments.segment import (
     Segment,
     by_level,
 )
-from pyvcs.sync.transfer.merge_refs import (
-    would_update_refs,
-)
+from pyvcs.sync.transfer.merge_refs import would_update_refs
 from pyvcs.worktree.disk import is_out_of_space
 
 
@@ -177,6 +173,8 @@ class SegmentReader:
             for old, new in self._cache.replaced.items()
             if old in inventory.files and inventory.is_whole(new)
         }
+        # A replacement may have been replaced in turn. The last of such a chain has all its
+        # commits, so only that one needs to be checked.
         newest_names = set(replacements.values()) - replacements.keys()
         newest = [segment for segment in inventory.segments() if segment.name in newest_names]
         if not all(is_received(self._replica, segment) for segment in newest):

@@ -274,11 +274,7 @@ class StorageRemote:
     def _delete_replaced(self, *, delay: float) -> None:
         """Delete the segments whose replacement is `delay` seconds old, and their packs."""
         inventory = self.inventory
-        cutoff = self._now() - delay
-        old_enough = {file.name for file in inventory.files.values() if file.info.modified < cutoff}
-        names = {
-            old for old, new in inventory.replacements().items() if not delay or new in old_enough
-        }
+        names = self._replaced_for(delay)
         if not names:
             return
         remaining = [segment for segment in inventory.segments() if segment.name not in names]
@@ -286,6 +282,16 @@ class StorageRemote:
         self.files.storage.delete([*sorted(names), *sorted(packs)])
         for name in names:
             del inventory.files[name]
+
+    def _replaced_for(self, seconds: float) -> set[str]:
+        """Return the names of the segments that were replaced at least so many seconds ago."""
+        replacements = self.inventory.replacements()
+        if seconds == 0:
+            return set(replacements)  # Don't compare times: the storage's clock may be ahead.
+        cutoff = self._now() - seconds
+        files = self.inventory.files.values()
+        old_enough = {file.name for file in files if file.info.modified < cutoff}
+        return {name for name, replacement in replacements.items() if replacement in old_enough}
 
     def _delete_abandoned(self) -> None:
         """Delete old files: segments without a valid header, and packs that no segment names."""

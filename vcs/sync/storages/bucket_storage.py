@@ -159,14 +159,15 @@ def _connect_through(address: str, endpoint: str, retries: int, seconds: int) ->
     if endpoint:
         option = "base_url" if address.startswith("gs:") else "endpoint"
         config[option] = endpoint
-    endpoint = endpoint or os.environ.get("AWS_ENDPOINT_URL", "")
-    if not _ENDPOINT.fullmatch(endpoint):
+    # obstore reads this variable itself. We only need it to check it, and to allow plain HTTP.
+    service_url = endpoint or os.environ.get("AWS_ENDPOINT_URL", "")
+    if not _ENDPOINT.fullmatch(service_url):
         raise Usage(
             f"the endpoint of {address} is not the address of a service",
             hint="use https://HOST; set credentials in the environment, not in the address",
         )
     client: ClientConfig = {
-        "allow_http": endpoint.startswith("http://"),
+        "allow_http": service_url.startswith("http://"),
         "read_timeout": timedelta(seconds=30),
         "timeout": timedelta(seconds=seconds),
     }

@@ -16,9 +16,7 @@ from pyvcs.objects.packs.pack import PackWriter, Record
 from pyvcs.objects.packs.pack_index import NO_CLOSURE, STUB_BYTES, Closure, PackOrder
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import PARTIAL_PREFIX, PartialPacks, pack_key
-from pyvcs.sync.protocol.blocks import (
-    Bases,
-)
+from pyvcs.sync.protocol.blocks import Bases
 from pyvcs.sync.transfer.stubs import without_content
 
 
@@ -114,7 +112,8 @@ class IncomingPack:
             self._copy_without_erased_content()
         self._write_stubs()
         if not self._pack.is_empty:
-            has_doubled = 2 * self._inflation > self._pack.size
+            size_as_sent = self._pack.size - self._inflation
+            has_doubled = self._pack.size > 2 * size_as_sent
             order = PackOrder.INFLATED if has_doubled else PackOrder.AS_WRITTEN
             name = self._pack.finish(order=order, closure=closure)
             self._pack.out.publish(pack_key(name))

@@ -18,7 +18,7 @@ from pyvcs.objects.packs.pack_index import PackEntry
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.untrusted_objects import check_oid, decode_untrusted
 from pyvcs.refs.ref import Refs
-from pyvcs.sync.transfer.merge_refs import wants_of, without
+from pyvcs.sync.transfer.merge_refs import mark_lost, wants_of
 
 T = TypeVar("T")
 
@@ -75,7 +75,7 @@ def leaving_out_lost(store: ObjectStore, refs: Refs, send: Callable[[Refs], T]) 
 
 def without_lost(store: ObjectStore, refs: Refs) -> Refs:
     """Return the refs as `offered_refs` does, but also without those that need a lost object."""
-    return without(refs, incomplete(store, wants_of(refs)))
+    return mark_lost(refs, incomplete(store, wants_of(refs)))
 
 
 def incomplete(store: ObjectStore, wants: Collection[Oid]) -> set[Oid]:

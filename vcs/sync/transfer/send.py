@@ -216,11 +216,13 @@ class BlockWriter:
 
         A base must have been added before, or be an object of a common commit.
         """
-        block = self._files if kind is Kind.BLOB and not is_chunk_list else self._structure
+        is_file_content = kind is Kind.BLOB and not is_chunk_list
+        block = self._files if is_file_content else self._structure
         if block.content and len(block.content) + len(record) > BLOCK_BYTES:
+            # Files must arrive before the trees that refer to them, even if their block has room.
             self._close(self._files)
-            if block is self._structure:
-                self._close(block)
+            if not is_file_content:
+                self._close(self._structure)
         block.oids[oid] = None
         if base is not None:
             block.bases[base] = None

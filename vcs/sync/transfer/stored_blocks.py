@@ -71,6 +71,7 @@ class _NumberedClosure:
         done = 0
         while done < len(self._positions):
             offset = _block_of(self._positions[done])
+            # Skip to the first object of a later block.
             done = bisect_left(self._positions, _position(offset + 1, 0))
             yield self._on_the_wire(offset), self._first + done
 
