@@ -84,6 +84,7 @@ def is_own_folder(name: bytes) -> bool:
     (`.pyvcs::$INDEX_ALLOCATION`) and backslashes (`a\\.pyvcs`) on Windows; and characters that some
     file systems ignore.
     """
+    # Most names are ruled out by their first letter: only `PYVCS~1` and `GIT~1` need no dot.
     if name[:1] not in b".pPgG" and name.isascii() and b"\\" not in name:
         return False
     text = name.decode("utf-8", "surrogateescape")

@@ -193,6 +193,7 @@ class DirectoryBackend:
         path = self._path(key)
         folder = os.path.dirname(path)
         self._make_folder(folder)
+        # Windows can't replace an open file. Keys are named by their content, so that one may stay.
         with unless_in_use() if os.path.exists(path) else nullcontext():
             retry_if_in_use(os.replace, file, path)
         self.flush_folder(folder)

@@ -98,7 +98,7 @@ class CommitGraph:
 
     def has_commit_at(self, position: int) -> bool:
         """Return whether a position has a commit, not further parents of the next one."""
-        return record.is_commit_from(self._data, LINE + position * LINE)
+        return record.is_commit_at_offset(self._data, LINE + position * LINE)
 
     def parent_positions(self, position: int) -> tuple[int, ...]:
         """Return the positions of the parents of the commit at a position, in its own order."""
@@ -245,7 +245,7 @@ class CommitGraph:
         end = len(self._data)
         offset = self._data.rfind(oid, begin, end)
         # The same bytes may occur in other fields, so check that they start the line of a commit.
-        while offset >= 0 and not record.is_commit_from(self._data, offset):
+        while offset >= 0 and not record.is_commit_at_offset(self._data, offset):
             offset = self._data.rfind(oid, begin, offset + len(oid) - 1)
         self._searched += end - max(offset, begin)
         return offset // LINE - 1 if offset >= 0 else None

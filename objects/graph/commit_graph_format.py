@@ -162,7 +162,7 @@ def roots_in(data: Data) -> Iterator[int]:
     """Yield the positions of all commits without parents."""
     generations = _GENERATION.iter_unpack(memoryview(data)[LINE:])
     for position, (generation,) in enumerate(generations):
-        if generation == 1 and is_commit_from(data, LINE + position * LINE):
+        if generation == 1 and is_commit_at_offset(data, LINE + position * LINE):
             yield position
 
 
@@ -171,7 +171,7 @@ def is_automatic_at(data: Data, position: int) -> bool:
     return bool(_u32_from(data, _COUNT_AT + position * LINE)[0] & _AUTOMATIC)
 
 
-def is_commit_from(data: Data, start: int) -> bool:
+def is_commit_at_offset(data: Data, start: int) -> bool:
     """Return whether the line at this byte has a commit, not further parents."""
     return start % LINE == 0 and data[start + _KIND] < 0x80
 

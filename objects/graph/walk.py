@@ -99,12 +99,13 @@ def topological_order(parents_of: ParentsOf, tips: Sequence[int]) -> Iterator[in
     Source.      The incremental topological walk in git's revision.c, which uses generation
                  numbers.
     """
-    children: dict[int, int] = {}
-    heap = [-tip for tip in set(tips)]
+    children: dict[int, int] = {}  # For each node, how many of its children are still to come.
+    heap = [-tip for tip in set(tips)]  # Positions are negated, so that the largest comes first.
     heapify(heap)
     queued = set(heap)
 
-    def count_down_to(position: int) -> None:
+    def count_children_above(position: int) -> None:
+        """Count each node above a position as a child of its parents, unless it was counted."""
         while heap and -heap[0] > position:
             for parent in parents_of(-heappop(heap)):
                 children[parent] = children.get(parent, 0) + 1
@@ -113,13 +114,13 @@ def topological_order(parents_of: ParentsOf, tips: Sequence[int]) -> Iterator[in
                     heappush(heap, -parent)
 
     for tip in tips:
-        count_down_to(tip)
+        count_children_above(tip)
     ready = [tip for tip in dict.fromkeys(tips) if tip not in children][::-1]
     while ready:
         node = ready.pop()
         yield node
         for parent in parents_of(node):
-            count_down_to(parent)
+            count_children_above(parent)
             children[parent] -= 1
             if not children[parent]:
                 del children[parent]

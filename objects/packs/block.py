@@ -236,7 +236,9 @@ def decompressed(frame: bytes, length: int, before: bytes = b"", *, name: str = 
     decompressor = zstd.ZstdDecompressor(zstd_dict=_prefix(before))
     try:
         data = decompressor.decompress(frame, length + 1)
-        if len(data) == length and not decompressor.eof and not decompressor.needs_input:
+        has_unread_input = not decompressor.eof and not decompressor.needs_input
+        if len(data) == length and has_unread_input:
+            # Either only the end of the frame is left, or it has too much content.
             data += decompressor.decompress(b"", 1)
     except zstd.ZstdError as error:
         raise Corrupt(f"{name} cannot be decompressed: {error}") from None

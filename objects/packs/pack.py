@@ -158,10 +158,12 @@ class PackWriter:
     def _steps_to(self, offset: int) -> int:
         """Return how many blocks a reader opens before the one at `offset`."""
         steps = 0
-        while (base := split_base(self._stored_at(offset), _UNFINISHED_NAME)[1]) is not None:
+        while True:
+            _, base = split_base(self._stored_at(offset), _UNFINISHED_NAME)
+            if base is None:
+                return steps
             offset -= base.distance
             steps += 1
-        return steps
 
     def _write(self, block: bytes, objects: Mapping[Oid, Record]) -> None:
         self._is_open = False  # an interrupt from here on would leave an incomplete block or index

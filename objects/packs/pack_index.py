@@ -174,10 +174,11 @@ class PackIndex:
         index = memoryview(self._view)[self._start : -_DIGEST_BYTES]
         if blake3(index).digest() != self.digest:
             raise Corrupt(f"the index of the pack {name} is damaged")
-        oids = [oid for row, _ in self.table() for oid in row]
-        begins = [bisect_left(oids, bytes([first])) for first in range(1, 256)]
+        oids = [oid for batch, _ in self.table() for oid in batch]
+        # The fanout says where the oids with each first byte begin.
+        expected_fanout = [bisect_left(oids, bytes([first])) for first in range(1, 256)]
         is_unsorted = any(map(ge, oids, islice(oids, 1, None)))
-        if is_unsorted or begins != list(self._fanout[1:-1]):
+        if is_unsorted or expected_fanout != list(self._fanout[1:-1]):
             raise Corrupt(f"the index of the pack {name} is not sorted")
 
     @cached_property
@@ -217,7 +218,7 @@ class PackIndex:
             at = candidates.find(oid, at + 1)
         return None if at < 0 else self._entry(low + at // OID_BYTES)
 
-    def with_prefix(self, low: Oid, high: Oid) -> Iterator[Oid]:
+    def oids_between(self, low: Oid, high: Oid) -> Iterator[Oid]:
         """Yield all oids from `low` to `high` (inclusive) in order."""
         first: bytes = low
         position = bisect_left(range(self._count), first, *self._near(low), key=self._oid_bytes)

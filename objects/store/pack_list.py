@@ -237,7 +237,7 @@ class PackList:
         return matches.pop() if len(matches) == 1 else None
 
     def _between(self, low: Oid, high: Oid) -> set[Oid]:
-        return {oid for pack in self.packs.values() for oid in pack.index.with_prefix(low, high)}
+        return {oid for pack in self.packs.values() for oid in pack.index.oids_between(low, high)}
 
     def one_by_prefix(self, prefix: str) -> Oid | None:
         """Return the oid that starts with these digits, or None. Raises Ambiguous for several."""

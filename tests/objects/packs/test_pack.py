@@ -140,7 +140,7 @@ def test_an_oid_is_found_where_it_stands_and_not_across_two_others() -> None:
     for oid in (*across, *(rng.randbytes(32) for _ in range(500)), *(o[::-1] for o in far)):
         assert index.find(Oid(oid)) == places.get(Oid(oid))
     for low in (*here[::50], *across, bytes(32), b"\xff" * 32):
-        assert next(index.with_prefix(Oid(low), Oid(b"\xff" * 32)), None) == next(
+        assert next(index.oids_between(Oid(low), Oid(b"\xff" * 32)), None) == next(
             (oid for oid in here if oid >= low), None
         )
 
