@@ -128,7 +128,7 @@ class CommitExport:
         return self.pack.add("commit", to_git(commit, tree, parents, self._merged_parents(commit)))
 
     def sha(self, oid: Oid) -> Sha:
-        """Return the git hash of an exported commit."""
+        """Return the git hash of a commit. If it is unknown, export the commit's history again."""
         if oid not in self.shas:
             known = sha_of(self.replica.store.commit(oid)) or self.ids.exported_as(oid)
             if known is not None:

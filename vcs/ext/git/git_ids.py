@@ -175,6 +175,7 @@ def _rows_of(store: ObjectStore, pack: PackReader) -> Iterator[bytes]:
     commits: list[tuple[int, bytes]] = []
     for oids, places in pack.index.table():
         rows = zip(oids, places, strict=True)
+        # Field 0 of an index entry is the block of the object, and field 3 is its kind.
         commits += [(place[0], oid) for oid, place in rows if place[3] == commit_code]
     for _, oid in sorted(commits):
         canonical = store.canonical(Oid(oid))

@@ -63,11 +63,11 @@ class TreeOverride:
     name: bytes = b""
     raw: bytes = b""
 
-    def below(self, folder: bytes) -> TreeOverride:
-        """Return the override with its path relative to the parent folder."""
+    def prefixed_with(self, folder: bytes) -> TreeOverride:
+        """Return the override with the name of its folder in front of its path."""
         return replace(self, path=folder + b"/" + self.path if self.path else folder)
 
-    def inside(self, folder: bytes) -> TreeOverride | None:
+    def relative_to(self, folder: bytes) -> TreeOverride | None:
         """Return the override with its path relative to a folder, or None if it is elsewhere."""
         if self.path == folder and self.raw:
             return replace(self, path=b"")
@@ -78,7 +78,7 @@ class TreeOverride:
 
 def overrides_inside(overrides: Iterable[TreeOverride], folder: bytes) -> tuple[TreeOverride, ...]:
     """Return the overrides in a folder, with their paths relative to it."""
-    relative = (override.inside(folder) for override in overrides)
+    relative = (override.relative_to(folder) for override in overrides)
     return tuple(override for override in relative if override is not None)
 
 
@@ -169,6 +169,7 @@ class TreeImport:
 
     def _is_regular(self, body: bytes, pieces: Sequence[_Piece]) -> bool:
         """Return whether a git tree is in order, and ours can have all its names."""
+        # The answer depends only on modes and names, which most versions of a folder share.
         key = blake3(b"".join([piece.listing for piece in pieces])).digest()
         is_regular = self._regular.get(key)
         if is_regular is None:
@@ -193,7 +194,7 @@ class TreeImport:
             if our_mode is Mode.TREE:
                 folder = self.tree(sha, depth + 1, before.get(name))
                 entries.append((our_name, our_mode, folder.oid))
-                overrides += [override.below(our_name) for override in folder.overrides]
+                overrides += [override.prefixed_with(our_name) for override in folder.overrides]
             elif our_mode is None:  # a submodule
                 entries.append(
                     (our_name, Mode.FILE, self._writer.put(LINK_TEXT % sha.hex().encode()))

@@ -88,7 +88,8 @@ def merge_for_git(
         errors += config_errors
     merged = with_suggestions(name, merged, base=base, ours=ours, theirs=theirs)
     remaining, accepted = accept_suggestions(name, merged, accept, like=(ours, theirs))
-    if all(conflict.kind is ConflictKind.CHECK for conflict in remaining.conflicts):
+    is_content_merged = all(conflict.kind is ConflictKind.CHECK for conflict in remaining.conflicts)
+    if is_content_merged:  # Accepted suggestions change the content, so the checks run again.
         return MergedForGit(remaining.content, run_checks(remaining), errors, accepted)
     if merged.format == "binary":
         return MergedForGit(None, merged, errors)
@@ -101,9 +102,8 @@ def merge_for_git(
             return MergedForGit(content, remaining, errors, accepted)
     # Only the original lines can show the conflicts, so all stay open.
     if merged.conflicts[0].kind in TEXT_KINDS:
-        return MergedForGit(
-            markers.around_blocks(merge_in_style(markers.style).text), merged, errors
-        )
+        text = merge_in_style(markers.style).text
+        return MergedForGit(markers.around_blocks(text), merged, errors)
     return MergedForGit(markers.around_lines(versions), merged, errors)
 
 

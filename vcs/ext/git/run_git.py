@@ -231,7 +231,7 @@ class GitReader:
         self.process = process
         self._stdin = stdin
         self._stdout = stdout
-        self._called = label
+        self._label = label
 
     def begin(self, sha: Sha) -> tuple[str, int, GitBody]:
         """Return kind, size and content of an object. Read all content before the next call.
@@ -248,7 +248,7 @@ class GitReader:
             raise self.exit_error(sha)
         if len(words) != 3:
             raise ObjectMissing(
-                f"git has no object {sha} in {self._called}",
+                f"git has no object {sha} in {self._label}",
                 hint="run `git fsck` there to see what is missing",
             )
         _, kind, size = words
@@ -270,7 +270,7 @@ class GitReader:
         code = self.process.wait()
         reason = f"was killed by signal {-code}" if code < 0 else f"exited with {code}"
         return GitFailed(
-            f"git {reason} in {self._called}, while reading {sha}",
+            f"git {reason} in {self._label}, while reading {sha}",
             hint="import again to continue; `git fsck` there checks for damage",
         )
 

@@ -221,7 +221,6 @@ def _with_etag(request: Request, content: Json) -> Response:
 
     The ETag is a hash of the body, not the commit: the body also depends on token and branch.
     """
-
     response = json_response(content)
     etag = response.headers["etag"] = f'"{blake3(response.body).hexdigest()}"'
     if request.headers.get("if-none-match") == etag:

@@ -149,7 +149,10 @@ class AutoCommitter:
         """Return the edits that wait for the release of a held file, which may have a new name."""
         tied = TiedPaths(replica.refs.held)
         paths = {change.path for change in changes if change.path in tied}
-        return paths if paths.isdisjoint(self._renamed) else paths.union(self._renamed)
+        if paths.isdisjoint(self._renamed):
+            return paths
+        # Half of a rename must not be committed alone, so all renamed paths wait.
+        return paths | self._renamed
 
     def _commit_settled(self, replica: Replica, settled: list[_Group]) -> None:
         """Commit new changes. Of those that failed, try one: if it works now, all get a new try."""
