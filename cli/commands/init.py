@@ -48,11 +48,11 @@ def init_command(
     if encrypt and not folder:
         raise Usage("--encrypt needs --folder", hint="run `pyvcs init --folder --encrypt ADDRESS`")
     path = directory or os.curdir
-    if not (folder and is_bucket(path)):
-        path = os.path.normpath(session.resolve_path(path))
     if folder:
-        _init_folder(path, encrypt=encrypt)
+        address = path if is_bucket(path) else session.resolve_path(path)
+        _init_folder(address, encrypt=encrypt)
         return
+    path = os.path.normpath(session.resolve_path(path))
     branch = initial_branch or str(user_config().get("init.branch") or "main")
     replica = Replica.init(path, branch=branch, bare=bare)
     write(f"Created an empty repository in {replica.directory}")
@@ -60,9 +60,12 @@ def init_command(
 
 def _init_folder(address: str, *, encrypt: bool) -> None:
     # A plain `init` needs none of the code for syncs.
+    from pyvcs.operations.remotes import is_url
     from pyvcs.sync.segments.connect import init_folder
     from pyvcs.sync.segments.files import new_key
 
+    if not is_url(address):
+        address = os.path.abspath(address)
     if not encrypt:
         write(f"Created a folder to sync through in {init_folder(address)}")
         return

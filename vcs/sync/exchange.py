@@ -8,9 +8,8 @@ from contextlib import suppress
 
 from pyvcs.errors import ConnectionLost, PyvcsError
 from pyvcs.operations.remote_tracking import record_remote
-from pyvcs.operations.remotes import address_of, is_url, open_remote
+from pyvcs.operations.remotes import address_of, is_storage, is_url, open_remote
 from pyvcs.replica import Replica
-from pyvcs.state.location import is_storage
 from pyvcs.sync.client import Client
 from pyvcs.sync.report import ExchangeResult, SyncOptions
 from pyvcs.sync.segments.connect import open_files_for

@@ -40,3 +40,13 @@ def test_status_knows_of_a_sync_by_another_path_to_the_remote(ada: Terminal) -> 
 def test_status_does_not_compare_with_an_earlier_address(ada: Terminal) -> None:
     ada.run("config", "remote.origin.url", "../elsewhere")
     assert "Up to date" not in ada.run("status").out
+
+
+@pytest.mark.posix
+def test_local_folders_may_have_a_colon(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("PYVCS_SSH", "false")
+    here = Terminal(Path())
+    here.run("init", "notes:new")
+    here.run("init", "--folder", "./stick:old")
+    assert "Up to date" in Terminal(Path("notes:new")).run("sync", "../stick:old").out

@@ -9,10 +9,13 @@ from pathlib import Path
 import pytest
 from people import commit, new_repository
 
-from pyvcs.errors import NotARepository
+from pyvcs import Repository
+from pyvcs.errors import ConnectionLost, NotARepository
 from pyvcs.operations.remotes import add_remote, address_of, open_remote, remove_remote, ssh_url
 from pyvcs.operations.status import status
 from pyvcs.replica import Replica
+from pyvcs.sync.segments.connect import init_folder
+from pyvcs.sync.sync import sync
 
 
 @pytest.mark.parametrize(
@@ -80,3 +83,31 @@ def test_a_new_remote_does_not_inherit_the_token_of_a_removed_one(tmp_path: Path
 )
 def test_which_addresses_with_a_colon_mean_ssh(address: str, url: str | None) -> None:
     assert ssh_url(address) == url
+
+
+@pytest.mark.posix
+def test_a_path_object_with_a_colon_is_local(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("PYVCS_SSH", "false")
+    source = new_repository(tmp_path / "notes:old")
+    commit(source, {"a": "1"})
+    with Repository.clone(Path("./notes:old"), "copy") as copy:
+        commit(source, {"a": "2"})
+        assert copy.sync(Path("./notes:old")).pulled == 1
+
+
+@pytest.mark.posix
+def test_a_plain_folder_never_stands_in_for_a_host(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("PYVCS_SSH", "false")
+    here = new_repository(tmp_path)
+    commit(here, {"a": "1"})
+    add_remote(here, "attic", "attic:notes")
+    init_folder("./attic:notes")
+    with pytest.raises(ConnectionLost):
+        sync(here, "attic")
+    assert sync(here, "./attic:notes").pushed.commits == 1

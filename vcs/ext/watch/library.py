@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import logging  # noqa: TID253 - no command loads this module
-import os
 from contextlib import AbstractContextManager
 
 from pyvcs.ext.watch import background
 from pyvcs.ext.watch.gossip import EVERY_SECONDS, SyncAttempt
+from pyvcs.operations.remotes import address_text
 from pyvcs.repository import Repository, StrPath, replica_of
 from pyvcs.results import sync_warnings
 
@@ -33,7 +33,7 @@ def watch(
     >>> with watch(repository, "../store", every=1):
     ...     _ = repository.save({"tea.json": {"price": 2}}, "add tea")
     """
-    address = None if remote is None else os.fspath(remote)
+    address = None if remote is None else address_text("remote", remote)
     return background.watch(
         replica_of(repository), address, every=every, token=token, after_round=_log_problems
     )

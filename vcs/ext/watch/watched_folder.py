@@ -21,6 +21,7 @@ from pyvcs.operations.remotes import (
     DEFAULT_REMOTE,
     add_remote,
     address_of,
+    is_storage,
     is_url,
     remote_called,
     remotes,
@@ -32,7 +33,6 @@ from pyvcs.state.location import (
     RepositoryLocation,
     is_plain_folder,
     is_same_place,
-    is_storage,
 )
 from pyvcs.sync.clone import choose_branch
 from pyvcs.sync.exchange import exchange

@@ -7,9 +7,8 @@ from tempfile import TemporaryDirectory
 from pyvcs.errors import NotARepository
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.operations.fsck import CheckReport, FsckFinding
-from pyvcs.operations.remotes import address_of
+from pyvcs.operations.remotes import address_of, is_storage
 from pyvcs.replica import Replica
-from pyvcs.state.location import is_storage
 from pyvcs.sync.segments.connect import open_files_for
 from pyvcs.sync.segments.exchange import segment_notes
 from pyvcs.sync.segments.files import nothing_there
