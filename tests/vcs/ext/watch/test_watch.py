@@ -80,7 +80,7 @@ def test_keeps_in_step_and_logs_only_what_happened(here: Terminal) -> None:
         there.commit("news", {"news": "1\n"})
         wait_until(lambda: "pulled" in log.read_text(), "what the other committed")
     assert here.read("news") == "1\n"
-    assert events(log) == [f"INFO {there.folder}: pulled 1 commit, pushed 0 commits"]
+    assert events(log) == [f"INFO {there.folder}: pulled 1 commit"]
 
 
 def test_edits_are_committed_when_they_have_settled(here: Terminal) -> None:
