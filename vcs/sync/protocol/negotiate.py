@@ -30,6 +30,8 @@ DENSE = 64
 """The sample contains this many of the newest commits without gaps."""
 
 _STEP = 8
+"""After those, each gap is the distance from the newest commit, divided by this."""
+
 _MAX_HEADS = 128
 _MAX_ROOTS = 256
 
@@ -59,7 +61,7 @@ def _sampled(history: CommitHistory) -> Iterator[int]:
         position = len(graph) - 1 - distance
         if graph.has_commit_at(position):
             yield position
-        distance += max(1, distance // _STEP) if distance >= DENSE else 1
+        distance += 1 if distance < DENSE else distance // _STEP
 
 
 def common_commits(store: ObjectStore, haves: Iterable[ShortOid]) -> dict[int, Oid]:

@@ -45,9 +45,8 @@ def _timeout_seconds(replica: Replica) -> float:
             f"sync.timeout is {seconds!r}, but must be a number of seconds",
             hint="for example: pyvcs config sync.timeout 60",
         )
-    return min(
-        seconds, _MAX_TIMEOUT_SECONDS
-    )  # larger numbers would be too large for the system calls
+    # System calls refuse very large timeouts.
+    return min(seconds, _MAX_TIMEOUT_SECONDS)
 
 
 def token_for(replica: Replica, url: str, given: str | None) -> str | None:
