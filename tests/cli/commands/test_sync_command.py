@@ -20,9 +20,7 @@ def ada(tmp_path: Path, request: pytest.FixtureRequest) -> Terminal:
     return ada
 
 
-def test_a_new_tag_is_mentioned_once_on_each_side(ada: Terminal, tmp_path: Path) -> None:
-    ada.run("clone", "../hub", "../bob")
-    bob = Terminal(tmp_path / "bob")
+def test_a_new_tag_is_mentioned_once_on_each_side(ada: Terminal, bob: Terminal) -> None:
     for name in ("v1", "v2"):
         ada.run("tag", name)
         assert ada.run("sync").out == f"pushed to origin\n  new tag: {name}\n"
@@ -50,3 +48,22 @@ def test_local_folders_may_have_a_colon(tmp_path: Path, monkeypatch: pytest.Monk
     here.run("init", "notes:new")
     here.run("init", "--folder", "./stick:old")
     assert "Up to date" in Terminal(Path("notes:new")).run("sync", "../stick:old").out
+
+
+@pytest.fixture
+def bob(ada: Terminal, tmp_path: Path) -> Terminal:
+    """A clone of the hub."""
+    ada.run("clone", "../hub", "../bob")
+    return Terminal(tmp_path / "bob")
+
+
+def test_status_and_sync_name_the_same_authors_of_a_binary_file(
+    ada: Terminal, bob: Terminal
+) -> None:
+    ada.commit("left", {"a": "left\0"})
+    bob.commit("right", {"a": "right\0"})
+    ada.run("sync")
+    _, _, sentence = bob.run("sync", check=False).out.partition("Conflict: ")
+    assert "the other version is" in sentence
+    assert "Both sides" not in sentence
+    assert sentence in bob.run("status").out
