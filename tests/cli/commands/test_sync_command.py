@@ -67,3 +67,15 @@ def test_status_and_sync_name_the_same_authors_of_a_binary_file(
     assert "the other version is" in sentence
     assert "Both sides" not in sentence
     assert sentence in bob.run("status").out
+
+
+def test_a_tag_on_two_commits_is_mentioned_until_one_is_chosen(
+    ada: Terminal, bob: Terminal
+) -> None:
+    ada.run("tag", "v1")
+    ada.run("sync")
+    bob.commit("second", {"a": "2"})
+    bob.run("tag", "v1")
+    assert "`pyvcs tag --force v1 COMMIT` chooses one" in bob.run("sync").err
+    bob.run("tag", "--force", "v1", "HEAD")
+    assert "chooses one" not in bob.run("sync").err
