@@ -79,3 +79,12 @@ def test_a_tag_on_two_commits_is_mentioned_until_one_is_chosen(
     assert "`pyvcs tag --force v1 COMMIT` chooses one" in bob.run("sync").err
     bob.run("tag", "--force", "v1", "HEAD")
     assert "chooses one" not in bob.run("sync").err
+
+
+def test_merge_after_a_sync_says_that_it_merged_your_edits(
+    ada: Terminal, bob: Terminal, tmp_path: Path
+) -> None:
+    bob.commit("second", {"a": "2"})
+    bob.run("sync", "../ada")
+    (tmp_path / "ada/a").write_text("3")
+    assert "your edits are kept, merged with what came in: a, " in ada.run("merge", check=False).out
