@@ -195,7 +195,8 @@ def _print_still_open(still_open: Sequence[Conflict], reasons: Mapping[Conflict,
         info(f"Still open: {place_name(conflict)} (id {conflict.place.id}), because {reason}")
     if reasons:
         info("hint: `pyvcs conflicts` shows the sides; `pyvcs resolve --id ID --side N` takes one")
-    if len(still_open) > len(reasons):
+    has_changed_files = len(still_open) > len(reasons)  # Only a missing side has a reason.
+    if has_changed_files:
         info("hint: `pyvcs conflicts` shows the sides; edit FILE, then run `pyvcs resolve FILE`")
 
 

@@ -120,6 +120,7 @@ def _consequence_lines(*, lost: bool) -> Iterator[str]:
 
 
 def _file_lines(versions: Iterable[StoredVersion]) -> Iterator[str]:
+    """Yield a line like `3 versions of .env (120 bytes)`. For kept ones, say what keeps them."""
     files: dict[tuple[tuple[bytes, ...], str | None], list[int]] = {}
     for version in versions:
         files.setdefault((version.paths, version.kept_by), []).append(version.size)
