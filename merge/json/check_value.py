@@ -18,15 +18,19 @@ _LIMIT = 1 << MAX_BITS
 
 def check_json(value: object) -> Json:
     """Return the value itself. Raises ValueError if it is not JSON, or nested too deeply."""
+    # Go down one level at a time, so that depth and cycles can't overflow the stack. Containers are
+    # collected by id, because one that is referenced many times could take exponential time.
     level = [value]
     for _ in range(MAX_DEPTH + 1):
-        containers: dict[int, dict[object, object] | list[object]] = {}  # by id: each once
+        containers: dict[int, dict[object, object] | list[object]] = {}
         for item in level:
             if type(item) in _VALID:
                 continue
             if isinstance(item, (dict, list)):
                 containers[id(item)] = item
-            elif not isinstance(item, (int, float)) or not -_LIMIT < item < _LIMIT:
+                continue
+            is_ordinary_number = isinstance(item, (int, float)) and -_LIMIT < item < _LIMIT
+            if not is_ordinary_number:
                 _check_scalar(item)
         level = []
         names: set[object] = set()

@@ -40,8 +40,10 @@ def identical_values(a: SideValue, b: SideValue) -> bool:
 
 def _written_alike(a: SideValue, b: SideValue) -> bool:
     """Whether marshal writes the same bytes for two equal values. False if it can't write them."""
-    if type(a) is str or (type(a) is type(b) is list and all(map(is_, a, b))):
-        return True
+    if type(a) is str:
+        return True  # Equal strings can't differ in any way.
+    if type(a) is type(b) is list and all(map(is_, a, b)):
+        return True  # The lists hold the very same objects.
     try:
         return _marshal(a, _MARSHAL_VERSION) == _marshal(b, _MARSHAL_VERSION)
     except ValueError:  # a Number, or nested too deeply
@@ -49,7 +51,11 @@ def _written_alike(a: SideValue, b: SideValue) -> bool:
 
 
 def _agree(a: SideValue, b: SideValue, *, exactly: bool) -> bool:
-    """Whether equal values have equal booleans; with `exactly`, also key order and formats."""
+    """Return whether two values that are equal for Python are also equal as JSON.
+
+    They aren't if one has a boolean where the other has a number. With `exactly`, the order of keys
+    and the format of numbers must be the same, too.
+    """
     pairs: list[tuple[SideValue, SideValue]] = [(a, b)]
     left: Sequence[SideValue]
     right: Sequence[SideValue]
@@ -78,8 +84,9 @@ def _agree(a: SideValue, b: SideValue, *, exactly: bool) -> bool:
 def _scalars_agree(left: Sequence[SideValue], right: Sequence[SideValue], *, exactly: bool) -> bool:
     """Whether equal scalars agree pairwise, as in `_agree`."""
     kinds = list(map(type, left))
-    alike = all(map(is_, kinds, map(type, right)))
-    if alike and not (exactly and (Number in kinds or float in kinds)):
+    have_same_types = all(map(is_, kinds, map(type, right)))
+    must_compare_formats = exactly and (Number in kinds or float in kinds)
+    if have_same_types and not must_compare_formats:
         return True
     for x, y in zip(left, right, strict=True):
         if isinstance(x, bool) != isinstance(y, bool):

@@ -103,7 +103,8 @@ def patch_json(value: object, operations: Iterable[Operation | Mapping[str, obje
         operation if isinstance(operation, Operation) else Operation.from_json(operation)
         for operation in operations
     ]
-    return check_json(patch_in_place(JsonPatch([]).apply(value), steps))
+    copy = JsonPatch([]).apply(value)  # An empty patch returns a deep copy.
+    return check_json(patch_in_place(copy, steps))
 
 
 def patched(value: Json, operations: Iterable[Operation | Splice]) -> Json:

@@ -170,7 +170,7 @@ def _items(versions: Iterable[dict[str, Json]], part: str) -> list[Json]:
     return all_items
 
 
-def _by_key(items: Iterable[Json], keys: ValueKeys) -> dict[Hashable, Json]:
+def _by_key(items: list[Json], keys: ValueKeys) -> dict[Hashable, Json]:
     """Return the items by value; the choice between equal ones doesn't depend on the sides."""
     representatives: dict[Hashable, Json] = {}
     for item in sorted(items, key=ascii):

@@ -425,8 +425,12 @@ _DECODER = json.JSONDecoder(
 
 def _outside_strings(content: bytes) -> bytes:
     """Return the brackets that the decoder reaches: those outside strings, up to a comment."""
-    signs = content.replace(b"\\\\", b"").replace(b'\\"', b"").translate(None, _NO_SIGNS)
-    return b"".join(signs.replace(b'""', b"").split(b'"')[::2]).partition(b"/")[0]
+    without_escapes = content.replace(b"\\\\", b"").replace(b'\\"', b"")
+    signs = without_escapes.translate(None, _NO_SIGNS)  # Brackets, quotes and slashes remain.
+    # Most strings are empty now. Removing them first keeps the list of pieces short.
+    pieces = signs.replace(b'""', b"").split(b'"')
+    between_strings = b"".join(pieces[::2])
+    return between_strings.partition(b"/")[0]
 
 
 def check_brackets(text: bytes) -> None:

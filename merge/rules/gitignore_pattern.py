@@ -89,7 +89,8 @@ def _without_trailing_spaces(line: bytes) -> bytes:
     """Return the line without trailing spaces, except one that follows a backslash."""
     stripped = line.rstrip(b" ")
     backslashes = len(stripped) - len(stripped.rstrip(b"\\"))
-    return line[: len(stripped) + backslashes % 2]
+    escapes_a_space = backslashes % 2 == 1
+    return line[: len(stripped) + 1] if escapes_a_space else stripped
 
 
 def _split_at_stars(glob: bytes, *, crossing: bool) -> list[tuple[bytes, bytes]] | None:
@@ -97,6 +98,9 @@ def _split_at_stars(glob: bytes, *, crossing: bool) -> list[tuple[bytes, bytes]]
 
     The first star is b"". With `crossing`, the glob matches whole paths. Returns None if it matches
     nothing.
+
+    >>> _split_at_stars(b"a/**/b*c?", crossing=True)
+    [(b'', b'a/'), (b'**/', b'b'), (b'*', b'c[^/]')]
     """
     special = _SPECIAL.search(glob)
     at = start = special.start() if special else len(glob)
@@ -113,7 +117,8 @@ def _split_at_stars(glob: bytes, *, crossing: bool) -> list[tuple[bytes, bytes]]
         piece, at = _piece(glob, at)
         if piece is None:
             return None
-        items[-1] = (items[-1][0], items[-1][1] + piece)
+        last_star, expression = items[-1]
+        items[-1] = (last_star, expression + piece)
     return items
 
 

@@ -83,7 +83,8 @@ def _chunks(
 
 def _match_from_side(base: list[int], side: list[int]) -> list[Run]:
     """Match from the side to base, so that of equally good runs, the first one in base is kept."""
-    return [(b, s, length) for s, b, length in matched_runs(side, base)]
+    runs = matched_runs(side, base)
+    return [(base_start, side_start, length) for side_start, base_start, length in runs]
 
 
 def _stable_runs(with_ours: list[Run], with_theirs: list[Run]) -> Iterator[tuple[int, ...]]:
@@ -91,15 +92,20 @@ def _stable_runs(with_ours: list[Run], with_theirs: list[Run]) -> Iterator[tuple
 
     Runs of one matching never touch on both sides, so these runs never touch in all three versions.
     """
-    x = y = 0
-    while x < len(with_ours) and y < len(with_theirs):
-        b_ours, ours, long_ours = with_ours[x]
-        b_theirs, theirs, long_theirs = with_theirs[y]
-        start = max(b_ours, b_theirs)
-        stop = min(b_ours + long_ours, b_theirs + long_theirs)
-        if start < stop:
-            yield start, ours + start - b_ours, theirs + start - b_theirs, stop - start
-        if b_ours + long_ours <= b_theirs + long_theirs:
-            x += 1
+    our_index = their_index = 0
+    while our_index < len(with_ours) and their_index < len(with_theirs):
+        our_base_start, our_start, our_length = with_ours[our_index]
+        their_base_start, their_start, their_length = with_theirs[their_index]
+        our_base_end = our_base_start + our_length
+        their_base_end = their_base_start + their_length
+        start = max(our_base_start, their_base_start)
+        end = min(our_base_end, their_base_end)
+        if start < end:  # The two runs overlap in base.
+            our_shift = our_start - our_base_start
+            their_shift = their_start - their_base_start
+            yield start, start + our_shift, start + their_shift, end - start
+        # The run that ends first can't overlap any later one.
+        if our_base_end <= their_base_end:
+            our_index += 1
         else:
-            y += 1
+            their_index += 1

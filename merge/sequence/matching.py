@@ -125,44 +125,53 @@ def _keep_matchable(part: Elements, other: Elements, size: int) -> bytearray:
 
 
 def _is_mostly_discarded(classes: bytes, index: int) -> bool:
-    """Return whether most elements around a frequent one have no match."""
-    low, high = max(0, index - AROUND), min(len(classes), index + AROUND + 1)
-    start = classes.rfind(MATCHED, low, index) + 1 or low
-    stop = classes.find(MATCHED, index, high)
-    stop = high if stop < 0 else stop
-    before, after = classes.count(UNMATCHED, start, index), classes.count(UNMATCHED, index, stop)
-    if not before or not after:
+    """Return whether over three quarters of the elements around a frequent one have no match.
+
+    Only the stretch between the nearest MATCHED elements counts, up to AROUND in each direction.
+    """
+    low = max(0, index - AROUND)
+    high = min(len(classes), index + AROUND + 1)
+    previous_match = classes.rfind(MATCHED, low, index)
+    next_match = classes.find(MATCHED, index, high)
+    start = low if previous_match < 0 else previous_match + 1
+    stop = high if next_match < 0 else next_match
+    unmatched_before = classes.count(UNMATCHED, start, index)
+    unmatched_after = classes.count(UNMATCHED, index, stop)
+    if unmatched_before == 0 or unmatched_after == 0:
         return False
-    common = stop - start - before - after + 1  # the element itself counts in both directions
-    return 3 * common < before + after
+    unmatched = unmatched_before + unmatched_after
+    frequent = stop - start - unmatched + 1  # The element itself counts in both directions.
+    return 3 * frequent < unmatched
 
 
 def _changes(head: int, kept: bytes | bytearray) -> list[Change]:
-    """Return each run of zeros as a change."""
+    """Return each run of UNMATCHED as a change. `head` matched elements come before `kept`."""
     changes: list[Change] = []
     changed = 0
-    start = kept.find(0)
+    start = kept.find(UNMATCHED)
     while start >= 0:
-        end = kept.find(1, start)
+        end = kept.find(MATCHED, start)
         size = (len(kept) if end < 0 else end) - start
         changes.append((head + start - changed, size))
         changed += size
-        start = kept.find(0, start + size)
+        start = kept.find(UNMATCHED, start + size)
     return changes
 
 
 def _runs(changes_a: list[Change], changes_b: list[Change], size_a: int) -> list[Run]:
     """Return the runs of equal elements between the changes of both sides."""
     sizes_a, sizes_b = dict(changes_a), dict(changes_b)
-    total = size_a - sum(sizes_a.values())
+    total_kept = size_a - sum(sizes_a.values())
     runs: list[Run] = []
-    i = j = done = 0
-    for kept in sorted({*sizes_a, *sizes_b, total}):
-        if kept > done:
-            runs.append((i, j, kept - done))
-        i += kept - done + sizes_a.get(kept, 0)
-        j += kept - done + sizes_b.get(kept, 0)
-        done = kept
+    start_a = start_b = previous_kept = 0
+    for kept in sorted({*sizes_a, *sizes_b, total_kept}):
+        length = kept - previous_kept
+        if length > 0:
+            runs.append((start_a, start_b, length))
+        # Skip this run, and the change that follows it on either side.
+        start_a += length + sizes_a.get(kept, 0)
+        start_b += length + sizes_b.get(kept, 0)
+        previous_kept = kept
     return runs
 
 
@@ -242,7 +251,9 @@ class _Slide:
         """Index of the first change that is neither final nor joined with the moving one."""
         self.changed = 0
         """Number of elements in final changes."""
-        self.kept = self.size = 0
+        # These two are the Change that is moving.
+        self.kept = 0
+        self.size = 0
 
     def settle(self, n: int, other_changes: Collection[int]) -> None:
         """Move a change to its final position. The changes before it stay."""
@@ -251,8 +262,8 @@ class _Slide:
         self.changed += sum(map(itemgetter(1), staying))
         self.kept, self.size = self.changes[n]
         self.following = n + 1
-        last = self._up_and_down(other_changes)
-        while last is not None and self.kept > last:
+        aligned_at = self._up_and_down(other_changes)
+        while aligned_at is not None and self.kept > aligned_at:
             self._up()
         self.settled.append((self.kept, self.size))
         self.changed += self.size
@@ -260,18 +271,20 @@ class _Slide:
     def _up_and_down(self, other_changes: Collection[int]) -> int | None:
         """Move up and down until no change joins; return the lowest position next to a change."""
         while True:
-            size, last = self.size, None
+            size_before = self.size
+            aligned_at = None
             while self._up():
                 pass
             if self.kept in other_changes:
-                last = self.kept
+                aligned_at = self.kept
             while self._down():
                 if self.kept in other_changes:
-                    last = self.kept
-            if size == self.size:
-                return last
+                    aligned_at = self.kept
+            if self.size == size_before:
+                return aligned_at
 
     def _up(self) -> bool:
+        """Move up by one element, and join a change there. Return False if that isn't possible."""
         start = self.kept + self.changed
         if not self.kept or self.elements[start - 1] != self.elements[start + self.size - 1]:
             return False
@@ -283,6 +296,7 @@ class _Slide:
         return True
 
     def _down(self) -> bool:
+        """Move down by one element, as `_up` moves up."""
         start = self.kept + self.changed
         end = start + self.size
         if end >= len(self.elements) or self.elements[start] != self.elements[end]:

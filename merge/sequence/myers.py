@@ -154,14 +154,16 @@ def _middle(
     low, high = a0 - b1, a1 - b0
     front = _Frontier(a0 - b0, a0)
     back = _Frontier(a1 - b1, a1)
-    odd = bool((front.first - back.first) & 1)
+    # Each round reaches only every second diagonal. So the distance of the starting diagonals
+    # decides which of the two searches can run into the other one.
+    meets_forward = (front.first - back.first) % 2 == 1
     steps = 0
     for _ in range(max_rounds):
         front.widen(low, high, -1)
-        met = _forward(a, b, box, front, back if odd else None)
+        met = _forward(a, b, box, front, back if meets_forward else None)
         if met is None:
             back.widen(low, high, INFINITY)
-            met = _backward(a, b, box, back, None if odd else front)
+            met = _backward(a, b, box, back, None if meets_forward else front)
         steps += len(front.diagonals()) + len(back.diagonals())
         if met is not None:
             return *met, steps

@@ -161,9 +161,11 @@ def _are_rivals(package: Chunk[bytes], families: Sequence[Chunk[bytes]]) -> bool
 
     They are if both sides removed an entry. Without specifiers, they also are if both added one.
     """
-    if all(family.base or family.ours == family.theirs for family in families):
+    new_entries_differ = any(family.ours != family.theirs for family in families if not family.base)
+    if not new_entries_differ:
         return False
-    if any(not family.ours and not family.theirs for family in families):
+    both_removed_one = any(not family.ours and not family.theirs for family in families)
+    if both_removed_one:
         return True
     both_grew = min(len(package.ours), len(package.theirs)) > len(package.base)
     return both_grew and not any(map(_specifiers, package.ours + package.theirs))

@@ -140,8 +140,11 @@ def _keep_added_lines(base: str, ours: str, theirs: str) -> str | None:
     """
     newline = "\r\n" if "\r\n" in ours + theirs else "\n"
     is_unended = not any(text.endswith("\n") for text in (ours, theirs))
-    old, first, second = (_ended_lines(text, newline) for text in (base, *sorted([ours, theirs])))
-    if first[: len(old)] == old == second[: len(old)]:
+    old = _ended_lines(base, newline)
+    # The sides are sorted, so that swapping them gives the same result.
+    first, second = (_ended_lines(text, newline) for text in sorted([ours, theirs]))
+    both_only_appended = first[: len(old)] == old == second[: len(old)]
+    if both_only_appended:
         lines = old + _unite_lines(first[len(old) :], second[len(old) :])
     else:
         lines = _add_beside(old, adding=first, edited=second)
@@ -242,6 +245,7 @@ class _WordMerge:
         if any(later.start - earlier.end < min_distance for earlier, later in pairwise(edits)):
             return None
         merged = _apply(base, edits)
+        # This tests merged = ours + theirs - base, because subtraction drops negative counts.
         if _count_words(merged) + _count_words(base) != _count_words(ours) + _count_words(theirs):
             return None
         return merged
