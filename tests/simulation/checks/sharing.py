@@ -94,6 +94,5 @@ def note_dropped(world: World, before: State, after: State) -> None:
 
 
 def _undid_a_sync(done: Done) -> bool:
-    """Return whether an undo forgot what was received. The next sync brings that back."""
-    commands = {line.strip() for line in done.out.splitlines()}
-    return done.code == KILLED or bool(commands & {"sync", "clone"})
+    """Return whether an undo forgot what was received, and told the person how it comes back."""
+    return done.code == KILLED or "the next sync brings it back" in done.err
