@@ -13,6 +13,7 @@ from pyvcs.errors import MarkersTooLong, Refused
 from pyvcs.merge.conflicts.conflict import Conflict, Form
 from pyvcs.merge.conflicts.names import has_markers
 from pyvcs.merge.display.editable_markers import with_markers, without_markers
+from pyvcs.objects.store.placeholder import named_blob
 from pyvcs.replica import Replica
 from pyvcs.transaction import Transaction
 from pyvcs.worktree.marked_files import conflict_files_beside
@@ -49,6 +50,7 @@ def plan_markers(files: PlannedFiles, conflicts: Iterable[Conflict]) -> None:
     """Plan markers for conflicts in lines and values, with our side on top.
 
     If no side is ours, the closest one is on top. A file that has markers already is skipped.
+    So is a placeholder: with markers, it would no longer stand for the version that others have.
     """
     markable = [conflict for conflict in conflicts if conflict.form in (Form.LINES, Form.VALUES)]
     ours_by_path: dict[bytes, dict[Conflict, int]] = {}
@@ -56,7 +58,7 @@ def plan_markers(files: PlannedFiles, conflicts: Iterable[Conflict]) -> None:
         ours_by_path.setdefault(conflict.path, {})[conflict] = index
     for path, ours in ours_by_path.items():
         content = files.read(path)
-        if content is None or has_markers(content):
+        if content is None or has_markers(content) or named_blob(content):
             continue
         groups = by_conflict_file(files.replica, ours)
         conflict_files = [conflict_file_of(files, group[0]) for group in groups]

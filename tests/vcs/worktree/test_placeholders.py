@@ -210,7 +210,7 @@ def test_the_conflicts_of_an_erased_version_can_be_resolved(tmp_path: Path) -> N
     assert (conflicts(opened(made)), made.read("a.json")) == ((), '{"v": 3}')
 
 
-def test_a_side_is_not_taken_in_a_text_that_is_erased(terminal: Terminal) -> None:
+def check_out_conflict_in_erased_notes(terminal: Terminal) -> None:
     terminal.commit("here", {"notes": "here\n"})
     terminal.run("switch", "--create", "other", "main~1")
     terminal.commit("there", {"notes": "there\n"})
@@ -219,6 +219,18 @@ def test_a_side_is_not_taken_in_a_text_that_is_erased(terminal: Terminal) -> Non
     terminal.run("switch", "main")
     make_absent(opened(terminal), merged)
     terminal.run("switch", "other", check=False)
+
+
+def test_a_placeholder_gets_no_markers(terminal: Terminal) -> None:
+    check_out_conflict_in_erased_notes(terminal)
+    assert (
+        "no conflict here that markers can show" in terminal.run("resolve", "--edit", "notes").err
+    )
+    assert status(opened(terminal)).changes == ()
+
+
+def test_a_side_is_not_taken_in_a_text_that_is_erased(terminal: Terminal) -> None:
+    check_out_conflict_in_erased_notes(terminal)
     assert "was erased" in terminal.run("resolve", "--ours", "notes", check=False).err
     assert len(open_conflicts(opened(terminal))) == 1
 
