@@ -9,6 +9,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+import pytest
+
 
 @contextmanager
 def unwritable(path: Path) -> Iterator[bool]:
@@ -29,6 +31,15 @@ def unwritable(path: Path) -> Iterator[bool]:
         yield not os.access(folder, os.W_OK)
     finally:
         folder.chmod(mode)
+
+
+@contextmanager
+def unwritable_or_skip(path: Path) -> Iterator[None]:
+    """Protect a path as `unwritable` does, and skip the test if that doesn't work."""
+    with unwritable(path) as is_protected:
+        if not is_protected:
+            pytest.skip("this user can write everywhere")
+        yield
 
 
 def _change_attribute(change: str, path: Path) -> bool:

@@ -47,10 +47,12 @@ class Holds:
         self._held_before = TiedPaths(self._cache.held)
         incoming = base_differences(replica.store, self._cache.base, WorktreeBase(tip, {})).found
         self._incoming = {difference.path: difference for difference in incoming}
+        self._merged_paths: tuple[bytes, ...] = ()  # those of the latest plan
         self._hold(self._blocked(incoming))
 
     def add_for_plan(self, update: UpdatePlan) -> bool:
         """Hold what is in the way of a plan, and the edits whose merge can't be written."""
+        self._merged_paths = update.merged_paths
         if update.blocking_paths:
             return self._hold(filter(self._keeps_blocking, update.blocking_paths))
         side_effects = [
@@ -58,13 +60,7 @@ class Holds:
             for path, _, before, after in update.replacements
             if before != after and path not in self._incoming
         ]
-        blocked = self._blocked(side_effects)
-        if not blocked:
-            return False
-        if self._hold(blocked):
-            return True
-        # No incoming path is tied to them, so they come from merging an edit, as after a rename.
-        return self._hold(update.merged_paths)
+        return self._avoid(self._blocked(side_effects))
 
     def add_for_error(self, error: OSError) -> bool:
         """Hold the file of the working tree that could not be read or written."""
@@ -73,8 +69,17 @@ class Holds:
         relative = os.fsencode(error.filename).partition(self._worktree.absolute(b""))[2]
         path = relative.replace(os.sep.encode(), b"/")
         if is_out_of_space(error):  # one try for each file would fill the disk again and again
-            return self._hold(self._at_least_as_large_as(path))
-        return self._hold([path])
+            return self._avoid(self._at_least_as_large_as(path))
+        return self._avoid([path])
+
+    def _avoid(self, paths: list[bytes]) -> bool:
+        """Hold the incoming paths because of which the checkout would change these files."""
+        if self._hold(paths):
+            return True
+        # Merging an edit can change a file that no incoming path is tied to, as after a rename.
+        if any(path in self._merged_paths for path in paths):
+            return self._hold(self._merged_paths)
+        return False
 
     def _at_least_as_large_as(self, failed: bytes) -> list[bytes]:
         sizes = new_sizes(self._store, self._incoming.values())

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 from terminal import Terminal
-from unwritable import unwritable
+from unwritable import unwritable_or_skip
 
 from pyvcs.cli.service.auto_commit import auto_committer
 from pyvcs.cli.session import Session
@@ -46,6 +46,10 @@ class Machines:
             report = sync(session.replica, os.fspath(self.there.folder), hold=True)
         self.there.run("merge", check=False)
         return "\n".join([*committer.warnings, *report.notes])
+
+    def sync_before_edits_settle(self) -> None:
+        with closing(Session(os.fspath(self.here.folder))) as session:
+            sync(session.replica, os.fspath(self.there.folder), hold=True)
 
     def round_with_open_plan(self) -> str:
         if sys.platform != "linux":
@@ -85,9 +89,7 @@ def test_an_open_file_waits_alone_and_status_names_it(holding: Machines) -> None
 @pytest.mark.parametrize("protected", [PLAN, "work"])
 def test_an_unwritable_file_waits_alone(machines: Machines, protected: str) -> None:
     machines.there.commit("second", {PLAN: NEW, "todo.md": NEW})
-    with unwritable(machines.here.folder / protected) as is_protected:
-        if not is_protected:
-            pytest.skip("this user can write everywhere")
+    with unwritable_or_skip(machines.here.folder / protected):
         machines.round()
         machines.round()
     assert machines.here.read("todo.md") == NEW
@@ -115,6 +117,24 @@ def test_a_held_file_that_you_rename_gets_the_edit_that_waited(holding: Machines
     holding.round()
     assert holding.there.read("done.md") == NEW
     assert not (holding.there.folder / PLAN).exists()
+
+
+@pytest.mark.posix
+@pytest.mark.parametrize("protected", ["done/plan.md", "done"])
+def test_an_edit_waits_for_the_unwritable_file_that_you_renamed(
+    machines: Machines, protected: str
+) -> None:
+    here = machines.here
+    machines.there.commit("unlike the plan, so that its rename is clear", {"todo.md": "nothing\n"})
+    machines.round()
+    machines.there.commit("second", {PLAN: NEW, "todo.md": NEW})
+    here.run("mv", PLAN, "done/plan.md")
+    with unwritable_or_skip(here.folder / protected):
+        machines.sync_before_edits_settle()
+    assert here.read("todo.md") == NEW
+    assert machines.held() == [PLAN]
+    machines.sync_before_edits_settle()
+    assert here.read("done/plan.md") == NEW
 
 
 @pytest.mark.parametrize("command", [("restore", PLAN), ("sync", "../there")])
