@@ -20,7 +20,7 @@ def check_storage(
 ) -> CheckReport:
     """Read a plain folder or a bucket into a temporary repository, and report what is damaged.
 
-    A sync can't tell, because it never reads commits that it already has. `replica` only supplies
+    A pull can't tell, because it never reads commits that it already has. `replica` only supplies
     the names of remotes, and keys. Raises NotARepository, and Refused for a wrong key.
     """
     address = remote if replica is None else address_of(replica, remote)

@@ -76,6 +76,18 @@ class Inventory:
         for name in segment.replaces:
             self.files[name].replaced_by = segment.name
 
+    def mark_damaged(self, name: str, *, reason: str) -> None:
+        """Record that a segment can't be read.
+
+        The segments that it replaced are needed again, unless it has a replacement itself.
+        """
+        damaged = self.files[name]
+        damaged.damage = f"{name} can't be used: {reason}"
+        damaged.is_whole = False
+        for file in self.files.values():
+            if file.replaced_by == name:
+                file.replaced_by = damaged.replaced_by
+
     def forget_failures(self) -> None:
         """Let the next pull try the damaged and the large segments again."""
         for file in self.files.values():
@@ -89,6 +101,10 @@ class Inventory:
     def replacements(self) -> dict[str, str]:
         """Return the name of each replaced segment, with the name of its replacement."""
         return {file.name: file.replaced_by for file in self.files.values() if file.replaced_by}
+
+    def replaced_by_any(self, replacements: set[str]) -> set[str]:
+        """Return the names of the segments that one of these replaces."""
+        return {file.name for file in self.files.values() if file.replaced_by in replacements}
 
     def segments(self) -> list[Segment]:
         """Return all segments whose header we have read."""

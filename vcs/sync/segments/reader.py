@@ -155,9 +155,15 @@ class SegmentReader:
         try:
             receive_blocks(self._replica, blocks, segment.header)
         except BAD_OBJECTS as error:
-            file = self._inventory.files[segment.name]
-            file.damage = f"{segment.name} can't be used: {error.message[:300]}"
-            file.is_whole = False
+            self._inventory.mark_damaged(segment.name, reason=error.message[:300])
+
+    def verify(self, segment: Segment) -> None:
+        """Read all files of a segment, and record it as damaged unless each has the right hash."""
+        try:
+            for name in (segment.name, *segment.packs):
+                self._files.get_required(name)
+        except Corrupt as error:
+            self._inventory.mark_damaged(segment.name, reason=error.message)
 
     # -- replacements ----------------------------------------------------------------------------
 

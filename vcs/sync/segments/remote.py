@@ -10,7 +10,8 @@ Invariant.   1. A segment builds only on commits in segments of lower levels.
              refs, and no higher level. So what the levels up to any n hold only grows. Without
              levels, two compactions could each build on what the other one deletes.
 Cost.        One listing, one request for each new file, and one for all deletions. Compaction
-             leaves about a dozen segments, and writes each byte O(log n) times.
+             leaves about a dozen segments, and writes each byte O(log n) times. In a folder, a
+             replacement is read once more, before the segments that it replaces are deleted.
 Source.      Log-structured merge trees (O'Neil et al., 1996), with size-tiered compaction.
 Not handled. The commits of a deleted branch stay, because a writer may be building on them.
 """
@@ -173,6 +174,7 @@ class StorageRemote:
         commits we have. Raises NotFound or Corrupt if `refs` need an object that is lost here.
         """
         self._create_if_missing()
+        verified = self._verify_due_replacements()
         usable = self.inventory.usable()
         stored = self.inventory.refs_of(usable)
         changed = Refs(
@@ -197,7 +199,10 @@ class StorageRemote:
 
         # The push is done. If the cleanup fails, the next push tries again.
         with suppress(OSError, PyvcsError):
-            self._delete_replaced(delay=self.files.storage.delete_delay)
+            if self.files.storage.delete_delay:
+                self._delete(self.inventory.replaced_by_any(verified))
+            else:
+                self._delete_all_replaced()
         self._update_cache()
         return commit_count
 
@@ -223,7 +228,7 @@ class StorageRemote:
                 reader.receive(segment)
         written = self._write(refs, usable, replaces=self.inventory.live())
         if written.header.stubs or store.erased:
-            self._delete_replaced(delay=0)  # Erased content must be gone at once.
+            self._delete_all_replaced()  # Erased content must be gone at once.
         self._delete_abandoned()
 
     def _write_and_compact(self, refs: Refs, usable: list[Segment]) -> None:
@@ -271,10 +276,34 @@ class StorageRemote:
 
     # -- deleting --------------------------------------------------------------------------------
 
-    def _delete_replaced(self, *, delay: float) -> None:
-        """Delete the segments whose replacement is `delay` seconds old, and their packs."""
+    def _verify_due_replacements(self) -> set[str]:
+        """Read the replacements that have outlived `delete_delay`, and return the intact ones.
+
+        A pull only compares sizes, so it doesn't notice a flipped bit in a segment whose commits we
+        have. The segments that it replaces may then be the storage's only good copy.
+        """
+        delay = self.files.storage.delete_delay
+        if not delay:
+            return set()  # Nothing waits here: a writer deletes what it replaces at once.
         inventory = self.inventory
-        names = self._replaced_for(delay)
+        cutoff = self._now() - delay
+        replacements = set(inventory.replacements().values())
+        due = [
+            segment
+            for segment in inventory.segments()
+            if segment.name in replacements and inventory.files[segment.name].info.modified < cutoff
+        ]
+        reader = self._new_reader()
+        for segment in due:
+            reader.verify(segment)
+        return {segment.name for segment in due if inventory.is_whole(segment.name)}
+
+    def _delete_all_replaced(self) -> None:
+        self._delete(self.inventory.replacements().keys())
+
+    def _delete(self, names: Collection[str]) -> None:
+        """Delete these segments, and their packs."""
+        inventory = self.inventory
         if not names:
             return
         remaining = [segment for segment in inventory.segments() if segment.name not in names]
@@ -282,16 +311,6 @@ class StorageRemote:
         self.files.storage.delete([*sorted(names), *sorted(packs)])
         for name in names:
             del inventory.files[name]
-
-    def _replaced_for(self, seconds: float) -> set[str]:
-        """Return the names of the segments that were replaced at least so many seconds ago."""
-        replacements = self.inventory.replacements()
-        if seconds == 0:
-            return set(replacements)  # Don't compare times: the storage's clock may be ahead.
-        cutoff = self._now() - seconds
-        files = self.inventory.files.values()
-        old_enough = {file.name for file in files if file.info.modified < cutoff}
-        return {name for name, replacement in replacements.items() if replacement in old_enough}
 
     def _delete_abandoned(self) -> None:
         """Delete old files: segments without a valid header, and packs that no segment names."""

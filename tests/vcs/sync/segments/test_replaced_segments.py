@@ -50,6 +50,13 @@ def let_two_days_pass(storage: MemoryStorage) -> None:
         storage.files[name] = (content, modified - 2 * DAY)
 
 
+def flip_a_bit(storage: MemoryStorage, name: str) -> None:
+    content, modified = storage.files[name]
+    damaged = bytearray(content)
+    damaged[-1] ^= 1
+    storage.files[name] = (bytes(damaged), modified)
+
+
 def work_of_sync(replica: Replica, storage: MemoryStorage) -> int:
     """Sync, and count the headers that were checked and the walks through the history."""
     with cProfile.Profile() as profile:
@@ -94,6 +101,33 @@ def test_a_segment_stays_if_its_replacement_is_damaged_later(
     sync_with(ada, storage)
     assert old <= storage.files.keys()
     assert tip(clone_of(storage)) == tip(ada)
+
+
+@pytest.mark.parametrize("folder", ["segments", "packs"])
+@pytest.mark.parametrize("earlier_repacks", [0, 1])
+def test_a_flipped_bit_in_a_replacement_loses_no_commit_and_is_repaired_once(
+    ada: Replica, storage: MemoryStorage, folder: str, earlier_repacks: int
+) -> None:
+    for _ in range(earlier_repacks):
+        repack(ada, storage)
+    spare_copy = max(storage.list("segments"))
+    latest = commit_changes(ada, "only in the replacement", {"notes": b"1"})
+    damaged = repack(ada, storage)[folder]
+    flip_a_bit(storage, damaged)
+    let_two_days_pass(storage)
+
+    sync_with(ada, storage)
+    assert clone_of(storage).refs.tips == {"main": latest}
+    assert spare_copy in storage.files
+
+    repaired = set(storage.files)
+    sync_with(ada, storage)
+    assert storage.files.keys() == repaired
+
+    let_two_days_pass(storage)
+    sync_with(ada, storage)
+    assert storage.files.keys().isdisjoint({damaged, spare_copy})
+    assert tip(clone_of(storage)) == latest
 
 
 def test_commits_that_only_a_damaged_replacement_had_are_written_again(
