@@ -88,3 +88,12 @@ def test_merge_after_a_sync_says_that_it_merged_your_edits(
     bob.run("sync", "../ada")
     (tmp_path / "ada/a").write_text("3")
     assert "your edits are kept, merged with what came in: a, " in ada.run("merge", check=False).out
+
+
+def test_the_operation_log_and_undo_call_a_clone_a_clone(bob: Terminal) -> None:
+    update, clone, _move = bob.run("op", "log").out.splitlines()
+    assert update.endswith("  update your files")
+    assert clone.endswith("  clone")
+    undone = bob.run("undo")
+    assert undone.out.endswith(": clone\nNow on main, which has no commits\n")
+    assert "the next sync brings it back" in undone.err
