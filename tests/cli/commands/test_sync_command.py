@@ -29,6 +29,19 @@ def test_a_new_tag_is_mentioned_once_on_each_side(ada: Terminal, bob: Terminal) 
     assert bob.run("sync").out == "Up to date with origin\n"
 
 
+def test_a_deleted_tag_is_mentioned_once_on_each_side(ada: Terminal, bob: Terminal) -> None:
+    ada.run("tag", "v1")
+    ada.run("sync")
+    bob.run("sync")
+    ada.run("tag", "--delete", "v1")
+    assert ada.run("sync").out == "pushed to origin\n  deleted tag: v1\n"
+    bob.commit("second", {"a": "2"})
+    pulled, _, pushed = bob.run("sync").out.partition("pushed 1 commit")
+    assert pulled == "pulled from origin\n  deleted tag: v1\n"
+    assert "v1" not in pushed
+    assert "v1" not in ada.run("sync").out
+
+
 def test_status_knows_of_a_sync_by_another_path_to_the_remote(ada: Terminal) -> None:
     ada.commit("second", {"a": "2"})
     ada.run("sync", "../ada/../hub/")
