@@ -174,9 +174,10 @@ def _resolve(replica: Replica, paths: Sequence[bytes], options: _ResolveOptions)
 def _print_markers(paths: Sequence[bytes]) -> None:
     for path in paths:
         write(f"Wrote markers into {path_text(path)}")
-    if not paths:
+    if paths:
+        info("hint: edit the file, then run `pyvcs resolve FILE`")
+    else:
         info("There is no conflict here that markers can show; see `pyvcs conflicts`")
-    info("hint: edit the file, then run `pyvcs resolve FILE`")
 
 
 def _print_resolved(resolved: Sequence[Conflict], *, as_json: bool) -> None:

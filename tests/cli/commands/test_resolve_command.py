@@ -57,6 +57,22 @@ def test_a_value_needs_no_pointer_if_the_file_has_one_conflict(terminal: Termina
     assert terminal.read("x.json") == '{"v": 7}\n'
 
 
+def test_a_value_for_several_conflicts_names_the_missing_option(terminal: Terminal) -> None:
+    assert "--pointer or --id" in terminal.run("resolve", ".", "--value", "7", check=False).err
+
+
+def test_you_are_not_told_to_edit_a_binary_file(tmp_path: Path) -> None:
+    ada = Terminal.init(tmp_path / "ada")
+    ada.commit("first", {"a.png": "\0base"})
+    ada.run("switch", "-c", "topic")
+    ada.commit("theirs", {"a.png": "\0theirs"})
+    ada.run("switch", "main")
+    ada.commit("ours", {"a.png": "\0ours"})
+    ada.run("merge", "topic", check=False)
+    (message,) = ada.run("resolve", "a.png", "--edit").err.splitlines()
+    assert "no conflict here that markers can show" in message
+
+
 def test_an_id_selects_one_conflict(terminal: Terminal) -> None:
     text, value = json.loads(terminal.run("conflicts", "--json", check=False).out)
     terminal.run("resolve", "--id", text["id"], "--theirs")

@@ -28,6 +28,9 @@ _SECONDS_TO_END = 5.0
 _CAN_WAIT = os.name == "posix"
 """Whether waiting for a pipe can time out. Windows does not support this."""
 
+_SSH_FAILED = 255
+"""The exit code of ssh if it could not connect or log in."""
+
 SSH_VARIABLE = "PYVCS_SSH"
 """Names another program than ssh, optionally with options, like GIT_SSH_COMMAND."""
 
@@ -79,10 +82,12 @@ class PipeTransport:
                 self._write(self._process.stdin.fileno(), data)
         data = self._read(output)
         if not data:
-            raise ConnectionLost(
-                f"{self.address} sent no answer and exited with {self._wait_for_exit()}",
-                hint="is pyvcs installed there, and is the path right?",
-            )
+            code = self._wait_for_exit()
+            if code == _SSH_FAILED:
+                hint = "check that you can log in there with ssh"
+            else:
+                hint = "is pyvcs installed there, and is the path right?"
+            raise ConnectionLost(f"{self.address} sent no answer and exited with {code}", hint=hint)
         while data:
             yield data
             data = self._read(output)

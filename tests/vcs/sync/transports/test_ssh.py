@@ -141,5 +141,9 @@ def test_a_machine_without_pyvcs_is_told(sshd: Sshd, tmp_path: Path) -> None:
 
 def test_a_port_where_nobody_listens_is_told(sshd: Sshd, tmp_path: Path) -> None:
     here = new_repository(tmp_path / "here")
-    with reserved_ports(1) as [port], pytest.raises(ConnectionLost, match="exited with 255"):
+    with (
+        reserved_ports(1) as [port],
+        pytest.raises(ConnectionLost, match="exited with 255") as told,
+    ):
         sync(here, f"ssh://127.0.0.1:{port}/x")
+    assert "log in there with ssh" in told.value.hint
