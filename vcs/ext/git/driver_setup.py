@@ -138,37 +138,61 @@ def install_merge_driver(
     if only_conflicts is None:
         only_conflicts = old_driver.startswith(_GIT_FIRST)
 
-    # Git's configuration records the last request, so that we recognize a repetition.
     request = shlex.join(["--private", *patterns] if is_private else patterns)
-    is_repeated = bool(old_driver) and request in ("", _setting(git, _LAST_REQUEST, scope))
-    path = files[-1] if is_private else files[0]
-    if is_repeated and not request:
-        path = next((file for file in files if _our_lines(file)), path)
+    is_repeated = bool(old_driver) and _asks_nothing_new(git, scope, request)
+    if is_private:
+        path = files[-1]  # .git/info/attributes
+    elif is_repeated and not patterns:
+        path = _file_with_block(files) or files[0]
+    else:
+        path = files[0]
 
     is_in_worktree = os.path.basename(path) == ATTRIBUTES and not is_global
     turns_diff_on = diff and not had_diff
+    may_change_worktree = turns_diff_on or not is_repeated
     if not is_in_worktree:
-        _write_block(path, patterns, lambda: KNOWN_PATTERNS, diff=diff)
-    elif turns_diff_on or not is_repeated:
-        _write_block(path, patterns, partial(_usual_patterns, folder), diff=diff)
+        _write_block(path, patterns, usual=lambda: KNOWN_PATTERNS, diff=diff)
+    elif may_change_worktree:
+        _write_block(path, patterns, usual=partial(_usual_patterns, folder), diff=diff)
     if not is_repeated:
-        for file in files:
-            if file != path:
-                _remove_block(file)
+        _remove_other_blocks(files, keep=path)
 
     _configure(git, scope, only_conflicts=only_conflicts, diff=diff)
     if request:
         git.run("config", scope, "--", _LAST_REQUEST, request)
     accepted = _accept_changelogs(git, scope)
 
-    lines = _our_lines(path)
-    installed = tuple(_pattern(line) for line in lines)
     if is_global:
-        return Installed(path, installed, accepted)
-    drivers = _drivers(folder, installed)
+        return Installed(path, _our_patterns(path), accepted)
+    return _installed_in_repository(folder, path, accepted, is_in_worktree=is_in_worktree)
+
+
+def _asks_nothing_new(git: GitRepository, scope: str, request: str) -> bool:
+    """Return whether the arguments of an installation are empty, or the same as the last time."""
+    return not request or request == _setting(git, _LAST_REQUEST, scope)
+
+
+def _file_with_block(files: Sequence[str]) -> str | None:
+    """Return the first attributes file that has our lines, or None."""
+    return next((file for file in files if _our_lines(file)), None)
+
+
+def _remove_other_blocks(files: Sequence[str], *, keep: str) -> None:
+    """Remove our lines from all files but one, so that the driver is installed in one place."""
+    for file in files:
+        if file != keep:
+            _remove_block(file)
+
+
+def _installed_in_repository(
+    folder: str, path: str, accepted: str, *, is_in_worktree: bool
+) -> Installed:
+    """Describe what the attributes file at `path` means for the repository in `folder`."""
+    patterns = _our_patterns(path)
+    drivers = _drivers(folder, patterns)
     overridden = tuple(os.fsdecode(name) for name, driver in drivers.items() if driver != NAME)
-    to_commit = is_in_worktree and bool(lines) and _committed_lines(path) != lines
-    return Installed(path, installed, accepted, overridden, to_commit)
+    to_commit = is_in_worktree and bool(patterns) and _committed_lines(path) != _our_lines(path)
+    return Installed(path, patterns, accepted, overridden, to_commit)
 
 
 def merge_driver_status(folder: str) -> DriverStatus:
@@ -180,8 +204,7 @@ def merge_driver_status(folder: str) -> DriverStatus:
         raise NotARepository(f"{folder!r} is not a git repository", hint="run this inside of one")
     git = _repository(folder, is_global=False)
     driver = _setting(git, _DRIVER_KEY)
-    first_word = _PYTHON.match(driver.removeprefix(_GIT_FIRST).replace("%%", "%"))
-    python = shlex.split(first_word[0])[0] if first_word else None
+    python = _python_of(driver)
     drivers = _drivers(folder, ["*"])
     others = (name for name, merge in drivers.items() if merge != NAME)
     return DriverStatus(
@@ -192,6 +215,15 @@ def merge_driver_status(folder: str) -> DriverStatus:
         files=tuple(name for name, merge in drivers.items() if merge == NAME),
         other_files=tuple(name for name in others if format_of(name) or is_changelog(name)),
     )
+
+
+def _python_of(driver: str) -> str | None:
+    """Return the Python in a command that `_configure` wrote, or None if it has none."""
+    command = driver.removeprefix(_GIT_FIRST).replace("%%", "%")
+    first_word = _PYTHON.match(command)
+    if first_word is None:
+        return None
+    return shlex.split(first_word[0])[0]  # This removes the quotes.
 
 
 def _runs(python: str) -> bool:
@@ -325,6 +357,10 @@ def _line(pattern: str) -> bytes:
 
 def _pattern(line: bytes) -> str:
     return os.fsdecode(line.removesuffix(_DIFF).removesuffix(_MERGE)).strip('"')
+
+
+def _our_patterns(path: str) -> tuple[str, ...]:
+    return tuple(_pattern(line) for line in _our_lines(path))
 
 
 def _our_lines(path: str) -> list[bytes]:

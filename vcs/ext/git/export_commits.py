@@ -31,7 +31,7 @@ from pyvcs.ext.git.git_trees import (
     TreeOverride,
     TreePair,
     add_to_cache,
-    is_link,
+    is_submodule_text,
     join_entries,
     linked_commit,
     overrides_inside,
@@ -168,7 +168,7 @@ class CommitExport:
             entry = entry_at(store, commit.tree, path)
             if entry is None or entry.mode is not Mode.FILE:
                 continue
-            if is_link(real_content(store, entry.oid)):
+            if is_submodule_text(real_content(store, entry.oid)):
                 submodules.append(TreeOverride(path, GITLINK))
         return tuple(submodules)
 

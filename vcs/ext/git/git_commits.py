@@ -227,7 +227,9 @@ def exported_commit(
     fields = git.first(HEADER)
     if fields is None:
         return None
-    body = fields + b"\n\n" + (MESSAGE.encode() if merged else git.message)
+    # The export gave a canonical merge another message, which lists the `merged` parents.
+    our_message = MESSAGE.encode() if merged else git.message
+    body = fields + b"\n\n" + our_message
     try:
         commit = codec.decode_canonical(codec.header(Kind.COMMIT, len(body)) + body)
     except InvalidObject:  # another program uses this name for its header
@@ -238,7 +240,8 @@ def exported_commit(
     if commit.legacy_conflicts:
         headers, separator, message = raw.partition(b"\n\n")
         raw = _LEGACY_HEADER.sub(b"", headers) + separator + message
-    return commit if to_git(commit, git.tree, git.parents, merged) == raw else None
+    is_unchanged = to_git(commit, git.tree, git.parents, merged) == raw
+    return commit if is_unchanged else None
 
 
 def is_canonical(git: GitCommit) -> bool:

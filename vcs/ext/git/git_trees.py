@@ -7,6 +7,7 @@ restores the original tree. Trees are converted in pieces, each only once: see `
 
 from __future__ import annotations
 
+import stat
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import lru_cache
@@ -43,7 +44,8 @@ GIT_MODES = {Mode.FILE: FILE, Mode.EXECUTABLE: EXECUTABLE, Mode.SYMLINK: SYMLINK
 LINK_TEXT = b"Subproject commit %s\n"
 
 _USUAL_MODES = frozenset(GIT_MODES.values())
-_KINDS = {0o04: Mode.TREE, 0o12: Mode.SYMLINK}
+_GITLINK_TYPE = 0o160000
+_FILE_TYPE_BITS = ~0o7777  # all but the permissions
 _MAX_CACHED = 1_000_000
 
 Converted: TypeAlias = list[tuple[bytes, bytes]]
@@ -235,7 +237,7 @@ def linked_commit(text: bytes) -> bytes:
     return text[-41:-1]
 
 
-def is_link(text: bytes) -> bool:
+def is_submodule_text(text: bytes) -> bool:
     """Return whether the content of a file names the commit of a submodule."""
     sha = linked_commit(text)
     return text == LINK_TEXT % sha and len(sha) == 40 and not sha.strip(b"0123456789abcdef")
@@ -252,12 +254,14 @@ def add_to_cache(cache: dict[_Key, _Value], key: _Key, value: _Value, limit: int
 def mode_from_git(mode: bytes) -> Mode | None:
     """Return our mode for a git mode, however it is written; None for a submodule."""
     bits = int(mode, 8)
-    kind = bits >> 12
-    if kind == 0o16:
+    file_type = bits & _FILE_TYPE_BITS
+    if file_type == _GITLINK_TYPE:
         return None
-    if kind in _KINDS:
-        return _KINDS[kind]
-    return Mode.EXECUTABLE if bits & 0o100 else Mode.FILE
+    if file_type == stat.S_IFDIR:
+        return Mode.TREE
+    if file_type == stat.S_IFLNK:
+        return Mode.SYMLINK
+    return Mode.EXECUTABLE if bits & stat.S_IXUSR else Mode.FILE
 
 
 def allowed_names(names: Iterable[bytes]) -> list[bytes]:

@@ -166,7 +166,10 @@ class CommitImport:
         self.facts[oid] = commit.facts
 
     def _tree_before(self, git: GitCommit, parents: Sequence[Oid]) -> TreePair | None:
-        """Return the tree of the first parent if an earlier import created it."""
+        """Return the tree of the first parent, so that unchanged files need not be read again.
+
+        Returns None if that parent is in the unpublished pack, which the store can't read yet.
+        """
         if not parents or parents[0] in self.recent:
             return None
         first = self.replica.store.commit(parents[0])

@@ -54,19 +54,11 @@ def import_git(
         with importing(replica, source) as importer:
             importer.commits(refs.values())
             targets, notes = importer.refs(refs)
-        if not (
-            allow_unrelated
-            or are_related(replica, targets.values())
-            or _has_our_commits(source, replica)
-        ):
-            raise unrelated()
+        if not allow_unrelated:
+            _check_related(replica, source, targets)
         new, tag_notes = _with_refs_of_git(replica, old, targets)
         tx.record(_follow_head(old, new, source), LoggedCommand("git import", OperationKind.ADOPT))
-        # Git may have tags on no branch. They are shared, like all that comes from there.
-        theirs = {name: ref for name, ref in new.tags.items() if TAGS + name in targets}
-        replica.shared.add(
-            replica.shared.unpublished_tag_heads(replace(new, tags=theirs, private=frozenset()))
-        )
+        _mark_tags_as_shared(replica, new, targets)
         replica.repacker.repack()
         index_packs(replica.store)  # now, so that the next command need not
     return Imported(
@@ -75,6 +67,23 @@ def import_git(
         tags=_short_names(targets, TAGS),
         notes=(*notes, *tag_notes, *_remote_branch_notes(source, replica)),
     )
+
+
+def _check_related(replica: Replica, source: GitRepository, targets: Mapping[str, Oid]) -> None:
+    """Raise Refused unless the imported refs, or any others of git, share history with ours."""
+    if are_related(replica, targets.values()):
+        return
+    if not _has_our_commits(source, replica):
+        raise unrelated()
+
+
+def _mark_tags_as_shared(replica: Replica, refs: Refs, targets: Mapping[str, Oid]) -> None:
+    """Record git's tags that are on no branch as shared, like all that comes from there."""
+    tags_of_git = {name: ref for name, ref in refs.tags.items() if TAGS + name in targets}
+    # Private branches count as shared here, so that a tag on one of them is not recorded.
+    all_shared = replace(refs, tags=tags_of_git, private=frozenset())
+    on_no_branch = replica.shared.unpublished_tag_heads(all_shared)
+    replica.shared.add(on_no_branch)
 
 
 def _short_names(full_names: Collection[str], prefix: str) -> tuple[str, ...]:

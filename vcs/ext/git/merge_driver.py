@@ -80,6 +80,8 @@ def merge_for_git(
     merged = run_checks(unchecked.file)
     if merged.is_clean:
         return MergedForGit(merged.content, merged, errors)
+
+    # Suggestions may resolve the conflicts. A clean merge doesn't pay for these imports.
     from pyvcs.merge.display.git_markers import GitMarkers
     from pyvcs.merge.suggestions.suggest_file import accept_suggestions, with_suggestions
 
@@ -91,6 +93,8 @@ def merge_for_git(
     is_content_merged = all(conflict.kind is ConflictKind.CHECK for conflict in remaining.conflicts)
     if is_content_merged:  # Accepted suggestions change the content, so the checks run again.
         return MergedForGit(remaining.content, run_checks(remaining), errors, accepted)
+
+    # Conflicts remain. Put markers around their values if possible, or else around lines.
     if merged.format == "binary":
         return MergedForGit(None, merged, errors)
     markers = GitMarkers(_labels(labels), style or conflict_style(top), marker_size)
@@ -139,11 +143,13 @@ def _accepted_names(top: str) -> tuple[frozenset[str], tuple[str, ...]]:
     from pyvcs.ext.git.run_git import GitRepository
 
     _, values, _ = GitRepository(top).attempt("config", "--get-all", SETTING)
-    of_git = os.fsdecode(b"\n" + values).rpartition("\n\n")[2]
+    # Git prints each value on a line, so those that count follow the last empty line.
+    _, _, of_git = os.fsdecode(b"\n" + values).rpartition("\n\n")
     location = RepositoryLocation.of_worktree(top)
     try:
         is_ours = not location.is_committed and location.is_trusted
-        config = load_config(os.fsdecode(location.folder) if is_ours else None, os.environ)
+        config_folder = os.fsdecode(location.folder) if is_ours else None
+        config = load_config(config_folder, os.environ)
         return accepted_names(of_git) | accepted_names(config.get(SETTING)), ()
     except InvalidConfig as error:
         return frozenset(), (f"no suggestion is accepted: {error.message}; {error.hint}",)

@@ -151,7 +151,11 @@ class GitRepository:
     def ensure_head(self, wanted: str, refs: Collection[str]) -> None:
         """If HEAD points to a missing branch, point it to `wanted`, or to the first of `refs`."""
         branches = sorted(name for name in refs if name.startswith("refs/heads/"))
-        if branches and self.head() not in (None, *self.refs("refs/heads")):
+        if not branches:
+            return
+        head = self.head()
+        is_unborn = head is not None and head not in self.refs("refs/heads")
+        if is_unborn:
             branch = wanted if wanted in branches else branches[0]
             self.run("symbolic-ref", "HEAD", branch)
 
