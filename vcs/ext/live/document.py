@@ -80,6 +80,7 @@ def open_document(
     refs = replica.refs
     seen = _read_tip(replica, refs, path_in_commit)
     document_class: Any = DictDocument if isinstance(seen.value, dict) else ListDocument
+    # The values report their edits to the document. It doesn't exist yet, hence the lambda.
     document: Document = document_class(with_plain_numbers(seen.value), lambda: document._edit())
     document._begin(replica, refs.position.branch, seen, author or replica.identity())
     return document
@@ -350,12 +351,12 @@ class Document(_DictOrList):
             self.flush()
             stored = find_conflict(self._replica, self._base.commit, stored_id(conflict))
             content = answer_content(conflict, stored, answer)
-            if content is None:
+            if content is None:  # Close the conflict, and keep the document as it is.
                 self._resolve_by_edit(stored, [])
                 return
             is_base_or_side = content in (stored.place.base, *stored.place.contents)
             is_order = is_base_or_side and stored.kind is ConflictKind.ORDER
-            if stored.pointer is None or is_order:
+            if stored.pointer is None or is_order:  # The answer is not one value at a pointer.
                 self._take_side(stored, content)
                 return
             document = self._base.value

@@ -99,7 +99,11 @@ def _conflict_json(
     conflict = details.conflict
     pointer = None if version.is_text else conflict.pointer
 
-    def value(stored: bytes, readable: bytes) -> SideValue:
+    def shown_value(stored: bytes, readable: bytes) -> SideValue:
+        """Return what the page shows for a side: a JSON value, a path, or some lines.
+
+        `stored` is the side as its conflict file has it, and `readable` as `details` has it.
+        """
         if pointer is not None:
             return value_after(version.value, addresses, conflict, stored)
         if conflict.form is Form.VALUES:
@@ -111,7 +115,8 @@ def _conflict_json(
 
     def side_json(index: int, value_key: str, author_key: str) -> dict[str, Json]:
         side = details.sides[index]
-        fields = _unless_absent(value_key, value(conflict.place.contents[index], side.content))
+        value = shown_value(conflict.place.contents[index], side.content)
+        fields = _unless_absent(value_key, value)
         if side.commit and (author := replica.store.commit(side.commit).author):
             fields[author_key] = author.name
         return fields
@@ -124,7 +129,7 @@ def _conflict_json(
         "pointer": pointer,
         "kind": conflict.kind.value,
         "about_file": conflict.form in _ABOUT_FILE,
-        **_unless_absent("base", value(conflict.place.base, details.base)),
+        **_unless_absent("base", shown_value(conflict.place.base, details.base)),
         **side_json(ours, "ours", "ours_by"),
         **side_json(theirs, "theirs", "theirs_by"),
     }

@@ -25,6 +25,9 @@ from pyvcs.sync.transports.open_url import is_http, token_for
 RETRY_SECONDS = 1.0
 """The average pause after a failure. It doubles with each further one."""
 
+_FOLDER_SECONDS = 0.1
+"""The pause between two syncs with a folder. It is short, because they cost no request."""
+
 _log = logging.getLogger(__name__)
 
 
@@ -86,11 +89,19 @@ class Follower:
             self._their_tip = _UnknownTip()
 
     async def _listen(self, branch: str) -> None:
+        """Keep updating `_their_tip`, until the task is cancelled."""
         address = address_of(self._replica, self._remote)
         if is_http(address):
             await self._listen_to_server(address, branch)
-        while True:  # a look at a folder costs no request
-            await asyncio.sleep(EVERY_SECONDS if is_url(address) else 0.1)
+        elif is_url(address):
+            await self._forget_tip_every(EVERY_SECONDS)
+        else:
+            await self._forget_tip_every(_FOLDER_SECONDS)
+
+    async def _forget_tip_every(self, seconds: float) -> None:
+        """Make a sync due at intervals, for a remote that can't announce its tips."""
+        while True:
+            await asyncio.sleep(seconds)
             self._their_tip = _UnknownTip()
 
     async def _listen_to_server(self, url: str, branch: str) -> None:

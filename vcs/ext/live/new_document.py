@@ -87,21 +87,28 @@ def _declaration(store: ObjectStore, tree: Oid | None, path: bytes) -> dict[byte
     assert isinstance(table, dict)
     exact = _exact_pattern(path)
     if tree is not None and "live" in table:
-        others = (
-            pattern
-            for pattern in text_values(table, "live", "")
-            if pattern not in (exact, f"!{exact}")
-        )
+        patterns = text_values(table, "live", "")
+        about_this_path = (exact, f"!{exact}")
+        others = [pattern for pattern in patterns if pattern not in about_this_path]
         live: Json = list(_widened(store, tree, path, rules, [exact, *others]))
         new = document_with(RULES_PATH, old, {**table, "live": live})
-    else:  # only the top of the file is certainly outside all tables, also after a merge
-        newline = "\r\n" if b"\r\n" in old else "\n"
-        new = newline.join(["live = [", f'  "{exact}",', "]", ""]).encode() + old
+    else:
+        new = _with_first_pattern(old, exact)
     if len(new) > MAX_GROWN_BYTES:
         raise InvalidRules(f"it would have more than {MAX_GROWN_BYTES:,} bytes")
     if not read_rules(new).is_live(path):  # A pattern of the user excludes this path.
         return {}
     return {RULES_PATH: new}
+
+
+def _with_first_pattern(rules_file: bytes, pattern: str) -> bytes:
+    """Return a rules file with a new list `live` at its top.
+
+    Only the top of the file is certainly outside all tables, also after a merge.
+    """
+    newline = "\r\n" if b"\r\n" in rules_file else "\n"
+    lines = ["live = [", f'  "{pattern}",', "]", ""]
+    return newline.join(lines).encode() + rules_file
 
 
 def _rules_file(store: ObjectStore, tree: Oid | None) -> bytes:

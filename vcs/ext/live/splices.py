@@ -44,6 +44,8 @@ def _splices(
         yield Splice(path, at, len(old), new)
         return
     for start, end, inserted in changed_tokens(tokens[0], old, new):
-        finer = tokens[1:] if max(end - start, len(inserted)) <= MAX_CHARACTERS else ()
-        yield from _splices(path, at + start, old[start:end], inserted, finer)
-        at += len(inserted) - (end - start)
+        removed = old[start:end]
+        is_short = max(len(removed), len(inserted)) <= MAX_CHARACTERS
+        finer = tokens[1:] if is_short else ()
+        yield from _splices(path, at + start, removed, inserted, finer)
+        at += len(inserted) - len(removed)  # Each splice applies to the result of those before.
