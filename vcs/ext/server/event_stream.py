@@ -32,6 +32,9 @@ MAX_POINTER = 1_000
 MAX_CACHED_EVENTS = 16
 """Changes of documents that are kept for other listeners who have the same version."""
 
+_HEARTBEAT = b":\n\n"
+"""An empty comment, which shows that the server is alive."""
+
 _log = logging.getLogger(__name__)
 
 
@@ -71,32 +74,14 @@ class EventStreams:
         return _EventResponse(self._listen(await self._access.admit(request), request))
 
     async def _listen(self, client: AdmittedClient, request: Request) -> AsyncGenerator[bytes]:
+        """Yield the events for a page. Others see it as a listener for as long as this runs."""
         listener = Listener(file_path(request), _name(client, request))
         key = request.query_params.get("id", "") or str(id(listener))
-        # None differs from every tip, even from the "" of a missing branch, so an event follows.
-        seen = request.query_params.get("rev") or None
-        sent_state = b""
-        next_heartbeat = time.monotonic() + BEAT_SECONDS
         self._listeners.join(key, listener)
         try:
-            while not self._is_stopping:
-                changed = self._listeners.next_change()
-                if time.monotonic() >= next_heartbeat:
-                    await self._in_thread(self._access.authenticate, request.headers, client.name)
-                    next_heartbeat = time.monotonic() + BEAT_SECONDS
-                    yield b":\n\n"  # a comment, which shows that the server is alive
-                tip = self._listeners.tip(client.rights)
-                if listener.path and tip != seen:
-                    arguments = listener.path, wants_text(request), seen or "", tip, client.rights
-                    async with self._read_lock:  # Other listeners then find the event in the cache.
-                        seen, content = await self._in_thread(self._cached_changes, *arguments)
-                    yield _event(content)
-                state = self._state(client, request, listener.path)
-                if state != sent_state:
-                    sent_state = state
-                    yield _event(state)
-                with suppress(TimeoutError):
-                    await asyncio.wait_for(changed.wait(), next_heartbeat - time.monotonic())
+            async with aclosing(self._events(client, request)) as events:
+                async for event in events:
+                    yield event
         except HTTPException:  # the page connects again, and learns why it is refused
             return
         except OSError as error:
@@ -104,13 +89,59 @@ class EventStreams:
         finally:
             self._listeners.leave(key, listener)
 
-    def _state(self, client: AdmittedClient, request: Request, path: bytes) -> bytes:
-        """Return who has a document open, or the tip of a branch. A hidden one seems missing."""
-        if not path:
-            branch = request.query_params.get("branch", "")
-            return dump_json({"rev": self._listeners.tip(client.rights, branch)})
-        may_see = self._listeners.tip(client.rights)
-        return self._listeners.people(path) if may_see else dump_json({"people": []})
+    async def _events(self, client: AdmittedClient, request: Request) -> AsyncGenerator[bytes]:
+        """Yield what is new for a page, wait for a change, and repeat until the server stops.
+
+        Raises HTTPException if the token of the page is no longer valid.
+        """
+        path = file_path(request)
+        # None differs from every tip, even from the "" of a missing branch, so an event follows.
+        seen = request.query_params.get("rev") or None
+        sent_state = b""
+        next_heartbeat = time.monotonic() + BEAT_SECONDS
+        while not self._is_stopping:
+            # This comes first, so that we don't miss a change that happens while we send.
+            changed = self._listeners.next_change()
+
+            if time.monotonic() >= next_heartbeat:
+                await self._in_thread(self._access.authenticate, request.headers, client.name)
+                next_heartbeat = time.monotonic() + BEAT_SECONDS
+                yield _HEARTBEAT
+
+            tip = self._listeners.tip(client.rights)
+            if path and tip != seen:
+                seen, changes = await self._changes(client, request, seen=seen or "", tip=tip)
+                yield _event(changes)
+
+            state = self._people(client, path) if path else self._branch_tip(client, request)
+            if state != sent_state:
+                sent_state = state
+                yield _event(state)
+
+            with suppress(TimeoutError):
+                await asyncio.wait_for(changed.wait(), next_heartbeat - time.monotonic())
+
+    def _people(self, client: AdmittedClient, path: bytes) -> bytes:
+        """Return who has a document open, as JSON. On a hidden branch, that seems to be nobody."""
+        may_see_branch = bool(self._listeners.tip(client.rights))
+        return self._listeners.people(path) if may_see_branch else dump_json({"people": []})
+
+    def _branch_tip(self, client: AdmittedClient, request: Request) -> bytes:
+        """Return the tip of the requested branch, as JSON. A hidden branch seems missing."""
+        branch = request.query_params.get("branch", "")
+        return dump_json({"rev": self._listeners.tip(client.rights, branch)})
+
+    async def _changes(
+        self, client: AdmittedClient, request: Request, *, seen: str, tip: str
+    ) -> tuple[str, bytes]:
+        """Run `_read_changes` in a thread, once for all pages that have the same version."""
+        path = file_path(request)
+        as_text = wants_text(request)
+        async with self._read_lock:  # Other listeners then find the event in the cache.
+            new_tip, changes = await self._in_thread(
+                self._cached_changes, path, as_text, seen, tip, client.rights
+            )
+        return new_tip, changes
 
     def _read_changes(
         self, path: bytes, as_text: bool, seen: str, tip: str, rights: Rights

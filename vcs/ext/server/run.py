@@ -19,6 +19,7 @@ from pyvcs.ext.server.limits import Limits
 
 _STOP_SECONDS = 5.0
 """How long running requests may take to finish when the server stops."""
+_MAX_C_INT = 2**31 - 1
 _M_ARENA_MAX = -8
 """The option of `mallopt` in glibc for the number of arenas."""
 
@@ -89,7 +90,8 @@ def listen(address: str, limits: Limits) -> socket.socket:
     except OSError as error:
         raise OSError(error.errno, error.strerror, address) from None
     if hasattr(socket, "TCP_USER_TIMEOUT"):  # Linux then drops connections that no longer read
-        milliseconds = min(round(2000 * limits.idle_seconds), 2**31 - 1)
+        seconds = 2 * limits.idle_seconds
+        milliseconds = min(round(1000 * seconds), _MAX_C_INT)
         listening.setsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, milliseconds)
     return listening
 

@@ -68,13 +68,21 @@ class _Exchange:
 
     async def send(self, message: Message) -> None:
         """Send a message. If the request is still arriving, the response closes the connection."""
-        if self._is_arriving and message["type"] == "http.response.start":
+        if not self._is_arriving:
+            await self._push(message)
+        elif message["type"] == "http.response.start":
             MutableHeaders(scope=message)["connection"] = "close"
-        elif self._is_arriving and not message.get("more_body"):
-            await self._push({**message, "more_body": True})
-            await self._drain()
-            message = {"type": "http.response.body"}
-        await self._push(message)
+            await self._push(message)
+        elif message.get("more_body"):
+            await self._push(message)
+        else:
+            await self._finish_early(message)
+
+    async def _finish_early(self, last_message: Message) -> None:
+        """Send the last bytes, but drain the request before the end closes the connection."""
+        await self._push({**last_message, "more_body": True})
+        await self._drain()
+        await self._push({"type": "http.response.body"})
 
     async def _pull(self) -> Message:
         message = await self._receive()

@@ -115,7 +115,8 @@ def _runs(
 ) -> Iterator[list[WalkStep]]:
     """Group consecutive live edits of any author, and their merges. Other commits stay alone.
 
-    A run descends from all its commits, and only its first one may be `named` by a branch or tag.
+    Each commit of a run, after the first, is a parent of one before it. A commit that is `named`
+    by a branch or tag starts a new run, so that its row can show the name.
     """
     run: list[WalkStep] = []
     parents: set[Oid] = set()
@@ -124,9 +125,10 @@ def _runs(
         continues_run = is_live and step.oid in parents and step.oid not in named
         if run and not continues_run:
             yield run
-            run, parents = [], set()
+            run = []
+            parents = set()
         run.append(step)
-        if is_live:
+        if is_live:  # Otherwise `parents` stays empty, so the next step ends this run.
             parents.update(step.parents)
     if run:
         yield run
