@@ -155,17 +155,23 @@ class AutoCommitter:
         return paths | self._renamed
 
     def _commit_settled(self, replica: Replica, settled: list[_Group]) -> None:
-        """Commit new changes. Of those that failed, try one: if it works now, all get a new try."""
+        """Commit the changes that have not failed before, and retry one of those that have."""
         current = set(settled)
         self._failed = {group: why for group, why in self._failed.items() if group in current}
         fresh = [group for group in settled if group not in self._failed]
-        if oldest := next(iter(self._failed), None):
-            del self._failed[oldest]
-            self._commit_or_split(replica, [oldest])
-            if oldest not in self._failed:
-                self._failed.clear()
+        if self._failed:
+            self._retry_oldest_failure(replica)
         if fresh:
             self._commit_or_split(replica, fresh)
+
+    def _retry_oldest_failure(self, replica: Replica) -> None:
+        """Try one failed commit again. If it works now, the next poll tries all the others."""
+        oldest = next(iter(self._failed))
+        del self._failed[oldest]
+        self._commit_or_split(replica, [oldest])  # A failure puts it back, as the newest.
+        has_succeeded = oldest not in self._failed
+        if has_succeeded:
+            self._failed.clear()
 
     def _commit_or_split(self, replica: Replica, groups: list[_Group]) -> None:
         """Commit changes. If a file may be why this fails, find it by bisection."""

@@ -89,5 +89,10 @@ def in_background(work: Callable[[threading.Event], None], folder: str) -> Itera
         stop.set()
         thread.join(_JOIN_SECONDS)
         if thread.is_alive():
-            with suppress(PyvcsError), open_replica(folder).transaction("stop"):
-                pass
+            _wait_for_lock(folder)
+
+
+def _wait_for_lock(folder: str) -> None:
+    """Wait until a running change of a repository has ended, by taking its lock for a moment."""
+    with suppress(PyvcsError), open_replica(folder).transaction("stop"):
+        pass

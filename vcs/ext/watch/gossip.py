@@ -245,7 +245,12 @@ class AddressPattern:
         """Parse SCHEME://HOST[:PORT]; the port may be `*`. Raises InvalidConfig for other text."""
         scheme, _, rest = text.partition("://")
         host, _, port = rest.rstrip("/").partition(":")
-        number = None if port == "*" else _number(port or str(_PORTS.get(scheme, "")))
+        if port == "*":
+            number = None
+        elif port:
+            number = _number(port)
+        else:
+            number = _PORTS.get(scheme)
         is_valid_host = bool(host) and set(host).isdisjoint("/@?#[]")
         is_valid_port = number != 0
         if not (scheme in _PORTS and is_valid_host and is_valid_port):

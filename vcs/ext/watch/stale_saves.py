@@ -49,13 +49,17 @@ def stale_save_warnings(replica: Replica, commit: Oid, *, answered: Collection[b
     warnings = []
     for arrival in _recent_arrivals(replica):
         save = saves.pop(arrival.path, None)
-        if save is None or save.before != arrival.after:
-            continue  # the file was not saved, or it was saved before with the arrival in it
-        if arrival.before is None or arrival.after is None or save.after is None:
+        if save is None:
             continue
+        is_first_save_since_arrival = save.before == arrival.after
+        if not is_first_save_since_arrival:
+            continue
+        if arrival.before is None or arrival.after is None or save.after is None:
+            continue  # The file was added or deleted, so there are no three versions to compare.
         if _is_stale(store, old=arrival.before, arrived=arrival.after, saved=save.after):
             warnings.append(_warning(save.path, parents[0]))
-        else:  # the editor may have missed an earlier arrival, too
+        else:
+            # The editor may have missed an earlier arrival, too, so compare with that one next.
             saves[save.path] = save._replace(before=arrival.before)
     return warnings
 

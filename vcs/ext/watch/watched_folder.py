@@ -291,6 +291,6 @@ def _receive(replica: Replica, remote: str, token: str | None, notes: list[str])
     A file that equals a version in the history is updated. Any other is an edit, and is merged
     with the received file, so that neither version is lost.
     """
-    theirs = exchange(replica, remote, SyncOptions(push=False), notes, token=token)[2]
-    choose_branch(replica, theirs.position.branch or "")
+    result = exchange(replica, remote, SyncOptions(push=False), notes, token=token)
+    choose_branch(replica, result.theirs.position.branch or "")
     update_worktree(replica, hold=True)
