@@ -8,7 +8,11 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
 
+from people import root_of
 from playwright import sync_api
+from servers import Server, new_token
+
+from pyvcs.replica import Replica
 
 sync_api.expect.set_options(timeout=60_000)  # its own 5 seconds are too few on a busy machine
 CHROMIUM = shutil.which("chromium")
@@ -77,3 +81,17 @@ class Person:
 
     def sees_state(self, text: str) -> None:
         sync_api.expect(self.page.locator("#state")).to_contain_text(text)
+
+
+@contextmanager
+def two_visitors(replica: Replica) -> Iterator[tuple[Person, Person]]:
+    """Serve a replica that has a commit, and let Ada and Bob open it in a browser each."""
+    with (
+        Server(root_of(replica)) as server,
+        open_browser() as adas_browser,
+        launch(adas_browser.browser_type) as bobs_browser,
+    ):
+        # Most pages come by HTTP from another machine. There, browsers lack some functions.
+        url = server.url.replace("127.0.0.1", "notes.test")
+        ada = Person(adas_browser, url, new_token(replica, "ada"))
+        yield ada, Person(bobs_browser, url, new_token(replica, "bob"))
