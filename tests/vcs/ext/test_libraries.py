@@ -16,6 +16,7 @@ import uvicorn
 from fastapi import FastAPI
 from moto_service import moto_bucket
 from people import ADA
+from starlette.types import ASGIApp
 from waiting import wait_until
 
 from pyvcs import Repository
@@ -42,15 +43,33 @@ def mounted(store: Repository) -> Iterator[str]:
     """Mount a store in a running FastAPI application, and yield its address."""
     app = FastAPI()
     app.mount("/api/store", create_app(store))
+    with running(app) as address:
+        yield f"{address}api/store/"
+
+
+@contextmanager
+def running(app: ASGIApp) -> Iterator[str]:
+    """Run an application with uvicorn, and yield its address."""
     server = uvicorn.Server(uvicorn.Config(app, log_config=None, timeout_graceful_shutdown=5))
     with socket.create_server(("127.0.0.1", 0)) as listener:
         thread = Thread(target=server.run, args=([listener],))
         thread.start()
         try:
-            yield f"http://127.0.0.1:{listener.getsockname()[1]}/api/store/"
+            yield f"http://127.0.0.1:{listener.getsockname()[1]}/"
         finally:
             server.should_exit = True
             thread.join()
+
+
+def test_an_app_that_is_not_mounted_logs_each_request_with_its_own_client(
+    store: Repository, caplog: pytest.LogCaptureFixture
+) -> None:
+    headers = {"authorization": f"Bearer {add_token(store, 'laptop')}"}
+    with running(create_app(store)) as address:
+        urlopen(Request(f"{address}api/documents", headers=headers)).close()
+        with pytest.raises(HTTPError, match="401"):
+            urlopen(f"{address}api/documents")
+    assert "127.0.0.1 - GET /api/documents 401" in caplog.text
 
 
 def test_replicas_sync_with_a_mounted_app(store: Repository, url: str, tmp_path: Path) -> None:

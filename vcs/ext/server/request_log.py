@@ -44,7 +44,11 @@ class RequestLog:
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         """Pass on a request, and log it afterwards."""
-        event, begun = event_of(scope), time.monotonic()
+        if scope["type"] != "http":  # All requests would inherit an event of the "lifespan" scope.
+            await self._app(scope, receive, send)
+            return
+        event = event_of(scope)
+        begun = time.monotonic()
 
         async def receive_and_count() -> Message:
             message = await receive()

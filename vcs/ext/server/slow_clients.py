@@ -24,6 +24,9 @@ class SlowClients:
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         """Pass on one request."""
+        if scope["type"] != "http":
+            await self._app(scope, receive, send)
+            return
         with suppress(TimeoutError):
             async with asyncio.timeout(None) as timeout:
                 exchange = _Exchange(Headers(scope=scope), receive, send, self._limits, timeout)
