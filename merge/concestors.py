@@ -67,16 +67,17 @@ def merge_bases(
                  frontier by date, and has to reduce the results afterwards.
     """
     if max(ours, default=-1) > max(theirs, default=-1):
-        ours, theirs = theirs, ours
+        ours, theirs = theirs, ours  # from here on, theirs has the newest node
     if not ours:
         return []
     floor = max(ours)
-    theirs = _descend(parents, theirs, floor=floor, stop_there=len(ours) == 1)
-    if floor in theirs and len(ours) == 1:
-        return [floor]
+    is_single_node = len(ours) == 1
+    reached = _descend(parents, theirs, floor=floor, stop_there=is_single_node)
+    if is_single_node and floor in reached:
+        return [floor]  # ours is an ancestor of theirs
     colours = dict.fromkeys(ours, _OURS)
-    for number in theirs:
-        colours[number] = colours.get(number, 0) | _THEIRS
+    for node in reached:
+        colours[node] = colours.get(node, 0) | _THEIRS
     return _paint(parents, colours)
 
 

@@ -57,6 +57,7 @@ BINARY_PROBE = 8_000
 
 
 def _without_case(name: bytes) -> bytes:
+    """Lower only ASCII letters, because the Unicode tables differ between versions of Python."""
     return name.lower()
 
 

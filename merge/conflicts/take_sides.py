@@ -92,12 +92,15 @@ def _change_beside_an_edit(
     old = before[head : len(before) - tail]
     new = after[head : len(after) - tail]
     # The change may be there already. The longer version comes first, as it may contain the other.
-    for lines in filter(None, sorted((old, new), key=len, reverse=True)):
+    for lines in sorted((old, new), key=len, reverse=True):
+        if not lines:
+            continue
         starts = [start for start in range(len(now)) if now[start : start + len(lines)] == lines]
         if len(starts) > 1:
             return None
         if starts:
-            return now[: starts[0]] + new + now[starts[0] + len(lines) :]
+            [start] = starts
+            return now[:start] + new + now[start + len(lines) :]
     return None
 
 
@@ -132,7 +135,11 @@ def content_with_value(document: Document, value: Json, like: Iterable[bytes]) -
 def choice_at(
     addresses: Addresses, place: Place, side: bytes, *, overwrite: bool = False
 ) -> Choice | None:
-    """Return the change that takes a side, for `take`; None if it no longer fits the document."""
+    """Return the change that takes a side, for `take`; None if it no longer fits the document.
+
+    If the value was edited since the merge, the side is merged with this edit. With `overwrite`,
+    it replaces the edit. The conflict in the result only tells `take` where to make the change.
+    """
     path, now = addresses.locate(decode_value(place.address))
     if now is ABSENT:
         return None
@@ -146,7 +153,7 @@ def choice_at(
     is_edited = not any(equal_values(now, decode_value(content)) for content in known)
     if is_edited and not overwrite:
         if chosen is ABSENT:
-            return None
+            return None  # a deletion would lose the edit
         rejected = next((content for content in known if content != side), b"")
         merged = merge_values(base=decode_value(rejected or side), ours=now, theirs=chosen)
         if merged.conflicts:

@@ -8,7 +8,7 @@ who keeps a name, since the two files would then swap whenever one of them is ed
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from pyvcs.merge.conflicts.names import aside_path, moved_conflict_path, parse_conflict_name
@@ -29,17 +29,17 @@ class Candidate(NamedTuple):
 def assign_names(prefix: bytes, candidates: Sequence[Candidate], conflicts: NewConflicts) -> Tree:
     """Return the folder whose paths start with `prefix`. Conflict files follow their files."""
     holders: dict[str, TreeEntry] = {}
+    # A name that is made up for stepping aside must not be that of a later candidate either.
     reserved = {folded(candidate.entry.name) for candidate in candidates}
     moved_files: dict[bytes, bytes] = {}
     moved_folders: dict[bytes, bytes] = {}
     stepped_aside: dict[bytes, Candidate] = {}
     for candidate in sorted(candidates, key=_priority):
         entry = candidate.entry
-        name = candidate.wanted
-        if not is_folder(entry) and (moved := moved_conflict_path(prefix + name, moved_files)):
-            name = moved.removeprefix(prefix)
-        is_equal_to_holder = holders.get(folded(name)) == entry._replace(name=name)
-        if folded(name) in holders and not is_equal_to_holder:
+        name = _wanted_name(prefix, candidate, moved_files)
+        holder = holders.get(folded(name))
+        is_taken = holder is not None and holder != entry._replace(name=name)
+        if is_taken:
             candidate = candidate._replace(wanted=name)
             name = entry.name  # the rename plan may have put it aside already
             if folded(name) in holders:
@@ -56,6 +56,14 @@ def assign_names(prefix: bytes, candidates: Sequence[Candidate], conflicts: NewC
         holder = holders[folded(candidate.wanted)]
         _add_name_conflict(conflicts, prefix, name, candidate, holder)
     return Tree.of(holders.values())
+
+
+def _wanted_name(prefix: bytes, candidate: Candidate, moved_files: Mapping[bytes, bytes]) -> bytes:
+    """Return the name that a candidate asks for. A conflict file follows its file if that moved."""
+    if is_folder(candidate.entry):
+        return candidate.wanted
+    moved = moved_conflict_path(prefix + candidate.wanted, moved_files)
+    return moved.removeprefix(prefix) if moved else candidate.wanted
 
 
 def _add_name_conflict(

@@ -119,15 +119,19 @@ def _compare_folders(
         by_them.look_at(prefix, base=base, own=theirs, opposite=ours)
         for name in base.keys() | (ours.keys() & theirs.keys()):
             old = base.get(name)
-            both = ours.get(name), theirs.get(name)
-            if old in both:
+            our_entry = ours.get(name)
+            their_entry = theirs.get(name)
+            is_changed_by_both = old not in (our_entry, their_entry)
+            if not is_changed_by_both:
                 continue
-            differ = both[0] != both[1]
-            if is_folder(old) or (differ and all(map(is_folder, both))):
-                in_ours, in_theirs = map(folders.below, both)
+            sides_differ = our_entry != their_entry
+            both_are_folders = is_folder(our_entry) and is_folder(their_entry)
+            if is_folder(old) or (sides_differ and both_are_folders):
+                in_ours = folders.below(our_entry)
+                in_theirs = folders.below(their_entry)
                 waiting.append((prefix + name + b"/", folders.below(old), in_ours, in_theirs))
-            is_added_twice = differ and not file_of(old) and all(map(file_of, both))
-            if is_added_twice and not parse_conflict_name(name):
+            both_added_a_file = file_of(our_entry) and file_of(their_entry) and not file_of(old)
+            if sides_differ and both_added_a_file and not parse_conflict_name(name):
                 has_add_add = True
     return has_add_add
 

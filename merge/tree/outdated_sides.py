@@ -50,14 +50,18 @@ def without_outdated(
 
 
 def _outdated(*, old: Sequence[Place], new: Sequence[Place]) -> set[str]:
-    """Return the ids of the old places whose hidden side is the base of a new one."""
+    """Return the ids of the old places whose hidden side is the base of a new one.
+
+    Their shown side has to be a side of the new place, so that only the hidden one has changed.
+    """
     ids_by_contents: dict[tuple[bytes, ...], list[str]] = {}
     for place in old:
         ids_by_contents.setdefault(place.contents, []).append(place.id)
     outdated = set()
     for place in new:
-        for content in place.contents:
-            ids = ids_by_contents.get((content, place.base), [])
+        hidden = place.base
+        for shown in place.contents:
+            ids = ids_by_contents.get((shown, hidden), [])
             if len(ids) == 1:  # among equal places, nobody can tell which one was changed
                 outdated.update(ids)
     return outdated
