@@ -6,14 +6,13 @@ These texts are never stored, so they are no part of the engine, and may change.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from contextlib import suppress
 from dataclasses import dataclass
 
 from pyvcs.errors import NotJson
 from pyvcs.merge.display.item_markers import item_chunks
 from pyvcs.merge.display.narrow_conflicts import narrow
 from pyvcs.merge.display.notebook_markers import is_notebook, notebook_with_markers
-from pyvcs.merge.documents.document import replace_value
+from pyvcs.merge.documents.document import Document, replace_value
 from pyvcs.merge.documents.read_document import parse_document
 from pyvcs.merge.json.value import ABSENT
 from pyvcs.merge.json.value_conflict import ValueConflicts
@@ -55,28 +54,35 @@ class GitMarkers:
 
         `versions` are base, ours and theirs. Returns None if the sides can't be written.
         """
-        with suppress(NotJson):
-            document = parse_document(path, merged)
-            base = document.read_like(versions[0]).value if versions[0] else ABSENT
-            values, spans = narrow(document.value, conflicts, base)
-            if all(map(is_notebook, values[1:])):
-                notebook = notebook_with_markers(values, self.around_lines)
-                return replace_value(document, notebook).content
-            if spans is None:
-                return None
-            sides = [
-                replace_value(document, value, like=[version] if version else [])
-                for value, version in zip(values, versions, strict=True)
-            ]
-            chunks = item_chunks(sides, values, spans)
-            if any(chunk.is_conflict for chunk in chunks):
-                blocks = [
-                    self._block(chunk) if chunk.is_conflict else b"".join(chunk.ours)
-                    for chunk in chunks
-                ]
-                # The other styles would move lines that the sides share out of the block.
-                return write_markers(blocks, style="diff3", length=self.length)
-        return None
+        try:
+            return self._around_items(parse_document(path, merged), conflicts, versions)
+        except NotJson:
+            return None
+
+    def _around_items(
+        self, document: Document, conflicts: ValueConflicts, versions: Sequence[bytes]
+    ) -> bytes | None:
+        base, _, _ = versions
+        base_value = document.read_like(base).value if base else ABSENT
+        values, spans = narrow(document.value, conflicts, base_value)
+        _, our_value, their_value = values
+        if is_notebook(our_value) and is_notebook(their_value):
+            notebook = notebook_with_markers(values, self.around_lines)
+            return replace_value(document, notebook).content
+        if spans is None:  # the documents are in conflict as a whole
+            return None
+        documents = [
+            replace_value(document, value, like=[version] if version else [])
+            for value, version in zip(values, versions, strict=True)
+        ]
+        chunks = item_chunks(documents, values, spans)
+        if not any(chunk.is_conflict for chunk in chunks):
+            return None
+        text = [
+            self._block(chunk) if chunk.is_conflict else b"".join(chunk.ours) for chunk in chunks
+        ]
+        # The other styles would move lines that the sides share out of the block.
+        return write_markers(text, style="diff3", length=self.length)
 
     def _block(self, chunk: Chunk[bytes]) -> Block:
         block = as_block(chunk, self.labels)

@@ -169,12 +169,14 @@ def _between(base: list[bytes], ours: list[bytes], theirs: list[bytes]) -> Seque
 
 def _trimmed(chunk: Chunk[bytes]) -> Iterator[Chunk[bytes]]:
     """Split off the first and last lines that all versions of a long string share."""
-    base, ours, theirs = sides = chunk.base, chunk.ours, chunk.theirs
-    head = min(common_prefix(ours, theirs), common_prefix(ours, base))
-    tail = min(common_suffix(ours[head:], other[head:]) for other in (base, theirs))
-    yield _plain(ours[:head])
-    yield Chunk.unstable(*(side[head : len(side) - tail] for side in sides))
-    yield _plain(ours[len(ours) - tail :])
+    versions = chunk.base, chunk.ours, chunk.theirs
+    ours = chunk.ours
+    leading = min(common_prefix(ours, lines) for lines in versions)
+    trailing = min(common_suffix(ours[leading:], lines[leading:]) for lines in versions)
+    middles = [lines[leading : len(lines) - trailing] for lines in versions]
+    yield _plain(ours[:leading])
+    yield Chunk.unstable(*middles)
+    yield _plain(ours[len(ours) - trailing :])
 
 
 def _with_comma(before: Chunk[bytes], items: Chunk[bytes]) -> list[Chunk[bytes]]:

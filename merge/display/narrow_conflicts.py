@@ -98,7 +98,11 @@ def _joined(
     orders: Sequence[Sequence[int | None]],
     reordered: set[int],
 ) -> Narrowed:
-    """Return a container from its members. A run of reordered ones is one conflict."""
+    """Build base, ours and theirs of a container from its narrowed members.
+
+    For each of the three, `orders` says which member belongs at each position; see `_order`.
+    Neighbouring positions in `reordered` become one conflict. Other members pass on their own.
+    """
     keys = [key for key, _ in members_of(merged)]
     sides: list[dict[Any, Json]] = [{}, {}, {}]
     conflicts: list[Sequence[Span]] = []
@@ -108,8 +112,11 @@ def _joined(
             start = len(side)
             for position in positions:
                 index = orders[version][position]
-                if index is not None and members[index].values[version] is not ABSENT:
-                    side[keys[index]] = members[index].values[version]
+                if index is None:
+                    continue
+                value = members[index].values[version]
+                if value is not ABSENT:
+                    side[keys[index]] = value
             spans.append(Span((), start, len(side)))
         inner_conflicts = members[positions[0]].conflicts
         if positions[0] in reordered or inner_conflicts is None:

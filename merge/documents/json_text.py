@@ -188,16 +188,22 @@ def _indented(
     form: DocumentFormat, text: str, value: Json, own: JsonStyle, style: JsonStyle
 ) -> Node:
     """Return a value with its position in the text, with the indentation of another style."""
-    if own.indent and style.indent and own.indent != style.indent:
-        old, new = own.indent, style.indent
-        levels = sum(margin.count(old) for margin in _MARGIN.findall(text))
-        check_size(len(text) + levels * (len(new) - len(old)))
-        text = _MARGIN.sub(lambda margin: margin[0].replace(old, new), text)
-    elif own.indent != style.indent and form.name == "json" and not form.trivia(text):
-        # one of them is on a single line
-        plain = replace(style, newline="\n", ending=own.ending, bom=False)
-        text = dump_document(value, plain).decode()
-    return json_node(text, value, text if form is JSON else without_comments(text))
+    if own.indent != style.indent:
+        if own.indent and style.indent:
+            text = _with_indent(text, old=own.indent, new=style.indent)
+        elif form.name == "json" and not form.trivia(text):
+            # One style has no indentation to replace. No comment can be lost, so print it anew.
+            new_style = replace(style, newline="\n", ending=own.ending, bom=False)
+            text = dump_document(value, new_style).decode()
+    plain = text if form is JSON else without_comments(text)
+    return json_node(text, value, plain)
+
+
+def _with_indent(text: str, *, old: str, new: str) -> str:
+    """Replace each level of indentation. Raises OverLimit before the text gets too long."""
+    levels = sum(margin.count(old) for margin in _MARGIN.findall(text))
+    check_size(len(text) + levels * (len(new) - len(old)))
+    return _MARGIN.sub(lambda margin: margin[0].replace(old, new), text)
 
 
 def _read_lines(content: bytes, like: Document | None, _value: SideValue) -> Document:

@@ -73,6 +73,7 @@ def _read_pairs(text: str, start: int, members: list[tuple[str, Member]]) -> int
 
 
 def _lower(key: bytes) -> bytes:
+    """Lower only ASCII letters, because the Unicode tables differ between versions of Python."""
     return key.lower()
 
 

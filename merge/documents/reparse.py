@@ -142,7 +142,11 @@ def _end_of_equal(old: str, new: str, at: int, shift: int) -> int:
 
 
 def _cuts(node: Node, runs: Sequence[_Run]) -> Iterator[_Cut]:
-    """Yield what can be cut out of a value of the old text."""
+    """Yield what can be cut out of a value of the old text.
+
+    Neighbouring members that start in one run, and have one scope, form a row. Its inner members
+    are cut out. The search goes on inside all members that stay.
+    """
     layout = node.content
     if not isinstance(layout, Layout):
         return
@@ -156,11 +160,10 @@ def _cuts(node: Node, runs: Sequence[_Run]) -> Iterator[_Cut]:
         uncut = list(group)
         first, last = uncut[0], uncut[-1]
         has_inner_members = len(uncut) > 2
-        if (
-            run
-            and has_inner_members
-            and (lines := _lines_to_cut(node, starts[first + 1], starts[last]))
-        ):
+        lines = None
+        if run and has_inner_members:
+            lines = _lines_to_cut(node, starts[first + 1], starts[last])
+        if run and lines:
             cut_start, cut_end = lines
             members = slice(first, last + 1)
             new_starts = [start + run.shift for start in starts[members]]
@@ -270,10 +273,15 @@ class _Splice:
 
 
 def _parser_state(parent: Node, row: _Row, first: int) -> object:
-    """Return what shows the state of the parser at a member of a row, and at its last one."""
+    """Describe how the parser read the two members around a cut: that at `first`, and the last.
+
+    If this is equal in both texts, it would also read the members between them in the same way.
+    """
+    container = parent.is_flow, parent.is_stream
     keys = (row.keys[first], row.keys[-1]) if row.keys else None
-    last = row.shapes[-1].label_end, row.shapes[-1].scope  # its value may have changed
-    return parent.is_flow, parent.is_stream, keys, row.shapes[first], row.values[first], last
+    before_cut = row.shapes[first], row.values[first]
+    after_cut = row.shapes[-1].label_end, row.shapes[-1].scope  # its value may have changed
+    return container, keys, before_cut, after_cut
 
 
 def _has_duplicates(keys: Sequence[str]) -> bool:
