@@ -21,7 +21,6 @@ from pyvcs.merge.result import Chunk
 from pyvcs.merge.sequence.diff3 import diff3_as_git
 from pyvcs.merge.suggestions.parse_changelog import (
     ENTRY,
-    PLAIN,
     ChangelogBlock,
     Key,
     entries_of,
@@ -139,7 +138,11 @@ def _without(
     names: Collection[bytes],
     above: tuple[ChangelogBlock, ...] = (),
 ) -> ChangelogBlock:
-    """Return a block without these new unreleased entries, and the new sections that they fill."""
+    """Remove the entries with these names from a block, where they are new and unreleased.
+
+    A new section that is empty without them is removed, too. `base` is the old version of the
+    block, and `above` is the path that ends with the block.
+    """
     if not names or block.is_published:
         return block
     old = base.by_key() if base else {}
@@ -195,6 +198,8 @@ def _merge_children(
     above: tuple[ChangelogBlock, ...],
 ) -> list[ChangelogBlock]:
     _check_removals(facts, base, ours, theirs, above)
+    _check_repeated_headings(base, ours)
+    _check_repeated_headings(base, theirs)
     _check_layout(facts, base, ours, theirs, above)
     merged = {}
     for key, block in {**ours, **theirs}.items():
@@ -251,6 +256,15 @@ def _check_removals(
             raise _Unclear
 
 
+def _check_repeated_headings(base: Children, side: Children) -> None:
+    """Raise _Unclear if a side added or removed one of several headings with the same name."""
+    blocks = {**base, **side}
+    for key in base.keys() ^ side.keys():
+        _, later_namesakes = key
+        if later_namesakes and blocks[key].is_heading:
+            raise _Unclear
+
+
 def _check_layout(
     facts: _Facts,
     base: Children,
@@ -258,48 +272,64 @@ def _check_layout(
     theirs: Children,
     above: tuple[ChangelogBlock, ...],
 ) -> None:
-    """Raise _Unclear if a changed block may be a heading that we can't tell from others."""
-    added = [(key, side[key]) for side in (ours, theirs) for key in side.keys() - base.keys()]
-    removed = [(key, base[key]) for side in (ours, theirs) for key in base.keys() - side.keys()]
-    if any(later_namesakes and block.is_heading for (_, later_namesakes), block in added + removed):
-        raise _Unclear
-    if _body(base) in (_body(ours), _body(theirs)):
+    """Raise _Unclear if a changed block may be a heading that the parser took for an entry.
+
+    The entries of the other side could end up below it. So if both sides changed a list, all
+    changed entries must have the same bullet, or be new paragraphs in a release without bullets.
+    """
+    if _own_entries(base) in (_own_entries(ours), _own_entries(theirs)):
         return
-    changed = added if facts.has_new_release else added + removed
-    markers = {
-        block.marker.lstrip(b"0123456789")
-        for _, block in changed
-        if not block.is_heading and not block.is_placeholder and block.marker != b"["
-    }
-    is_prose = (
-        any(block.is_release for block in above)
-        and not any(block.marker for side in (ours, theirs) for block in side.values())
-        and len(dict(changed)) == len(added)  # paragraphs that share a line would be torn
-    )
-    if len(markers) > 1 or (b"" in markers and not is_prose):
+    added_by_us = _only_in(ours, base)
+    added_by_them = _only_in(theirs, base)
+    removed = _only_in(base, ours) | _only_in(base, theirs)
+    if facts.has_new_release:
+        removed = {}  # the release may just have moved them
+    bullets = _bullets(added_by_us) | _bullets(added_by_them) | _bullets(removed)
+    if len(bullets) > 1:
+        raise _Unclear
+    if b"" not in bullets:
+        return
+    is_in_release = any(block.is_release for block in above)
+    has_bullets = any(block.marker for block in (*ours.values(), *theirs.values()))
+    # A line that both sides added is kept once, which would tear one of their paragraphs apart.
+    # It is harmless if it replaces an old line, as when both made the same correction.
+    added_by_both = added_by_us.keys() & added_by_them.keys()
+    are_new_paragraphs = len(added_by_both) == len(removed)
+    if has_bullets or not is_in_release or not are_new_paragraphs:
         raise _Unclear
 
 
-def _body(children: Children) -> list[list[tuple[int, bytes]]]:
-    """Return what a block has above its first release, or its first heading with marks."""
-    return [
-        _outline(child)
-        for child in children.values()
-        if child.level >= PLAIN and not child.is_release
-    ]
+def _only_in(children: Children, without: Children) -> dict[Key, ChangelogBlock]:
+    return {key: block for key, block in children.items() if key not in without}
+
+
+def _bullets(children: Children) -> set[bytes]:
+    """Return the bullets of entries, without their numbers. That of a plain line is empty."""
+    bullets = set()
+    for block in children.values():
+        if block.is_heading or block.is_placeholder or block.is_link_definition:
+            continue
+        bullets.add(block.marker.lstrip(b"0123456789"))
+    return bullets
+
+
+def _own_entries(children: Children) -> list[list[tuple[int, bytes]]]:
+    """Return the outlines of a block's children, except for its releases and certain sections."""
+    return [_outline(child) for child in children.values() if not child.is_certain_heading]
 
 
 def _order(base: Children, ours: Children, theirs: Children, merged: Children) -> list[Key]:
     """Return the keys of the merged blocks in their order."""
     is_newest_first = not any(map(_is_oldest_first, (base, ours, theirs)))
     # A heading that stays although a side removed it counts as new.
-    old = [key for key in base if key not in merged or (key in ours and key in theirs)]
+    in_one_side = merged.keys() - (ours.keys() & theirs.keys())
+    old = [key for key in base if key not in in_one_side]
     keys: list[Key] = []
     for chunk in diff3_as_git(base=old, ours=list(ours), theirs=list(theirs)).chunks:
         keys += _joined(chunk, merged, is_newest_first) if chunk.is_conflict else chunk.result
     keys = [key for key in dict.fromkeys(keys) if key in merged]
     if len(keys) < len(merged):
-        raise _Unclear
+        raise _Unclear  # the merged order has no place for a block that has to stay
     return keys
 
 
@@ -312,24 +342,24 @@ def _joined(chunk: Chunk[Key], merged: Children, is_newest_first: bool) -> list[
     """Return the blocks that both sides put at one place: entries, sections, then releases."""
     sides_overlap = bool(merged.keys() & set(chunk.ours) & set(chunk.theirs))
 
-    def position(run: Sequence[Key]) -> tuple[object, ...]:
-        new = [key for key in run if key in merged]
-        issues = [int(number) for key in new for number in _ISSUE.findall(key[0])]
-        below = run.index(new[0]) if new else 0  # old entries that the other side replaced
-        longer_first = -len(new) if sides_overlap else 0
-        return longer_first, below, max(issues, default=0), new
+    def rank(run: Sequence[Key]) -> tuple[object, ...]:
+        """Return a sort key for the blocks of one side. Lower numbers of issues come first."""
+        kept = [key for key in run if key in merged]
+        longer_first = -len(kept) if sides_overlap else 0
+        replaced_above = run.index(kept[0]) if kept else 0  # by the other side
+        issues = [int(number) for name, _ in kept for number in _ISSUE.findall(name)]
+        return longer_first, replaced_above, max(issues, default=0), kept
 
-    keys = [
-        key
-        for run in sorted((chunk.ours, chunk.theirs), key=position)
-        for key in run
-        if key in merged
-    ]
+    first_run, second_run = sorted((chunk.ours, chunk.theirs), key=rank)
+    keys = [key for key in first_run + second_run if key in merged]
     releases = [key for key in keys if merged[key].is_release]
-    others = [key for key in keys if not merged[key].is_release]
-    if all(merged[key].is_heading or merged[key].marker for key in others):
-        others.sort(key=lambda key: -min(merged[key].level, ENTRY))
-    return others + sorted(releases, key=lambda key: _recency(merged[key]), reverse=is_newest_first)
+    releases.sort(key=lambda key: _recency(merged[key]), reverse=is_newest_first)
+    rest = [key for key in keys if not merged[key].is_release]
+    has_plain_lines = not all(merged[key].is_heading or merged[key].marker for key in rest)
+    if not has_plain_lines:
+        # Entries and small headings go first, or they would seem to belong to a larger heading.
+        rest.sort(key=lambda key: min(merged[key].level, ENTRY), reverse=True)
+    return rest + releases
 
 
 def _recency(release: ChangelogBlock) -> tuple[bool, tuple[tuple[int, ...], bytes]]:
@@ -360,12 +390,20 @@ def _gaps(tree: ChangelogBlock) -> dict[object, bytes]:
 
 
 def _neighbours(tree: ChangelogBlock) -> Iterator[tuple[list[object], ChangelogBlock]]:
-    """Yield each block, with descriptions of it and the one above, from exact to general."""
-    for (upper, above), (lower, block) in pairwise(_flattened(tree, ())):
-        kind = min(above.level, ENTRY), bool(above.marker)
-        descriptions: list[object] = [(upper, lower), (kind, lower), (upper, block.level)]
+    """Yield each block with descriptions of the gap above it, from exact to general.
+
+    A description names the two blocks around the gap: each by its path, or only by its kind.
+    So two blocks that are neighbours in no version can get the gap of a similar pair.
+    """
+    for (path_above, above), (path, block) in pairwise(_flattened(tree, ())):
+        kind_above = min(above.level, ENTRY), bool(above.marker)
+        descriptions: list[object] = [
+            (path_above, path),
+            (kind_above, path),
+            (path_above, block.level),
+        ]
         if block.is_heading or block.marker:
-            descriptions.append((kind, block.level))
+            descriptions.append((kind_above, block.level))
         yield descriptions, block
 
 

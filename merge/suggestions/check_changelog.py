@@ -7,7 +7,6 @@ from collections.abc import Sequence
 from difflib import get_close_matches
 
 from pyvcs.merge.suggestions.parse_changelog import (
-    PLAIN,
     ChangelogBlock,
     Entry,
     entries_of,
@@ -49,24 +48,28 @@ def _late_entries(
         entry
         for entry in entries_of(result)
         if entry.release.is_published
-        and entry.block.marker != b"["
+        and not entry.block.is_link_definition
         and _with_release(entry) not in known
     ]
     if not moved:
         return []
-    old, *counts = (
-        Counter(entry.block.name for entry in entries_of(tree)) for tree in (base, *sides)
-    )
-    changes = [(count - old, list(old - count)) for count in counts]
-    # An entry that resembles one that its side removed is a correction of that one.
-    return [
-        entry
-        for entry in moved[:MAX_COMPARED]
-        if any(
-            entry.block.name in added and not get_close_matches(entry.block.name, removed)
-            for added, removed in changes
-        )
-    ]
+    moved = moved[:MAX_COMPARED]
+    in_base = _count_entries(base)
+    new_names = set()
+    for side in sides:
+        in_side = _count_entries(side)
+        added = in_side - in_base
+        removed = list(in_base - in_side)
+        for entry in moved:
+            name = entry.block.name
+            # An entry that resembles one that its side removed is a correction of that one.
+            if name in added and not get_close_matches(name, removed):
+                new_names.add(name)
+    return [entry for entry in moved if entry.block.name in new_names]
+
+
+def _count_entries(tree: ChangelogBlock) -> Counter[bytes]:
+    return Counter(entry.block.name for entry in entries_of(tree))
 
 
 def _with_release(entry: Entry) -> tuple[bytes, object]:
@@ -81,8 +84,7 @@ def _repeated_headings(tree: ChangelogBlock) -> dict[tuple[bytes, ...], Changelo
     for path in [(), *tree.walk()]:
         parent = path[-1] if path else tree
         for (name, later_namesakes), child in parent.by_key().items():
-            is_certain_heading = child.level < PLAIN or child.is_release
-            if later_namesakes and is_certain_heading:
+            if later_namesakes and child.is_certain_heading:
                 names = (*(block.name for block in path), name)
                 repeated[names] = child
     return repeated

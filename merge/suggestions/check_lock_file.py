@@ -152,12 +152,15 @@ def _pnpm_faults(content: bytes) -> Faults:
 
 
 def _pnpm_references(owner: str, entry: Table, entries: Table) -> Faults:
+    """Yield the faults in the dependencies of a package, or of the project."""
     specifiers = _table(entry.get("specifiers"))
-    for name, reference in (
-        pair for kind in _NPM_KINDS for pair in _table(entry.get(kind)).items()
-    ):
-        version = _text(_table(reference).get("version", reference))
-        wanted = _text(_table(reference).get("specifier", specifiers.get(name)))
+    references = [pair for kind in _NPM_KINDS for pair in _table(entry.get(kind)).items()]
+    for name, reference in references:
+        # A reference is a table with a version and a range, or just a version.
+        fields = _table(reference)
+        version = _text(fields.get("version", reference))
+        wanted = _text(fields.get("specifier", specifiers.get(name)))
+        # These are its keys in lockfileVersion 9, 6 and 5. The version of an alias is a key itself.
         keys = f"{name}@{version}", f"/{name}@{version}", f"/{name}/{version}", version
         if not version or version.startswith("link:"):
             continue

@@ -84,6 +84,16 @@ class ChangelogBlock:
         return self.level < ENTRY
 
     @property
+    def is_certain_heading(self) -> bool:
+        """Whether this has the marks of a heading, or is a release. Other headings are guesses."""
+        return self.level < PLAIN or self.is_release
+
+    @property
+    def is_link_definition(self) -> bool:
+        """Whether this is a line such as `[1.0]: https://example.org`."""
+        return self.marker == b"["
+
+    @property
     def is_release(self) -> bool:
         """Whether this is the heading of a release, or of unreleased changes."""
         return bool(self.title)
@@ -246,17 +256,17 @@ def _with_status(blocks: Sequence[ChangelogBlock]) -> list[ChangelogBlock]:
     joined: list[ChangelogBlock] = []
     for block in blocks:
         is_status = block.level >= PLAIN and _STATUS.fullmatch(block.text)
-        if (
-            is_status
-            and joined
-            and joined[-1].level < PLAIN
-            and _ANY_RELEASE.search(joined[-1].name)
-        ):
+        if is_status and joined and _is_numbered_heading(joined[-1]):
             heading = joined.pop()
             name = heading.name + b" " + block.name.lower()
             block = replace(heading, text=heading.text + block.gap + block.text, name=name)
         joined.append(block)
     return joined
+
+
+def _is_numbered_heading(block: ChangelogBlock) -> bool:
+    """Return whether a block is a heading with marks that names a version or a date."""
+    return block.level < PLAIN and _ANY_RELEASE.search(block.name) is not None
 
 
 def _with_number(block: ChangelogBlock) -> ChangelogBlock:
@@ -267,26 +277,29 @@ def _with_number(block: ChangelogBlock) -> ChangelogBlock:
 
 def _with_releases(blocks: Sequence[ChangelogBlock], top: int) -> Iterator[ChangelogBlock]:
     """Yield the blocks, with all releases at the level `top`, and their sections below it."""
-    is_inside = False
+    is_in_release = False
     for block in blocks:
-        name, is_marked = block.name, block.level < PLAIN
-        is_release = bool(
-            (is_marked and _RELEASE.match(name))
-            or (block.level == top and _ANY_RELEASE.search(name))
-        )
-        may_be_release = is_release or block.level <= top or (block.is_heading and not is_inside)
-        if may_be_release and _UNRELEASED.search(name):
-            name, is_release = UNRELEASED, True
-        if is_release:
-            is_inside = True
+        if name := _release_name(block, top, is_in_release=is_in_release):
+            is_in_release = True
             yield replace(block, name=name, level=top, title=block.name)
         elif block.level < top:
-            is_inside = False
+            is_in_release = False
             yield block
-        elif is_inside and block.level == top:  # a section whose heading is as large as a release's
+        elif is_in_release and block.level == top:  # a section with as large a heading
             yield replace(block, level=top + 1)
         else:
             yield block
+
+
+def _release_name(block: ChangelogBlock, top: int, *, is_in_release: bool) -> bytes | None:
+    """Return the name of the release that a block begins, which may be UNRELEASED, or else None."""
+    starts_with_version = block.level < PLAIN and _RELEASE.match(block.name)
+    has_version = starts_with_version or (block.level == top and _ANY_RELEASE.search(block.name))
+    # Inside a release, a small heading such as "Pending" is only a section.
+    is_outer_heading = block.level <= top or (block.is_heading and not is_in_release)
+    if (has_version or is_outer_heading) and _UNRELEASED.search(block.name):
+        return UNRELEASED
+    return block.name if has_version else None
 
 
 def _tree(blocks: Sequence[ChangelogBlock]) -> ChangelogBlock:
@@ -309,6 +322,6 @@ def _tree(blocks: Sequence[ChangelogBlock]) -> ChangelogBlock:
 
 
 def _contains(parent: ChangelogBlock, block: ChangelogBlock) -> bool:
-    if parent.level >= PLAIN and not parent.is_release and not block.marker:
+    if not parent.is_certain_heading and not block.marker:
         return False  # this line may be a heading that we don't recognize
     return (parent.is_heading or bool(parent.marker)) and parent.level < block.level

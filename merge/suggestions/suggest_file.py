@@ -28,12 +28,12 @@ def with_suggestions(
         return merged
 
     def suggest(conflict: FileConflict) -> Suggestion | None:
-        if conflict.kind is ConflictKind.CHECK:
-            is_text = is_changelog(path) and conflict.pointer is None
-            return suggest_text(path, base=base, ours=ours, theirs=theirs) if is_text else None
-        if conflict.kind in TEXT_KINDS and conflict.pointer is None:
+        if conflict.pointer is not None:
+            return suggest_at_pointer(path, conflict, document)
+        is_broken_changelog = conflict.kind is ConflictKind.CHECK and is_changelog(path)
+        if conflict.kind in TEXT_KINDS or is_broken_changelog:
             return suggest_text(path, base=base, ours=ours, theirs=theirs)
-        return suggest_at_pointer(path, conflict, document)
+        return None
 
     conflicts = tuple(
         replace(conflict, suggestion=suggest(conflict)) for conflict in merged.conflicts

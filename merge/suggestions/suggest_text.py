@@ -35,9 +35,10 @@ def suggest_text(
         return None if content is None else Suggestion("changelog", why, content)
     for name, why, resolve in _WAYS:
         merged = merge_text(base=base or b"", ours=ours, theirs=theirs, resolve=resolve)
-        if merged.is_clean and (
-            _is_valid(path, merged.content) or not _is_valid(path, ours, theirs)
-        ):
+        if not merged.is_clean:
+            continue
+        breaks_document = not _is_valid(path, merged.content) and _is_valid(path, ours, theirs)
+        if not breaks_document:
             return Suggestion(name, why, merged.content)
     return None
 

@@ -99,13 +99,16 @@ def supersedes(parse: Parse, *, base: object, winner: object, loser: object) -> 
     old, high, low = (_parsed(parse, text) for text in (base, winner, loser))
     if high is None or low is None or not _is_above(high, low):
         return False
-    if base is not None and not (old and _is_above(low, old) and _is_above(high, old)):
+    both_raised_it = old is not None and _is_above(low, old) and _is_above(high, old)
+    if base is not None and not both_raised_it:
         return False
     is_range = bool(high.terms - {"", "=", "=="})
     if is_range and _is_final(low) and not _is_final(high):
         return False  # the other side would have to use a pre-release
-    chosen = low.terms - (old.terms if old else frozenset())
-    return chosen <= high.terms and len(high.lowest) >= len(low.lowest)
+    added_by_loser = low.terms - old.terms if old else low.terms
+    keeps_terms = added_by_loser <= high.terms
+    keeps_alternatives = len(high.lowest) >= len(low.lowest)
+    return keeps_terms and keeps_alternatives
 
 
 def _is_above(new: Constraint, old: Constraint) -> bool:
