@@ -13,7 +13,7 @@ Not handled. Moves from one container into another: a removal and an addition.
 
 from __future__ import annotations
 
-from bisect import bisect_left
+from bisect import bisect_left, insort
 from collections.abc import Collection, Hashable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -166,31 +166,30 @@ def _moves(wanted: Sequence[int]) -> list[tuple[int, int]]:
     >>> _moves([3, 1, 2]), _moves([1, 2, 3])
     ([(2, 0)], [])
     """
-    anchor_positions = longest_increasing(wanted)
-    anchors = [wanted[position] for position in anchor_positions]  # The numbers that stay.
-    anchor_set = set(anchors)
-    waiting = sorted(set(wanted) - anchor_set)
-    anchors_passed = 0
+    # Each number has a sort key, so that its index in the list is the count of smaller keys.
+    # It starts as (number, 0). If it moves n places behind an anchor, it becomes (anchor, n).
+    anchors = {wanted[position] for position in longest_increasing(wanted)}  # These stay.
+    anchor_keys = [(number, 0) for number in wanted if number in anchors]
+    moving_keys = sorted((number, 0) for number in wanted if number not in anchors)
+
+    def index_of(key: tuple[int, int]) -> int:
+        return bisect_left(anchor_keys, key) + bisect_left(moving_keys, key)
+
+    anchor = -1  # This stands for the start of the list.
+    distance = 0
     moves: list[tuple[int, int]] = []
-    for position, number in enumerate(wanted):
-        if number in anchor_set:
-            anchors_passed += 1
+    for number in wanted:
+        if number in anchors:
+            anchor = number
+            distance = 0
             continue
-        # To get an index, count the numbers in front of it: those that are still waiting for their
-        # move, and those that are placed, because they have moved or are anchors.
-        waiting_before_source = bisect_left(waiting, number)
-        del waiting[waiting_before_source]
-        smaller_anchors = bisect_left(anchors, number)
-        if smaller_anchors >= anchors_passed:
-            placed_before_source = position + smaller_anchors - anchors_passed
-        else:
-            placed_before_source = anchor_positions[smaller_anchors]
-        waiting_before_target = 0
-        if anchors_passed > 0:
-            waiting_before_target = bisect_left(waiting, anchors[anchors_passed - 1])
-        source = placed_before_source + waiting_before_source
-        target = position + waiting_before_target
-        moves.append((source, target))
+        distance += 1
+        old_key = (number, 0)
+        new_key = (anchor, distance)
+        source = index_of(old_key)
+        del moving_keys[bisect_left(moving_keys, old_key)]
+        insort(moving_keys, new_key)
+        moves.append((source, index_of(new_key)))
     return moves
 
 

@@ -40,7 +40,7 @@ _FIRST_KEY = re.compile(
 )
 _FIRST_COMMA = re.compile(r"(?>[^\",]|" + _STRING + r")*+,([ \t]*)")
 _STRING_OR_SCALAR_LIST = re.compile(
-    _STRING + r"|\[([ \t\r\n]*+)(?:" + _STRING + r"|[-a-zA-Z0-9.+]++)(,[ \t]*)?"
+    rf"{_STRING}|\[(?P<space>[ \t\r\n]*+)(?:{_STRING}|[-a-zA-Z0-9.+]++)(?P<separator>,[ \t]*)?"
 )
 _SLASH = re.compile(r"(?<!\\)(?>\\\\)*+\\/")
 
@@ -213,29 +213,30 @@ def _escapes_slashes(body: str) -> bool:
 
 
 def _inline_lists(body: str) -> str | None:
-    """Return the separator of the first list of scalars, if it is on one line.
+    """Return the separator of the first list of scalars, if it is on one line."""
+    opening = _first_scalar_list(body)
+    if opening is None or "\n" in opening["space"]:
+        return None
+    return opening["separator"] or ", "
 
-    Strings end on the line where they start, so one line is enough to tell if a bracket is in a
-    string.
+
+def _first_scalar_list(body: str) -> re.Match[str] | None:
+    """Find the first bracket that is outside of strings, and is followed by a scalar.
+
+    Strings end on the line where they start, so the search can skip lines without a bracket.
     """
-    searched = 0  # This position is never inside a string.
-    bracket = body.find("[")
-    while bracket >= 0:
-        line_start = body.rfind("\n", searched, bracket) + 1
-        for token in _STRING_OR_SCALAR_LIST.finditer(body, max(searched, line_start)):
-            space_after_bracket, separator = token.groups()
-            is_list = space_after_bracket is not None
-            if is_list and "\n" in space_after_bracket:
+    position = 0  # It is never inside a string.
+    while (bracket := body.find("[", position)) >= 0:
+        line_start = body.rfind("\n", position, bracket) + 1
+        position = max(position, line_start)
+        while position <= bracket:
+            token = _STRING_OR_SCALAR_LIST.search(body, position)
+            if token is None:
                 return None
+            is_list = token["space"] is not None
             if is_list:
-                return separator or ", "
-            if token.end() > bracket:
-                break
-        else:
-            return None
-        bracket_is_in_string = token.start() < bracket
-        searched = token.end() if bracket_is_in_string else bracket + 1
-        bracket = body.find("[", searched)
+                return token
+            position = token.end()
     return None
 
 
