@@ -94,9 +94,9 @@ def test_a_smuggled_line_is_the_change_of_its_merge(claim: str) -> None:
 def test_a_merge_that_takes_one_side_is_blamed_for_what_it_brings_back(claim: str) -> None:
     victim, forged = victim_of(claim, {"old": "hole\n"})
     assert [by.commit for _, by in blame_lines(victim, "old")] == [forged]
-    assert next(log(victim, path="old")).oid == forged
+    assert next(log(victim, paths=["old"])).oid == forged
     assert next(log(victim, changing=b"mended")).oid == forged
-    assert forged not in [entry.oid for entry in log(victim, path="rules.json")]
+    assert forged not in [entry.oid for entry in log(victim, paths=["rules.json"])]
 
 
 def test_changed_values_and_added_and_deleted_files_are_shown() -> None:

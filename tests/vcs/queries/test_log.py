@@ -165,7 +165,7 @@ def test_both_of_two_concurrent_saves_are_listed(path: str, second: bytes | None
     seen = commit_changes(replica, "create", {path: b'"open"'}, author=ADA)
     commit_changes(replica, "first", {path: b'"approved"'}, onto=seen, author=ADA)
     commit_changes(replica, "second", {path: second}, onto=seen, author=ADA)
-    subjects = [entry.commit.subject for entry in log(replica, path=path)]
+    subjects = [entry.commit.subject for entry in log(replica, paths=[path])]
     assert sorted(subjects) == ["create", "first", "second"]
 
 
