@@ -75,7 +75,7 @@ def _agree(a: SideValue, b: SideValue, *, exactly: bool) -> bool:
         if not _scalars_agree(left, right, exactly=exactly):
             return False
         kinds = set(map(type, left))
-        if dict in kinds or list in kinds:
+        if any(issubclass(kind, (dict, list)) for kind in kinds):
             both = zip(left, right, strict=True)
             pairs.extend((x, y) for x, y in both if isinstance(x, (dict, list)))
     return True

@@ -6,6 +6,7 @@ import copy
 import json
 import subprocess
 import sys
+from collections import OrderedDict
 from random import Random
 from types import SimpleNamespace
 from typing import Any
@@ -161,3 +162,24 @@ def test_a_binary_file_that_both_sides_added_has_no_base_to_take() -> None:
 def test_a_removed_value_is_printed_by_its_public_name() -> None:
     [conflict] = merge_json(base={"a": 1}, ours={"a": 2}, theirs={}).conflicts
     assert f"{conflict.theirs}" == "ABSENT"
+
+
+@pytest.mark.parametrize(
+    ("base", "ours", "theirs"),
+    [
+        ('{"a": {"on": 1}}', '{"a": {"on": true}}', '{"a": {"on": 1}, "b": 2}'),
+        (
+            '[{"id": 1, "a": 1, "b": 1}, {"id": 2, "a": 2, "b": 2}]',
+            '[{"id": 2, "a": 1, "b": 1}, {"id": 1, "a": 2, "b": 2}]',
+            '[{"id": 1, "a": 1, "b": 1, "c": 3}, {"id": 2, "a": 2, "b": 2}]',
+        ),
+    ],
+)
+def test_a_subclass_of_dict_merges_like_a_dict(base: str, ours: str, theirs: str) -> None:
+    def merged_text(object_type: type[dict[str, Any]]) -> str:
+        parse = json.JSONDecoder(object_pairs_hook=object_type).decode
+        merged = merge_json(base=parse(base), ours=parse(ours), theirs=parse(theirs))
+        assert not merged.conflicts
+        return json.dumps(merged.value)
+
+    assert merged_text(OrderedDict) == merged_text(dict)
