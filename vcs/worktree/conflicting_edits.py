@@ -39,8 +39,9 @@ def merge_conflicting_edits(
     """Merge the edits at some paths with the commit `to`. `label` names their side of a conflict.
 
     Returns each file that is edited before or afterwards, with both versions. A file that is too
-    large is left out, so it still blocks the checkout. Returns None if a version was erased, if a
-    person is editing between markers, or if the merge would change a path that stays `held`.
+    large or unreadable is left out, so it may still block the checkout. Returns None if a version
+    was erased, if a person is editing between markers, or if the merge would change a path that
+    stays `held`.
     """
     on_disk: dict[bytes, File | None] = {}
     without_markers: dict[bytes, File | None] = {}
@@ -50,7 +51,10 @@ def merge_conflicting_edits(
         if change.found is None:
             on_disk[change.path] = without_markers[change.path] = None
         elif change.found.stat.size <= MAX_MERGE_BYTES:
-            content = worktree.content(change.found)
+            try:
+                content = worktree.content(change.found)
+            except PermissionError:
+                continue
             unmarked = unmarked_content(worktree, change.path, content)
             if unmarked is None:
                 return None

@@ -22,6 +22,7 @@ class Obstacle(Enum):
 
     IN_USE = "a program has it open"
     UNWRITABLE = "its folder is read-only"
+    UNREADABLE = "its folder can't be read"
     OWN_FILE = "your own file is in its place"
     NO_SPACE = "it doesn't fit on this disk"
     OTHER = "it could not be replaced or merged"
@@ -39,17 +40,31 @@ def find_obstacles(
 
     obstacles = {}
     for path, _, after in wanted:
+        if not _folder_allows(worktree, path, os.R_OK | os.X_OK):
+            obstacles[path] = Obstacle.UNREADABLE
+            continue
         entry = worktree.look(path)
         is_untracked = entry is not None and cache.get(path) is None
         if entry and is_untracked and _has_version(worktree, entry, after):
             continue
-        if entry and (is_open_database(worktree, path) or is_being_written(worktree, path)):
+        if entry and _is_in_use(worktree, path):
             obstacles[path] = Obstacle.IN_USE
-        elif not _is_folder_writable(worktree, path):
+        elif not _folder_allows(worktree, path, os.W_OK):
             obstacles[path] = Obstacle.UNWRITABLE
         elif is_untracked and is_private(path):
             obstacles[path] = Obstacle.OWN_FILE  # after a merge, the next commit would publish it
     return obstacles
+
+
+def can_be_replaced(worktree: Worktree, path: bytes) -> bool:
+    """Return whether a path is in a writable folder, and no program is using a file there."""
+    if not _folder_allows(worktree, path, os.W_OK | os.R_OK | os.X_OK):
+        return False
+    return worktree.look(path) is None or not _is_in_use(worktree, path)
+
+
+def _is_in_use(worktree: Worktree, path: bytes) -> bool:
+    return is_open_database(worktree, path) or is_being_written(worktree, path)
 
 
 def _has_version(worktree: Worktree, entry: WorktreeEntry, version: File | None) -> bool:
@@ -59,7 +74,11 @@ def _has_version(worktree: Worktree, entry: WorktreeEntry, version: File | None)
         return False
 
 
-def _is_folder_writable(worktree: Worktree, path: bytes) -> bool:
+def _folder_allows(worktree: Worktree, path: bytes, access: int) -> bool:
+    """Ask `os.access` about the nearest existing folder above a path."""
     folders = reversed(parts(path)[:-1])
-    nearest = next((folder for folder in folders if worktree.is_folder(folder)), b"")
-    return os.access(worktree.absolute(nearest), os.W_OK)
+    try:
+        nearest = next((folder for folder in folders if worktree.is_folder(folder)), b"")
+    except PermissionError:
+        return False
+    return os.access(worktree.absolute(nearest), access)

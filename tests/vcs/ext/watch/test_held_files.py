@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import shlex
 import shutil
 import sqlite3
 import sys
@@ -96,6 +97,38 @@ def test_an_unwritable_file_waits_alone(machines: Machines, protected: str) -> N
     assert machines.held() == [PLAN]
     machines.round()
     assert machines.here.read(PLAN) == NEW
+
+
+@pytest.mark.posix
+def test_an_empty_folder_that_cannot_be_removed_stops_no_other_file(machines: Machines) -> None:
+    machines.there.commit("second", {"new": NEW, "todo.md": NEW})
+    (machines.here.folder / "new/empty").mkdir(parents=True)
+    with unwritable_or_skip(machines.here.folder / "new"):
+        machines.round()
+    assert machines.here.read("todo.md") == NEW
+    assert machines.held() == ["new"]
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="needs permissions, and setpriv for root")
+@pytest.mark.parametrize(("unreadable", "mode"), [("work", 0), ("work", 0o300), ("new.md", 0)])
+def test_what_cannot_be_read_stops_no_other_file(
+    machines: Machines, unreadable: str, mode: int
+) -> None:
+    here = machines.here
+    machines.there.commit("second", {PLAN: NEW, "todo.md": NEW})
+    (here.folder / PLAN).rename(here.folder / "new.md")
+    script = (
+        "from pyvcs.replica import Replica\n"
+        "from pyvcs.sync.sync import sync\n"
+        "sync(Replica.open('.'), '../there', hold=True)"
+    )
+    as_user = "" if os.geteuid() else "setpriv --bounding-set=-dac_override,-dac_read_search"
+    (here.folder / unreadable).chmod(mode)
+    done = here.type_line(f"{as_user} {shlex.join([sys.executable, '-c', script])}")
+    (here.folder / unreadable).chmod(0o700)
+    assert done.code == 0, done.err
+    assert here.read("todo.md") == NEW
+    assert here.read("new.md") == OLD
 
 
 def test_an_edit_of_a_held_file_is_merged_before_it_is_committed(holding: Machines) -> None:
