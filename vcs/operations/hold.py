@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import replace
@@ -64,10 +63,9 @@ class Holds:
 
     def add_for_error(self, error: OSError) -> bool:
         """Hold the file of the working tree that could not be read or written."""
-        if not isinstance(error.filename, str | bytes):
+        path = self._worktree.failed_path(error)
+        if path is None:
             return False
-        relative = os.fsencode(error.filename).partition(self._worktree.absolute(b""))[2]
-        path = relative.replace(os.sep.encode(), b"/")
         if is_out_of_space(error):  # one try for each file would fill the disk again and again
             return self._avoid(self._at_least_as_large_as(path))
         return self._avoid([path])

@@ -5,7 +5,7 @@ It is written before the first file changes, and removed after the refs have cha
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TypeAlias
 
@@ -16,9 +16,11 @@ from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.refs.operation_log import blobs_of
 from pyvcs.state.cache_file import checked, with_checksum
 from pyvcs.state.location import REPLACED_KEY
+from pyvcs.worktree.files import Worktree, parts
+from pyvcs.worktree.permissions import Permissions
 from pyvcs.worktree.replace_files import Replacement
 
-_MAGIC = b"pyvcsRF\x03"
+_MAGIC = b"pyvcsRF\x04"
 
 _EncodedFile: TypeAlias = tuple[str, bytes]
 """The letter of a mode, and an oid."""
@@ -30,10 +32,12 @@ class Journal:
 
     last_operation: int
     files: Sequence[Difference]
+    permissions: Mapping[bytes, Permissions]
+    """Those of the removed files and of their folders, which a rollback must create again."""
 
 
 def write_journal(
-    store: ObjectStore, replacements: Sequence[Replacement], last_operation: int
+    store: ObjectStore, worktree: Worktree, replacements: Sequence[Replacement], last_operation: int
 ) -> None:
     """Record the files that are about to change, and flush the record to disk."""
     rows = [
@@ -41,7 +45,13 @@ def write_journal(
         for path, _, before, after in replacements
         if before != after
     ]
-    store.backend.append(REPLACED_KEY, with_checksum(_MAGIC, (last_operation, rows)), at=0)
+    removed = [file.path for file in replacements if file.found and file.after is None]
+    permissions = {}
+    for path in {part for file in removed for part in parts(file)}:
+        if status := worktree.listed_status(path):
+            permissions[path] = tuple(Permissions.of(status))
+    record = last_operation, rows, permissions
+    store.backend.append(REPLACED_KEY, with_checksum(_MAGIC, record), at=0)
 
 
 def has_journal(store: ObjectStore) -> bool:
@@ -54,9 +64,10 @@ def read_journal(store: ObjectStore) -> Journal | None:
     record = checked(_MAGIC, store.backend.read(REPLACED_KEY))
     if record is None:
         return None
-    last_operation, rows = record
+    last_operation, rows, encoded_permissions = record
     files = [Difference(path, _decode(before), _decode(after)) for path, before, after in rows]
-    return Journal(last_operation, files)
+    permissions = {path: Permissions(*numbers) for path, numbers in encoded_permissions.items()}
+    return Journal(last_operation, files, permissions)
 
 
 def remove_journal(store: ObjectStore) -> None:

@@ -6,6 +6,7 @@ import os
 import stat
 import sys
 from contextlib import suppress
+from typing import NamedTuple
 
 OWNER_ONLY = 0o700
 EVERYONE = 0o777
@@ -13,22 +14,35 @@ EXECUTE = 0o111
 _READ = 0o444
 
 
-def copy_permissions(old: os.stat_result, descriptor: int, *, is_executable: bool) -> None:
+class Permissions(NamedTuple):
+    """Who may use a file or folder: its mode bits, and the ids of its owner and group."""
+
+    mode: int
+    owner: int
+    group: int
+
+    @classmethod
+    def of(cls, status: os.stat_result) -> Permissions:
+        """Return the permissions in the result of `stat`."""
+        return cls(status.st_mode, status.st_uid, status.st_gid)
+
+
+def copy_permissions(old: Permissions, descriptor: int, *, is_executable: bool) -> None:
     """Give a file the owner, group and permissions of an old one, but not its executable bit.
 
     If the group can't be set, the new group gets no more rights than all other users.
     """
     if sys.platform != "win32":
-        bits = _with_executable_bit(old.st_mode & EVERYONE, is_executable=is_executable)
+        bits = _with_executable_bit(old.mode & EVERYONE, is_executable=is_executable)
         try:
-            os.fchown(descriptor, -1, old.st_gid)
+            os.fchown(descriptor, -1, old.group)
         except OSError:
             rights_of_others = (bits & stat.S_IRWXO) << 3
             bits &= ~stat.S_IRWXG | rights_of_others
         with suppress(OSError):  # some disks have no permissions
             os.fchmod(descriptor, bits)
         with suppress(OSError):  # only root may do this, and would otherwise lock the owner out
-            os.fchown(descriptor, old.st_uid, -1)
+            os.fchown(descriptor, old.owner, -1)
 
 
 def _with_executable_bit(bits: int, *, is_executable: bool) -> int:

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+import errno
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass
 
 from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.store.object_store import ObjectStore
@@ -11,23 +13,56 @@ from pyvcs.refs.operation_log import FileChanges, blobs_of
 from pyvcs.worktree.files import Worktree, WorktreeEntry
 from pyvcs.worktree.journal import Journal
 from pyvcs.worktree.merge_edit import merge_edit, save_files
+from pyvcs.worktree.obstacles import can_be_replaced
 from pyvcs.worktree.plan_update import plan_replacement
 from pyvcs.worktree.replace_files import FileWriter, Replacement
 
 
-def roll_back(store: ObjectStore, worktree: Worktree, journal: Journal) -> FileChanges:
+@dataclass(frozen=True, slots=True)
+class Leftovers:
+    """The files that a rollback didn't simply restore, with versions that may be in no commit.
+
+    Log them, so that `undo` can reach these versions, and `gc` keeps them.
+    """
+
+    merged: dict[bytes, tuple[File | None, File | None]]
+    """Files that were edited since the update: before and after the merge with the old file."""
+    stayed: dict[bytes, tuple[File | None, File | None]]
+    """Files that could not be restored: before and after the update."""
+
+
+def roll_back(store: ObjectStore, worktree: Worktree, journal: Journal) -> Leftovers:
     """Restore the old files of a journal, without losing an edit that was made since.
 
-    Such an edit is merged with the old file. A file stays as it is if that conflicts, if the store
-    has lost the old file, or if something else took the place of a removed one.
-
-    Returns the files that were merged or that stayed, each with two versions that may be in no
-    commit. Log them, so that `gc` keeps these versions.
+    Such an edit is merged with the old file. A file stays as it is if that conflicts, if it is in
+    use or unwritable, if the store has lost the old file, or if something else took the place of a
+    removed one. Other errors, such as a full disk, are raised, and you can call this again later.
     """
-    to_log: dict[bytes, tuple[File | None, File | None]] = {}
+    leftovers = Leftovers(merged={}, stayed={})
+    versions = {path: (old, new) for path, old, new in journal.files}
+    while True:
+        try:
+            replacements = _plan(store, worktree, versions, leftovers)
+            with FileWriter(store, worktree, journal.permissions) as writer:
+                writer.stage(replacements)
+                writer.put_all(replacements)
+        except OSError as error:
+            path = worktree.failed_path(error)
+            is_denied = isinstance(error, PermissionError) or error.errno == errno.EBUSY
+            if not is_denied or path is None or path not in versions:
+                raise
+            leftovers.stayed[path] = versions.pop(path)
+        else:
+            return leftovers
+
+
+def _plan(
+    store: ObjectStore, worktree: Worktree, versions: FileChanges, leftovers: Leftovers
+) -> list[Replacement]:
+    """Return the replacements that bring back the old `versions`, and add to the `leftovers`."""
     planned: dict[bytes, Replacement] = {}
     worktree.listings.forget()
-    for path, old, new in journal.files:
+    for path, (old, new) in versions.items():
         replacement = plan_replacement(worktree, path, expected=new, wanted=old)
         if replacement.before == new:
             planned[path] = replacement
@@ -35,22 +70,30 @@ def roll_back(store: ObjectStore, worktree: Worktree, journal: Journal) -> FileC
             continue  # The update never got to this file.
         elif merged := _merge_later_edit(store, worktree, replacement.found, old=old, new=new):
             planned[path] = merged
-            to_log[path] = merged.before, merged.after
+            leftovers.merged.setdefault(path, (merged.before, merged.after))
         else:
-            to_log[path] = old, new
+            leftovers.stayed[path] = old, new
 
-    removed_paths = {path for path, replacement in planned.items() if replacement.after is None}
-    possible = []
-    for path, replacement in planned.items():
-        if _is_possible(store, worktree, replacement, removed_paths):
-            possible.append(replacement)
-        else:
-            to_log[path] = replacement.after, replacement.before  # The update stays in effect.
+    # A file that stays may be in the way of others, so look again until all the rest can go back.
+    while staying := _must_stay(store, worktree, planned.values(), leftovers.stayed):
+        for replacement in staying:
+            del planned[replacement.path]
+            leftovers.stayed[replacement.path] = replacement.after, replacement.before
+    return list(planned.values())
 
-    with FileWriter(store, worktree) as writer:
-        writer.stage(possible)
-        writer.put_all(possible)
-    return to_log
+
+def _must_stay(
+    store: ObjectStore, worktree: Worktree, planned: Collection[Replacement], stayed: FileChanges
+) -> list[Replacement]:
+    """Return the replacements that are impossible, or would make a moved file vanish."""
+    removed_paths = {file.path for file in planned if file.after is None}
+    not_returning = {old for old, new in stayed.values() if new is None}
+    staying = []
+    for file in planned:
+        would_vanish = file.after is None and file.before in not_returning
+        if would_vanish or not _is_possible(store, worktree, file, removed_paths):
+            staying.append(file)
+    return staying
 
 
 def _merge_later_edit(
@@ -79,8 +122,10 @@ def _merge_later_edit(
 def _is_possible(
     store: ObjectStore, worktree: Worktree, replacement: Replacement, removed_paths: set[bytes]
 ) -> bool:
-    """Return whether the store has the file to write, and nothing else has taken its place."""
+    """Return whether the store has the file to write, and its place can be written."""
     if not _are_stored(store, [replacement.after]):
+        return False
+    if not can_be_replaced(worktree, replacement.path):
         return False
     return replacement.found is not None or not worktree.is_blocked(replacement.path, removed_paths)
 

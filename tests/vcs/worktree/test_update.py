@@ -4,19 +4,23 @@ from __future__ import annotations
 
 import gc
 import os
+import sys
 import weakref
 from collections.abc import Callable
 from pathlib import Path
+from stat import S_IMODE
 
 import pytest
 from git_histories import GitHistory
 from people import commit, files_in, new_repository, write
+from unwritable import unwritable_or_skip
 
 from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.errors import ChangedWhileRead, PyvcsError, WouldOverwrite
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.store.tree_files import File
 from pyvcs.operations.branch import switch
+from pyvcs.operations.files import move
 from pyvcs.operations.gc import collect
 from pyvcs.operations.heads import publish_object
 from pyvcs.operations.merge import merge
@@ -112,12 +116,70 @@ def test_an_edit_is_named_in_the_operation_log(repository: Replica, tmp_path: Pa
     assert os.readlink(tmp_path / "here/link") == "target"
 
 
+def test_a_failed_update_takes_nothing_back_in_a_file_that_it_never_wrote(
+    repository: Replica, tmp_path: Path
+) -> None:
+    with pytest.raises(ChangedWhileRead):
+        replace_all(repository, lambda: write(tmp_path / "here", {"z": "new"}))
+    assert (tmp_path / "here/z").read_text() == "new"
+
+
+def test_an_edit_that_a_failed_update_cannot_put_back_is_named_and_kept(
+    repository: Replica, tmp_path: Path
+) -> None:
+    here = tmp_path / "here"
+    write(here, {"a": "an edit"})
+
+    def clock_that_interrupts() -> int:
+        """Strike after the files are written, when the operation gets its time."""
+        if not (here / "a").exists():
+            write(here, {"a": "saved meanwhile"})
+            raise KeyboardInterrupt
+        return 0
+
+    repository.now_ms = clock_that_interrupts
+    with pytest.raises(KeyboardInterrupt):
+        change_files(repository, {b"a": None})
+    assert (here / "a").read_text() == "saved meanwhile"
+    (here / "a").rename(here / "moved away")
+    undo(Replica.open(here))
+    assert (here / "a").read_text() == "an edit"
+    [warning] = repository.take_warnings()
+    assert "'a'" in warning
+
+
+@pytest.mark.posix
+def test_what_a_failed_update_puts_back_stays_private(repository: Replica, tmp_path: Path) -> None:
+    here = tmp_path / "here"
+    (here / "locked").mkdir()
+    (here / "d").chmod(0o700)
+    (here / "d/b").chmod(0o600)
+    new = Mode.FILE, publish_object(repository, b"new")
+    with unwritable_or_skip(here / "locked"), pytest.raises(PermissionError):
+        change_files(repository, {b"d/b": None, b"d/c": None, b"locked/new": new})
+    assert S_IMODE((here / "d").stat().st_mode) == 0o700
+    assert S_IMODE((here / "d/b").stat().st_mode) == 0o600
+
+
+@pytest.mark.posix
+def test_a_failed_move_names_the_file_and_puts_back_ignored_files_too(
+    repository: Replica, tmp_path: Path
+) -> None:
+    here = tmp_path / "here"
+    commit(repository, {".pyvcsignore": "own\n", "d/own": "1", "locked/e": "2", "to/f": "3"})
+    before = files_in(here)
+    with unwritable_or_skip(here / "locked/e"), pytest.raises(PermissionError) as failure:
+        move(repository, ["d", "locked/e"], "to")
+    assert files_in(here) == before
+    assert failure.value.filename == os.fsencode(here / "locked/e")
+
+
 def replace_and_die(repository: Replica, files: dict[bytes, File | None]) -> None:
     """Let another process replace files, and end before it updates the refs."""
     if not os.fork():
         refs, updater = repository.refs, repository.updater
         update = repository.planner.plan_files(refs.position.commit, files)
-        with updater.applying(update, lambda: refs.operation):
+        with updater.applying(update, lambda: refs.operation, log=print):
             os._exit(0)
     os.wait()
 
@@ -141,6 +203,47 @@ def test_the_next_command_restores_the_files_of_a_killed_one_but_not_later_edits
     [old] = interrupted.files_before().values()
     assert old is not None
     assert repository.store.blob(old[1]) == b"an edit"
+
+
+@CAN_FORK
+@pytest.mark.parametrize("protected", ["d", "d/b"])
+def test_an_unwritable_file_of_a_killed_command_blocks_no_command(
+    repository: Replica, tmp_path: Path, protected: str
+) -> None:
+    here = tmp_path / "here"
+    write(here, {"d/b": "an edit"})
+    before = files_in(here)
+    new = Mode.FILE, publish_object(repository, b"new")
+    replace_and_die(repository, {b"a": new, b"d/b": new, b"z": new})
+    with unwritable_or_skip(here / protected):
+        status(repository)
+    assert files_in(here) == {**before, "d/b": b"new"}
+    [warning] = repository.take_warnings()
+    assert "'d/b'" in warning
+    undo(repository)
+    assert files_in(here) == before
+
+
+@CAN_FORK
+def test_a_file_that_a_killed_command_moved_stays_if_it_cannot_go_back(
+    repository: Replica, tmp_path: Path
+) -> None:
+    moved = Mode.FILE, publish_object(repository, b"two")
+    replace_and_die(repository, {b"d/b": None, b"moved": moved})
+    with unwritable_or_skip(tmp_path / "here/d"):
+        status(repository)
+    assert (tmp_path / "here/moved").read_text() == "two"
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="only Linux tells that a file is open")
+def test_a_file_of_a_killed_command_is_not_taken_from_the_program_that_writes_it(
+    repository: Replica, tmp_path: Path
+) -> None:
+    replace_and_die(repository, {b"a": (Mode.FILE, publish_object(repository, b"new"))})
+    with (tmp_path / "here/a").open("a") as file:
+        status(repository)
+        file.write(" and more")
+    assert (tmp_path / "here/a").read_text() == "new and more"
 
 
 def differing(replica: Replica) -> list[FileDiff]:
