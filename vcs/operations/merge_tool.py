@@ -104,7 +104,7 @@ def _ask_file(replica: Replica, group: Sequence[Conflict], tool: Tool) -> bool:
         with markers_lifted(files, group):
             files.write(path, result)
             close_places(files, group)
-        update = replica.planner.plan_files(files.commit, files.changes)
+        update = replica.planner.plan_overwrite(files.commit, files.changes)
         tx.commit(tx.refs, command_text("resolve", [path]), update)
     return True
 

@@ -9,11 +9,11 @@ from pyvcs.objects.store.draft import Draft
 from pyvcs.objects.store.object_store import ObjectReader, ObjectStore
 from pyvcs.objects.store.placeholder import put_file
 from pyvcs.objects.store.store_writer import StoreWriter
-from pyvcs.objects.store.tree_files import File
+from pyvcs.objects.store.tree_files import Difference, File
 from pyvcs.objects.tree import TreeEntry
 from pyvcs.refs.operation_log import blobs_of
-from pyvcs.worktree.files import Worktree, WorktreeEntry
-from pyvcs.worktree.marked_files import unmarked_content
+from pyvcs.worktree.files import Worktree, WorktreeEntry, file_mode
+from pyvcs.worktree.marked_files import file_has_markers, unmarked_content
 from pyvcs.worktree.replace_files import Replacement
 
 if TYPE_CHECKING:
@@ -63,6 +63,29 @@ def merge_edit(
     if conflicts.paths or merged is None:
         return None
     return Replacement(edited.path, edited, on_disk, (merged.mode, merged.oid))
+
+
+def remove_markers(draft: Draft, worktree: Worktree, difference: Difference) -> Replacement | None:
+    """Apply a difference to a file with conflict markers, and remove them, without a merge.
+
+    Returns None if the file has no markers, if it has edits between them, or if both you and the
+    difference have changed it otherwise.
+    """
+    path, base, theirs = difference
+    entry = worktree.look(path, file_mode(base))
+    if entry is None or not file_has_markers(worktree, path):
+        return None
+    content = worktree.content(entry)
+    unmarked = unmarked_content(worktree, path, content)
+    if unmarked is None:
+        return None
+    on_disk = entry.mode, draft.put(content)
+    ours = entry.mode, draft.put(unmarked)
+    if ours == base:
+        return Replacement(path, entry, on_disk, theirs)
+    if theirs == base:
+        return Replacement(path, entry, on_disk, ours)
+    return None
 
 
 def save_files(store: ObjectStore, draft: ObjectReader, files: Iterable[File | None]) -> None:

@@ -5,20 +5,17 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
-from pyvcs.errors import WouldOverwrite
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.store_writer import StoreWriter
-from pyvcs.objects.store.tree_files import File, commit_differences
+from pyvcs.objects.store.tree_files import File
 from pyvcs.objects.tree import folded
 from pyvcs.refs.operation_log import NO_FILES, FileChanges
 from pyvcs.refs.ref import Held
 from pyvcs.worktree.changes import store_file, version_of
 from pyvcs.worktree.disk import Limit
-from pyvcs.worktree.files import Worktree, is_below, parts
-from pyvcs.worktree.held_files import check_not_held
+from pyvcs.worktree.files import Worktree, parts
 from pyvcs.worktree.ignore import worktree_ignore
-from pyvcs.worktree.path_text import in_quotes
 from pyvcs.worktree.plan_checkout import CheckoutPlan, plan_checkout
 from pyvcs.worktree.replace_files import Replacement, same_name
 from pyvcs.worktree.stat_cache import StatCache
@@ -36,6 +33,14 @@ class UpdatePlan:
     """Old and new paths. If there are any, renaming them carries out all `replacements`."""
     checkout: CheckoutPlan | None = None
     """The details of a move to another commit; None if the working tree stays on its commit."""
+
+    @classmethod
+    def of_edits(
+        cls, replacements: Sequence[Replacement], moves: Sequence[tuple[bytes, bytes]] = ()
+    ) -> UpdatePlan:
+        """Return a plan that stays on the commit. All files are logged, as no commit has them."""
+        logged = {file.path: (file.before, file.after) for file in replacements}
+        return cls(replacements, logged, moves)
 
     @property
     def blocking_paths(self) -> tuple[bytes, ...]:
@@ -56,14 +61,8 @@ class UpdatePlan:
 class UpdatePlanner:
     """Turns what a command wants to do with the files into an `UpdatePlan`.
 
-    Only `plan_checkout` moves the working tree to another commit. With the other plans, the new
-    files are uncommitted edits. They differ in what happens to a file that you have edited:
-
-        plan_checkout   switch, merge, sync   it blocks the plan, or is merged
-        plan_edits      applying a stash      it is merged, or else refused
-        plan_files      restore, resolve      it is saved for `undo`, and overwritten
-        plan_moves      moving files          it moves with its edits
-        plan_undo       undo, redo            it is refused
+    There are two kinds of update. `plan_checkout` moves the working tree to another commit, and
+    keeps your edits. `plan_overwrite` stays on the commit, and replaces the files that you name.
 
     `stat_cache` returns the stat cache for a commit.
     """
@@ -104,21 +103,7 @@ class UpdatePlanner:
             checkout=checkout,
         )
 
-    def plan_edits(self, commit: Oid, to: Oid) -> UpdatePlan:
-        """Plan to make the changes from `commit` to `to` as edits: `commit` stays checked out.
-
-        Other edits are merged with them. Raises WouldOverwrite if one can't be merged, and Refused
-        if a held file would change.
-        """
-        plan = self.plan_checkout(commit, to, merge=True)
-        assert plan.checkout is not None
-        edited = (difference.path for difference in commit_differences(self._store, commit, to))
-        check_not_held(plan.checkout.cache.held, edited)
-        plan.checkout.check_not_blocked(self._worktree)
-        plan.checkout.save_merged_edits(self._store)
-        return UpdatePlan(plan.replacements, logged=_file_changes(plan.replacements))
-
-    def plan_files(self, commit: Oid | None, files: Mapping[bytes, File | None]) -> UpdatePlan:
+    def plan_overwrite(self, commit: Oid | None, files: Mapping[bytes, File | None]) -> UpdatePlan:
         """Plan to overwrite files (None removes one), and save the current ones to the store.
 
         `commit` is the one that is checked out. Raises WouldOverwrite if the disk can't tell a new
@@ -139,51 +124,14 @@ class UpdatePlanner:
                     before = entry.mode, store_file(self._worktree, writer, entry)
                 replacements.append(Replacement(path, entry, before, after))
             writer.publish()
-        _check_spellings(self._worktree, replacements)
-        return UpdatePlan(replacements, logged=_file_changes(replacements))
-
-    def plan_moves(
-        self, commit: Oid | None, moves: Sequence[tuple[bytes, bytes]], paths: Iterable[bytes]
-    ) -> UpdatePlan:
-        """Plan to move files or directories to free paths. `paths` are all files in them."""
-        removals = self.plan_files(commit, dict.fromkeys(paths)).replacements
-        replacements = []
-        for removal in removals:
-            new_path = next(
-                target + removal.path.removeprefix(source)
-                for source, target in moves
-                if is_below(removal.path, source)
-            )
-            replacements.append(removal)
-            replacements.append(Replacement.creating(new_path, removal.before))
-        _check_spellings(self._worktree, replacements)
-        return UpdatePlan(replacements, logged=_file_changes(replacements), moves=moves)
-
-    def plan_undo(self, files: FileChanges) -> UpdatePlan:
-        """Plan to change each file from the first version to the second. Both are in the store.
-
-        Raises WouldOverwrite if a file has other content. Files that already have the second
-        version are logged, so `redo` leaves them.
-        """
-        replacements = []
-        already_undone = []
-        for path, (expected, wanted) in files.items():
-            replacement = plan_replacement(self._worktree, path, expected=expected, wanted=wanted)
-            if replacement.before not in (None, expected, wanted):
-                raise WouldOverwrite(
-                    f"{in_quotes(path)} was changed since, and this edit would be lost",
-                    hint="move it away, and try again",
-                )
-            replacements.append(replacement)
-            if replacement.found is not None and replacement.before == wanted:
-                already_undone.append(replacement)
-        return UpdatePlan(replacements, logged=_file_changes(already_undone))
+        check_spellings(self._worktree, replacements)
+        return UpdatePlan.of_edits(replacements)
 
 
-def plan_replacement(
+def replacement_at(
     worktree: Worktree, path: bytes, *, expected: File | None, wanted: File | None
 ) -> Replacement:
-    """Plan to replace whatever is at a path with the `wanted` version.
+    """Return the replacement of whatever is at a path by the `wanted` version.
 
     The result's `before` is the version on disk. The caller decides what to do if that is not the
     `expected` one, because then it may not be in the store.
@@ -193,11 +141,7 @@ def plan_replacement(
     return Replacement(path, entry, current, wanted)
 
 
-def _file_changes(replacements: Iterable[Replacement]) -> FileChanges:
-    return {path: (before, after) for path, _, before, after in replacements}
-
-
-def _check_spellings(worktree: Worktree, replacements: Sequence[Replacement]) -> None:
+def check_spellings(worktree: Worktree, replacements: Sequence[Replacement]) -> None:
     """Raise WouldOverwrite if the disk confuses a new path with another new one, or one that stays.
 
     Ignored files in a folder don't count.

@@ -14,7 +14,7 @@ from pyvcs.worktree.files import Worktree, WorktreeEntry
 from pyvcs.worktree.journal import Journal
 from pyvcs.worktree.merge_edit import merge_edit, save_files
 from pyvcs.worktree.obstacles import can_be_replaced
-from pyvcs.worktree.plan_update import plan_replacement
+from pyvcs.worktree.plan_update import replacement_at
 from pyvcs.worktree.replace_files import FileWriter, Replacement
 
 
@@ -63,7 +63,7 @@ def _plan(
     planned: dict[bytes, Replacement] = {}
     worktree.listings.forget()
     for path, (old, new) in versions.items():
-        replacement = plan_replacement(worktree, path, expected=new, wanted=old)
+        replacement = replacement_at(worktree, path, expected=new, wanted=old)
         if replacement.before == new:
             planned[path] = replacement
         elif replacement.before == old:

@@ -51,7 +51,7 @@ def repository(
 def change_files(repository: Replica, files: dict[bytes, File | None]) -> dict[bytes, File | None]:
     """Replace files in a transaction, and return the old ones."""
     with repository.transaction("test") as tx:
-        update = repository.planner.plan_files(tx.refs.position.commit, files)
+        update = repository.planner.plan_overwrite(tx.refs.position.commit, files)
         tx.commit(tx.refs, "test", update)
     return update.old_files
 
@@ -178,7 +178,7 @@ def replace_and_die(repository: Replica, files: dict[bytes, File | None]) -> Non
     """Let another process replace files, and end before it updates the refs."""
     if not os.fork():
         refs, updater = repository.refs, repository.updater
-        update = repository.planner.plan_files(refs.position.commit, files)
+        update = repository.planner.plan_overwrite(refs.position.commit, files)
         with updater.applying(update, lambda: refs.operation, log=print):
             os._exit(0)
     os.wait()
