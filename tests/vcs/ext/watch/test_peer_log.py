@@ -1,0 +1,91 @@
+"""The log of a watcher says what each sync moved, and says each trouble once."""
+
+from __future__ import annotations
+
+import logging
+import os
+from pathlib import Path
+
+import pytest
+from people import commit, new_repository
+
+from pyvcs.cli.service.log import PeerLog
+from pyvcs.ext.watch.gossip import SyncAttempt
+from pyvcs.operations.branch import create_branch, share_branch, switch
+from pyvcs.operations.tag import create_tag, delete_tag
+from pyvcs.sync.clone import clone
+from pyvcs.sync.sync import sync
+
+
+class Watcher:
+    """The log of the replica `here`, which syncs with `there`."""
+
+    def __init__(self, folder: Path, caplog: pytest.LogCaptureFixture) -> None:
+        self.there = new_repository(folder / "there")
+        commit(self.there, {"a": "1"})
+        self.here = clone(folder / "there", folder / "here")
+        self._log = PeerLog(os.fspath(folder / "here"))
+        self._caplog = caplog
+
+    def lines_for(self, attempt: SyncAttempt) -> list[str]:
+        self._caplog.clear()
+        with self._caplog.at_level(logging.INFO, logger="pyvcs"):
+            self._log.write([attempt])
+        return [f"{record.levelname} {record.message}" for record in self._caplog.records]
+
+    def sync(self) -> list[str]:
+        return self.lines_for(SyncAttempt("there", sync(self.here, self.there)))
+
+
+@pytest.fixture
+def watcher(tmp_path: Path, caplog: pytest.LogCaptureFixture) -> Watcher:
+    return Watcher(tmp_path, caplog)
+
+
+def test_only_the_directions_in_which_something_moved_are_named(watcher: Watcher) -> None:
+    assert watcher.sync() == []
+    commit(watcher.there, {"a": "2"})
+    assert watcher.sync() == ["INFO there: pulled 1 commit"]
+    commit(watcher.here, {"a": "3"})
+    commit(watcher.here, {"a": "4"})
+    assert watcher.sync() == ["INFO there: pushed 2 commits"]
+
+
+def test_branches_and_tags_are_counted_if_no_commit_is_new(watcher: Watcher) -> None:
+    create_branch(watcher.there, "topic")
+    share_branch(watcher.there, "topic")
+    create_tag(watcher.here, "v1")
+    create_tag(watcher.here, "v2")
+    assert watcher.sync() == ["INFO there: pulled 1 branch update, pushed 2 tag updates"]
+    commit(watcher.there, {"a": "2"})
+    create_tag(watcher.there, "v3")
+    assert watcher.sync() == ["INFO there: pulled 1 commit"]
+    delete_tag(watcher.there, "v1")
+    assert watcher.sync() == ["INFO there: pulled 1 tag update"]
+
+
+def test_a_private_branch_is_named_once(watcher: Watcher) -> None:
+    switch(watcher.here, "draft", create=True)
+    commit(watcher.here, {"a": "2"})
+    assert watcher.sync() == [
+        "WARNING there: draft is private, and stays here; `pyvcs branch --share draft` shares it"
+    ]
+    assert watcher.sync() == []
+
+
+@pytest.mark.parametrize(
+    ("address", "error", "beginning", "end"),
+    [
+        ("there", "no answer", "there: no answer", "there: in contact again"),
+        ("there", "can't reach there", "can't reach there", "there: in contact again"),
+        ("", "no remote", "no remote", "settled: no remote"),
+    ],
+)
+def test_a_failure_is_logged_when_it_begins_and_ends(
+    watcher: Watcher, address: str, error: str, beginning: str, end: str
+) -> None:
+    failure = SyncAttempt(address, None, error, hint="check the address")
+    assert watcher.lines_for(failure) == [f"WARNING {beginning}; check the address"]
+    assert watcher.lines_for(failure) == []
+    assert watcher.sync() == [f"INFO {end}"]
+    assert watcher.sync() == []
