@@ -94,6 +94,25 @@ def test_no_side_is_lost_if_two_merges_hide_the_same_one(path: str) -> None:
         assert all(word in kept for word in words)
 
 
+@pytest.mark.parametrize("start", range(12))
+def test_an_answer_counts_although_the_merge_bases_merge_in_another_order(start: int) -> None:
+    def text(words: str) -> dict[str, str]:
+        return {"t.txt": words.replace(" ", "\n") + "\n"}
+
+    past = Past()
+    past.count = start  # This varies the ids, and so the order in which the bases are merged.
+    root = past.commit(text("a b"))
+    ann, bob, cid = (past.commit(text(words), root) for words in ("x a b ann", "a bob", "z b"))
+    hides_ann = past.go_on(past.merge(ann, bob))
+    ann_later = past.go_on(ann)
+    ours = past.merge(past.go_on(past.merge(hides_ann, cid)), ann_later)
+    theirs = past.merge(past.go_on(past.merge(hides_ann, ann_later)), cid)
+    answered = past.commit(text("x a b ann"), ours)
+    tip = past.merge(answered, past.go_on(theirs))
+    sides = [side for conflict in past.conflicts(tip) for side in conflict.place.contents]
+    assert "ann" in past.files(tip)["t.txt"] + b"".join(sides).decode()
+
+
 @pytest.mark.parametrize("path", TEMPLATES)
 def test_an_author_who_goes_on_replaces_their_side(path: str) -> None:
     past = Past()
