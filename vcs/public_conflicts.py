@@ -9,8 +9,7 @@ from typing import Any
 from pyvcs.conflicts.describe import ConflictDetails, describe_conflicts
 from pyvcs.errors import InvalidValue
 from pyvcs.merge.api.result import Conflict, Side, SideName, answer_value, side_index
-from pyvcs.merge.conflicts.conflict import Conflict as StoredConflict
-from pyvcs.merge.conflicts.conflict import Form
+from pyvcs.merge.conflicts.conflict import Form, StoredConflict
 from pyvcs.merge.conflicts.value_places import decode_value, document_value, encode_value
 from pyvcs.merge.documents.json_file import plain_value
 from pyvcs.merge.json.check_value import check_argument

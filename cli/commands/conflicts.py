@@ -26,7 +26,7 @@ from pyvcs.conflicts.describe import describe_conflicts
 from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.conflicts.sentences import place_name
 from pyvcs.errors import Refused, Usage
-from pyvcs.merge.conflicts.conflict import Conflict
+from pyvcs.merge.conflicts.conflict import StoredConflict
 from pyvcs.operations.merge_tool import resolve_with_tool
 from pyvcs.operations.resolve import Resolved, edit_conflicts, resolve
 from pyvcs.replica import Replica
@@ -180,7 +180,7 @@ def _print_markers(paths: Sequence[bytes]) -> None:
         info("There is no conflict here that markers can show; see `pyvcs conflicts`")
 
 
-def _print_resolved(resolved: Sequence[Conflict], *, as_json: bool) -> None:
+def _print_resolved(resolved: Sequence[StoredConflict], *, as_json: bool) -> None:
     if as_json:
         write_json([conflict_shape(conflict) for conflict in resolved])
     elif resolved:
@@ -189,7 +189,9 @@ def _print_resolved(resolved: Sequence[Conflict], *, as_json: bool) -> None:
         info("hint: `pyvcs commit` records it")
 
 
-def _print_still_open(still_open: Sequence[Conflict], reasons: Mapping[Conflict, str]) -> None:
+def _print_still_open(
+    still_open: Sequence[StoredConflict], reasons: Mapping[StoredConflict, str]
+) -> None:
     """Say why some conflicts are still open, and what to do about them."""
     for conflict in still_open:
         reason = reasons.get(conflict, "the answer doesn't fit the file as it is now")
@@ -201,7 +203,7 @@ def _print_still_open(still_open: Sequence[Conflict], reasons: Mapping[Conflict,
         info("hint: `pyvcs conflicts` shows the sides; edit FILE, then run `pyvcs resolve FILE`")
 
 
-def _run_tool(tool: str, conflict: Conflict, contents: Mapping[str, bytes]) -> bytes:
+def _run_tool(tool: str, conflict: StoredConflict, contents: Mapping[str, bytes]) -> bytes:
     """Run a merge tool on the sides of a conflict, and return the resolved file or value.
 
     The command runs in a shell. The variables BASE, OURS, THEIRS and MERGED are paths of files; in

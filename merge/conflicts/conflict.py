@@ -60,7 +60,7 @@ class Place:
 
 
 @dataclass(frozen=True, slots=True)
-class Conflict:
+class StoredConflict:
     """An open conflict: a `place` in the file at `path`, which the conflict file `file` lists.
 
     `pointer` (RFC 6901) is where the value is now. It is None if the conflict is not about a value,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 
-from pyvcs.merge.conflicts.conflict import Conflict, Form, Place
+from pyvcs.merge.conflicts.conflict import Form, Place, StoredConflict
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.names import subject_of
 from pyvcs.merge.conflicts.value_places import decode_value, document_value
@@ -15,7 +15,7 @@ from pyvcs.merge.json.value import ABSENT
 
 def list_conflicts(
     files: Mapping[bytes, ConflictFile | None], read: Callable[[bytes], bytes | None]
-) -> tuple[Conflict, ...]:
+) -> tuple[StoredConflict, ...]:
     """Return the conflicts in some conflict files, sorted by path. Files that are None are skipped.
 
     `read` returns the content that a document has now, or None if it is missing.
@@ -29,7 +29,7 @@ def list_conflicts(
         addresses = Addresses(document_value(subject, content, file.format))
         for place in file.places:
             pointer = _pointer(addresses, place)
-            conflicts.append(Conflict(subject, path, file.form, place, pointer))
+            conflicts.append(StoredConflict(subject, path, file.form, place, pointer))
     return tuple(sorted(conflicts, key=lambda conflict: (conflict.path, conflict.file)))
 
 

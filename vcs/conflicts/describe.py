@@ -10,7 +10,7 @@ from typing import Any
 from pyvcs.conflicts.our_side import our_sides
 from pyvcs.conflicts.sentences import conflict_sentence
 from pyvcs.conflicts.suggested import text_suggestion, value_suggestion
-from pyvcs.merge.conflicts.conflict import Conflict, Form
+from pyvcs.merge.conflicts.conflict import Form, StoredConflict
 from pyvcs.merge.conflicts.conflict_file import parse_conflict_file
 from pyvcs.merge.conflicts.labels import first_with_same, side_label, without_heads
 from pyvcs.merge.conflicts.take_sides import order_in
@@ -43,7 +43,7 @@ class SideDetails:
 class ConflictDetails:
     """A conflict as people see it. `ours` is an index into `sides`, or None if no side is ours."""
 
-    conflict: Conflict
+    conflict: StoredConflict
     base: bytes
     sides: tuple[SideDetails, ...]
     ours: int | None
@@ -56,7 +56,7 @@ class ConflictDetails:
 
 
 def describe_conflicts(
-    replica: Replica, conflicts: Collection[Conflict], revision: Revision | None = None
+    replica: Replica, conflicts: Collection[StoredConflict], revision: Revision | None = None
 ) -> list[ConflictDetails]:
     """Return the details of some conflicts of a commit, by default of the working tree."""
     if not conflicts:
@@ -85,7 +85,7 @@ def describe_conflicts(
         file = parse_conflict_file(conflict_path, read(conflict_path) or b"")
         return None if file is None else text_suggestion(path, file)
 
-    def describe(conflict: Conflict, ours: int | None) -> ConflictDetails:
+    def describe(conflict: StoredConflict, ours: int | None) -> ConflictDetails:
         document: SideValue = ABSENT
         suggestion = None
         if conflict.form is Form.VALUES:
@@ -111,7 +111,7 @@ def describe_conflicts(
     return [describe(conflict, ours) for conflict, ours in zip(conflicts, indices, strict=True)]
 
 
-def _readable(conflict: Conflict, document: SideValue, content: bytes) -> bytes:
+def _readable(conflict: StoredConflict, document: SideValue, content: bytes) -> bytes:
     """Return a content as it is, except that the addresses in an order become their items."""
     if conflict.kind is not ConflictKind.ORDER or conflict.pointer is None:
         return content
@@ -122,7 +122,7 @@ def _readable(conflict: Conflict, document: SideValue, content: bytes) -> bytes:
     return encode_value([items[index] for index in indices])
 
 
-def with_copy_labels(replica: Replica, copy: Conflict, commit: Oid) -> Conflict:
+def with_copy_labels(replica: Replica, copy: StoredConflict, commit: Oid) -> StoredConflict:
     """Label a file and its copy with the commits that wrote them, which a copy can't store."""
     store = replica.store
 

@@ -10,7 +10,7 @@ from pyvcs.conflicts.open_conflicts import open_conflicts, still_has_markers
 from pyvcs.conflicts.our_side import closest_sides
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.errors import MarkersTooLong, Refused
-from pyvcs.merge.conflicts.conflict import Conflict, Form
+from pyvcs.merge.conflicts.conflict import Form, StoredConflict
 from pyvcs.merge.conflicts.names import has_markers
 from pyvcs.merge.display.editable_markers import with_markers, without_markers
 from pyvcs.objects.store.placeholder import named_blob
@@ -20,7 +20,7 @@ from pyvcs.worktree.marked_files import conflict_files_beside
 from pyvcs.worktree.path_text import in_quotes
 
 
-def write_markers(replica: Replica, tx: Transaction, conflicts: Collection[Conflict]) -> None:
+def write_markers(replica: Replica, tx: Transaction, conflicts: Collection[StoredConflict]) -> None:
     """Write markers into the files of some conflicts, as the last step of a person's command.
 
     A file that has markers already stays as it is, since the person is working on it.
@@ -36,7 +36,9 @@ def write_markers(replica: Replica, tx: Transaction, conflicts: Collection[Confl
         _warn_of_unmarked(files, path, in_these_files)
 
 
-def _warn_of_unmarked(files: PlannedFiles, path: bytes, conflicts: Iterable[Conflict]) -> None:
+def _warn_of_unmarked(
+    files: PlannedFiles, path: bytes, conflicts: Iterable[StoredConflict]
+) -> None:
     """Warn if the markers of a file leave out a conflict, since `resolve FILE` closes all."""
     conflict_files = conflict_files_beside(files.replica.worktree, path)
     unmarked = without_markers(path, files.read(path) or b"", conflict_files)
@@ -47,14 +49,14 @@ def _warn_of_unmarked(files: PlannedFiles, path: bytes, conflicts: Iterable[Conf
         )
 
 
-def plan_markers(files: PlannedFiles, conflicts: Iterable[Conflict]) -> None:
+def plan_markers(files: PlannedFiles, conflicts: Iterable[StoredConflict]) -> None:
     """Plan markers for conflicts in lines and values, with our side on top.
 
     If no side is ours, the closest one is on top. A file that has markers already is skipped.
     So is a placeholder: with markers, it would no longer stand for the version that others have.
     """
     markable = [conflict for conflict in conflicts if conflict.form in (Form.LINES, Form.VALUES)]
-    ours_by_path: dict[bytes, dict[Conflict, int]] = {}
+    ours_by_path: dict[bytes, dict[StoredConflict, int]] = {}
     for conflict, index in zip(markable, closest_sides(files.replica, markable), strict=True):
         ours_by_path.setdefault(conflict.path, {})[conflict] = index
     for path, ours in ours_by_path.items():
@@ -72,7 +74,7 @@ def plan_markers(files: PlannedFiles, conflicts: Iterable[Conflict]) -> None:
 
 @contextmanager
 def markers_lifted(
-    files: PlannedFiles, conflicts: Collection[Conflict], *, edited: bool = False
+    files: PlannedFiles, conflicts: Collection[StoredConflict], *, edited: bool = False
 ) -> Iterator[None]:
     """Take the markers out of the planned files while a `with` block answers their conflicts.
 
@@ -80,7 +82,7 @@ def markers_lifted(
     person resolved these conflicts by hand, so none of them may have markers left.
     Raises Refused if one has, or if taking out the markers would drop an edit.
     """
-    marked: list[Conflict] = []
+    marked: list[StoredConflict] = []
     for path in sorted({conflict.path for conflict in conflicts}):
         marked += _remove_markers(files, path)
     if edited and (unfinished := set(marked).intersection(conflicts)):
@@ -89,7 +91,7 @@ def markers_lifted(
     plan_markers(files, marked)
 
 
-def _remove_markers(files: PlannedFiles, path: bytes) -> list[Conflict]:
+def _remove_markers(files: PlannedFiles, path: bytes) -> list[StoredConflict]:
     """Plan a file without its markers, and return the conflicts that had some."""
     content = files.read(path) or b""
     if not has_markers(content):

@@ -9,7 +9,7 @@ from itertools import islice
 
 from pyvcs.conflicts import open_conflicts
 from pyvcs.conflicts.uncommitted_side import is_own_edit, is_uncommitted
-from pyvcs.merge.conflicts.conflict import Conflict, Form
+from pyvcs.merge.conflicts.conflict import Form, StoredConflict
 from pyvcs.merge.conflicts.labels import commit_prefixes
 from pyvcs.merge.conflicts.names import parse_conflict_name, short_id
 from pyvcs.merge.conflicts.value_places import decode_value, document_value
@@ -43,14 +43,14 @@ class _Checkout:
     old_edits: Mapping[bytes, File | None]
 
 
-def our_sides(replica: Replica, conflicts: Collection[Conflict]) -> list[int | None]:
+def our_sides(replica: Replica, conflicts: Collection[StoredConflict]) -> list[int | None]:
     """Return for each conflict the index of our side in `place.sides`, or None if none is ours."""
     if not conflicts:
         return []
     return _SideFinder(replica, conflicts).our_sides()
 
 
-def closest_sides(replica: Replica, conflicts: Collection[Conflict]) -> list[int]:
+def closest_sides(replica: Replica, conflicts: Collection[StoredConflict]) -> list[int]:
     """Return for each conflict the index of our side, or else of the one most like what we had.
 
     If somebody went on with our change, the side is theirs, but it still has our work.
@@ -70,7 +70,7 @@ class _SideFinder:
     A conflict file is the same on every replica, so it can't say which side is ours.
     """
 
-    def __init__(self, replica: Replica, conflicts: Collection[Conflict]) -> None:
+    def __init__(self, replica: Replica, conflicts: Collection[StoredConflict]) -> None:
         self._replica = replica
         self._store = replica.store
         self._conflicts = conflicts
@@ -92,7 +92,7 @@ class _SideFinder:
                 ours[conflict] = _WANTS_THE_NAME
         return [ours[conflict] for conflict in self._conflicts]
 
-    def most_familiar_side(self, conflict: Conflict) -> int:
+    def most_familiar_side(self, conflict: StoredConflict) -> int:
         """Return the first side with the most new words that our file had before the conflict."""
         for commit in self._checked_out:
             if not self._has_conflict(commit, conflict):
@@ -102,7 +102,7 @@ class _SideFinder:
                 return counts.index(max(counts))
         return 0
 
-    def _our_side(self, conflict: Conflict) -> int | None:
+    def _our_side(self, conflict: StoredConflict) -> int | None:
         if conflict.form is Form.COPY:
             return self._side_of_copy(conflict)
         for index, side in enumerate(conflict.place.sides):
@@ -112,7 +112,7 @@ class _SideFinder:
             return conflict.place.contents.index(conflict.place.shown)
         return self._side_by_commits(conflict)
 
-    def _side_by_commits(self, conflict: Conflict) -> int | None:
+    def _side_by_commits(self, conflict: StoredConflict) -> int | None:
         """Return the side whose commits we had checked out first, or made ourselves."""
         sides = [commits_of_side(self._replica, side) for side in conflict.place.sides]
         made_here = [index for index, commits in enumerate(sides) if self._made_any(commits)]
@@ -133,7 +133,7 @@ class _SideFinder:
                 return contained[0]
         return made_here[0] if made_here else None
 
-    def _side_of_copy(self, conflict: Conflict) -> int | None:
+    def _side_of_copy(self, conflict: StoredConflict) -> int | None:
         """Return `_THE_FILE` or `_THE_COPY`, whichever we had before the conflict."""
         for commit in self._checked_out:
             if self._file(commit, conflict.file) is not None:
@@ -147,7 +147,7 @@ class _SideFinder:
                 return _THE_COPY if like_copy else _THE_FILE
         return None
 
-    def _paths_like_copy(self, commit: Oid, copy: Conflict) -> list[bytes]:
+    def _paths_like_copy(self, commit: Oid, copy: StoredConflict) -> list[bytes]:
         """Return the paths at which a commit has the content of a copy, whose id is its hash."""
         # The file may have had another path then, so look at all that have changed since.
         changed = commit_differences(self._store, commit, self._checked_out[0])
@@ -156,7 +156,7 @@ class _SideFinder:
         blobs = {path: file[1] for path, file in files.items() if file is not None}
         return [path for path, blob in blobs.items() if short_id(blob) == copy.place.id]
 
-    def _edit_agreed_with_merge(self, conflict: Conflict) -> bool:
+    def _edit_agreed_with_merge(self, conflict: StoredConflict) -> bool:
         """Return whether we had edited the file to the side that is shown, before the conflict.
 
         Such an edit merges cleanly, so it leaves no label. Only the operation log knows of it.
@@ -175,13 +175,13 @@ class _SideFinder:
         was_committed = _has_shown_side(self._content(checkout.old_commit, conflict.path), conflict)
         return not was_committed and _has_shown_side(self._store.blob(blob), conflict)
 
-    def _checkout_that_brought(self, conflict: Conflict) -> _Checkout | None:
+    def _checkout_that_brought(self, conflict: StoredConflict) -> _Checkout | None:
         for checkout in self._checkouts:
             if not self._has_conflict(checkout.old_commit, conflict):
                 return checkout
         return None
 
-    def _has_conflict(self, commit: Oid, conflict: Conflict) -> bool:
+    def _has_conflict(self, commit: Oid, conflict: StoredConflict) -> bool:
         """Return whether a commit has a conflict already.
 
         Its history can't tell: after a rebase, that contains only one of the sides.
@@ -214,7 +214,7 @@ def _words(content: bytes) -> set[str]:
     return set(re.findall(r"\w+", content.decode(errors="replace")))
 
 
-def _labels_of_our_edits(replica: Replica, conflicts: Collection[Conflict]) -> set[str]:
+def _labels_of_our_edits(replica: Replica, conflicts: Collection[StoredConflict]) -> set[str]:
     """Return the labels of the sides that were uncommitted edits of this replica.
 
     A repository gets a new id when you move or copy it. So an edit with another id is ours, too,
@@ -230,11 +230,11 @@ def _labels_of_our_edits(replica: Replica, conflicts: Collection[Conflict]) -> s
     return ours | (edits & only_here)
 
 
-def _labels(conflicts: Collection[Conflict]) -> set[str]:
+def _labels(conflicts: Collection[StoredConflict]) -> set[str]:
     return {side.label for conflict in conflicts for side in conflict.place.sides}
 
 
-def _has_shown_side(content: bytes, conflict: Conflict) -> bool:
+def _has_shown_side(content: bytes, conflict: StoredConflict) -> bool:
     """Return whether a version of a file has the value or the lines that the merge shows."""
     place = conflict.place
     if conflict.form is Form.VALUES:

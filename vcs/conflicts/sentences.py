@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from pyvcs.merge.conflicts.conflict import Conflict, ConflictSide, Form
+from pyvcs.merge.conflicts.conflict import ConflictSide, Form, StoredConflict
 from pyvcs.merge.conflicts.labels import Origin, parse_label
 from pyvcs.merge.result import ConflictKind
 from pyvcs.worktree.path_text import path_text, printable, quoted_path
 
 
-def conflict_sentence(conflict: Conflict) -> str:
+def conflict_sentence(conflict: StoredConflict) -> str:
     """Return a sentence like `Ann and Bob both changed /price in menu.json`, without a full stop.
 
     It is always one line, because control characters are escaped.
@@ -19,7 +19,7 @@ def conflict_sentence(conflict: Conflict) -> str:
     return printable(sentence)
 
 
-def file_sentence(conflicts: Sequence[Conflict]) -> str:
+def file_sentence(conflicts: Sequence[StoredConflict]) -> str:
     """Return one sentence for all conflicts of one file."""
     if len(conflicts) == 1:
         return conflict_sentence(conflicts[0])
@@ -31,7 +31,7 @@ def file_sentence(conflicts: Sequence[Conflict]) -> str:
     return printable(sentence)
 
 
-def place_name(conflict: Conflict) -> str:
+def place_name(conflict: StoredConflict) -> str:
     """Return where a conflict is: `/price in menu.json`, or only the path."""
     path = path_text(conflict.path)
     if conflict.pointer:
@@ -40,7 +40,7 @@ def place_name(conflict: Conflict) -> str:
     return f"a value in {path}" if is_lost else path
 
 
-def _about_content(conflict: Conflict) -> str:
+def _about_content(conflict: StoredConflict) -> str:
     place = place_name(conflict)
     everybody = _everybody(conflict)
     match conflict.kind:
@@ -63,7 +63,7 @@ def _about_content(conflict: Conflict) -> str:
     return f"{everybody} {'changed' if conflict.place.base else 'added'} {place}"
 
 
-def _about_paths(conflict: Conflict) -> str:
+def _about_paths(conflict: StoredConflict) -> str:
     path = path_text(conflict.path)
     old = path_text(conflict.place.base or conflict.path)
     wanted = conflict.place.sides[1].content or conflict.path
@@ -81,7 +81,7 @@ def _about_paths(conflict: Conflict) -> str:
     return f"{everybody} used the name {name}; one of the two is now {path}"
 
 
-def _against_deletion(conflict: Conflict, change: str) -> str:
+def _against_deletion(conflict: StoredConflict, change: str) -> str:
     names = _names(conflict.place.sides)
     keepers = {name for side, name in names.items() if side.content and name}
     deleters = {name for side, name in names.items() if not side.content and name}
@@ -90,7 +90,7 @@ def _against_deletion(conflict: Conflict, change: str) -> str:
     return f"{_listed(keepers)} {change}, but {_listed(deleters)} deleted it"
 
 
-def _everybody(conflict: Conflict) -> str:
+def _everybody(conflict: StoredConflict) -> str:
     """Return the subject of a sentence about all sides, such as `Ann and Bob both`."""
     sides = conflict.place.sides
     people = set(_names(sides).values())

@@ -5,11 +5,11 @@ from __future__ import annotations
 from typing import Any
 
 from pyvcs.conflicts.sentences import conflict_sentence
-from pyvcs.merge.conflicts.conflict import Conflict, ConflictSide, Form
+from pyvcs.merge.conflicts.conflict import ConflictSide, Form, StoredConflict
 from pyvcs.merge.conflicts.labels import parse_label, without_heads
 
 
-def conflict_json(conflict: Conflict) -> dict[str, Any]:
+def conflict_json(conflict: StoredConflict) -> dict[str, Any]:
     """Return what the conflict file says about a conflict.
 
     `base` and the `text` of a side are JSON text, lines or a path, depending on the `form`. They

@@ -17,7 +17,7 @@ from pyvcs.conflicts.our_side import our_sides
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.conflicts.sentences import place_name
 from pyvcs.errors import Refused
-from pyvcs.merge.conflicts.conflict import Conflict, Form
+from pyvcs.merge.conflicts.conflict import Form, StoredConflict
 from pyvcs.merge.conflicts.names import has_markers
 from pyvcs.merge.conflicts.take_sides import take_sides
 from pyvcs.merge.conflicts.value_places import decode_value, document_value, encode_value
@@ -29,7 +29,7 @@ from pyvcs.refs.operation_log import command_text
 from pyvcs.replica import Replica
 from pyvcs.worktree.path_text import in_quotes
 
-Tool: TypeAlias = Callable[[Conflict, Mapping[str, bytes]], bytes]
+Tool: TypeAlias = Callable[[StoredConflict, Mapping[str, bytes]], bytes]
 
 _SIDES: dict[str, Answer] = {"BASE": "base", "OURS": "ours", "THEIRS": "theirs"}
 
@@ -54,7 +54,7 @@ def resolve_with_tool(
                 f"a merge tool takes two contents, so it can't resolve {place_name(conflict)}",
                 hint="take a side with `pyvcs resolve --side N`, or edit the file",
             )
-    done: list[Conflict] = []
+    done: list[StoredConflict] = []
     with replica.ref_store.one_command():
         for group in by_conflict_file(replica, conflicts):
             if group[0].form is Form.VALUES:
@@ -65,7 +65,7 @@ def resolve_with_tool(
     return Resolved(tuple(done), left, missing_sides={})
 
 
-def _ask_value(replica: Replica, conflict: Conflict, tool: Tool) -> bool:
+def _ask_value(replica: Replica, conflict: StoredConflict, tool: Tool) -> bool:
     """Set a value to what the tool returns, and return whether that was possible."""
     versions = _versions(replica, [conflict])
     if versions is None:
@@ -84,7 +84,7 @@ def _ask_value(replica: Replica, conflict: Conflict, tool: Tool) -> bool:
     return bool(resolve(replica, conflict.file, place_id=conflict.place.id, value=result).done)
 
 
-def _ask_file(replica: Replica, group: Sequence[Conflict], tool: Tool) -> bool:
+def _ask_file(replica: Replica, group: Sequence[StoredConflict], tool: Tool) -> bool:
     """Replace a file with what the tool returns, and return whether that was possible."""
     path = group[0].path
     before = replica.worktree.read(path)
@@ -109,7 +109,7 @@ def _ask_file(replica: Replica, group: Sequence[Conflict], tool: Tool) -> bool:
     return True
 
 
-def _versions(replica: Replica, group: Sequence[Conflict]) -> dict[str, bytes] | None:
+def _versions(replica: Replica, group: Sequence[StoredConflict]) -> dict[str, bytes] | None:
     """Return the file with each side of some conflicts, or None if it has changed there."""
     path = group[0].path
     ours = dict(zip(group, our_sides(replica, group), strict=True))

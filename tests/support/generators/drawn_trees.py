@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from pyvcs.conflicts.open_conflicts import conflicts_in_tree
-from pyvcs.merge.conflicts.conflict import Conflict
+from pyvcs.merge.conflicts.conflict import StoredConflict
 from pyvcs.merge.tree.merge_trees import MergedTree, merge_trees
 from pyvcs.merge.tree.side import TreeSide
 from pyvcs.objects.backends.memory import MemoryBackend
@@ -56,7 +56,7 @@ class Drawing:
             found[name] = self.objects.blob(oid).decode()
         return found
 
-    def conflicts(self, merged: MergedTree) -> list[Conflict]:
+    def conflicts(self, merged: MergedTree) -> list[StoredConflict]:
         """The conflicts of a merge, sorted by path."""
         found = conflicts_in_tree(self.objects, merged.tree)
         return sorted(found, key=lambda conflict: (conflict.path, conflict.kind))

@@ -13,7 +13,7 @@ import re
 from collections.abc import Iterable
 
 from pyvcs.conflicts.open_conflicts import conflicts
-from pyvcs.merge.conflicts.conflict import Conflict
+from pyvcs.merge.conflicts.conflict import StoredConflict
 from pyvcs.objects.commit import Identity
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.commit_changes import commit_changes
@@ -101,7 +101,7 @@ def _disputed(replica: Replica, seen: Oid, path: str) -> set[str]:
     return _tokens_of(conflict for conflict in found if conflict.path == path.encode())
 
 
-def _tokens_of(conflicts: Iterable[Conflict]) -> set[str]:
+def _tokens_of(conflicts: Iterable[StoredConflict]) -> set[str]:
     places = [conflict.place for conflict in conflicts]
     contents = [content for place in places for content in (place.base, *place.contents)]
     return tokens_in(b" ".join(contents).decode())

@@ -25,8 +25,7 @@ from pyvcs.ext.live.live_values import LiveDict, LiveList, plain
 from pyvcs.ext.live.new_document import create_if_missing
 from pyvcs.ext.live.value_history import value_history
 from pyvcs.merge.api.result import Conflict
-from pyvcs.merge.conflicts.conflict import Conflict as StoredConflict
-from pyvcs.merge.conflicts.conflict import Form
+from pyvcs.merge.conflicts.conflict import Form, StoredConflict
 from pyvcs.merge.conflicts.value_places import decode_value
 from pyvcs.merge.documents.json_file import with_plain_numbers
 from pyvcs.merge.json.address import Addresses

@@ -7,7 +7,7 @@ from collections.abc import Collection
 from pyvcs.conflicts.describe import ConflictDetails, describe_conflicts
 from pyvcs.ext.live.document_version import DocumentVersion
 from pyvcs.ext.live.text_excerpts import side_excerpt, suggestion_excerpt, without_signs
-from pyvcs.merge.conflicts.conflict import Conflict, Form
+from pyvcs.merge.conflicts.conflict import Form, StoredConflict
 from pyvcs.merge.conflicts.conflict_file import ConflictFile, load_conflict_file
 from pyvcs.merge.conflicts.find_files import folder_entries
 from pyvcs.merge.conflicts.list_conflicts import list_conflicts
@@ -26,7 +26,7 @@ from pyvcs.replica import Replica
 _ABOUT_FILE = (Form.PATHS, Form.COPY, Form.UNREADABLE)
 
 
-def document_conflicts(replica: Replica, version: DocumentVersion) -> list[Conflict]:
+def document_conflicts(replica: Replica, version: DocumentVersion) -> list[StoredConflict]:
     """Return the conflicts of a document: those about the file first, and then by pointer."""
     return _in_order(_conflict_files(replica, version), version)
 
@@ -41,7 +41,7 @@ def conflicts_for_page(replica: Replica, version: DocumentVersion) -> list[Json]
     ]
 
 
-def _in_order(files: dict[bytes, ConflictFile], version: DocumentVersion) -> list[Conflict]:
+def _in_order(files: dict[bytes, ConflictFile], version: DocumentVersion) -> list[StoredConflict]:
     conflicts = list_conflicts(files, lambda _: version.content)
     return sorted(
         conflicts, key=lambda conflict: (conflict.form not in _ABOUT_FILE, conflict.pointer or "")
@@ -151,7 +151,9 @@ def _unless_absent(key: str, value: SideValue) -> dict[str, Json]:
     return {} if value is ABSENT else {key: value}
 
 
-def value_after(document: Json, addresses: Addresses, conflict: Conflict, side: bytes) -> SideValue:
+def value_after(
+    document: Json, addresses: Addresses, conflict: StoredConflict, side: bytes
+) -> SideValue:
     """Return the value at the pointer after taking a side, with later edits if these merge.
 
     For an order, that is the whole list.

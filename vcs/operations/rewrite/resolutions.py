@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from pyvcs.conflicts.open_conflicts import conflicts_in_tree
-from pyvcs.merge.conflicts.conflict import Conflict, Form
+from pyvcs.merge.conflicts.conflict import Form, StoredConflict
 from pyvcs.merge.conflicts.conflict_file import ConflictFile, load_conflict_file
 from pyvcs.merge.conflicts.take_sides import take_sides
 from pyvcs.merge.conflicts.value_places import document_value
@@ -58,7 +58,7 @@ class Resolutions:
                 changes[path] = new
         return apply_changes(draft, draft, tree, changes)
 
-    def _resolved_in(self, tree: Oid) -> list[Conflict]:
+    def _resolved_in(self, tree: Oid) -> list[StoredConflict]:
         conflicts = conflicts_in_tree(self._store, tree)
         return [conflict for conflict in conflicts if _key(conflict) not in self._still_open]
 
@@ -70,7 +70,7 @@ class Resolutions:
         return file
 
     def _resolved_file(
-        self, draft: Draft, path: bytes, file: File | None, later: Collection[Conflict]
+        self, draft: Draft, path: bytes, file: File | None, later: Collection[StoredConflict]
     ) -> File | None:
         """Return an earlier version of a file with its resolutions, but not the `later` ones."""
         before = file_at(draft, self._before, path)
@@ -89,7 +89,7 @@ class Resolutions:
                 theirs = self._without_resolution(conflict, theirs)
         return file[0], draft.put(_merge_or_keep(path, base=base, ours=ours, theirs=theirs))
 
-    def _without_resolution(self, conflict: Conflict, content: bytes) -> bytes:
+    def _without_resolution(self, conflict: StoredConflict, content: bytes) -> bytes:
         """Put the base of a conflict at its place, so that a merge leaves this place alone."""
         if conflict.form not in (Form.LINES, Form.VALUES):
             return content
@@ -103,7 +103,7 @@ class Resolutions:
         return self._store.blob_up_to(file[1], MAX_MERGE_BYTES)
 
 
-def _key(conflict: Conflict) -> tuple[bytes, str]:
+def _key(conflict: StoredConflict) -> tuple[bytes, str]:
     return conflict.path, conflict.place.id
 
 

@@ -13,7 +13,7 @@ from pyvcs.ext.live.document_conflicts import side_numbers
 from pyvcs.ext.live.text_excerpts import side_excerpt, suggestion_excerpt
 from pyvcs.ext.server.browse.files import hunks, preview
 from pyvcs.ext.server.documents import Documents, path_json
-from pyvcs.merge.conflicts.conflict import Conflict, Form
+from pyvcs.merge.conflicts.conflict import Form, StoredConflict
 from pyvcs.merge.conflicts.value_places import decode_value
 from pyvcs.merge.json.value import ABSENT, Json, SideValue
 from pyvcs.merge.result import ConflictKind, Suggestion
@@ -88,7 +88,7 @@ def _answer(details: ConflictDetails, take: Json) -> bytes | Suggestion | None:
 
 
 def _uncommitted_paths(
-    documents: Documents, branch: str, selected: Sequence[Conflict]
+    documents: Documents, branch: str, selected: Sequence[StoredConflict]
 ) -> set[bytes]:
     """Return the paths of these conflicts that the owner has edited. Markers alone are no edit."""
     replica = documents.replica
@@ -139,7 +139,7 @@ def _side(files: CommittedFiles, details: ConflictDetails, number: int) -> Json:
     return shape
 
 
-def _suggestion(files: CommittedFiles, conflict: Conflict, suggestion: Suggestion) -> Json:
+def _suggestion(files: CommittedFiles, conflict: StoredConflict, suggestion: Suggestion) -> Json:
     if conflict.form is Form.LINES:
         shown = hunks(suggestion_excerpt(conflict_file_of(files, conflict), suggestion))
     else:
@@ -147,7 +147,7 @@ def _suggestion(files: CommittedFiles, conflict: Conflict, suggestion: Suggestio
     return {"name": suggestion.name, "why": suggestion.why, **shown}
 
 
-def _content(files: CommittedFiles, conflict: Conflict, content: bytes) -> dict[str, Json]:
+def _content(files: CommittedFiles, conflict: StoredConflict, content: bytes) -> dict[str, Json]:
     """Return the `value`, `lines`, `file` or `path` of an answer; nothing if it removes."""
     if conflict.form is Form.VALUES:
         return _value(decode_value(content))
