@@ -7,6 +7,7 @@ import json
 import subprocess
 import sys
 from collections import OrderedDict
+from enum import StrEnum
 from random import Random
 from types import SimpleNamespace
 from typing import Any
@@ -183,3 +184,19 @@ def test_a_subclass_of_dict_merges_like_a_dict(base: str, ours: str, theirs: str
         return json.dumps(merged.value)
 
     assert merged_text(OrderedDict) == merged_text(dict)
+
+
+def test_a_member_of_an_enum_identifies_an_item() -> None:
+    class Size(StrEnum):
+        SMALL = "small"
+        LARGE = "large"
+
+    def cups(first: Size, second: Size, **more_of_first: bool) -> list[dict[str, Any]]:
+        return [{"id": first, "a": 1, "b": 1, **more_of_first}, {"id": second, "a": 2, "b": 2}]
+
+    merged = merge_json(
+        base=cups(Size.SMALL, Size.LARGE),
+        ours=cups(Size.LARGE, Size.SMALL),
+        theirs=cups(Size.SMALL, Size.LARGE, sold=True),
+    )
+    assert [cup["id"] for cup in merged.value if "sold" in cup] == ["small"]
