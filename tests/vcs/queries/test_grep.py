@@ -38,6 +38,11 @@ def test_finds_the_lines_that_a_search_of_each_finds(text: str, written: str) ->
         pattern = re.compile(written)
     except re.error:
         return
-    lines = text.removesuffix("\n").split("\n")
+    lines = text.removesuffix("\n").split("\n") if text else []
     expected = [number for number, line in enumerate(lines, 1) if pattern.search(line)]
     assert found_lines(text, pattern) == expected
+
+
+def test_an_empty_file_has_no_line() -> None:
+    assert found_lines("", re.compile("^")) == []
+    assert found_lines("\n", re.compile("^")) == [1]
