@@ -264,12 +264,14 @@ class BlockWriter:
         block.bases.clear()
 
     def _choose_bases(self, block: _Block) -> tuple[Bases, bytes]:
-        """Return the bases outside the block, up to the limits, and their bytes."""
+        """Return the bases that the receiver already has, up to the limits, and their bytes."""
         common: dict[Oid, bytes] = {}
         numbered: dict[int, bytes] = {}
         size = 0
         for oid in block.bases:
-            if oid in block.oids:
+            # If a large file became small, its base is a chunk list, which goes with the trees.
+            is_unsent = oid in self._files.oids or oid in self._structure.oids
+            if is_unsent:
                 continue
             _, record = self._store.record(oid)
             if len(record) > _MAX_BASE or size + len(record) > MAX_BASES_BYTES:
