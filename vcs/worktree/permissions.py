@@ -12,6 +12,7 @@ OWNER_ONLY = 0o700
 EVERYONE = 0o777
 EXECUTE = 0o111
 _READ = 0o444
+_SHARED_FOLDER = stat.S_ISGID | stat.S_ISVTX
 
 
 class Permissions(NamedTuple):
@@ -34,6 +35,8 @@ def copy_permissions(old: Permissions, descriptor: int, *, is_executable: bool) 
     """
     if sys.platform != "win32":
         bits = _with_executable_bit(old.mode & EVERYONE, is_executable=is_executable)
+        if stat.S_ISDIR(old.mode):
+            bits |= old.mode & _SHARED_FOLDER
         try:
             os.fchown(descriptor, -1, old.group)
         except OSError:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import errno
-from collections.abc import Collection, Iterable
+from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
 
 from pyvcs.objects.store.draft import Draft
@@ -14,7 +14,7 @@ from pyvcs.worktree.files import Worktree, WorktreeEntry
 from pyvcs.worktree.journal import Journal
 from pyvcs.worktree.merge_edit import merge_edit, save_files
 from pyvcs.worktree.obstacles import can_be_replaced
-from pyvcs.worktree.plan_update import replacement_at
+from pyvcs.worktree.plan_update import UpdatePlan, replacement_at
 from pyvcs.worktree.replace_files import FileWriter, Replacement
 
 
@@ -31,18 +31,26 @@ class Leftovers:
     """Files that could not be restored: before and after the update."""
 
 
-def roll_back(store: ObjectStore, worktree: Worktree, journal: Journal) -> Leftovers:
+def roll_back(
+    store: ObjectStore,
+    worktree: Worktree,
+    journal: Journal,
+    keep_ignored: Callable[[UpdatePlan], None],
+) -> Leftovers:
     """Restore the old files of a journal, without losing an edit that was made since.
 
     Such an edit is merged with the old file. A file stays as it is if that conflicts, if it is in
     use or unwritable, if the store has lost the old file, or if something else took the place of a
     removed one. Other errors, such as a full disk, are raised, and you can call this again later.
+
+    Like any update, a rollback can remove ignore rules, so `keep_ignored` gets its plan first.
     """
     leftovers = Leftovers(merged={}, stayed={})
     versions = {path: (old, new) for path, old, new in journal.files}
     while True:
         try:
             replacements = _plan(store, worktree, versions, leftovers)
+            keep_ignored(UpdatePlan.of_edits(replacements))
             with FileWriter(store, worktree, journal.permissions) as writer:
                 writer.stage(replacements)
                 writer.put_all(replacements)

@@ -18,7 +18,7 @@ from unwritable import unwritable_or_skip
 from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.errors import ChangedWhileRead, PyvcsError, WouldOverwrite
 from pyvcs.objects.kind import Mode
-from pyvcs.objects.store.tree_files import File
+from pyvcs.objects.store.tree_files import File, file_at
 from pyvcs.operations.branch import switch
 from pyvcs.operations.files import move
 from pyvcs.operations.gc import collect
@@ -149,15 +149,18 @@ def test_an_edit_that_a_failed_update_cannot_put_back_is_named_and_kept(
 
 
 @pytest.mark.posix
-def test_what_a_failed_update_puts_back_stays_private(repository: Replica, tmp_path: Path) -> None:
+@pytest.mark.parametrize("folder_mode", [0o700, 0o2770, 0o1777], ids=oct)
+def test_what_a_failed_update_puts_back_keeps_its_permissions(
+    repository: Replica, tmp_path: Path, folder_mode: int
+) -> None:
     here = tmp_path / "here"
     (here / "locked").mkdir()
-    (here / "d").chmod(0o700)
+    (here / "d").chmod(folder_mode)
     (here / "d/b").chmod(0o600)
     new = Mode.FILE, publish_object(repository, b"new")
     with unwritable_or_skip(here / "locked"), pytest.raises(PermissionError):
         change_files(repository, {b"d/b": None, b"d/c": None, b"locked/new": new})
-    assert S_IMODE((here / "d").stat().st_mode) == 0o700
+    assert S_IMODE((here / "d").stat().st_mode) == folder_mode
     assert S_IMODE((here / "d/b").stat().st_mode) == 0o600
 
 
@@ -233,6 +236,45 @@ def test_a_file_that_a_killed_command_moved_stays_if_it_cannot_go_back(
     with unwritable_or_skip(tmp_path / "here/d"):
         status(repository)
     assert (tmp_path / "here/moved").read_text() == "two"
+
+
+def move_and_die(repository: Replica, source: Path, target: Path) -> None:
+    """Let another process move a folder, and end when the operation gets its time."""
+    if not os.fork():
+        repository.now_ms = lambda: os._exit(0) if target.exists() else 0
+        try:
+            move(repository, [source.name], target.name)
+        finally:
+            os._exit(1)
+    _, exit_status = os.wait()
+    assert exit_status == 0
+
+
+@CAN_FORK
+@pytest.mark.parametrize("rules", [{"d/.pyvcsignore": "own\n"}, {".pyvcsignore": "/d/own\n"}])
+def test_the_ignored_files_of_a_killed_move_are_neither_lost_nor_committed(
+    repository: Replica, tmp_path: Path, rules: dict[str, str]
+) -> None:
+    here = tmp_path / "here"
+    commit(repository, {**rules, "d/own": "password"})
+    move_and_die(repository, here / "d", here / "moved")
+    latest = commit(repository, {"a": "an edit"})
+    assert file_at(repository.store, repository.store.commit(latest).tree, b"moved/own") is None
+    assert (here / "moved/own").read_text() == "password"
+
+
+@CAN_FORK
+def test_equal_files_of_a_killed_move_get_their_own_permissions_back(
+    repository: Replica, tmp_path: Path
+) -> None:
+    here = tmp_path / "here"
+    commit(repository, {"d/b": "equal", "d/c": "equal"})
+    (here / "d/b").chmod(0o600)
+    (here / "d/c").chmod(0o644)
+    move_and_die(repository, here / "d", here / "moved")
+    status(repository)
+    assert S_IMODE((here / "d/b").stat().st_mode) == 0o600
+    assert S_IMODE((here / "d/c").stat().st_mode) == 0o644
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux tells that a file is open")
