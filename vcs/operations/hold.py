@@ -31,9 +31,9 @@ from pyvcs.worktree.repeated_folders import checkout_differences
 class Holds:
     """Collects the paths that are `held` after a checkout of `tip`.
 
-    Without `may_start`, only paths that are held already can stay so. Other files that are in use
-    are then listed in `in_use`. The methods return whether they held more paths, in which case the
-    checkout must be planned again.
+    Only the watcher `may_start` to hold a path. For other commands, only paths that are held
+    already can stay so, and other open files are listed in `in_use`, which stops the checkout.
+    The methods return whether they held more paths, in which case you must plan again.
     """
 
     def __init__(self, replica: Replica, tip: Oid, *, may_start: bool) -> None:
@@ -94,7 +94,10 @@ class Holds:
         return list(obstacles)
 
     def _keeps_blocking(self, path: bytes) -> bool:
-        """Return whether a blocking file would still block after the next commit."""
+        """Return whether a blocking file would still block after the next commit.
+
+        Other edits are not held, because then they could not be committed.
+        """
         is_untracked = self._cache.get(path) is None
         if is_untracked or path in self._held_before:
             return True

@@ -60,7 +60,7 @@ def has_journal(store: ObjectStore) -> bool:
 
 
 def read_journal(store: ObjectStore) -> Journal | None:
-    """Return the journal, or None if it is missing or incomplete."""
+    """Return the journal, or None if it is missing, incomplete or in another format."""
     record = checked(_MAGIC, store.backend.read(REPLACED_KEY))
     if record is None:
         return None

@@ -47,6 +47,7 @@ def roll_back(
     """
     leftovers = Leftovers(merged={}, stayed={})
     versions = {path: (old, new) for path, old, new in journal.files}
+    # Some files turn out to be protected only when they are written. Plan again without each.
     while True:
         try:
             replacements = _plan(store, worktree, versions, leftovers)
@@ -86,6 +87,7 @@ def _plan(
     while staying := _must_stay(store, worktree, planned.values(), leftovers.stayed):
         for replacement in staying:
             del planned[replacement.path]
+            # The replacement leads back, but the log describes the update that stays in effect.
             leftovers.stayed[replacement.path] = replacement.after, replacement.before
     return list(planned.values())
 
@@ -95,6 +97,7 @@ def _must_stay(
 ) -> list[Replacement]:
     """Return the replacements that are impossible, or would make a moved file vanish."""
     removed_paths = {file.path for file in planned if file.after is None}
+    # The journal lists a move as a removal and a creation of the same version.
     not_returning = {old for old, new in stayed.values() if new is None}
     staying = []
     for file in planned:
