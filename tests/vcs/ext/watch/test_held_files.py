@@ -170,6 +170,26 @@ def test_an_edit_waits_for_the_unwritable_file_that_you_renamed(
     assert here.read("done/plan.md") == NEW
 
 
+@pytest.mark.posix
+def test_an_edit_that_meets_a_rename_into_a_protected_folder_blocks_nothing_once_committed(
+    machines: Machines,
+) -> None:
+    here = machines.here
+    machines.there.commit("unlike the plan, so that its rename is clear", {"todo.md": "nothing\n"})
+    machines.round()
+    machines.there.run("mv", PLAN, "done/plan.md")
+    machines.there.commit("second", {"todo.md": NEW})
+    here.write(PLAN, EDITED)
+    (here.folder / "done").mkdir()
+    with unwritable_or_skip(here.folder / "done"):
+        machines.sync_before_edits_settle()
+        machines.round()
+    assert here.read("todo.md") == NEW
+    assert machines.held() == ["done/plan.md"]
+    machines.round()
+    assert here.read("done/plan.md") == machines.there.read("done/plan.md") == EDITED
+
+
 @pytest.mark.parametrize("command", [("restore", PLAN), ("sync", "../there")])
 def test_a_release_can_be_undone(holding: Machines, command: tuple[str, str]) -> None:
     here = holding.here
