@@ -40,15 +40,18 @@ class Origin:
 
 def commits_named(objects: ObjectReader, heads: str) -> list[Oid]:
     """Return the commits whose full ids are joined by `+` in a text. Anything else is skipped."""
-    commits = []
-    for digits in heads.split("+"):
-        try:
-            oid = Oid.from_hex(digits)
-            objects.commit(oid)
-        except (ValueError, PyvcsError):
-            continue
-        commits.append(oid)
-    return commits
+    commits = [stored_commit(objects, commit_id) for commit_id in heads.split("+")]
+    return [commit for commit in commits if commit is not None]
+
+
+def stored_commit(objects: ObjectReader, commit_id: str) -> Oid | None:
+    """Return the commit with this full id; None if the text names no commit on this replica."""
+    try:
+        oid = Oid.from_hex(commit_id)
+        objects.commit(oid)
+    except (ValueError, PyvcsError):
+        return None
+    return oid
 
 
 def side_label(objects: ObjectReader, heads: str) -> str:

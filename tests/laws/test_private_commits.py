@@ -1,0 +1,92 @@
+"""Law 3: a commit that only you have changes no merge, even if a conflict file names it."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from pyvcs.conflicts.open_conflicts import conflicts
+from pyvcs.operations.branch import switch
+from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.rewrite.cherry_pick import cherry_pick
+from pyvcs.operations.rewrite.rebase import rebase
+from pyvcs.queries.branches import tip
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
+from pyvcs.sync.sync import sync
+
+
+def sign_in(replica: Replica, name: str) -> None:
+    replica.config.set("user.name", name)
+    replica.config.set("user.email", "team@example.org")
+
+
+def save(replica: Replica, drink: str) -> None:
+    assert replica.root is not None
+    Path(replica.root, "menu.json").write_text(json.dumps({"drink": drink}))
+    commit_worktree(replica, drink)
+
+
+@pytest.fixture
+def ann(tmp_path: Path) -> Iterator[Replica]:
+    with Replica.init(tmp_path / "ann") as ann:
+        sign_in(ann, "Ann")
+        save(ann, "milk")
+        yield ann
+
+
+@pytest.fixture
+def bob(ann: Replica, tmp_path: Path) -> Iterator[Replica]:
+    """Yield a clone in which Ann's beer is in conflict. She doesn't know that yet."""
+    with clone(tmp_path / "ann", tmp_path / "bob") as bob:
+        sign_in(bob, "Bob")
+        save(ann, "beer")
+        save(bob, "juice")
+        sync(bob, ann, push=False)
+        yield bob
+
+
+@pytest.mark.parametrize("command", ["cherry-pick", "rebase"])
+@pytest.mark.parametrize(("on_draft", "on_main"), [("water", "cider"), ("cider", "water")])
+def test_replicas_agree_without_the_original_of_a_copied_commit(
+    ann: Replica, bob: Replica, command: str, on_draft: str, on_main: str
+) -> None:
+    switch(ann, "draft", create=True)
+    save(ann, on_draft)
+    switch(ann, "main")
+    save(ann, on_main)
+    if command == "rebase":
+        rebase(ann, "draft")
+    else:
+        cherry_pick(ann, "draft")
+    save(bob, "soup")
+
+    sync(bob, ann)
+
+    assert tip(ann, "main") == tip(bob, "main")
+    [conflict] = conflicts(bob)
+    assert {b'"water"', b'"cider"', b'"soup"'} <= set(conflict.place.contents)
+
+
+@pytest.mark.parametrize("template", ["{private}", "{private}+{shared}", "nonsense"])
+def test_replicas_agree_whichever_commit_an_edited_conflict_file_names(
+    ann: Replica, bob: Replica, tmp_path: Path, template: str
+) -> None:
+    shared = str(tip(ann))
+    switch(ann, "draft", create=True)
+    save(ann, "cider")
+    named = template.format(private=tip(ann), shared=shared)
+    switch(ann, "main")
+    save(ann, "water")
+    conflict_file = tmp_path / "bob" / "menu.json.conflict"
+    conflict_file.write_text(conflict_file.read_text().replace(shared, named))
+    save(bob, "soup")
+
+    sync(bob, ann)
+
+    assert tip(ann, "main") == tip(bob, "main")
+    [conflict] = conflicts(bob)
+    assert b'"beer"' in conflict.place.contents
