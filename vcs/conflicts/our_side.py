@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
-from itertools import islice
+from itertools import islice, permutations
 
 from pyvcs.conflicts import open_conflicts
 from pyvcs.conflicts.uncommitted_side import is_own_edit, is_uncommitted
-from pyvcs.merge.conflicts.conflict import Form, StoredConflict
+from pyvcs.merge.conflicts.conflict import ConflictSide, Form, StoredConflict
 from pyvcs.merge.conflicts.labels import commit_prefixes
 from pyvcs.merge.conflicts.names import parse_conflict_name, short_id
 from pyvcs.merge.conflicts.value_places import decode_value, document_value
@@ -80,6 +80,8 @@ class _SideFinder:
         if current := replica.refs.position.commit:
             self._checked_out.insert(0, current)
         self._our_labels = _labels_of_our_edits(replica, conflicts)
+        self._sides_in_conflict: dict[Oid, set[tuple[bytes, str, ConflictSide]]] = {}
+        """A cache of the sides that a commit lists, each with the path and id of its place."""
 
     def our_sides(self) -> list[int | None]:
         """Return the index of our side for each conflict, or None."""
@@ -113,25 +115,47 @@ class _SideFinder:
         return self._side_by_commits(conflict)
 
     def _side_by_commits(self, conflict: StoredConflict) -> int | None:
-        """Return the side whose commits we had checked out first, or made ourselves."""
+        """Return the side whose commits we had checked out before, or made ourselves."""
         sides = [commits_of_side(self._replica, side) for side in conflict.place.sides]
+        if sides[0] and all(commits == sides[0] for commits in sides):
+            return 0  # A review may list one side twice.
         made_here = [index for index, commits in enumerate(sides) if self._made_any(commits)]
-        if len(sides) == 2:
-            # A revert merges an earlier commit into ours, so the later side is ours.
-            if self._contains_all(later=sides[0], earlier=sides[1]):
-                return 0
-            if self._contains_all(later=sides[1], earlier=sides[0]):
-                return 1
-        elif len(made_here) == 1:
+        if len(sides) > 2 and len(made_here) == 1:
             return made_here[0]
-        # Go back through the commits that were checked out, until one contains only one side.
+        # Go back through the commits that were checked out, until one had only one side.
         for commit in self._checked_out:
+            if self._has_conflict(commit, conflict):
+                continue
             contained = [
                 index for index, side in enumerate(sides) if self._contains_any(commit, side)
             ]
-            if len(contained) == 1 and not self._has_conflict(commit, conflict):
-                return contained[0]
-        return made_here[0] if made_here else None
+            latest = self._latest(contained, sides)
+            if len(latest) == 1 and not self._is_disputed(commit, conflict, latest[0]):
+                return latest[0]
+        return next(iter(self._latest(made_here, sides)), None)
+
+    def _latest(self, indices: Sequence[int], sides: Sequence[Sequence[Oid]]) -> list[int]:
+        """Return the indices of some sides, except those on top of which another was written.
+
+        Sides need not be concurrent: a revert, for example, brings back an earlier one.
+        """
+        replaced = {
+            earlier
+            for earlier, later in permutations(indices, 2)
+            if self._contains_all(later=sides[later], earlier=sides[earlier])
+        }
+        return [index for index in indices if index not in replaced]
+
+    def _is_disputed(self, commit: Oid, conflict: StoredConflict, index: int) -> bool:
+        """Return whether a commit has a side only as part of an earlier conflict at that place."""
+        if commit not in self._sides_in_conflict:
+            self._sides_in_conflict[commit] = {
+                (earlier.path, earlier.place.id, side)
+                for earlier in open_conflicts.conflicts(self._replica, commit)
+                for side in earlier.place.sides
+            }
+        place = conflict.place
+        return (conflict.path, place.id, place.sides[index]) in self._sides_in_conflict[commit]
 
     def _side_of_copy(self, conflict: StoredConflict) -> int | None:
         """Return `_THE_FILE` or `_THE_COPY`, whichever we had before the conflict."""

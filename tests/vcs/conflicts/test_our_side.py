@@ -1,0 +1,66 @@
+"""Ours is your own work, also if one side was written on top of the other."""
+
+from __future__ import annotations
+
+import json
+import os
+from pathlib import Path
+
+import pytest
+from people import commit, files_in, new_repository, root_of
+
+from pyvcs import Repository
+from pyvcs.operations.branch import switch
+from pyvcs.operations.resolve import resolve
+from pyvcs.operations.rewrite.cherry_pick import cherry_pick
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
+from pyvcs.sync.sync import sync
+
+
+def document(value: str) -> str:
+    return json.dumps({"v": value}) + "\n"
+
+
+def take_ours(replica: Replica, path: str) -> str:
+    """Resolve a file with our side, and return its text."""
+    resolve(replica, path.encode(), take="ours")
+    return files_in(root_of(replica))[path].decode()
+
+
+@pytest.mark.parametrize("by_program", [False, True])
+def test_ours_is_our_answer_if_two_answers_conflict(tmp_path: Path, by_program: bool) -> None:
+    ann = new_repository(tmp_path / "ann")
+    commit(ann, {"c.json": document("base")})
+    bob = clone(os.fspath(tmp_path / "ann"), os.fspath(tmp_path / "bob"))
+    people = {"ann": ann, "bob": bob}
+    for name, replica in people.items():
+        commit(replica, {"c.json": document(name)})
+    sync(ann, bob)
+    sync(bob, ann)
+
+    for name, replica in people.items():
+        if by_program:  # This leaves the working tree at the first conflict.
+            repository = Repository.open(tmp_path / name)
+            [conflict] = repository.conflicts()
+            repository.resolve(conflict, name)
+        else:
+            take_ours(replica, "c.json")
+            commit(replica, {})
+    sync(ann, bob)
+    sync(bob, ann)
+
+    for name, replica in people.items():
+        assert take_ours(replica, "c.json") == document(name)
+
+
+@pytest.mark.parametrize("path", ["c.json", "c.txt"])
+def test_a_pick_from_a_branch_that_is_ahead_is_theirs(tmp_path: Path, path: str) -> None:
+    replica = new_repository(tmp_path)
+    commit(replica, {path: document("main")})
+    switch(replica, "topic", create=True)
+    commit(replica, {path: document("skipped")})
+    commit(replica, {path: document("picked")})
+    switch(replica, "main")
+    cherry_pick(replica, "topic")
+    assert take_ours(replica, path) == document("main")
