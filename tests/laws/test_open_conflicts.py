@@ -17,6 +17,7 @@ from replicas import Team, settle
 from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.take_sides import take_sides
+from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import switch
 from pyvcs.operations.merge import merge
 from pyvcs.operations.resolve import resolve
@@ -111,6 +112,88 @@ def test_an_answer_counts_although_the_merge_bases_merge_in_another_order(start:
     tip = past.merge(answered, past.go_on(theirs))
     sides = [side for conflict in past.conflicts(tip) for side in conflict.place.contents]
     assert "ann" in past.files(tip)["t.txt"] + b"".join(sides).decode()
+
+
+def merged_in_turn(past: Past, tip: Oid, *heads: Oid) -> Oid:
+    """Merge one head after the other into a tip, with a commit after each merge."""
+    for head in heads:
+        tip = past.go_on(past.merge(tip, head))
+    return tip
+
+
+@pytest.mark.parametrize("start", range(12))
+def test_lines_stay_that_both_sides_hide_in_different_conflicts(start: int) -> None:
+    past = Past()
+    past.count = start
+    root = past.commit({"t.txt": "old\n"})
+    ann, draft = (past.commit({"t.txt": text}, root) for text in ("ann\n", "draft\n"))
+    bob, cid = (past.commit({"t.txt": text}, draft) for text in ("bob\n", "cid\n"))
+    hides_ann = merged_in_turn(past, ann, bob)
+    ann_later = past.go_on(ann)
+    ours = merged_in_turn(past, hides_ann, cid, ann_later)
+    theirs = merged_in_turn(past, bob, cid, ann, hides_ann, ann_later)
+    assert {"ann", "bob", "cid"} <= past.told(past.merge(ours, theirs))
+
+
+@pytest.mark.parametrize("start", range(12))
+def test_a_line_stays_that_both_sides_hide_among_different_lines(start: int) -> None:
+    past = Past()
+    past.count = start
+    root = past.commit({"t.txt": "a\nb\n"})
+    texts = "hanna\nb\n", "zulu\na\n", "a\ncid\nb\n"
+    hanna, bob, cid = (past.commit({"t.txt": text}, root) for text in texts)
+    hides_hanna = merged_in_turn(past, hanna, bob)
+    hanna_later = past.commit({"t.txt": "hanna\nb\nmore\n"}, hanna)
+    ours = merged_in_turn(past, hides_hanna, cid, hanna_later)
+    theirs = merged_in_turn(past, hides_hanna, hanna_later, cid)
+    tip = past.merge(ours, theirs)
+    sides = [side for conflict in past.conflicts(tip) for side in conflict.place.contents]
+    assert "hanna" in past.files(tip)["t.txt"] + b"".join(sides).decode()
+
+
+def test_a_copy_stays_that_both_sides_have_beside_different_files() -> None:
+    past = Past()
+    files = {"a.bin": "\0a", "b.bin": "\0b"}
+    root = past.commit(files)
+    versions = [{**files, f"{name} (conflict 0123456789).bin": "\0hidden"} for name in "ab"]
+    bases = [past.commit(version, root) for version in versions]
+    # Two merges of these bases disagree about a rename, which the copy has followed.
+    ours, theirs = (past.commit(version, *bases) for version in versions)
+    assert "\0hidden" in past.told(past.merge(ours, theirs))
+
+
+@pytest.mark.parametrize("start", range(12))
+def test_a_value_that_an_answer_kept_stays_although_the_other_side_hides_it(start: int) -> None:
+    def document(value: str) -> dict[str, str]:
+        return {"d.json": json.dumps({"v": value})}
+
+    past = Past()
+    past.count = start
+    root = past.commit(document("old"))
+    ann, bob, cid = (past.commit(document(value), root) for value in ("zulu", "bob", "cid"))
+    shows_ann = merged_in_turn(past, ann, bob)
+    deleted = past.commit({"d.json": "{}"}, ann)
+    hides_cid = merged_in_turn(past, shows_ann, cid, deleted)
+    shows_cid = merged_in_turn(past, shows_ann, deleted, cid)
+    tip = past.merge(past.commit(document("cid"), shows_cid), hides_cid)
+    assert '"cid"' in "".join(past.files(tip).values())
+
+
+@pytest.mark.parametrize("path", TEMPLATES)
+def test_answers_in_different_files_count_with_several_merge_bases(path: str) -> None:
+    def files(word: str) -> dict[str, str]:
+        return {f"{folder}/{path}": TEMPLATES[path] % (word + folder) for folder in "ab"}
+
+    past = Past()
+    root = past.commit(files("old"))
+    bases = [past.commit(files(word), root) for word in ("tea", "soup")]
+    merged = past.merge(*bases)
+    heads = []
+    for conflict in past.conflicts(merged):
+        answered = past.files(merged)
+        del answered[conflict.file.decode()]
+        heads.append(past.commit(answered, *bases))
+    assert not past.conflicts(past.merge(*heads))
 
 
 @pytest.mark.parametrize("path", TEMPLATES)

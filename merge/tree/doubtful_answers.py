@@ -1,0 +1,127 @@
+"""Keep conflicts open if a virtual base would let an answer drop content that nobody rejected.
+
+Idea.        A place that the base has, and a side has no more, counts as answered. But what a merge
+             shows and hides depends on its order. So a virtual base can have places that a side
+             never had, and show values that a side never saw. Remove such places from the base:
+             then they count as new on the side that has them, and stay open.
+Invariant.   Only conflict files of the base change. At worst, a question is asked again.
+Cost.        Proportional to the conflict files that the sides changed, and to their documents.
+Not handled. Texts and documents that a side has renamed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from pyvcs.merge.conflicts.conflict import Form, Place
+from pyvcs.merge.conflicts.conflict_file import ConflictFile, load_conflict_file
+from pyvcs.merge.conflicts.find_files import find_conflict_files
+from pyvcs.merge.conflicts.names import subject_of
+from pyvcs.merge.conflicts.value_places import decode_value, document_value, encode_value
+from pyvcs.merge.json.address import Addresses
+from pyvcs.merge.text.lines import split_lines
+from pyvcs.merge.tree.side import MAX_MERGE_BYTES, MergeStore
+from pyvcs.objects.kind import Mode
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import File, apply_changes, file_at
+
+
+class _HiddenLine(NamedTuple):
+    """A line that a conflict hides from the text at a path."""
+
+    path: bytes
+    line: bytes
+
+
+class _Answers(NamedTuple):
+    """The places of a conflict file that one side seems to have answered, and the other has not.
+
+    `blob` is that file in the base. `file` and `places` are from the side `open_in`.
+    """
+
+    path: bytes
+    blob: Oid
+    file: ConflictFile
+    places: list[Place]
+    answered_in: Oid
+    open_in: Oid
+
+    def hidden(self) -> Iterator[tuple[Place, Oid | _HiddenLine]]:
+        """Yield a copy with its version, or a place with each line that its text lacks."""
+        if self.file.form is Form.COPY:
+            yield self.places[0], self.blob
+        elif self.file.form in (Form.LINES, Form.FILES):
+            subject = subject_of(self.path)
+            shown = set(split_lines(self.file.text_with({})))
+            for place in self.places:
+                for line in set(split_lines(place.contents[-1])) - shown:
+                    yield place, _HiddenLine(subject, line)
+
+
+def base_without_doubtful(objects: MergeStore, *, base: Oid, ours: Oid, theirs: Oid) -> Oid:
+    """Return the tree of a virtual base without the places that have to stay open."""
+    by_us = list(_answers(objects, base=base, answered_in=ours, open_in=theirs))
+    by_them = list(_answers(objects, base=base, answered_in=theirs, open_in=ours))
+    # Each side still hides this content, only in another place. So neither has given it up.
+    hidden_by_both = _all_hidden(by_us) & _all_hidden(by_them)
+    doubtful: dict[bytes, list[Place]] = {}
+    for answers in by_us + by_them:
+        if answers.file.form is Form.VALUES:
+            places = list(_overruled(objects, answers, base=base))
+        else:
+            places = [place for place, content in answers.hidden() if content in hidden_by_both]
+        if places:
+            doubtful.setdefault(answers.path, []).extend(places)
+    changes: dict[bytes, File | None] = {}
+    for path, places in doubtful.items():
+        rest = _conflict_file(objects, base, path).without({place.id for place in places})
+        changes[path] = (Mode.FILE, objects.put(rest.encode())) if rest.places else None
+    return apply_changes(objects, objects, base, changes) if changes else base
+
+
+def _answers(
+    objects: MergeStore, *, base: Oid, answered_in: Oid, open_in: Oid
+) -> Iterator[_Answers]:
+    for path, entry in find_conflict_files(objects, base, unless_in=answered_in).items():
+        gone = {place.id for place in _conflict_file(objects, base, path).places}
+        gone -= {place.id for place in _conflict_file(objects, answered_in, path).places}
+        file = _conflict_file(objects, open_in, path)
+        if places := [place for place in file.places if place.id in gone]:
+            yield _Answers(path, entry.oid, file, places, answered_in, open_in)
+
+
+def _all_hidden(all_answers: list[_Answers]) -> set[Oid | _HiddenLine]:
+    return {content for answers in all_answers for _, content in answers.hidden()}
+
+
+def _overruled(objects: MergeStore, answers: _Answers, *, base: Oid) -> Iterator[Place]:
+    """Yield the places where the open side would win, just because it hides the chosen value."""
+    in_base = _values(objects, base, answers)
+    in_answer = _values(objects, answers.answered_in, answers)
+    in_open = _values(objects, answers.open_in, answers)
+    for place in answers.places:
+        chosen = in_answer[place.id]
+        open_side_wins = chosen == in_base[place.id] and chosen != in_open[place.id]
+        is_hidden = chosen in place.contents and chosen != place.shown
+        if open_side_wins and is_hidden:
+            yield place
+
+
+def _values(objects: MergeStore, tree: Oid, answers: _Answers) -> dict[str, bytes]:
+    """Return what the document in a tree has at the answered places, as JSON text by their ids."""
+    path = subject_of(answers.path)
+    stored = file_at(objects, tree, path)
+    content = objects.blob_up_to(stored[1], MAX_MERGE_BYTES) if stored else None
+    document = Addresses(document_value(path, content, answers.file.format))
+    return {
+        place.id: encode_value(document.locate(decode_value(place.address)).value)
+        for place in answers.places
+    }
+
+
+def _conflict_file(objects: MergeStore, tree: Oid, path: bytes) -> ConflictFile:
+    """Return the conflict file at a path; one without places if the tree has none there."""
+    stored = file_at(objects, tree, path)
+    file = load_conflict_file(objects, path, stored[1]) if stored else None
+    return file or ConflictFile(Form.UNREADABLE, ())
