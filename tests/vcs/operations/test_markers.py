@@ -18,6 +18,7 @@ from pyvcs.errors import Refused, WouldOverwrite
 from pyvcs.merge.text.conflict_markers import ConflictText, parse_conflicts
 from pyvcs.operations.branch import switch
 from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.files import move, remove, restore
 from pyvcs.operations.merge import merge
 from pyvcs.operations.resolve import resolve
@@ -180,6 +181,41 @@ def test_a_sync_sends_no_markers_and_keeps_the_edits_beside_them(tmp_path: Path,
     commit(there, {})
     assert sync(here, there).followed
     assert files_in(tmp_path / "here") == {"f": text(a="middle", f="edited", k="more").encode()}
+
+
+@either_side_shown
+def test_undo_restores_markers_after_a_sync_added_a_conflict(tmp_path: Path, mine: str) -> None:
+    here = new_repository(tmp_path / "here")
+    commit(here, {"f": "meal\n"})
+    there = clone(str(tmp_path / "here"), str(tmp_path / "there"))
+    commit(there, {"f": None})
+    write(tmp_path / "here", {"f": f"{mine}\n"})
+    stash(here)
+    commit(here, {"f": "middle\n"})
+    Terminal(tmp_path / "here").run("stash", "pop", check=False)
+    assert blocks(tmp_path / "here/f")
+    before = files_in(tmp_path / "here")
+    assert sync(here, there).followed
+    after = files_in(tmp_path / "here")
+    undo(here)
+    assert files_in(tmp_path / "here") == before
+    redo(here)
+    assert files_in(tmp_path / "here") == after
+
+
+def test_markers_in_a_commit_are_not_an_edit_in_the_way(tmp_path: Path) -> None:
+    with_two_blocks(tmp_path / "example", "alpha")
+    quoted = files_in(tmp_path / "example")["f"]
+    replica = new_repository(tmp_path / "here")
+    commit(replica, {"f": "old\n"})
+    switch(replica, "topic", create=True)
+    commit(replica, {"f": None})
+    commit_changes(replica, "quote markers", {"f": quoted}, branch="main")
+    switch(replica, "main")
+    merge(replica, "topic")
+    assert len(open_conflicts(replica)) == 1
+    undo(replica)
+    assert files_in(tmp_path / "here") == {"f": quoted}
 
 
 def test_restore_opens_a_conflict_again_and_mv_takes_it_along(tmp_path: Path) -> None:
