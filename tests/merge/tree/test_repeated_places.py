@@ -53,3 +53,15 @@ def test_dropping_a_repeated_place_does_not_close_it_in_a_renamed_file() -> None
     merged = drawing.merge(base, kept, renamed)
 
     assert drawing.outline(merged) == [("contents", "menu.txt")] * 2
+
+
+def test_an_unchanged_side_takes_no_repeated_place_from_the_other_side() -> None:
+    kept = {
+        **conflict_about_soup("bread"),
+        **conflict_about_soup("beans"),
+    }
+    base = {**kept, **conflict_about_soup("lentils")}
+    drawing = Drawing()
+
+    assert drawing.merge(base, kept, base).tree == drawing.tree(kept)
+    assert drawing.merge(base, base, kept).tree == drawing.tree(kept)
