@@ -20,6 +20,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File, commit_differences, content_at, file_at
 from pyvcs.queries.side_commits import commits_of_side
 from pyvcs.queries.snapshot import WorktreeSnapshot
+from pyvcs.refs.operation_log import LoggedOperation
 from pyvcs.replica import Replica
 
 MAX_OPERATIONS = 1_000
@@ -41,6 +42,8 @@ class _Checkout:
 
     old_commit: Oid
     old_edits: Mapping[bytes, File | None]
+    merged_into: Oid | None
+    """The tip that `merge` started from. After a push to us, it is ahead of `old_commit`."""
 
 
 def our_sides(replica: Replica, conflicts: Collection[StoredConflict]) -> list[int | None]:
@@ -75,10 +78,7 @@ class _SideFinder:
         self._store = replica.store
         self._conflicts = conflicts
         self._checkouts = _recent_checkouts(replica)
-        self._checked_out = [checkout.old_commit for checkout in self._checkouts]
-        """The commits that the working tree has been on, beginning with the current one."""
-        if current := replica.refs.position.commit:
-            self._checked_out.insert(0, current)
+        self._checked_out = _commits_we_were_on(replica, self._checkouts)
         self._our_labels = _labels_of_our_edits(replica, conflicts)
         self._sides_in_conflict: dict[Oid, set[tuple[bytes, str, ConflictSide]]] = {}
         """A cache of the sides that a commit lists, each with the path and id of its place."""
@@ -279,8 +279,32 @@ def _recent_checkouts(replica: Replica) -> list[_Checkout]:
     moves = [operation for operation in recent if operation.before.get("head", {}).get("commit")]
     moves.sort(key=lambda move: move.before["head"].get("branch") != branch)
     checkouts = (
-        _Checkout(Oid.from_hex(move.before["head"]["commit"]), move.files_before())
+        _Checkout(
+            old_commit=Oid.from_hex(move.before["head"]["commit"]),
+            old_edits=move.files_before(),
+            merged_into=_tip_merged_into(move),
+        )
         for move in moves
     )
     available = (checkout for checkout in checkouts if replica.store.has(checkout.old_commit))
     return list(islice(available, MAX_CHECKED_OUT))
+
+
+def _tip_merged_into(move: LoggedOperation) -> Oid | None:
+    """Return the old tip of the branch, if the operation merged other commits into it."""
+    if not move.command.startswith("merge "):
+        return None
+    branch = move.before["head"].get("branch")
+    old_tip = move.before.get("tips", {}).get(branch)
+    return Oid.from_hex(old_tip) if old_tip else None
+
+
+def _commits_we_were_on(replica: Replica, checkouts: Sequence[_Checkout]) -> list[Oid]:
+    """Return the commits that were checked out, beginning with the current one.
+
+    A tip that we merged into counts too, even if the working tree skipped it.
+    """
+    commits = [replica.refs.position.commit]
+    for checkout in checkouts:
+        commits += [checkout.old_commit, checkout.merged_into]
+    return [oid for oid in dict.fromkeys(commits) if oid is not None and replica.store.has(oid)]

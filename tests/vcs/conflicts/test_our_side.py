@@ -11,6 +11,7 @@ from people import commit, files_in, new_repository, root_of
 
 from pyvcs import Repository
 from pyvcs.operations.branch import switch
+from pyvcs.operations.merge import merge
 from pyvcs.operations.resolve import resolve
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick
 from pyvcs.replica import Replica
@@ -64,3 +65,22 @@ def test_a_pick_from_a_branch_that_is_ahead_is_theirs(tmp_path: Path, path: str)
     switch(replica, "main")
     cherry_pick(replica, "topic")
     assert take_ours(replica, path) == document("main")
+
+
+@pytest.mark.parametrize("message", [None, "merged"])
+def test_a_merged_branch_is_theirs_if_our_files_were_behind(
+    tmp_path: Path, message: str | None
+) -> None:
+    ann = new_repository(tmp_path / "ann")
+    commit(ann, {"c.txt": "base\n"})
+    switch(ann, "topic", create=True)
+    commit(ann, {"c.txt": "topic\n"})
+    switch(ann, "main")
+    commit(ann, {"c.txt": "main\n"})
+    bob = clone(os.fspath(tmp_path / "ann"), os.fspath(tmp_path / "bob"))
+    commit(bob, {"unrelated.txt": "bob\n"})
+    sync(bob, ann, pull=False)
+    assert "unrelated.txt" not in files_in(root_of(ann))
+
+    merge(ann, "topic", message=message)
+    assert take_ours(ann, "c.txt") == "main\n"
