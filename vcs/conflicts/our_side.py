@@ -20,7 +20,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File, commit_differences, content_at, file_at
 from pyvcs.queries.side_commits import commits_of_side
 from pyvcs.queries.snapshot import WorktreeSnapshot
-from pyvcs.refs.operation_log import LoggedOperation
+from pyvcs.refs.operation_log import LoggedOperation, OperationKind
 from pyvcs.replica import Replica
 
 MAX_OPERATIONS = 1_000
@@ -292,7 +292,7 @@ def _recent_checkouts(replica: Replica) -> list[_Checkout]:
 
 def _tip_merged_into(move: LoggedOperation) -> Oid | None:
     """Return the old tip of the branch, if the operation merged other commits into it."""
-    if not move.command.startswith("merge "):
+    if move.kind is not OperationKind.MERGE:
         return None
     branch = move.before["head"].get("branch")
     old_tip = move.before.get("tips", {}).get(branch)
