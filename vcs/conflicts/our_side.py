@@ -306,5 +306,5 @@ def _commits_we_were_on(replica: Replica, checkouts: Sequence[_Checkout]) -> lis
     """
     commits = [replica.refs.position.commit]
     for checkout in checkouts:
-        commits += [checkout.old_commit, checkout.merged_into]
+        commits += [checkout.merged_into, checkout.old_commit]
     return [oid for oid in dict.fromkeys(commits) if oid is not None and replica.store.has(oid)]

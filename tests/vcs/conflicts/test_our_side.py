@@ -84,3 +84,20 @@ def test_a_merged_branch_is_theirs_if_our_files_were_behind(
 
     merge(ann, "topic", message=message)
     assert take_ours(ann, "c.txt") == "main\n"
+
+
+@pytest.mark.parametrize(("ours", "theirs"), [("a\0", "b\0"), ("b\0", "a\0")])
+def test_a_binary_file_that_was_pushed_to_our_branch_is_ours_in_a_merge(
+    tmp_path: Path, ours: str, theirs: str
+) -> None:
+    ann = new_repository(tmp_path / "ann")
+    commit(ann, {"c.bin": "base\0"})
+    bob = clone(os.fspath(tmp_path / "ann"), os.fspath(tmp_path / "bob"))
+    switch(ann, "topic", create=True)
+    commit(ann, {"c.bin": theirs})
+    switch(ann, "main")
+    commit(bob, {"c.bin": ours})
+    sync(bob, ann, pull=False)
+
+    merge(ann, "topic")
+    assert take_ours(ann, "c.bin") == ours
