@@ -83,3 +83,12 @@ def test_style_merge_splits_edits_too_and_diff3_keeps_the_base_whole() -> None:
     ]
     shown = merge_text(base=base, ours=ours, theirs=theirs).content
     assert conflicts_of(shown) == [ConflictText(base, ours, theirs)]
+
+
+def test_lines_added_in_different_orders_give_the_same_conflicts_from_both_sides() -> None:
+    merged = merge_text(base=b"", ours=b"a\nb\n", theirs=b"b\na\n")
+    mirrored = merge_text(base=b"", ours=b"b\na\n", theirs=b"a\nb\n")
+    assert not merged.is_clean
+    assert [(conflict.ours, conflict.theirs) for conflict in merged.conflicts] == [
+        (conflict.theirs, conflict.ours) for conflict in mirrored.conflicts
+    ]
