@@ -38,7 +38,10 @@ MAX_NEW_BYTES = 100 * 1024 * 1024
 """A larger new file needs a person: it stays in every history, and may fill a stick."""
 
 _Group: TypeAlias = tuple[ChangedFile, ...]
-"""The changes of a file and of its conflict files. They are committed together, or not at all."""
+"""The changes of a file, under its old and its new name, and of its conflict files.
+
+They are committed together, or not at all: half of a rename would delete the file everywhere.
+"""
 
 _log = logging.getLogger(__name__)
 
@@ -78,7 +81,7 @@ class AutoCommitter:
         self._hooks = hooks
         self._with_hint = with_hint
         self._last_changes: list[ChangedFile] = []
-        self._renamed: set[bytes] = set()
+        self._renames: dict[bytes, bytes] = {}
         self._failed: dict[_Group, str] = {}
         self._question = question
 
@@ -101,9 +104,10 @@ class AutoCommitter:
         previous = self._last_changes
         changes = list(current.changes)
         if changes != previous:
-            self._renamed = _renamed_paths(replica, changes)
+            self._renames = _renames(replica, changes)
             self._last_changes = changes
-        not_renamed = [change for change in changes if change.path not in self._renamed]
+        renamed = self._renamed_paths()
+        not_renamed = [change for change in changes if change.path not in renamed]
         vanished = vanished_content(replica, not_renamed)
         self._check_vanished(vanished)
         if current.branch is None:
@@ -118,7 +122,7 @@ class AutoCommitter:
         excluded |= waiting_for_update
 
         ready = {change for change in _settled(changes, previous) if change.path not in excluded}
-        settled = [group for group in _grouped(changes) if ready.issuperset(group)]
+        settled = [group for group in _grouped(changes, self._renames) if ready.issuperset(group)]
         self._commit_settled(replica, settled)
 
         skipped = [
@@ -131,6 +135,10 @@ class AutoCommitter:
             *skipped,
             *_loss_warnings(vanished, current.commit),
         ]
+
+    def _renamed_paths(self) -> set[bytes]:
+        """Return the old and new paths of renamed files, which are neither gone nor new."""
+        return {*self._renames.keys(), *self._renames.values()}
 
     def _check_vanished(self, vanished: VanishedContent) -> None:
         """Raise _Vanished if these are most of the files, unless a person has confirmed it."""
@@ -149,10 +157,11 @@ class AutoCommitter:
         """Return the edits that wait for the release of a held file, which may have a new name."""
         tied = TiedPaths(replica.refs.held)
         paths = {change.path for change in changes if change.path in tied}
-        if paths.isdisjoint(self._renamed):
+        renamed = self._renamed_paths()
+        if paths.isdisjoint(renamed):
             return paths
         # Half of a rename must not be committed alone, so all renamed paths wait.
-        return paths | self._renamed
+        return paths | renamed
 
     def _commit_settled(self, replica: Replica, settled: list[_Group]) -> None:
         """Commit the changes that have not failed before, and retry one of those that have."""
@@ -249,10 +258,12 @@ def _deleted(changes: Collection[ChangedFile]) -> set[bytes]:
     return {change.path for change in changes if change.found is None}
 
 
-def _grouped(changes: list[ChangedFile]) -> list[_Group]:
+def _grouped(changes: list[ChangedFile], renames: Mapping[bytes, bytes]) -> list[_Group]:
     by_file: dict[bytes, list[ChangedFile]] = {}
     for change in changes:
-        by_file.setdefault(subject_of(change.path), []).append(change)
+        path = subject_of(change.path)
+        current_path = renames.get(path, path)
+        by_file.setdefault(current_path, []).append(change)
     return [tuple(group) for group in by_file.values()]
 
 
@@ -264,12 +275,6 @@ def _settled(changes: list[ChangedFile], before: list[ChangedFile]) -> list[Chan
     if is_still_deleting:
         return [change for change in stable if change.found is not None]
     return stable
-
-
-def _renamed_paths(replica: Replica, changes: list[ChangedFile]) -> set[bytes]:
-    """Return the old and new paths of renamed files. These have neither vanished, nor are new."""
-    renames = _renames(replica, changes)
-    return {*renames.keys(), *renames.values()}
 
 
 def _renames(replica: Replica, changes: list[ChangedFile]) -> dict[bytes, bytes]:

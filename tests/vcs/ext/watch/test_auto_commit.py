@@ -242,3 +242,25 @@ def test_markers_hold_back_their_file_and_its_conflict_file(watched: Watched) ->
     assert "markers" in watched.committer.warnings[0]
     assert "<<<" not in watched.here.run("cat", "main:notes/a.md").out
     assert "theirs" in watched.here.run("cat", f"main:notes/{conflict_file.name}").out
+
+
+def test_a_rename_is_one_commit_even_if_another_file_is_refused(watched: Watched) -> None:
+    here = watched.here
+    conflict_in_a_note(watched)
+    here.run("resolve", "--edit", "notes/a.md")
+    here.write("notes/a.md", here.read("notes/a.md") + "more\n")
+    here.run("mv", "notes/b.md", "b.md")
+    watched.poll()
+    assert "markers" in watched.committer.warnings[0]
+    assert "Rename notes/b.md to b.md on " in here.run("log", "-1").out
+
+
+def test_a_renamed_file_is_not_deleted_while_it_keeps_changing(watched: Watched) -> None:
+    here = watched.here
+    here.run("mv", "notes/b.md", "b.md")
+    for addition in ("1\n", "12\n"):
+        here.write("b.md", NOTES["notes/b.md"] + addition)
+        watched.poll(1)
+    assert here.run("cat", "main:notes/b.md").out == NOTES["notes/b.md"]
+    assert watched.poll(1) == ""
+    assert "Rename notes/b.md to b.md on " in here.run("log", "-1").out
