@@ -131,8 +131,19 @@ class _SideFinder:
             ]
             latest = self._latest(contained, sides)
             if len(latest) == 1 and not self._is_disputed(commit, conflict, latest[0]):
-                return latest[0]
-        return next(iter(self._latest(made_here, sides)), None)
+                in_file = self._sides_in_file(commit, conflict)
+                return in_file[0] if len(in_file) == 1 else latest[0]
+        if made_here:
+            return next(iter(self._latest(made_here, sides)), None)
+        return self._side_before_conflict(conflict)
+
+    def _side_before_conflict(self, conflict: StoredConflict) -> int | None:
+        """Return the side that our file last had, even if it came back with others' commits."""
+        for commit in self._checked_out:
+            if not self._has_conflict(commit, conflict):
+                in_file = self._sides_in_file(commit, conflict)
+                return in_file[0] if len(in_file) == 1 else None
+        return None
 
     def _latest(self, indices: Sequence[int], sides: Sequence[Sequence[Oid]]) -> list[int]:
         """Return the indices of some sides, except those on top of which another was written.
@@ -146,16 +157,34 @@ class _SideFinder:
         }
         return [index for index in indices if index not in replaced]
 
+    def _sides_in_file(self, commit: Oid, conflict: StoredConflict) -> list[int]:
+        """Return the indices of the sides whose new content is in a commit's file.
+
+        That says more than the commit's history, because a label may name a commit from before
+        a rebase, or a head that never touched the file.
+        """
+        if any(path == conflict.path for path, _, _ in self._disputed_sides(commit)):
+            return []  # A file in conflict shows the same side to everybody.
+        content = self._content(commit, conflict.path)
+        return [
+            index
+            for index, side in enumerate(conflict.place.contents)
+            if _adds_content(conflict, side) and _has_side(content, conflict, side)
+        ]
+
     def _is_disputed(self, commit: Oid, conflict: StoredConflict, index: int) -> bool:
         """Return whether a commit has a side only as part of an earlier conflict at that place."""
+        place = conflict.place
+        return (conflict.path, place.id, place.sides[index]) in self._disputed_sides(commit)
+
+    def _disputed_sides(self, commit: Oid) -> set[tuple[bytes, str, ConflictSide]]:
         if commit not in self._sides_in_conflict:
             self._sides_in_conflict[commit] = {
                 (earlier.path, earlier.place.id, side)
                 for earlier in open_conflicts.conflicts(self._replica, commit)
                 for side in earlier.place.sides
             }
-        place = conflict.place
-        return (conflict.path, place.id, place.sides[index]) in self._sides_in_conflict[commit]
+        return self._sides_in_conflict[commit]
 
     def _side_of_copy(self, conflict: StoredConflict) -> int | None:
         """Return `_THE_FILE` or `_THE_COPY`, whichever we had before the conflict."""
@@ -196,8 +225,10 @@ class _SideFinder:
         _, blob = edited
         if not self._store.has(blob) or self._store.is_stub(blob):
             return False
-        was_committed = _has_shown_side(self._content(checkout.old_commit, conflict.path), conflict)
-        return not was_committed and _has_shown_side(self._store.blob(blob), conflict)
+        shown = conflict.place.shown
+        committed = self._content(checkout.old_commit, conflict.path)
+        was_committed = _has_side(committed, conflict, shown)
+        return not was_committed and _has_side(self._store.blob(blob), conflict, shown)
 
     def _checkout_that_brought(self, conflict: StoredConflict) -> _Checkout | None:
         for checkout in self._checkouts:
@@ -258,18 +289,23 @@ def _labels(conflicts: Collection[StoredConflict]) -> set[str]:
     return {side.label for conflict in conflicts for side in conflict.place.sides}
 
 
-def _has_shown_side(content: bytes, conflict: StoredConflict) -> bool:
-    """Return whether a version of a file has the value or the lines that the merge shows."""
+def _adds_content(conflict: StoredConflict, side: bytes) -> bool:
+    """Return whether a side has a value or a line that the base lacks, by which to recognise it."""
+    return not set(side.splitlines()).issubset(conflict.place.base.splitlines())
+
+
+def _has_side(content: bytes, conflict: StoredConflict, wanted: bytes) -> bool:
+    """Return whether a version of a file has the value or the lines of a side."""
     place = conflict.place
     if conflict.form is Form.VALUES:
         document = document_value(conflict.path, content, place.format)
         location = locate(document, decode_value(place.address))
-        return equal_values(location.value, decode_value(place.shown))
+        return equal_values(location.value, decode_value(wanted))
     if conflict.form is not Form.LINES:
         return False
     # The same lines may also be elsewhere in the file, so those of the other side must be gone.
     sides_found = [side for side in place.contents if b"\n" + side in b"\n" + content]
-    return sides_found == [place.shown]
+    return sides_found == [wanted]
 
 
 def _recent_checkouts(replica: Replica) -> list[_Checkout]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+from itertools import permutations
 from pathlib import Path
 
 import pytest
@@ -13,7 +14,8 @@ from pyvcs import Repository
 from pyvcs.operations.branch import switch
 from pyvcs.operations.merge import merge
 from pyvcs.operations.resolve import resolve
-from pyvcs.operations.rewrite.cherry_pick import cherry_pick
+from pyvcs.operations.rewrite.cherry_pick import cherry_pick, revert
+from pyvcs.operations.rewrite.rebase import rebase
 from pyvcs.replica import Replica
 from pyvcs.sync.clone import clone
 from pyvcs.sync.sync import sync
@@ -101,3 +103,42 @@ def test_a_binary_file_that_was_pushed_to_our_branch_is_ours_in_a_merge(
 
     merge(ann, "topic")
     assert take_ours(ann, "c.bin") == ours
+
+
+@pytest.mark.parametrize(("ours", "theirs"), [("a", "b"), ("b", "a")])
+def test_our_rebased_value_stays_ours_if_its_rival_is_reverted(
+    tmp_path: Path, ours: str, theirs: str
+) -> None:
+    replica = new_repository(tmp_path)
+    commit(replica, {"c.json": document("base")})
+    switch(replica, "topic", create=True)
+    commit(replica, {"c.json": document(theirs)})
+    switch(replica, "main")
+    commit(replica, {"c.json": document(ours)})
+    rebase(replica, "topic")
+    take_ours(replica, "c.json")
+    commit(replica, {})
+
+    revert(replica, "topic")
+    assert take_ours(replica, "c.json") == document(ours)
+
+
+@pytest.mark.parametrize("order", list(permutations(["bob", "cy", "dan"])))
+def test_an_unrelated_commit_that_we_had_does_not_make_a_side_ours(
+    tmp_path: Path, order: tuple[str, ...]
+) -> None:
+    ann = new_repository(tmp_path / "ann")
+    commit(ann, {"c.txt": "base\n"})
+    people = {
+        name: clone(os.fspath(tmp_path / "ann"), os.fspath(tmp_path / name)) for name in order
+    }
+    commit(ann, {"c.txt": "ann\n"})
+    sync(people["bob"], ann, push=False)
+    paths = {"bob": "bob.txt", "cy": "cy.txt", "dan": "c.txt"}
+    for name in order:
+        commit(people[name], {paths[name]: f"{name}\n"})
+    sync(ann, people["cy"], push=False)
+    sync(people["dan"], people["bob"], push=False)
+
+    sync(ann, people["dan"], push=False)
+    assert take_ours(ann, "c.txt") == "ann\n"
