@@ -13,7 +13,7 @@ from pyvcs.merge.conflicts.conflict import ConflictSide, Form, StoredConflict
 from pyvcs.merge.conflicts.labels import commit_prefixes
 from pyvcs.merge.conflicts.names import parse_conflict_name, short_id
 from pyvcs.merge.conflicts.value_places import decode_value, document_value
-from pyvcs.merge.json.address import locate
+from pyvcs.merge.json.address import Addresses
 from pyvcs.merge.json.equality import equal_values
 from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.oid import Oid
@@ -82,6 +82,8 @@ class _SideFinder:
         self._our_labels = _labels_of_our_edits(replica, conflicts)
         self._sides_in_conflict: dict[Oid, set[tuple[bytes, str, ConflictSide]]] = {}
         """A cache of the sides that a commit lists, each with the path and id of its place."""
+        self._documents: dict[tuple[bytes, bytes, str], Addresses] = {}
+        """A cache of parsed documents, by path, content and format."""
 
     def our_sides(self) -> list[int | None]:
         """Return the index of our side for each conflict, or None."""
@@ -169,7 +171,7 @@ class _SideFinder:
         return [
             index
             for index, side in enumerate(conflict.place.contents)
-            if _adds_content(conflict, side) and _has_side(content, conflict, side)
+            if _adds_content(conflict, side) and self._has_side(content, conflict, side)
         ]
 
     def _is_disputed(self, commit: Oid, conflict: StoredConflict, index: int) -> bool:
@@ -227,8 +229,27 @@ class _SideFinder:
             return False
         shown = conflict.place.shown
         committed = self._content(checkout.old_commit, conflict.path)
-        was_committed = _has_side(committed, conflict, shown)
-        return not was_committed and _has_side(self._store.blob(blob), conflict, shown)
+        was_committed = self._has_side(committed, conflict, shown)
+        return not was_committed and self._has_side(self._store.blob(blob), conflict, shown)
+
+    def _has_side(self, content: bytes, conflict: StoredConflict, wanted: bytes) -> bool:
+        """Return whether a version of a file has the value or the lines of a side."""
+        place = conflict.place
+        if conflict.form is Form.VALUES:
+            document = self._document(conflict.path, content, place.format)
+            location = document.locate(decode_value(place.address))
+            return equal_values(location.value, decode_value(wanted))
+        if conflict.form is not Form.LINES:
+            return False
+        # The same lines may also be elsewhere in the file, so those of the other side must be gone.
+        sides_found = [side for side in place.contents if b"\n" + side in b"\n" + content]
+        return sides_found == [wanted]
+
+    def _document(self, path: bytes, content: bytes, file_format: str) -> Addresses:
+        key = path, content, file_format
+        if key not in self._documents:
+            self._documents[key] = Addresses(document_value(path, content, file_format))
+        return self._documents[key]
 
     def _checkout_that_brought(self, conflict: StoredConflict) -> _Checkout | None:
         for checkout in self._checkouts:
@@ -292,20 +313,6 @@ def _labels(conflicts: Collection[StoredConflict]) -> set[str]:
 def _adds_content(conflict: StoredConflict, side: bytes) -> bool:
     """Return whether a side has a value or a line that the base lacks, by which to recognise it."""
     return not set(side.splitlines()).issubset(conflict.place.base.splitlines())
-
-
-def _has_side(content: bytes, conflict: StoredConflict, wanted: bytes) -> bool:
-    """Return whether a version of a file has the value or the lines of a side."""
-    place = conflict.place
-    if conflict.form is Form.VALUES:
-        document = document_value(conflict.path, content, place.format)
-        location = locate(document, decode_value(place.address))
-        return equal_values(location.value, decode_value(wanted))
-    if conflict.form is not Form.LINES:
-        return False
-    # The same lines may also be elsewhere in the file, so those of the other side must be gone.
-    sides_found = [side for side in place.contents if b"\n" + side in b"\n" + content]
-    return sides_found == [wanted]
 
 
 def _recent_checkouts(replica: Replica) -> list[_Checkout]:
