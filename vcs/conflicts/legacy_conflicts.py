@@ -34,13 +34,12 @@ def warn_of_legacy_conflicts(replica: Replica, branches: Iterable[str]) -> None:
                 f"{branch} has open conflicts from pyvcs 0.2.0, which this version can't list."
                 f" {_advice(replica.store, tip)}"
             )
-            if warning not in replica.warnings:
-                replica.warnings.append(warning)
+            replica.warn(warning)
 
 
 def warn_of_closed_conflicts(replica: Replica, parent: Oid) -> None:
     """Warn that a new commit on top of `parent` closes such conflicts."""
-    replica.warnings.append(
+    replica.warn(
         "this commit closes the conflicts from pyvcs 0.2.0, and keeps the files as they are."
         f" To see both sides, run {_diff_commands(replica.store, parent)}"
     )
