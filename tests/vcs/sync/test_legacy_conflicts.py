@@ -12,12 +12,12 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from project_files import ROOT
-from terminal import Terminal
 
 from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.objects.kind import Kind
 from pyvcs.replica import Replica
+from support.project_files import ROOT
+from support.terminals.terminal import Terminal
 
 FIXTURES = ROOT / "fixtures" / "legacy-conflicts"
 MERGE = "d549057deb67"

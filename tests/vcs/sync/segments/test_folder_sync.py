@@ -8,11 +8,6 @@ import shutil
 from pathlib import Path
 
 import pytest
-from format_pages import format_example
-from people import commit, new_repository, write
-from replicas import assert_whole
-from terminal import Terminal
-from transport_contract import Exchange, ExchangeContract
 
 from pyvcs.errors import Corrupt, NotARepository, UnsupportedFormat, Usage
 from pyvcs.operations.branch import rename_branch
@@ -25,6 +20,11 @@ from pyvcs.sync.report import SyncReport
 from pyvcs.sync.segments.connect import init_folder
 from pyvcs.sync.segments.segment import decode_segment, encode_header
 from pyvcs.sync.sync import sync
+from support.format_pages import format_example
+from support.people import commit, new_repository, write
+from support.replication.replicas import assert_whole
+from support.replication.transport_contract import Exchange, ExchangeContract
+from support.terminals.terminal import Terminal
 
 
 def through(folder: Path, *replicas: Replica, allow_unrelated: bool = False) -> list[SyncReport]:

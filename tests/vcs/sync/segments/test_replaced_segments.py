@@ -6,8 +6,6 @@ import cProfile
 import os
 
 import pytest
-from memory_storage import MemoryStorage
-from storage_remotes import clone_of, sync_with
 
 from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.gc import collect
@@ -19,6 +17,8 @@ from pyvcs.sync.segments.remote import StorageRemote
 from pyvcs.sync.segments.segment import MAX_INLINE_BYTES
 from pyvcs.sync.storages.directory_storage import DAY
 from pyvcs.sync.transfer.merge_refs import check_refs
+from support.memory_storage import MemoryStorage
+from support.replication.storage_remotes import clone_of, sync_with
 
 
 @pytest.fixture

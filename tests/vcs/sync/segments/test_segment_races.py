@@ -11,8 +11,6 @@ from collections.abc import Callable, Collection
 
 import pytest
 from greenlet import getcurrent, greenlet
-from memory_storage import MemoryStorage
-from storage_remotes import clone_of, sync_with
 
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import delete_branch, switch
@@ -23,6 +21,8 @@ from pyvcs.sync.segments import contents, remote
 from pyvcs.sync.segments.files import StorageFiles
 from pyvcs.sync.storages.storage import FileInfo
 from pyvcs.sync.transfer.merge_refs import heads_of
+from support.memory_storage import MemoryStorage
+from support.replication.storage_remotes import clone_of, sync_with
 
 Change = tuple[str, bytes | None]
 """A file with its new content, or None if it was deleted."""

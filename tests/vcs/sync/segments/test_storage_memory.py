@@ -8,13 +8,13 @@ import sys
 from pathlib import Path
 
 import pytest
-from peak_memory import PEAK_KIB, need_peak_memory
-from people import commit, new_repository
 
 from pyvcs.queries.branches import tip
 from pyvcs.replica import Replica
 from pyvcs.sync.segments.connect import init_folder
 from pyvcs.sync.segments.files import new_key
+from support.peak_memory import PEAK_KIB, need_peak_memory
+from support.people import commit, new_repository
 
 MEASURE = (
     PEAK_KIB

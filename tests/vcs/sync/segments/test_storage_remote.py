@@ -12,12 +12,6 @@ from random import Random
 from typing import Any
 
 import pytest
-from memory_storage import MemoryStorage
-from moto_service import moto_bucket
-from people import commit, new_repository
-from sample_sizes import sample_sizes
-from storage_remotes import clone_of, sync_with
-from terminal import Terminal
 
 from pyvcs.errors import Corrupt, Refused, Usage
 from pyvcs.objects.oid import Oid
@@ -34,6 +28,12 @@ from pyvcs.sync.segments.files import MAX_FILE_BYTES, StorageFiles, new_key
 from pyvcs.sync.segments.remote import StorageRemote
 from pyvcs.sync.segments.segment import MAX_NUMBER
 from pyvcs.sync.storages.storage import FileInfo
+from support.memory_storage import MemoryStorage
+from support.people import commit, new_repository
+from support.replication.moto_service import moto_bucket
+from support.replication.storage_remotes import clone_of, sync_with
+from support.sample_sizes import sample_sizes
+from support.terminals.terminal import Terminal
 
 
 class CountingStorage(MemoryStorage):

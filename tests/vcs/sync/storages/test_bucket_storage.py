@@ -14,12 +14,12 @@ from threading import Event, Thread
 
 import httpx
 import pytest
-from moto_service import MotoBucket, moto_bucket
-from ports import reserved_ports
-from storage_services import KEYS
 
 from pyvcs.errors import ConnectionLost, NotFound, PyvcsError, Refused, Usage
 from pyvcs.sync.storages.bucket_storage import BucketStorage
+from support.replication.moto_service import MotoBucket, moto_bucket
+from support.replication.ports import reserved_ports
+from support.replication.storage_services import KEYS
 
 
 @pytest.fixture

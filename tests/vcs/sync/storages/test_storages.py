@@ -16,14 +16,14 @@ from functools import partial
 from pathlib import Path
 
 import pytest
-from memory_storage import MemoryStorage
-from moto_service import moto_bucket
-from storage_services import new_prefix
 
 from pyvcs.errors import Corrupt, NotFound, Refused
 from pyvcs.sync.storages.bucket_storage import BucketStorage
 from pyvcs.sync.storages.directory_storage import DAY, DirectoryStorage
 from pyvcs.sync.storages.storage import Storage
+from support.memory_storage import MemoryStorage
+from support.replication.moto_service import moto_bucket
+from support.replication.storage_services import new_prefix
 
 SERVICE = pytest.param("service", marks=pytest.mark.storage)
 

@@ -1,0 +1,1 @@
+"""Generators of files, trees and histories."""

@@ -1,0 +1,1 @@
+"""The seeded merges whose results are pinned. Start with pins.py."""

@@ -1,0 +1,1 @@
+"""Replicas, servers, networks and storage services for the tests of sync."""
