@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import subprocess
 import sys
 from pathlib import Path
@@ -28,3 +29,32 @@ def test_a_program_hears_what_its_commit_leaves_out(tmp_path: Path, paths: list[
     done = subprocess.run(command, cwd=here.folder, capture_output=True, check=True)
     assert b"not committed: data/orders.db" in done.stderr
     assert b"not committed: data/nested" in done.stderr
+
+
+@pytest.mark.parametrize("has_commits", [True, False])
+def test_status_says_that_a_sync_skipped_commits(tmp_path: Path, has_commits: bool) -> None:
+    there = Terminal.init(tmp_path / "there")
+    here = Terminal.init(tmp_path / "here")
+    there.run("init", "--folder", "../stick")
+    here.run("remote", "add", "origin", "../stick")
+    if has_commits:
+        there.commit("first", {"a": "1\n"})
+        there.run("sync", "../stick")
+        here.run("sync")
+    old_files = set(tmp_path.glob("stick/**/*"))
+    there.commit("second", {"a": "2\n"})
+    there.run("sync", "../stick")
+    [segment] = filter(Path.is_file, set(tmp_path.glob("stick/**/*")) - old_files)
+    content = segment.read_bytes()
+    segment.chmod(0o644)
+    segment.write_bytes(content[:-20])
+    for options in ([], [], ["--push"]):
+        here.run("sync", *options, check=False)
+        status = here.run("status").out
+        assert "origin skipped commits" in status
+        assert "Up to date" not in status
+    [incomplete] = json.loads(here.run("status", "--json").out)["incomplete"]
+    assert segment.name in incomplete["notes"][0]
+    segment.write_bytes(content)
+    here.run("sync")
+    assert "Up to date" in here.run("status").out
