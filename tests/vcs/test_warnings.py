@@ -9,7 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from support.terminal import Terminal
+from pyvcs.state.watcher import MAX_AGE_MS, WATCHER, WatcherState, WatcherWarning
+from support.terminals.terminal import Terminal
 
 PROGRAM = """
 import sqlite3, sys, pyvcs
@@ -58,3 +59,13 @@ def test_status_says_that_a_sync_skipped_commits(tmp_path: Path, has_commits: bo
     segment.write_bytes(content)
     here.run("sync")
     assert "Up to date" in here.run("status").out
+
+
+def test_only_the_failure_of_a_watcher_never_expires() -> None:
+    state = WatcherState(("no stick",), (WatcherWarning(0, "took back"),), 0, "wrong key")
+    assert state.recent(MAX_AGE_MS) == state
+    assert state.recent(MAX_AGE_MS + 1) == WatcherState(stopped_ms=0, failure="wrong key")
+
+
+def test_the_watcher_state_of_0_3_0_is_read() -> None:
+    assert WATCHER.decode(b'{"format": 1, "waiting": ["no stick"]}') == WatcherState(("no stick",))
