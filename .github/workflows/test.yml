@@ -24,6 +24,7 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: ${{ matrix.python }}
-      - run: pip install -e ".[test]"
+      - run: python -m pip install "pip>=25.1"
+      - run: pip install -e . --group test
       - run: pyvcs demo
       - run: pytest -q -n auto --dist worksteal

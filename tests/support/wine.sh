@@ -54,7 +54,8 @@ install_packages() {
   "$home/uv/bin/pip" install --quiet --disable-pip-version-check uv
   "$home/uv/bin/uv" pip install --quiet --python "$home/uv/bin/python" --only-binary :all: \
     --python-platform windows --python-version $version --target "$python/Lib/site-packages" \
-    --requirements "$checkout/pyproject.toml" --extra test pip setuptools
+    --requirements "$checkout/pyproject.toml" --all-extras --group "$checkout/pyproject.toml:test" \
+    --excludes <(echo pyvcs-store) pip setuptools
   in_wine python -m pip install --quiet --no-index --no-deps --no-build-isolation \
     --no-warn-script-location --editable "Z:$checkout"
 }
