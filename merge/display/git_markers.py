@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from pyvcs.errors import NotJson
+from pyvcs.errors import InvalidDocument
 from pyvcs.merge.display.item_markers import item_chunks
 from pyvcs.merge.display.narrow_conflicts import narrow
 from pyvcs.merge.display.notebook_markers import is_notebook, notebook_with_markers
@@ -56,7 +56,7 @@ class GitMarkers:
         """
         try:
             return self._around_items(parse_document(path, merged), conflicts, versions)
-        except NotJson:
+        except InvalidDocument:
             return None
 
     def _around_items(

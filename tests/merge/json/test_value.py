@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pyvcs.errors import NotJson
+from pyvcs.errors import InvalidDocument
 from pyvcs.merge.json.equality import ValueKeys, canonical_text, equal_values, identical_values
 from pyvcs.merge.json.value import (
     ABSENT,
@@ -38,7 +38,7 @@ from pyvcs.merge.json.value import (
     ],
 )
 def test_the_reason_is_told_why_it_is_not_json(content: bytes, why: str) -> None:
-    with pytest.raises(NotJson, match=why):
+    with pytest.raises(InvalidDocument, match=why):
         parse_json(content)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pyvcs.errors import NotJson
+from pyvcs.errors import InvalidDocument
 from pyvcs.merge.json.value import MAX_DEPTH, parse_json
 
 IS_JSON = [
@@ -120,7 +120,7 @@ def test_is_read(content: bytes) -> None:
 
 @pytest.mark.parametrize("content", NO_JSON, ids=lambda content: repr(content[:20]))
 def test_is_refused_with_a_reason(content: bytes) -> None:
-    with pytest.raises(NotJson) as refused:
+    with pytest.raises(InvalidDocument) as refused:
         parse_json(content)
     assert len(str(refused.value)) > len("not JSON: ")
 
