@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs.errors import Corrupt, NotARepository, UnsupportedFormat, Usage
+from pyvcs.errors import Corrupt, LocationTaken, NotARepository, UnsupportedFormat, Usage
 from pyvcs.operations.branch import rename_branch
 from pyvcs.operations.tag import create_tag, delete_tag, tags
 from pyvcs.queries.branches import heads, tip
@@ -262,7 +262,7 @@ def test_the_repository_is_free_while_a_segment_is_written(tmp_path: Path, stick
 
 def test_a_folder_is_made_once_in_an_empty_place(tmp_path: Path) -> None:
     init_folder(tmp_path / "a" / "b")
-    with pytest.raises(NotARepository, match="not empty"):
+    with pytest.raises(LocationTaken, match="not empty"):
         init_folder(tmp_path / "a")
     repository = new_repository(tmp_path / "r")
     (tmp_path / "a/b/format").write_bytes(b"pyvcs storage, format 3, plain\n")
