@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import codecs
 import errno
 import json
 import os
@@ -22,6 +23,8 @@ _CONTROLS = {
     **{code: f"\\x{code:02x}" for code in (*range(9), *range(11, 32))},
     **{code: f"\\x{code:02x}" for code in range(127, 160)},
     **{code: f"\\u{code:04x}" for code in (*range(0x202A, 0x202F), *range(0x2066, 0x206A))},
+    # Python decodes a byte that isn't UTF-8 as U+DC00 plus its value, and prints it as that byte.
+    **{0xDC00 + code: f"\\x{code:02x}" for code in range(128, 160)},
 }
 """Control characters, except tab and newline, and characters that reverse the text."""
 
@@ -64,11 +67,15 @@ def write_warning(text: str) -> None:
     (info if _is_quiet else write)(text)
 
 
-def write_bytes(data: bytes) -> None:
-    """Print bytes unchanged, without a newline."""
+def write_bytes(pieces: Iterable[bytes]) -> None:
+    """Print content without adding a newline. Only on a terminal are control characters escaped."""
     _run_before_text()
+    if sys.stdout.isatty():
+        for text in codecs.iterdecode(pieces, "utf-8", "surrogateescape"):
+            sys.stdout.write(clean(text.replace("\r\n", "\n")))
+        return
     sys.stdout.flush()  # so that earlier text comes first
-    sys.stdout.buffer.write(data)
+    sys.stdout.buffer.writelines(pieces)
 
 
 def prepare() -> None:
