@@ -61,7 +61,7 @@ def merge(folder: Path, scale: Scale, suffix: str, as_text: Callable[[Records], 
 
     row = Row(f"merge {size / 1e6:g} MB of {suffix.upper()}")
     commands = {
-        "pyvcs": ["pyvcs", "merge-file", base.name, ours.name, theirs.name],
+        "pyvcs": ["pyvcs", "merge-file", ours.name, base.name, theirs.name],
         "git": ["git", "merge-file", "--stdout", ours.name, base.name, theirs.name],
     }
     for _ in scale.runs(3):
