@@ -21,7 +21,7 @@ def reset(world: World, name: str) -> None:
     parents = () if commit is None else world.versions.commits[commit].parents
     if branch is None or world.start not in ancestors(world.versions, parents[:1]):
         return
-    checked(world, name, "switch", "-C", branch, "HEAD~1", leaves=True)
+    checked(world, name, "switch", "-C", branch, "HEAD^1", leaves=True)
 
 
 def restore(world: World, name: str) -> None:
