@@ -1,0 +1,40 @@
+"""What a merge writes beside a file is no more readable than that file."""
+
+from __future__ import annotations
+
+import sys
+from pathlib import Path
+
+import pytest
+
+from pyvcs.sync.clone import clone
+from pyvcs.sync.sync import sync
+from support.people import Files, commit, new_repository
+
+
+@pytest.mark.skipif(sys.platform == "win32", reason="Windows has no permission bits")
+@pytest.mark.parametrize(
+    ("base", "ours", "theirs"),
+    [
+        ({"key": "1\n"}, {"key": "2\n"}, {"key": "3\n"}),
+        ({"key": "\0a"}, {"key": "\0b"}, {"key": "\0c"}),
+        ({"key.json": '{"a": 1}'}, {"key.json": '{"a": 2}'}, {"key.json": '{"a": 3}'}),
+        ({"other": "1\n"}, {"key": "2\n"}, {"key/below": "3\n"}),
+        ({"other": "1\n"}, {"key": "2\n"}, {"other": None, "key": "1\n"}),
+    ],
+)
+def test_files_beside_a_private_one_are_private(
+    tmp_path: Path, base: Files, ours: Files, theirs: Files
+) -> None:
+    peer = new_repository(tmp_path / "peer")
+    commit(peer, base)
+    folder = tmp_path / "you"
+    you = clone(tmp_path / "peer", folder)
+    commit(peer, theirs)
+    commit(you, ours)
+    for name in {*base, *ours}:
+        (folder / name).chmod(0o600)
+    assert sync(you, peer).conflicts
+    assert {path.stat().st_mode & 0o777 for path in folder.glob("key*") if path.is_file()} == {
+        0o600
+    }
