@@ -104,7 +104,7 @@ def _ask_file(replica: Replica, group: Sequence[StoredConflict], tool: Tool) -> 
         with markers_lifted(files, group):
             files.write(path, result)
             close_places(files, group)
-        update = replica.planner.plan_overwrite(files.commit, files.changes)
+        update = files.plan_update()
         tx.commit(tx.refs, command_text("resolve", [path]), update)
     return True
 
@@ -114,6 +114,7 @@ def _versions(replica: Replica, group: Sequence[StoredConflict]) -> dict[str, by
     path = group[0].path
     ours = dict(zip(group, our_sides(replica, group), strict=True))
     files = PlannedFiles(replica)
+    files.check_not_ignored(path)  # Refuse before the person has done the work.
     with markers_lifted(files, group):
         content = files.read(path) or b""
     if group[0].form is Form.COPY:
