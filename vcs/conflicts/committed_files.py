@@ -7,6 +7,7 @@ from functools import cached_property
 from pyvcs.conflicts.planned_files import PlannedFiles
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.damage import reading_file
 from pyvcs.objects.store.tree_files import File, entry_at, file_at
 from pyvcs.replica import Replica
 from pyvcs.worktree.repeated_folders import listed_files
@@ -26,7 +27,8 @@ class CommittedFiles(PlannedFiles):
         if file is None:
             return None
         mode, oid = file
-        return self.replica.store.blob(oid) if mode.is_file else None
+        with reading_file(path):
+            return self.replica.store.blob(oid) if mode.is_file else None
 
     def check_not_ignored(self, path: bytes) -> None:
         """Accept every path, because a commit has no ignored files."""
