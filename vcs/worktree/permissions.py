@@ -28,6 +28,10 @@ class Permissions(NamedTuple):
         return cls(status.st_mode, status.st_uid, status.st_gid)
 
 
+PRIVATE_FILE = Permissions(0o600, owner=-1, group=-1)
+"""For a file that only you may read. An id of -1 leaves the owner or the group as it is."""
+
+
 def copy_permissions(old: Permissions, descriptor: int, *, is_executable: bool) -> None:
     """Give a file the owner, group and permissions of an old one, but not its executable bit.
 

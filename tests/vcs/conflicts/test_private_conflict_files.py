@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import sys
 from pathlib import Path
 
 import pytest
@@ -11,8 +10,10 @@ from pyvcs.sync.clone import clone
 from pyvcs.sync.sync import sync
 from support.people import Files, commit, new_repository
 
+LONG = "key" + "é" * 120
 
-@pytest.mark.skipif(sys.platform == "win32", reason="Windows has no permission bits")
+
+@pytest.mark.posix
 @pytest.mark.parametrize(
     ("base", "ours", "theirs"),
     [
@@ -21,6 +22,8 @@ from support.people import Files, commit, new_repository
         ({"key.json": '{"a": 1}'}, {"key.json": '{"a": 2}'}, {"key.json": '{"a": 3}'}),
         ({"other": "1\n"}, {"key": "2\n"}, {"key/below": "3\n"}),
         ({"other": "1\n"}, {"key": "2\n"}, {"other": None, "key": "1\n"}),
+        ({LONG: "1\n"}, {LONG: "2\n"}, {LONG: "3\n"}),
+        ({"other": "1\n"}, {LONG: "2\n"}, {f"{LONG}/below": "3\n"}),
     ],
 )
 def test_files_beside_a_private_one_are_private(
