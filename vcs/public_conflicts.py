@@ -2,20 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
-from functools import cache
+from collections.abc import Collection, Sequence
+from functools import cache, partial
 from typing import Any
 
 from pyvcs.conflicts.describe import ConflictDetails, describe_conflicts
 from pyvcs.errors import InvalidValue
 from pyvcs.merge.api.result import Conflict, Side, SideName, answer_value, side_index
-from pyvcs.merge.conflicts.conflict import Form, StoredConflict
+from pyvcs.merge.conflicts.conflict import Form, Place, StoredConflict
+from pyvcs.merge.conflicts.take_sides import order_in, value_after
 from pyvcs.merge.conflicts.value_places import decode_value, document_value, encode_value
 from pyvcs.merge.documents.json_file import plain_value
+from pyvcs.merge.json.address import Addresses
 from pyvcs.merge.json.check_value import check_argument
 from pyvcs.merge.json.equality import equal_values
 from pyvcs.merge.json.pointer import resolve_pointer
-from pyvcs.merge.json.value import ABSENT
+from pyvcs.merge.json.value import ABSENT, Json
+from pyvcs.merge.json.value_conflict import inner_first
+from pyvcs.merge.result import ConflictKind
 from pyvcs.objects.arguments import check_type, path_str
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at
@@ -35,24 +39,52 @@ def public_conflicts(
     def document_at(path: bytes, file_format: str) -> Any:
         return document_value(path, content_at(replica.store, tree, path), file_format)
 
-    def shown_value(conflict: StoredConflict) -> Any:
-        if conflict.pointer is None:
-            return _value(replica, tree, conflict.form, conflict.place.shown)
-        document = document_at(conflict.path, conflict.place.format)
-        return plain_value(resolve_pointer(document, conflict.pointer))
+    @cache
+    def addresses_at(path: bytes, file_format: str) -> Addresses:
+        return Addresses(document_at(path, file_format))
 
-    return [
-        Conflict(
-            kind=details.conflict.kind,
-            path=path_str(details.conflict.path),
-            pointer=details.conflict.pointer,
-            base=_value(replica, tree, details.conflict.form, details.base),
-            sides=_sides(replica, tree, details, own),
-            shown=shown_value(details.conflict),
-            id=conflict_id(details.conflict),
+    def public(details: ConflictDetails) -> Conflict:
+        conflict, place = details.conflict, details.conflict.place
+        base = _value(replica, tree, conflict.form, details.base)
+        added: tuple[Any, ...] = ()
+        if conflict.pointer is None:
+            shown = _value(replica, tree, conflict.form, place.shown)
+            values = [_value(replica, tree, conflict.form, side.content) for side in details.sides]
+        else:
+            document = document_at(conflict.path, place.format)
+            addresses = addresses_at(conflict.path, place.format)
+            after = partial(value_after, document, addresses, conflict)
+            shown = plain_value(resolve_pointer(document, conflict.pointer))
+            values = [plain_value(after(content)) for content in place.contents]
+            if conflict.kind is ConflictKind.ORDER:
+                base = plain_value(after(place.base))
+                added = tuple(shown[index] for index in _added_indices(document, place))
+        return Conflict(
+            kind=conflict.kind,
+            path=path_str(conflict.path),
+            pointer=conflict.pointer,
+            base=base,
+            sides=_sides(replica, details, values, own),
+            shown=shown,
+            id=conflict_id(conflict),
+            added=added,
         )
-        for details in describe_conflicts(replica, conflicts, commit)
-    ]
+
+    ordered = inner_first(list(conflicts), _steps_to)
+    return [public(details) for details in describe_conflicts(replica, ordered, commit)]
+
+
+def _steps_to(conflict: StoredConflict) -> tuple[bytes | str, ...]:
+    """Return where a conflict is. Only those about values can be inside each other."""
+    if conflict.pointer is None:
+        return conflict.path, conflict.file
+    return conflict.path, *conflict.pointer.split("/")
+
+
+def _added_indices(document: Json, place: Place) -> list[int]:
+    """Return the indices of those items in a conflict of order that the base lacks."""
+    indices = {index for side in place.contents for index in order_in(document, place, side) or ()}
+    return sorted(indices.difference(order_in(document, place, place.base) or ()))
 
 
 def _value(replica: Replica, tree: Oid, form: Form, content: bytes) -> Any:
@@ -70,7 +102,7 @@ def _value(replica: Replica, tree: Oid, form: Form, content: bytes) -> Any:
 
 
 def _sides(
-    replica: Replica, tree: Oid, details: ConflictDetails, own: Oid | None
+    replica: Replica, details: ConflictDetails, values: Sequence[Any], own: Oid | None
 ) -> tuple[Side, ...]:
     if details.conflict.form is Form.UNREADABLE:
         return ()
@@ -82,7 +114,7 @@ def _sides(
             name = "ours"
         elif ours is not None and len(details.sides) == 2:
             name = "theirs"
-        value = _value(replica, tree, details.conflict.form, side.content)
+        value = values[index]
         if side.commit is None:
             sides.append(Side(value, name))
         else:
