@@ -7,7 +7,7 @@ from functools import cache, partial
 from typing import Any
 
 from pyvcs.conflicts.describe import ConflictDetails, describe_conflicts
-from pyvcs.errors import InvalidValue
+from pyvcs.errors import InvalidValue, Usage
 from pyvcs.merge.api.result import Conflict, Side, SideName, answer_value, side_index
 from pyvcs.merge.conflicts.conflict import Form, Place, StoredConflict
 from pyvcs.merge.conflicts.take_sides import order_in, value_after
@@ -142,6 +142,20 @@ def stored_id(conflict: Conflict) -> str:
     return conflict.id
 
 
+def side_or_value(conflict: Conflict, *, side: Side | None, value: Any) -> Any:
+    """Return whichever of the two arguments of `resolve` was given, or `...` for neither."""
+    if side is None:
+        return value
+    if value is not ...:
+        raise Usage("a conflict takes either `side` or `value`", hint="leave one of them out")
+    if side not in conflict.sides:
+        raise InvalidValue(
+            f"the conflict in {conflict.path!r} has no side {side!r:.100}",
+            hint="pass an item of `conflict.sides`, or a new value as `value`",
+        )
+    return side
+
+
 def answer_content(conflict: Conflict, stored: StoredConflict, answer: Any) -> bytes | None:
     """Return the answer of a program as `commit_answer` takes it. `...` keeps what is there."""
     if answer is ...:
@@ -161,10 +175,10 @@ def answer_content(conflict: Conflict, stored: StoredConflict, answer: Any) -> b
         return stored.place.base
     if stored.form is Form.VALUES:
         if value is not ABSENT:
-            check_argument("answer", value)
+            check_argument("value", value)
         return encode_value(value)
     if stored.form in (Form.LINES, Form.FILES):
-        check_type("answer", value, bytes)
+        check_type("value", value, bytes)
         return bytes(value)
     raise InvalidValue(
         f"the conflict about {conflict.path!r} has no such side", hint="pass one of its `sides`"

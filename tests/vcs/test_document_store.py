@@ -58,11 +58,11 @@ def test_a_side_has_an_author_and_a_time_and_can_be_taken(path: str, winner: Ide
     assert not hasattr(conflict, "ours")
     [side] = [side for side in conflict.sides if side.author == winner]
     assert (side.commit, side.time) == (saves[winner].id, saves[winner].time)
-    store.resolve(conflict, side, author=ADA)
+    store.resolve(conflict, side=side, author=ADA)
     assert store.read_bytes(path) == store.read_bytes(path, at=saves[winner])
     assert store.files() == [path]
     with pytest.raises(NotFound):
-        store.resolve(conflict, side, author=ADA)
+        store.resolve(conflict, side=side, author=ADA)
 
 
 @pytest.mark.parametrize(
@@ -73,7 +73,7 @@ def test_an_answer_need_not_be_a_side(answer: object, expected: object) -> None:
     seen = store.save({"a.json": {"n": 0}}, "create", author=ADA)
     for number in (1, 2):
         store.save({"a.json": {"n": number}}, "edit", onto=seen, author=ADA)
-    store.resolve(store.conflicts()[0], answer, author=ADA)
+    store.resolve(store.conflicts()[0], value=answer, author=ADA)
     assert (store.read_json("a.json"), store.conflicts()) == (expected, [])
 
 

@@ -89,7 +89,7 @@ def test_replicas_converge_whatever_a_conflict_file_says(random: Random) -> None
         if random.random() < 0.25:
             conflict = person.conflicts()[0]
             with suppress(PyvcsError):
-                person.resolve(conflict, random.choice([*conflict.sides, ...]))
+                person.resolve(conflict, side=random.choice([*conflict.sides, None]))
             continue
         options: list[dict[str, Any]] = [{}, {name: None}, {name: crafted(random, form)}]
         changes = random.choice(options) | {f"own{number}": b""}
