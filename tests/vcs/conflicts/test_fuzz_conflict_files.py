@@ -25,7 +25,15 @@ FILES = {
 }
 KINDS = [*ConflictKind, *["order", "value"] * 4]
 ITEMS = [{"is": "x"}, {"is": "y"}]
-STEPS: list[object] = [*"alpob", 0, None, *ITEMS, {"has": {}}, {"at": True, "of": 2}, {"key": {"": 1}}]
+STEPS: list[object] = [
+    *"alpob",
+    0,
+    None,
+    *ITEMS,
+    {"has": {}},
+    {"at": True, "of": 2},
+    {"key": {"": 1}},
+]
 DEEP = [json.loads("[" * depth + "]" * depth) for depth in (94, 96)]
 VALUES = [1, 2, 1e308, None, "2.0", "\ud800", "a\nb", [], {}, {"b": 3}, ITEMS, ITEMS[::-1], *DEEP]
 LABELS = ["Ann", "", "\x1b[2J", "a\rb", "\ud800", "Ann (000000000000)", "a via 000000000000"]
