@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
-
-from pyvcs.errors import PyvcsError
+from pyvcs.errors import Corrupt, PyvcsError
 from pyvcs.merge.conflicts.conflict import ConflictSide
 from pyvcs.merge.conflicts.labels import commit_prefixes
 from pyvcs.objects.oid import Oid
@@ -16,6 +14,10 @@ def commits_of_side(replica: Replica, side: ConflictSide) -> list[Oid]:
     """Return the commits that the label of a side names, as far as this replica has them."""
     commits = []
     for prefix in commit_prefixes(side.label):
-        with suppress(PyvcsError):
+        try:
             commits.append(resolve_commit(replica, prefix))
+        except Corrupt:
+            raise  # Otherwise, damage would look like a side without an author.
+        except PyvcsError:
+            continue
     return commits
