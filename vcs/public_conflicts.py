@@ -24,7 +24,6 @@ from pyvcs.objects.arguments import check_type, path_str
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at
 from pyvcs.operations.commit_answer import conflict_id
-from pyvcs.queries.side_commits import commits_of_side
 from pyvcs.replica import Replica
 from pyvcs.results import public_commit
 
@@ -128,10 +127,12 @@ def _index_of_own_side(replica: Replica, details: ConflictDetails, own: Oid) -> 
     for index, described in enumerate(details.sides):
         if described.commit == own:
             return index
-    for index, side in enumerate(details.conflict.place.sides):
-        if own in commits_of_side(replica, side):
-            return index
-    return None
+    brought = [
+        index
+        for index, side in enumerate(details.sides)
+        if side.commit and replica.history.is_ancestor(side.commit, own)
+    ]
+    return brought[0] if len(brought) == 1 else None
 
 
 def stored_id(conflict: Conflict) -> str:

@@ -6,7 +6,6 @@ from typing import Any
 
 from pyvcs.conflicts.sentences import conflict_sentence
 from pyvcs.merge.conflicts.conflict import ConflictSide, Form, StoredConflict
-from pyvcs.merge.conflicts.labels import parse_label, without_heads
 
 
 def conflict_json(conflict: StoredConflict) -> dict[str, Any]:
@@ -29,13 +28,12 @@ def conflict_json(conflict: StoredConflict) -> dict[str, Any]:
 
 
 def _side_json(form: Form, side: ConflictSide) -> dict[str, Any]:
-    shape = {"text": _content(form, side.content), "label": without_heads(side.label)}
-    origins = parse_label(side.label)
-    if not origins:
+    shape = {"text": _content(form, side.content), "label": side.label}
+    if not side.origins:
         return shape | dict.fromkeys(("person", "machine", "time", "commit"))
-    latest = max(origins, key=lambda origin: origin.time)
+    latest = max(side.origins, key=lambda origin: origin.time)
     return shape | {
-        "person": latest.person,
+        "person": latest.author,
         "machine": latest.machine or None,
         "time": f"{latest.time.replace(' ', 'T')}:00+00:00" if latest.time else None,
         "commit": latest.commit,

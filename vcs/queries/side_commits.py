@@ -4,16 +4,15 @@ from __future__ import annotations
 
 from pyvcs.errors import Corrupt, PyvcsError
 from pyvcs.merge.conflicts.conflict import ConflictSide
-from pyvcs.merge.conflicts.labels import commit_prefixes
 from pyvcs.objects.oid import Oid
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.replica import Replica
 
 
 def commits_of_side(replica: Replica, side: ConflictSide) -> list[Oid]:
-    """Return the commits that the label of a side names, as far as this replica has them."""
+    """Return the commits that wrote a side, as far as this replica has them."""
     commits = []
-    for prefix in commit_prefixes(side.label):
+    for prefix in filter(None, (origin.commit for origin in side.origins)):
         try:
             commits.append(resolve_commit(replica, prefix))
         except Corrupt:
