@@ -8,7 +8,7 @@ from typing import Any
 
 from pyvcs.conflicts.describe import ConflictDetails, describe_conflicts
 from pyvcs.errors import InvalidValue, Usage
-from pyvcs.merge.api.result import Conflict, Side, SideName, answer_value, side_index
+from pyvcs.merge.api.result import Conflict, Side, answer_value, side_index
 from pyvcs.merge.conflicts.conflict import Form, Place, StoredConflict
 from pyvcs.merge.conflicts.take_sides import order_in, value_after
 from pyvcs.merge.conflicts.value_places import decode_value, document_value, encode_value
@@ -19,7 +19,7 @@ from pyvcs.merge.json.equality import equal_values
 from pyvcs.merge.json.pointer import resolve_pointer
 from pyvcs.merge.json.value import ABSENT, Json
 from pyvcs.merge.json.value_conflict import inner_first
-from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.result import ConflictKind, SideName
 from pyvcs.objects.arguments import check_type, path_str
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at
