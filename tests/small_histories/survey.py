@@ -1,0 +1,94 @@
+"""Count the faults in the histories that a command line asks for."""
+
+from __future__ import annotations
+
+import argparse
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+
+from small_histories.every_history import every_history
+from small_histories.faults import KINDS
+from small_histories.machines import Network, Way, random_history
+from small_histories.shapes import NARROW_SHAPES, SHAPES
+from small_histories.world import Verdict, World
+
+
+@dataclass
+class Row:
+    """The histories of one shape, and of one number of commits or one network."""
+
+    shape: str
+    group: int | Network
+    histories: int = 0
+    faults: Counter[str] = field(default_factory=Counter)
+    """For each kind of fault, how many of the histories have it."""
+    smallest: dict[str, Verdict] = field(default_factory=dict)
+    """For each kind of fault, the first of its shortest examples."""
+
+    def add_history(self, *verdicts: Verdict) -> None:
+        self.histories += 1
+        self.faults.update({kind for verdict in verdicts for kind in verdict.faults})
+        for verdict in verdicts:
+            for kind in verdict.faults:
+                if kind not in self.smallest or len(verdict.steps) < len(self.smallest[kind].steps):
+                    self.smallest[kind] = verdict
+
+
+def parse_options(words: Sequence[str]) -> argparse.Namespace:
+    parser = argparse.ArgumentParser(
+        prog="python -m small_histories",
+        description="Count the histories whose merge has a fault.",
+        epilog="\n".join(f"{kind:10}{meaning}" for kind, meaning in KINDS.items()),
+        formatter_class=argparse.RawDescriptionHelpFormatter,
+    )
+    add = parser.add_argument
+    add("mode", choices=["all", "machines"], help="every small history, or longer random ones")
+    add("size", type=int, help="all: the most commits after the root; machines: the number of runs")
+    add("--shapes", type=_shapes, default=list(NARROW_SHAPES), help=f"some of {','.join(SHAPES)}")
+    add("--core", action="store_true", help="leave out earlier values and most deletions")
+    add("--show", action="store_true", help="print the smallest history for each fault of a row")
+    add("--seed", type=int, default=0, help="the first variant or run")
+    add("--variants", type=int, default=2, help="all: how many orders of tokens and commit ids")
+    add("--commits", type=int, default=14, help="machines: the length of a run")
+    ways = "2hub,2folder,3hub,3folder,3peers"
+    add("--ways", type=_networks, default=ways, help=f"machines: how many sync, and how ({ways})")
+    return parser.parse_args(words)
+
+
+def survey(options: argparse.Namespace) -> Iterator[Row]:
+    """Yield each row as soon as it is complete."""
+    for shape in options.shapes:
+        if options.mode == "all":
+            yield from _rows_by_size(shape, options)
+        else:
+            yield from (_row_of_network(shape, network, options) for network in options.ways)
+
+
+def _rows_by_size(shape: str, options: argparse.Namespace) -> list[Row]:
+    rows = {commits: Row(shape, commits) for commits in range(2, options.size + 1)}
+    for variant in range(options.seed, options.seed + options.variants):
+        world = World(SHAPES[shape], variant, core=options.core)
+        for verdict in every_history(world, options.size):
+            rows[len(verdict.steps) - 1].add_history(verdict)
+    return list(rows.values())
+
+
+def _row_of_network(shape: str, network: Network, options: argparse.Namespace) -> Row:
+    row = Row(shape, network)
+    for seed in range(options.seed, options.seed + options.size):
+        variant = seed + 2  # the first two variants have their tokens in order
+        world = World(SHAPES[shape], variant, core=options.core)
+        row.add_history(*random_history(world, network, seed=seed, commits=options.commits))
+    return row
+
+
+def _shapes(text: str) -> list[str]:
+    names = text.split(",")
+    if not set(names) <= SHAPES.keys():
+        raise argparse.ArgumentTypeError(f"choose from {','.join(SHAPES)}")
+    return names
+
+
+def _networks(text: str) -> list[Network]:
+    return [Network(int(word[:1]), Way(word[1:])) for word in text.split(",")]

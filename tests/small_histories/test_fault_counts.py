@@ -1,0 +1,80 @@
+"""Limits for the faults in small histories.
+
+To see the histories of a command, run `python -m small_histories COMMAND --show` in `tests/`.
+"""
+
+from __future__ import annotations
+
+import os
+from collections import Counter
+
+import pytest
+
+from small_histories.faults import KINDS
+from small_histories.survey import Row, parse_options, survey
+
+NEVER = {"crash", "lost", "closed", "undone", "swap"}
+NEVER_IN_FOUR_COMMITS = KINDS.keys() - {"stale"}
+
+MAX_OPPOSED = 20
+MAX_BACK = 330
+"""Both limits are for the histories of five commits, of which there are about 69,000."""
+
+exhaustive = pytest.mark.skipif(
+    not os.environ.get("PYVCS_EXHAUSTIVE"), reason="takes minutes; `make fuzz` runs it"
+)
+
+
+def checked_rows(command: str, *, forbidden: set[str]) -> list[Row]:
+    """Run a command of the checker. Fail with the smallest history that has a forbidden fault."""
+    rows = list(survey(parse_options(command.split())))
+    for row in rows:
+        assert row.histories
+        for kind, verdict in row.smallest.items():
+            assert kind not in forbidden, f"{row.shape}: {KINDS[kind]}\n{verdict}"
+    return rows
+
+
+@pytest.mark.parametrize("shape", ["value", "line", "binary", "textfile", "lines --core"])
+def test_four_commits_lose_nothing_and_bring_nothing_back(shape: str) -> None:
+    checked_rows(f"all 4 --variants 1 --seed 2 --shapes {shape}", forbidden=NEVER_IN_FOUR_COMMITS)
+
+
+def test_four_commits_lose_nothing_in_nested_conflicts() -> None:
+    forbidden = NEVER_IN_FOUR_COMMITS - {"back"}  # deleting a record can bring a side back
+    checked_rows("all 4 --variants 1 --seed 2 --shapes records --core", forbidden=forbidden)
+
+
+def test_a_few_runs_of_machines_lose_nothing() -> None:
+    checked_rows("machines 1 --shapes line,prose,nested", forbidden=NEVER)
+
+
+@exhaustive
+@pytest.mark.slow
+def test_five_commits_lose_nothing_and_rarely_overrule_a_resolution() -> None:
+    faults: Counter[str] = Counter()
+    for command in (
+        "all 5 --variants 1 --seed 2 --shapes value,line,binary,textfile",
+        "all 5 --core --variants 1 --seed 2 --shapes lines,records",
+    ):
+        for row in checked_rows(command, forbidden=NEVER):
+            faults += row.faults
+    assert faults["opposed"] <= MAX_OPPOSED
+    assert faults["back"] <= MAX_BACK
+
+
+@exhaustive
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "command",
+    [
+        "all 6 --core --variants 1 --seed 2 --shapes line",
+        (
+            "machines 150 --seed 1000 --commits 20 --ways 2hub,2folder,3hub,3folder"
+            " --shapes value,line,binary"
+        ),
+        "machines 200 --seed 2000 --commits 30 --ways 4folder --shapes prose,records,nested",
+    ],
+)
+def test_longer_histories_lose_nothing(command: str) -> None:
+    checked_rows(command, forbidden=NEVER)
