@@ -23,6 +23,8 @@ from pyvcs.merge.conflicts.take_sides import take_sides
 from pyvcs.merge.conflicts.value_places import decode_value, document_value, encode_value
 from pyvcs.merge.json.address import locate
 from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.text.conflict_markers import Labels
+from pyvcs.merge.text.merge_text import merge_text
 from pyvcs.objects.arguments import FilePath
 from pyvcs.operations.resolve import Resolved, resolve, select_conflicts
 from pyvcs.refs.operation_log import command_text
@@ -46,10 +48,14 @@ def resolve_with_tool(
     `tool` gets a conflict, and the contents "BASE", "OURS", "THEIRS" and "MERGED": files, or in
     a document the values as JSON text. It returns the resolved file or value. Raises NotFound if
     there is no such conflict, and Refused if one is not about two contents, or if markers remain.
+
+    If a text has more than two sides, the tool runs again for each further one, with its last
+    result as "OURS". The file only changes after the last run.
     """
     conflicts = select_conflicts(replica, paths, pointer, place_id)
     for conflict in conflicts:
-        if len(conflict.place.sides) > 2 or conflict.form in (Form.PATHS, Form.UNREADABLE):
+        has_many_values = conflict.form is Form.VALUES and len(conflict.place.sides) > 2
+        if has_many_values or conflict.form in (Form.PATHS, Form.UNREADABLE):
             raise Refused(
                 f"a merge tool takes two contents, so it can't resolve {place_name(conflict)}",
                 hint="take a side with `pyvcs resolve --side N`, or edit the file",
@@ -91,12 +97,12 @@ def _ask_file(replica: Replica, group: Sequence[StoredConflict], tool: Tool) -> 
     versions = _versions(replica, group)
     if before is None or versions is None:
         return False
-    result = tool(group[0], versions)
-    if has_markers(result):
-        raise Refused(
-            f"the merge tool left conflict markers, so {in_quotes(path)} is unchanged",
-            hint="save the result in MERGED, or use `pyvcs resolve PATH --ours`",
-        )
+    if max(len(conflict.place.sides) for conflict in group) > 2:
+        result = _ask_for_each_side(replica, group, tool, ours=versions["OURS"])
+        if result is None:
+            return False
+    else:
+        result = _run(tool, group[0], versions)
     with replica.transaction("resolve") as tx:
         files = PlannedFiles(replica)
         if files.read(path) != before:
@@ -107,6 +113,50 @@ def _ask_file(replica: Replica, group: Sequence[StoredConflict], tool: Tool) -> 
         update = files.plan_update()
         tx.commit(tx.refs, command_text("resolve", [path]), update)
     return True
+
+
+def _run(tool: Tool, conflict: StoredConflict, versions: Mapping[str, bytes]) -> bytes:
+    """Return the file that the tool makes of some versions. Raises Refused if it has markers."""
+    result = tool(conflict, versions)
+    if has_markers(result):
+        raise Refused(
+            f"the merge tool left conflict markers, so {in_quotes(conflict.path)} is unchanged",
+            hint="save the result in MERGED, or use `pyvcs resolve PATH --ours`",
+        )
+    return result
+
+
+def _ask_for_each_side(
+    replica: Replica, group: Sequence[StoredConflict], tool: Tool, *, ours: bytes
+) -> bytes | None:
+    """Let the tool merge each other side into our text. Returns None if one no longer fits."""
+    first = group[0]
+    files = PlannedFiles(replica)
+    with markers_lifted(files, group):
+        content = files.read(first.path) or b""
+    file = conflict_file_of(files, first)
+    waiting = {conflict.place.id: list(conflict.place.contents) for conflict in group}
+    for conflict, index in zip(group, our_sides(replica, group), strict=True):
+        del waiting[conflict.place.id][index or 0]
+    bases = {conflict.place.id: conflict.place.base for conflict in group}
+    sides: dict[str, bytes] = {}
+    runs = []
+    while any(waiting.values()):
+        for place_id, contents in waiting.items():
+            if contents:
+                sides[place_id] = contents.pop(0)
+            else:  # This hunk is done, so the tool must see no change in it.
+                bases[place_id] = sides[place_id]
+        theirs = take_sides(file, first.path, content, sides)
+        if theirs is None:
+            return None
+        runs.append({"BASE": take_sides(file, first.path, content, bases) or b"", "THEIRS": theirs})
+    tag = f"[conflict {first.place.id}]"
+    labels = Labels(base=f"base {tag}", ours=f"ours {tag}", theirs=f"theirs {tag}")
+    for run in runs:
+        merged = merge_text(base=run["BASE"], ours=ours, theirs=run["THEIRS"], labels=labels)
+        ours = _run(tool, first, run | {"OURS": ours, "MERGED": merged.content})
+    return ours
 
 
 def _versions(replica: Replica, group: Sequence[StoredConflict]) -> dict[str, bytes] | None:
