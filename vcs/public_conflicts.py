@@ -23,7 +23,6 @@ from pyvcs.merge.result import ConflictKind, SideName
 from pyvcs.objects.arguments import check_type, path_str
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import content_at
-from pyvcs.operations.commit_answer import conflict_id
 from pyvcs.replica import Replica
 from pyvcs.results import public_commit
 
@@ -65,7 +64,8 @@ def public_conflicts(
             base=base,
             sides=_sides(replica, details, values, own),
             shown=shown,
-            id=conflict_id(conflict),
+            id=place.id,
+            fingerprint=conflict.fingerprint,
             added=added,
         )
 
@@ -135,12 +135,12 @@ def _index_of_own_side(replica: Replica, details: ConflictDetails, own: Oid) -> 
     return brought[0] if len(brought) == 1 else None
 
 
-def stored_id(conflict: Conflict) -> str:
-    """Return the id of a conflict. Raises InvalidValue if it is not from a repository."""
+def stored_fingerprint(conflict: Conflict) -> str:
+    """Return the fingerprint of a conflict. Raises InvalidValue if it is in no repository."""
     check_type("conflict", conflict, Conflict)
-    if conflict.id is None:
+    if conflict.fingerprint is None:
         raise InvalidValue("this conflict is in no repository", hint="answer it with `Merged.take`")
-    return conflict.id
+    return conflict.fingerprint
 
 
 def side_or_value(conflict: Conflict, *, side: Side | None, value: Any) -> Any:
