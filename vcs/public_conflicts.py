@@ -11,7 +11,11 @@ from pyvcs.errors import InvalidValue, Usage
 from pyvcs.merge.api.result import Conflict, Side, answer_value, side_index
 from pyvcs.merge.conflicts.conflict import Form, Place, StoredConflict
 from pyvcs.merge.conflicts.take_sides import order_in, value_after
-from pyvcs.merge.conflicts.value_places import decode_value, document_value, encode_value
+from pyvcs.merge.conflicts.value_places import (
+    decode_content,
+    document_value,
+    encode_value,
+)
 from pyvcs.merge.documents.json_file import plain_value
 from pyvcs.merge.json.address import Addresses
 from pyvcs.merge.json.check_value import check_argument
@@ -88,16 +92,13 @@ def _added_indices(document: Json, place: Place) -> list[int]:
 
 def _value(replica: Replica, tree: Oid, form: Form, content: bytes) -> Any:
     """Return the value for the stored content of a base or a side."""
-    if form in (Form.LINES, Form.FILES):
-        return content
-    if not content:
-        return ABSENT
-    if form is Form.VALUES:
-        return plain_value(decode_value(content))
+    value = decode_content(form, content)
+    if not isinstance(value, bytes):
+        return plain_value(value)
     if form is Form.COPY:
-        version = content_at(replica.store, tree, content)
+        version = content_at(replica.store, tree, value)
         return ABSENT if version is None else version
-    return path_str(content)
+    return path_str(value) if form is Form.PATHS else value
 
 
 def _sides(

@@ -6,6 +6,8 @@ from typing import Any
 
 from pyvcs.conflicts.sentences import conflict_sentence
 from pyvcs.merge.conflicts.conflict import ConflictSide, Form, StoredConflict
+from pyvcs.merge.conflicts.value_places import decode_content
+from pyvcs.merge.json.value import ABSENT
 
 
 def conflict_json(conflict: StoredConflict) -> dict[str, Any]:
@@ -41,8 +43,7 @@ def _side_json(form: Form, side: ConflictSide) -> dict[str, Any]:
 
 
 def _content(form: Form, content: bytes) -> str | None:
-    can_be_empty = form in (Form.LINES, Form.FILES)
-    return _text(content) if content or can_be_empty else None
+    return None if decode_content(form, content) is ABSENT else _text(content)
 
 
 def _text(content: bytes) -> str:
