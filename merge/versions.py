@@ -1,0 +1,30 @@
+"""The three versions of something that a merge compares."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Generic, NamedTuple, TypeVar
+
+T_co = TypeVar("T_co", covariant=True)
+U = TypeVar("U")
+
+
+class Versions(NamedTuple, Generic[T_co]):
+    """What the base and the two heads have, such as three texts.
+
+    >>> Versions(base="milk", ours="tea", theirs="soup").map(len).heads
+    (3, 4)
+    """
+
+    base: T_co
+    ours: T_co
+    theirs: T_co
+
+    @property
+    def heads(self) -> tuple[T_co, T_co]:
+        """Ours and theirs."""
+        return self.ours, self.theirs
+
+    def map(self, function: Callable[[T_co], U]) -> Versions[U]:
+        """Apply a function to each version."""
+        return Versions(function(self.base), function(self.ours), function(self.theirs))
