@@ -18,6 +18,8 @@ class Answered:
     """How many conflicts about contents were answered in a run, and how many of them came back."""
 
     total: int
+    more_than_once: int
+    """How many of them several commits resolved. A merge of those may rightly ask again."""
     came_back: int
 
 
@@ -43,7 +45,8 @@ def count_answered(versions: Versions) -> Answered:
                 history = ancestors(versions, [oid])
                 if len(answers[sides] & history) == 1 and not reopenings[sides] & history:
                     came_back.add(sides)
-    return Answered(total=len(answers), came_back=len(came_back))
+    repeated = [commits for commits in answers.values() if len(commits) > 1]
+    return Answered(total=len(answers), more_than_once=len(repeated), came_back=len(came_back))
 
 
 def _asked(version: Version) -> set[_Sides]:

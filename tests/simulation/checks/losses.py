@@ -25,20 +25,20 @@ def check_commit_of_person(world: World, oid: Oid) -> None:
         removed |= replaced | version.removed_since(parent)
     model.removed_by[oid] = removed
     own |= version.shown.difference(*(parent.shown for parent in parents))
-    if lost := _dropped(world.versions, oid) - model.removed:
+    if lost := dropped_by(world.versions, oid) - model.removed:
         world.fault("lost-in-commit", f"{oid.short()}: {sorted(lost)}")
 
 
 def check_merge(world: World, merge: Oid) -> None:
     """Check that a merge only drops what a person's commit among its ancestors has removed."""
-    lost = _dropped(world.versions, merge)
+    lost = dropped_by(world.versions, merge)
     for oid in ancestors(world.versions, [merge]):
         lost -= world.model.removed_by.get(oid, set())
     if lost:
         world.fault("lost-in-merge", f"{merge.short()}: {sorted(lost)}")
 
 
-def _dropped(versions: Versions, oid: Oid) -> Tokens:
+def dropped_by(versions: Versions, oid: Oid) -> Tokens:
     """Return the tokens that a parent of a commit holds, but not the commit."""
     held = (versions[parent].held for parent in versions.commits[oid].parents)
     return Tokens().union(*held) - versions[oid].held
