@@ -21,6 +21,8 @@ jobs:
     steps:
       - run: git config --global core.autocrlf false # tests compare the bytes of fixtures
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # a test runs version 0.3.0 from the history
       - uses: actions/setup-python@v6
         with:
           python-version: ${{ matrix.python }}
