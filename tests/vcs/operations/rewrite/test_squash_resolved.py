@@ -70,7 +70,12 @@ def test_commits_that_change_the_same_thing(
 @either_side_shown
 @pytest.mark.parametrize(
     ("name", "layout"),
-    [("f", "%s\n1\n2\n3\n%s!\n"), ("f", "%s\n%s!\n"), ("f.json", '{"a": "%s", "b": "%s"}\n')],
+    [
+        ("f", "%s\n1\n2\n3\n%s!\n"),
+        ("f", "%s\n%s!\n"),
+        ("f.json", '{"a": "%s", "b": "%s"}\n'),
+        ("f.json", '["x=%s", "between", "y=%s"]\n'),
+    ],
 )
 def test_commits_that_take_turns_at_two_conflicts(
     tmp_path: Path, name: str, layout: str, words: str
