@@ -18,6 +18,7 @@ from typing import NamedTuple
 from pyvcs.merge.display.narrow_conflicts import Span
 from pyvcs.merge.documents.document import Document
 from pyvcs.merge.documents.node import Member, Node
+from pyvcs.merge.json.address import Path
 from pyvcs.merge.json.value import Json
 from pyvcs.merge.result import Chunk, ChunkKind
 from pyvcs.merge.sequence.diff3 import diff3
@@ -36,7 +37,7 @@ class _LineRange(NamedTuple):
     """Whether these are the last items between brackets, below a line that ends with a comma."""
 
 
-class _DocumentLines:
+class DocumentLines:
     """One version of a document, with the positions of its members."""
 
     def __init__(self, document: Document, value: Json) -> None:
@@ -75,6 +76,21 @@ class _DocumentLines:
             is_string=not is_list and isinstance(chosen[0].node.value, str),
             is_after_comma=is_last and has_comma,
         )
+
+    def lines_at(self, path: Path) -> range:
+        """Return the lines of the value at a path, with its key."""
+        lines = range(len(self.lines))
+        positions: tuple[int, ...] = ()
+        for step in path:
+            node, members = self._container(positions)
+            if not members:  # An alias of YAML has no text for the values inside it.
+                break
+            position = (
+                list(node.value).index(str(step)) if isinstance(node.value, dict) else int(step)
+            )
+            positions += (position,)
+            lines = range(self._line(members[position].start), self._line_after(members[position]))
+        return lines
 
     def _line_after(self, member: Member) -> int:
         return self._line(member.end - 1) + 1
@@ -118,7 +134,7 @@ def item_chunks(
 
     `conflicts` are the spans of each conflict in the three `values`, in order.
     """
-    versions = list(map(_DocumentLines, documents, values))
+    versions = list(map(DocumentLines, documents, values))
     chunks: list[Chunk[bytes]] = []
 
     def lines_to(stops: Iterable[int]) -> list[list[bytes]]:
