@@ -20,7 +20,8 @@ class Answered:
     total: int
     more_than_once: int
     """How many of them several commits resolved. A merge of those may rightly ask again."""
-    came_back: int
+    came_back: tuple[Oid, ...]
+    """For each conflict that came back, the first merge that was seen to have it again."""
 
 
 def count_answered(versions: Versions) -> Answered:
@@ -38,15 +39,15 @@ def count_answered(versions: Versions) -> Answered:
                 answers[sides].add(oid)
             for sides in after - before:
                 reopenings[sides].add(oid)
-    came_back = set()
+    came_back: dict[_Sides, Oid] = {}
     for oid, commit in versions.commits.items():
         if len(commit.parents) > 1:
             for sides in _asked(versions[oid]) & answers.keys():
                 history = ancestors(versions, [oid])
                 if len(answers[sides] & history) == 1 and not reopenings[sides] & history:
-                    came_back.add(sides)
+                    came_back.setdefault(sides, oid)
     repeated = [commits for commits in answers.values() if len(commits) > 1]
-    return Answered(total=len(answers), more_than_once=len(repeated), came_back=len(came_back))
+    return Answered(len(answers), more_than_once=len(repeated), came_back=tuple(came_back.values()))
 
 
 def _asked(version: Version) -> set[_Sides]:
