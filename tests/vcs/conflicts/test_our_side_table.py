@@ -161,6 +161,23 @@ def merge_own_branch(team: Team) -> None:
     merge(team.me, "topic")
 
 
+def receive_conflict_by_push(team: Team) -> None:
+    commit_on_topic(team.me, {"other": "1"})
+    commit(team.me, MINE)
+    commit(team.bob, HIS)
+    sync(team.bob, team.me, pull=False)
+
+
+def merge_while_behind(team: Team) -> None:
+    receive_conflict_by_push(team)
+    merge(team.me, "topic")
+
+
+def pick_while_behind(team: Team) -> None:
+    receive_conflict_by_push(team)
+    cherry_pick(team.me, "topic")
+
+
 def seventy_commits_later(team: Team) -> None:
     merge_own_branch(team)
     for number in range(70):
@@ -268,6 +285,8 @@ RARER_WAYS = [
     uncommitted,
     three_heads,
     relayed,
+    merge_while_behind,
+    pick_while_behind,
     seventy_commits_later,
     merge_into_colleagues_work,
     switch_away_and_back,
