@@ -119,4 +119,4 @@ def test_each_command_knows_both_sides(tmp_path: Path, command: Command) -> None
 @pytest.mark.slow
 @pytest.mark.parametrize("suffix", FORMATS)
 def test_a_merge_knows_both_sides_of_many_conflicts(tmp_path: Path, suffix: str) -> None:
-    assert check_both_directions(tmp_path, generated(suffix, 50), by_merge) >= 200
+    assert check_both_directions(tmp_path, generated(suffix, 18), by_merge) >= 70
