@@ -35,14 +35,11 @@ def checked_rows(command: str, *, forbidden: set[str]) -> list[Row]:
     return rows
 
 
-@pytest.mark.parametrize("shape", ["value", "line", "binary", "textfile", "lines --core"])
+@pytest.mark.parametrize(
+    "shape", ["value", "line", "binary", "textfile", "lines --core", "records --core"]
+)
 def test_four_commits_lose_nothing_and_bring_nothing_back(shape: str) -> None:
     checked_rows(f"all 4 --variants 1 --seed 2 --shapes {shape}", forbidden=NEVER_IN_FOUR_COMMITS)
-
-
-def test_four_commits_lose_nothing_in_nested_conflicts() -> None:
-    forbidden = NEVER_IN_FOUR_COMMITS - {"back"}  # deleting a record can bring a side back
-    checked_rows("all 4 --variants 1 --seed 2 --shapes records --core", forbidden=forbidden)
 
 
 def test_a_few_runs_of_machines_lose_nothing() -> None:
