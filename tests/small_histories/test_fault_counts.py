@@ -16,9 +16,8 @@ from small_histories.survey import Row, parse_options, survey
 NEVER = {"crash", "lost", "closed", "undone", "swap"}
 NEVER_IN_FOUR_COMMITS = KINDS.keys() - {"stale"}
 
-MAX_OPPOSED = 20
 MAX_BACK = 330
-"""Both limits are for the histories of five commits, of which there are about 69,000."""
+"""This limit is for the histories of five commits, of which there are about 69,000."""
 
 exhaustive = pytest.mark.skipif(
     not os.environ.get("PYVCS_EXHAUSTIVE"), reason="takes minutes; `make fuzz` runs it"
@@ -56,7 +55,7 @@ def test_five_commits_lose_nothing_and_rarely_overrule_a_resolution() -> None:
     ):
         for row in checked_rows(command, forbidden=NEVER):
             faults += row.faults
-    assert faults["opposed"] <= MAX_OPPOSED
+    assert faults["opposed"] == 0
     assert faults["back"] <= MAX_BACK
 
 
