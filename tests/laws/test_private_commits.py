@@ -89,4 +89,4 @@ def test_replicas_agree_whichever_commit_an_edited_conflict_file_names(
 
     assert tip(ann, "main") == tip(bob, "main")
     [conflict] = conflicts(bob)
-    assert b'"beer"' in conflict.place.contents
+    assert set(conflict.place.contents) == {b'"water"', b'"soup"'}  # Each writer went on.
