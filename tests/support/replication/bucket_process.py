@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import os
 import sys
+import time
 from collections.abc import Callable
 from functools import partial
 from itertools import count
@@ -30,6 +31,7 @@ def retried(work: Callable[[], T]) -> T:
             return work()
         except ConnectionLost as error:
             sys.stderr.write(f"{error.message}\n")
+            time.sleep(0.5)  # During an outage, calls fail at once, so this loop would spin.
 
 
 def main(address: str, name: str, kind: str) -> None:

@@ -14,6 +14,7 @@ from collections.abc import Collection, Iterator, Mapping
 from configparser import ConfigParser
 from configparser import Error as InvalidFile
 from contextlib import contextmanager
+from dataclasses import dataclass
 from datetime import timedelta
 from functools import cache
 from pathlib import Path
@@ -30,6 +31,7 @@ from pyvcs.errors import (
     Usage,
 )
 from pyvcs.objects.backends.base import check_key
+from pyvcs.sync.storages.circuit_breaker import CircuitBreaker
 from pyvcs.sync.storages.storage import FileInfo, check_size
 
 try:
@@ -42,11 +44,32 @@ except ModuleNotFoundError:
 if TYPE_CHECKING:
     from obstore.store import ClientConfig, ObjectStore, RetryConfig
 
-MAX_RETRIES = 10
-"""For each request. The pauses between them grow, to some 15 seconds together."""
 
-MAX_SECONDS = 600
-"""For each request. This is enough for 16 MiB over a slow line."""
+@dataclass(frozen=True, slots=True)
+class RetryPolicy:
+    """How long to wait for a service, and how often to repeat a request that fails."""
+
+    retries: int = 10
+    retry_seconds: float = 120
+    """A request is only repeated if it fails within this time of its first attempt."""
+    backoff_seconds: float = 5
+    """The pauses between attempts grow up to this."""
+    idle_seconds: float = 30
+    """How long the service may be silent, except during a large upload."""
+    request_seconds: float = 600
+    """The time for one attempt. The default is enough for 16 MiB over a slow line."""
+    pause_seconds: float = 0
+    """After a request has failed for good, others fail at once for this time."""
+
+
+PATIENT = RetryPolicy()
+"""For a sync, which should outlast a short outage."""
+
+FAIL_FAST = RetryPolicy(retry_seconds=2, backoff_seconds=0.5, idle_seconds=4, pause_seconds=2)
+"""For servers and programs, whose own clients are waiting."""
+
+MAX_SMALL_UPLOAD = 64 * 1024
+"""Even a slow line sends this many bytes well within `idle_seconds`."""
 
 _ADDRESS_HINT = "use s3://BUCKET/PREFIX; set credentials in the environment, not in the address"
 _ADDRESS = re.compile(r"(s3|gs|az)://[^/@:#\s]+(/[^/#]+)*/?")
@@ -80,24 +103,32 @@ _CREDENTIALS = {
 }
 
 
+@dataclass(frozen=True, slots=True)
+class Connection:
+    """The clients for one endpoint of a bucket, which all threads of a process share."""
+
+    store: ObjectStore
+    upload_store: ObjectStore
+    """For large uploads: obstore counts the time of sending as silence of the service."""
+    breaker: CircuitBreaker
+
+
 class BucketStorage:
     """The files below a prefix: `s3://BUCKET/PREFIX`, `gs://BUCKET/PREFIX` or `az://CONTAINER/PREFIX`.
 
-    Each call is one request, or one for every 1,000 files. A request is repeated up to `retries`
-    times, and may take `seconds`. Raises Usage for an invalid URL.
+    Each call is one request, or one for every 1,000 files. Raises Usage for an invalid URL.
     """
 
-    def __init__(self, url: str, *, retries: int = MAX_RETRIES, seconds: int = MAX_SECONDS) -> None:
+    def __init__(self, url: str, policy: RetryPolicy = PATIENT) -> None:
         self.name = url.partition("?")[0]
         self.delete_delay = 0.0
-        endpoints = connect(url, retries=retries, seconds=seconds)
-        self._bucket = random.choice(endpoints)  # to spread the load
+        self._connection = random.choice(connect(url, policy))  # to spread the load
 
     def get(self, name: str, *, limit: int) -> bytes | None:
         """Return the content of a file, or None."""
-        with _translate_errors(self.name):
+        with self._request():
             try:
-                response = obstore.get(self._bucket, check_key(name))
+                response = obstore.get(self._connection.store, check_key(name))
             except FileNotFoundError as error:
                 if _is_missing_key(error):
                     return None
@@ -107,13 +138,15 @@ class BucketStorage:
 
     def put(self, name: str, content: bytes) -> None:
         """Write a file. The service keeps it only if all of it arrives."""
-        with _translate_errors(self.name):
-            obstore.put(self._bucket, check_key(name), content, use_multipart=False)
+        is_large = len(content) > MAX_SMALL_UPLOAD
+        store = self._connection.upload_store if is_large else self._connection.store
+        with self._request():
+            obstore.put(store, check_key(name), content, use_multipart=False)
 
     def list(self, folder: str) -> dict[str, FileInfo]:
         """Return the files in a folder."""
-        with _translate_errors(self.name):
-            files = obstore.list_with_delimiter(self._bucket, folder or None)["objects"]
+        with self._request():
+            files = obstore.list_with_delimiter(self._connection.store, folder or None)["objects"]
         return {
             file["path"]: FileInfo(file["size"], file["last_modified"].timestamp())
             for file in files
@@ -121,9 +154,9 @@ class BucketStorage:
 
     def delete(self, names: Collection[str]) -> None:
         """Remove the files that exist."""
-        with _translate_errors(self.name):
+        with self._request():
             try:
-                obstore.delete(self._bucket, [check_key(name) for name in names])
+                obstore.delete(self._connection.store, [check_key(name) for name in names])
             except FileNotFoundError as error:  # Azure and Google stop at a missing file
                 if not _is_missing_key(error):
                     raise
@@ -131,11 +164,18 @@ class BucketStorage:
                     for name in names:
                         self.delete([name])
 
+    @contextmanager
+    def _request(self) -> Iterator[None]:
+        """Surround a request, and replace the errors of obstore by a PyvcsError."""
+        with self._connection.breaker.attempt():
+            try:
+                yield
+            except (exceptions.BaseError, FileNotFoundError) as error:
+                raise _explained(self.name, error) from None
+
 
 @cache  # a server opens its repository for each request
-def connect(
-    url: str, *, retries: int = MAX_RETRIES, seconds: int = MAX_SECONDS
-) -> tuple[ObjectStore, ...]:
+def connect(url: str, policy: RetryPolicy = PATIENT) -> tuple[Connection, ...]:
     """Return a connection through each endpoint of a URL.
 
     `?endpoint=https://HOST` names the service, and may be repeated if it has several addresses.
@@ -148,11 +188,19 @@ def connect(
         shown = address.rpartition("@")[2]  # without a password
         raise Usage(f"{shown} is not an address of object storage", hint=_ADDRESS_HINT)
     return tuple(
-        _connect_through(address, endpoint, retries, seconds) for endpoint in endpoints or [""]
+        Connection(
+            store=_connect_through(address, endpoint, policy, policy.idle_seconds),
+            upload_store=_connect_through(address, endpoint, policy, PATIENT.idle_seconds),
+            breaker=CircuitBreaker(policy.pause_seconds),
+        )
+        for endpoint in endpoints or [""]
     )
 
 
-def _connect_through(address: str, endpoint: str, retries: int, seconds: int) -> ObjectStore:
+@cache  # equal clients share their connections
+def _connect_through(
+    address: str, endpoint: str, policy: RetryPolicy, idle_seconds: float
+) -> ObjectStore:
     """Connect to a bucket. If `endpoint` is "", use the configured one, or the default."""
     config: dict[str, Any] = _aws_profile(os.environ) if address.startswith("s3:") else {}
     endpoint = endpoint or config.pop("endpoint_url", "")
@@ -168,13 +216,13 @@ def _connect_through(address: str, endpoint: str, retries: int, seconds: int) ->
         )
     client: ClientConfig = {
         "allow_http": service_url.startswith("http://"),
-        "read_timeout": timedelta(seconds=30),
-        "timeout": timedelta(seconds=seconds),
+        "read_timeout": timedelta(seconds=idle_seconds),
+        "timeout": timedelta(seconds=policy.request_seconds),
     }
     retry: RetryConfig = {
-        "max_retries": retries,
-        "retry_timeout": timedelta(minutes=2),
-        "backoff": {"max_backoff": timedelta(seconds=5), "base": 3},
+        "max_retries": policy.retries,
+        "retry_timeout": timedelta(seconds=policy.retry_seconds),
+        "backoff": {"max_backoff": timedelta(seconds=policy.backoff_seconds), "base": 3},
     }
     try:
         return from_url(address, client_options=client, retry_config=retry, **config)
@@ -220,15 +268,6 @@ def _credentials_hint(address: str) -> str:
 def _is_missing_key(error: FileNotFoundError) -> bool:
     """Return whether only the key is missing, not the whole bucket."""
     return not _BUCKET_MISSING.search(str(error))
-
-
-@contextmanager
-def _translate_errors(name: str) -> Iterator[None]:
-    """Replace errors of obstore by a PyvcsError that calls the storage `name`."""
-    try:
-        yield
-    except (exceptions.BaseError, FileNotFoundError) as error:
-        raise _explained(name, error) from None
 
 
 def _explained(name: str, error: Exception) -> PyvcsError:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 import socket
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
@@ -16,10 +17,12 @@ import httpx
 import pytest
 
 from pyvcs.errors import ConnectionLost, NotFound, PyvcsError, Refused, Usage
-from pyvcs.sync.storages.bucket_storage import BucketStorage
+from pyvcs.sync.storages.bucket_storage import MAX_SMALL_UPLOAD, BucketStorage, RetryPolicy
+from pyvcs.sync.storages.circuit_breaker import CircuitBreaker
 from support.replication.moto_service import MotoBucket, moto_bucket
 from support.replication.ports import reserved_ports
 from support.replication.storage_services import KEYS
+from support.waiting import wait_until
 
 
 @pytest.fixture
@@ -45,7 +48,7 @@ def bucket() -> MotoBucket:
 def test_every_error_is_one_sentence(
     bucket: MotoBucket, status: int, code: str, error: type[PyvcsError], message: str
 ) -> None:
-    storage = BucketStorage(bucket.address("it"), retries=0)
+    storage = BucketStorage(bucket.address("it"), RetryPolicy(retries=0))
     bucket.fault = lambda _method: (status, code)
     for call in (
         partial(storage.get, "packs/1", limit=1),
@@ -86,14 +89,18 @@ def test_a_service_that_sends_byte_after_byte_is_left() -> None:
         Thread(target=drip, daemon=True).start()
         address = f"s3://notes?endpoint=http://127.0.0.1:{listener.getsockname()[1]}"
         with pytest.raises(ConnectionLost, match="s3://notes is too slow"):
-            BucketStorage(address, retries=0, seconds=1).get("format", limit=1000)
+            BucketStorage(address, RetryPolicy(retries=0, request_seconds=1)).get(
+                "format", limit=1000
+            )
         left.set()
 
 
 @pytest.mark.usefixtures("bucket")
 def test_an_address_where_nothing_listens_is_one_sentence() -> None:
     with reserved_ports(1) as (port,), pytest.raises(ConnectionLost, match="can't be reached"):
-        BucketStorage(f"s3://notes?endpoint=http://127.0.0.1:{port}", retries=0).list("")
+        BucketStorage(f"s3://notes?endpoint=http://127.0.0.1:{port}", RetryPolicy(retries=0)).list(
+            ""
+        )
 
 
 @pytest.mark.parametrize(
@@ -131,7 +138,7 @@ def test_no_error_shows_a_secret(
         for endpoint in (bucket.endpoint, f"http://127.0.0.1:{port}"):
             address = f"az://notes/{variable}{len(value)}?endpoint={endpoint}"
             with pytest.raises(PyvcsError) as raised:
-                BucketStorage(address, retries=0).get("format", limit=1)
+                BucketStorage(address, RetryPolicy(retries=0)).get("format", limit=1)
             assert "secret" not in f"{raised.value.message} {raised.value.hint}"
 
 
@@ -184,3 +191,38 @@ def test_credentials_and_endpoint_come_from_the_files_of_the_aws_tools(
     (tmp_path / ".aws" / "config").write_text(config)
     BucketStorage("s3://notes/profile").put("format", b"1")
     assert bucket.requests == [("PUT", "/notes/profile/format")]
+
+
+def test_silence_fails_all_requests_except_a_large_upload(bucket: MotoBucket) -> None:
+    address = bucket.address()
+    policy = RetryPolicy(retries=0, idle_seconds=0.2, pause_seconds=3600)
+    may_respond = Event()
+
+    def hang(_method: str) -> None:
+        may_respond.wait(60)
+
+    bucket.fault = hang
+    with ThreadPoolExecutor() as pool:
+        storage = BucketStorage(address, policy)
+        upload = pool.submit(storage.put, "large", bytes(MAX_SMALL_UPLOAD + 1))
+        wait_until(lambda: bool(bucket.requests), "the upload")
+        with pytest.raises(ConnectionLost, match="too slow"):
+            storage.put("small", b"1")
+        may_respond.set()
+        upload.result()
+    with pytest.raises(ConnectionLost, match="too slow"):
+        BucketStorage(address, policy).list("")
+    assert ("GET", "/notes") not in bucket.requests
+
+
+def test_requests_that_fail_at_once_do_not_extend_the_pause() -> None:
+    now = 0
+    breaker = CircuitBreaker(pause_seconds=2, now=lambda: now)
+    with pytest.raises(ConnectionLost), breaker.attempt():
+        raise ConnectionLost("it is down")
+    now = 1
+    with pytest.raises(ConnectionLost, match="it is down"), breaker.attempt():
+        pass
+    now = 2
+    with breaker.attempt():
+        pass
