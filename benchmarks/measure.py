@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ctypes
 import resource
+import socket
 import subprocess
 import sys
 import tempfile
@@ -108,6 +109,12 @@ def daemon(folder: Path, *command: str | Path) -> Iterator[int]:
         finally:
             process.terminate()
             process.wait()
+
+
+def free_port() -> int:
+    """Return a port on loopback that no program uses now."""
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        return int(listener.getsockname()[1])
 
 
 def wait_until(condition: Callable[[], bool], problem: str) -> None:

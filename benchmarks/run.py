@@ -20,6 +20,7 @@ import json_merges
 import large_documents
 import replication
 import report
+import servers
 from measure import BenchmarkFailed, Row, Scale, run
 
 BENCHMARKS = {
@@ -30,6 +31,7 @@ BENCHMARKS = {
     "json_merges": json_merges.benchmark,
     "document_store": document_store.benchmark,
     "replication": replication.benchmark,
+    "servers": servers.benchmark,
     "idle_watch": idle_watch.benchmark,
 }
 

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import socket
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from xml.sax.saxutils import quoteattr
 
-from measure import daemon, run
+from measure import daemon, free_port, run
 
 # Without this variable, the process would only be a monitor, and a child would do the work.
 SERVE = ["env", "STMONITORED=yes", "syncthing", "serve", "--no-browser", "--no-upgrade"]
@@ -68,9 +67,7 @@ def _create_device(folder: Path) -> Device:
     home = folder.with_suffix(".home")
     run(folder, "syncthing", "generate", "--skip-port-probing", "--home", home)
     device_id = run(folder, "syncthing", "serve", "--device-id", "--home", home).strip()
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        _, free_port = listener.getsockname()
-    return Device(id=device_id, address=f"tcp://127.0.0.1:{free_port}", folder=folder, home=home)
+    return Device(id=device_id, address=f"tcp://127.0.0.1:{free_port()}", folder=folder, home=home)
 
 
 def _configure(device: Device, *, peer: Device) -> None:
