@@ -18,7 +18,7 @@ LIBRARIES = ("nbdime", "loro", "pygit2")
 PAGE = """\
 # Results
 
-A ratio is the CPU time or space of pyvcs, divided by that of the other program.
+A ratio is the time or space of pyvcs, divided by that of the other program.
 Less is better: **bold** shows where pyvcs loses.
 
 {ratios}
