@@ -1,8 +1,12 @@
-"""Merge large documents with a few edits, beside `git merge-file`, which only compares lines."""
+"""Merge large documents with a few edits.
+
+`git merge-file` only compares lines. `git-json-merge` parses the versions, as pyvcs does.
+"""
 
 from __future__ import annotations
 
 import json
+import shutil
 from collections.abc import Callable
 from pathlib import Path
 from random import Random
@@ -68,6 +72,14 @@ def merge(folder: Path, scale: Scale, suffix: str, as_text: Callable[[Records], 
         for program, command in commands.items():
             merged = row.cpu_time_and_memory(program, folder, *command)
             check(merged == expected, f"{program} merged {ours.name} wrongly")
+        if suffix == "json":
+            result = folder / "result.json"
+            shutil.copy(ours, result)  # It overwrites our version.
+            row.cpu_time_and_memory(
+                "git-json-merge", folder, "git-json-merge", result, base, theirs
+            )
+            is_right = json.loads(result.read_text()) == json.loads(expected)
+            check(is_right, f"git-json-merge merged {ours.name} wrongly")
     return row
 
 

@@ -81,13 +81,19 @@ def check(holds: bool, problem: str) -> None:
         raise BenchmarkFailed(problem)
 
 
-def run(folder: Path, *command: str | Path) -> str:
-    """Run a command in `folder`, and return its output. Raises BenchmarkFailed if it fails."""
+def run(folder: Path, *command: str | Path, exit_code: int = 0) -> str:
+    """Run a command in `folder`, and return its output.
+
+    Raises BenchmarkFailed unless it ends with `exit_code`.
+    """
     result = subprocess.run(
         command, cwd=folder, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
     )
     words = " ".join(str(word) for word in command)
-    check(result.returncode == 0, f"`{words}` exited with {result.returncode}\n{result.stderr}")
+    check(
+        result.returncode == exit_code,
+        f"`{words}` exited with {result.returncode}\n{result.stderr}",
+    )
     return result.stdout
 
 

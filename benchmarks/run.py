@@ -18,6 +18,7 @@ import history
 import idle_watch
 import json_merges
 import large_documents
+import lock_conflict
 import replication
 import report
 import servers
@@ -28,6 +29,7 @@ BENCHMARKS = {
     "history": history.benchmark,
     "git_driver": git_driver.benchmark,
     "large_documents": large_documents.benchmark,
+    "lock_conflict": lock_conflict.benchmark,
     "json_merges": json_merges.benchmark,
     "document_store": document_store.benchmark,
     "replication": replication.benchmark,
@@ -66,11 +68,13 @@ def main() -> None:
 
 
 def _require_programs() -> None:
-    missing = [program for program in (*report.PROGRAMS, "time") if not shutil.which(program)]
+    needed = (*report.PROGRAMS, "time", "git-json-merge")
+    missing = [program for program in needed if not shutil.which(program)]
     if missing:
         sys.exit(
             f"error: the benchmarks need these programs: {', '.join(missing)}\n"
-            "hint: on Debian, run `sudo apt install git mercurial rclone syncthing time`"
+            "hint: on Debian, run `sudo apt install git mercurial rclone syncthing time npm`,"
+            " and `sudo npm install --global git-json-merge@1.0.0`"
         )
 
 
