@@ -19,6 +19,7 @@ import idle_watch
 import json_merges
 import large_documents
 import lock_conflict
+import many_writers
 import replication
 import report
 import servers
@@ -34,6 +35,7 @@ BENCHMARKS = {
     "document_store": document_store.benchmark,
     "replication": replication.benchmark,
     "servers": servers.benchmark,
+    "many_writers": many_writers.benchmark,
     "idle_watch": idle_watch.benchmark,
 }
 
