@@ -5,17 +5,21 @@ Which requests cross is up to chance, but the assertions hold for every order.
 
 from __future__ import annotations
 
+import logging
 import random
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
 from pathlib import Path
 from tempfile import mkdtemp
-from typing import Any
+from typing import Any, TypeVar
+from uuid import uuid4
 
 import httpx
 import pytest
 
 from pyvcs import Repository
+from pyvcs.errors import ConnectionLost
 from pyvcs.repository import replica_of
 from support.people import ADA
 from support.replication.servers import Server
@@ -30,6 +34,23 @@ ROUNDS = 4
 """One server is killed in each round."""
 EDITS = 4
 """The edits of each writer in a round."""
+
+T = TypeVar("T")
+
+
+def retry(start: Callable[[], T]) -> T:
+    """Repeat a step that opens the bucket. It gives up within seconds if the service is busy."""
+    results: list[T] = []
+
+    def has_succeeded() -> bool:
+        try:
+            results.append(start())
+        except (ConnectionLost, AssertionError) as error:  # `Server` asserts that it has started.
+            logging.getLogger(__name__).warning("%s", error)
+        return bool(results)
+
+    wait_until(has_succeeded, "the bucket opens", patience=PATIENCE_SECONDS)
+    return results[0]
 
 
 class LoadBalancer:
@@ -52,7 +73,7 @@ class LoadBalancer:
 
     def _start(self) -> Server:
         new_machine = ("env", f"XDG_CACHE_HOME={mkdtemp(dir=self._folder)}")
-        server = Server(self._address, "--max-rate", "1000000", within=new_machine)
+        server = retry(lambda: Server(self._address, "--max-rate", "1000000", within=new_machine))
         return self._stack.enter_context(server)
 
     def replace_oldest(self) -> None:
@@ -117,7 +138,7 @@ def test_no_edit_is_lost_or_doubled_and_no_rev_is_refused(
     outsider = Repository.in_memory()
     outsider.save({"lists.json": {writer: [] for writer in WRITERS}}, "first", author=ADA)
     outsider.sync(address)
-    token = add_token(replica_of(Repository.open(address)), "writers")
+    token = retry(lambda: add_token(replica_of(Repository.open(address)), uuid4().hex))
 
     confirmed = []
     with ExitStack() as stack:
