@@ -104,11 +104,12 @@ class StorageRemote:
             if listing == previous_listing:
                 break
             self._read_segments(listing, skip_if_full=skip_if_full)
-            if not self.inventory.skipped():
+            self.is_rolled_back = self._has_lost_segments()
+            if not (self.inventory.skipped() or self.is_rolled_back):
                 break
-            # Another writer may have replaced the skipped segments while we were reading.
+            # Another writer may have replaced segments while we were reading them, or even while
+            # we were listing them. Such a listing can miss both the old ones and the new one.
             previous_listing = listing
-        self.is_rolled_back = self._has_lost_segments()
         self._update_cache()
         return self.inventory.refs_of(self.inventory.live())
 
