@@ -19,8 +19,8 @@ import httpx
 import pytest
 
 from pyvcs import Repository
+from pyvcs.api.repository import replica_of
 from pyvcs.errors import ConnectionLost
-from pyvcs.repository import replica_of
 from support.people import ADA
 from support.replication.servers import Server
 from support.replication.storage_services import PATIENCE_SECONDS, new_prefix

@@ -17,7 +17,7 @@ import pytest
 from pyvcs.conflicts.open_conflicts import open_conflicts
 from pyvcs.operations.branch import switch
 from pyvcs.operations.merge import merge
-from pyvcs.operations.resolve import resolve
+from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.operations.rewrite.cherry_pick import cherry_pick
 from pyvcs.operations.rewrite.rebase import rebase
 from pyvcs.operations.rewrite.stash import pop_stash, stash

@@ -9,7 +9,7 @@ import pytest
 from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import create_branch, switch
-from pyvcs.operations.resolve import resolve
+from pyvcs.operations.resolve.in_worktree import resolve
 from pyvcs.operations.rewrite.rebase import rebase, squash
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica

@@ -1,1 +1,0 @@
-"""Sync through a storage, where no program runs: a directory or a bucket."""

@@ -1,1 +1,0 @@
-"""Storages: remotes where no program runs, such as a plain folder or a bucket."""
