@@ -68,7 +68,7 @@ def test_replicas_agree_without_the_original_of_a_copied_commit(
 
     assert tip(ann, "main") == tip(bob, "main")
     [conflict] = conflicts(bob)
-    assert {b'"water"', b'"cider"', b'"soup"'} <= set(conflict.place.contents)
+    assert {b'"water"', b'"cider"', b'"soup"'} <= set(conflict.hunk.contents)
 
 
 @pytest.mark.parametrize("template", ["{private}", "{private}+{shared}", "nonsense"])
@@ -89,4 +89,4 @@ def test_replicas_agree_whichever_commit_an_edited_conflict_file_names(
 
     assert tip(ann, "main") == tip(bob, "main")
     [conflict] = conflicts(bob)
-    assert set(conflict.place.contents) == {b'"water"', b'"soup"'}  # Each writer went on.
+    assert set(conflict.hunk.contents) == {b'"water"', b'"soup"'}  # Each writer went on.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
 
-from pyvcs.merge.conflicts.conflict import Form
+from pyvcs.merge.conflicts.conflict import ConflictForm
 from pyvcs.merge.conflicts.siblings import Siblings
 from pyvcs.merge.tree.open.open_file import OpenFile, Question
 from pyvcs.merge.versions import Versions
@@ -51,7 +51,7 @@ def whole_siblings(versions: Versions[OpenFile]) -> Versions[Siblings[WholeFile]
             # Ann deletes a text, while a merge hides Bob's edit of it in a hunk. The text is
             # unchanged, but his edit still has to conflict with the deletion.
             now = replace(now, questions=tuple(sorted(version.questions)))
-        hidden = set(map(WholeFile.of, version.files(Form.COPY)))
+        hidden = set(map(WholeFile.of, version.files(ConflictForm.COPY)))
         if version.deletions:
             hidden.add(DELETED)
         return Siblings(now, frozenset({now, *hidden}), now) if hidden else Siblings(now)

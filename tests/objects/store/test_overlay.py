@@ -13,7 +13,7 @@ from pyvcs.objects.commit import Commit, Identity, Tag, Timestamp
 from pyvcs.objects.kind import Kind, Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.object_store import ObjectStore
-from pyvcs.objects.store.overlay import Draft
+from pyvcs.objects.store.overlay import OverlayStore
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.tree import Tree, TreeEntry
 from support.generators.object_strategies import objects
@@ -42,7 +42,7 @@ def test_what_is_put_is_read_back_and_the_rest_comes_from_below() -> None:
     store = ObjectStore(MemoryBackend())
     tree = Tree.of([TreeEntry(b"a", Mode.FILE, BLOB)])
     (below,) = put_all(store, [b"below"])
-    draft = Draft(store)
+    draft = OverlayStore(store)
     blob, folder = draft.put(b"hello"), draft.put(tree)
     commit = draft.put(commit_of(folder))
     assert blob == BLOB
@@ -60,9 +60,9 @@ def test_what_is_put_is_read_back_and_the_rest_comes_from_below() -> None:
 def test_an_object_of_another_kind_is_named_so_here_and_below(value: Object) -> None:
     store = ObjectStore(MemoryBackend())
     (oid,) = put_all(store, [value])
-    fresh = Draft(ObjectStore(MemoryBackend()))
+    fresh = OverlayStore(ObjectStore(MemoryBackend()))
     fresh.put(value)
-    for draft in (fresh, Draft(store)):
+    for draft in (fresh, OverlayStore(store)):
         asked = {
             bytes: draft.blob,
             Tree: draft.tree,
@@ -77,7 +77,7 @@ def test_an_object_of_another_kind_is_named_so_here_and_below(value: Object) -> 
 
 
 def test_what_is_nowhere_is_missing() -> None:
-    draft = Draft(ObjectStore(MemoryBackend()))
+    draft = OverlayStore(ObjectStore(MemoryBackend()))
     assert not draft.has(BLOB)
     for ask in (draft.blob, draft.tree, draft.commit):
         with pytest.raises(ObjectMissing):
@@ -86,7 +86,7 @@ def test_what_is_nowhere_is_missing() -> None:
 
 def test_only_what_a_commit_reaches_is_kept() -> None:
     store = ObjectStore(MemoryBackend())
-    draft = Draft(store)
+    draft = OverlayStore(store)
     blob, unwanted = draft.put(b"hello"), draft.put(b"only a virtual base needs this")
     folder = draft.put(Tree.of([TreeEntry(b"a", Mode.FILE, blob)]))
     tree = draft.put(
@@ -107,7 +107,7 @@ def test_only_what_a_commit_reaches_is_kept() -> None:
 def test_what_is_below_is_not_put_again() -> None:
     store = ObjectStore(MemoryBackend())
     put_all(store, [b"hello"])
-    draft = Draft(store)
+    draft = OverlayStore(store)
     commit = draft.put(
         commit_of(draft.put(Tree.of([TreeEntry(b"a", Mode.FILE, draft.put(b"hello"))])))
     )
