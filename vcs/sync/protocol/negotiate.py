@@ -1,7 +1,7 @@
 """Negotiate: find the commits that both sides have. Everything above them is missing.
 
 Idea.        The client sends a sample of its commits ("haves"): all of the newest, then fewer and
-             fewer, down to the roots. The server answers which ones it has. If both have synced
+             fewer, down to the roots. The server says which ones it has. If both have synced
              before, the heads of that sync and the current ones are enough.
 Invariant.   A store has a commit only with all its ancestors and everything they reach. So
              everything below a common commit is common too.

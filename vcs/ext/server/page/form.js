@@ -36,14 +36,14 @@ export function keepCaret(parent, change, show) {
   const field = document.activeElement, {pointer} = field.dataset;
   if (!change?.ops.length || !parent.contains(field) || pointer === undefined) return show();
   const [start, end] = [field.selectionStart, field.selectionEnd].map(n => withEndings(field, field.value.slice(0, n)).length);
-  const direction = field.selectionDirection, place = change.follow({pointer, start, end});
-  if (place?.pointer !== pointer) field.blur();                        // it is about to show another value
+  const direction = field.selectionDirection, selection = change.follow({pointer, start, end});
+  if (selection?.pointer !== pointer) field.blur();                        // it is about to show another value
   show();
-  const next = place && parent.querySelector(`:is(input, textarea)[data-pointer="${CSS.escape(place.pointer)}"]`);
+  const next = selection && parent.querySelector(`:is(input, textarea)[data-pointer="${CSS.escape(selection.pointer)}"]`);
   next?.focus({preventScroll: true});
   if (!next || next.selectionStart === null) return;
   const text = withEndings(next, next.value);
-  next.setSelectionRange(...[place.start, place.end].map(n => withLf(text.slice(0, n)).length), direction);
+  next.setSelectionRange(...[selection.start, selection.end].map(n => withLf(text.slice(0, n)).length), direction);
 }
 
 const number = text => text.trim() === '' ? NaN : Number(text);
