@@ -86,14 +86,14 @@ class LoadBalancer:
         """Send a request for the document. Retry only after a lost connection or a 503."""
         responses: list[httpx.Response] = []
 
-        def is_answered() -> bool:
+        def gets_response() -> bool:
             url = random.choice(self._servers).url.rstrip("/") + "/api/documents/lists.json"
             with suppress(httpx.TransportError):
                 responses.append(self._client.request(method, url, **options))
                 return responses[-1].status_code != 503
             return False
 
-        wait_until(is_answered, "a server answers", patience=PATIENCE_SECONDS)
+        wait_until(gets_response, "a server responds", patience=PATIENCE_SECONDS)
         assert responses[-1].status_code == 200, responses[-1].text
         content = responses[-1].json()
         self.revs.update(content[key] for key in ("rev", "mine") if key in content)

@@ -37,5 +37,5 @@ def _contents(path: Path) -> Iterator[bytes]:
     if path.suffix == ".pack":
         pack, cache = PackReader.open(DirectoryBackend(str(path.parent)), path.name), BlockCache()
         assert pack is not None
-        for offset in {place.block for _, place in pack.index.items()}:
+        for offset in {entry.block for _, entry in pack.index.items()}:
             yield pack.block(offset, cache)

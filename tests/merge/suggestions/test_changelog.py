@@ -129,8 +129,8 @@ def edited(random: Random, name: str) -> str:
     """Return a base with new entries in any section, perhaps released, by one person."""
     lines = BASE.splitlines(keepends=True)
     for n in range(random.randint(1, 3)):
-        places = [at for at, line in enumerate(lines) if line.startswith("- ")]
-        lines.insert(random.choice(places) + random.randint(0, 1), f"- {name} {n}\n")
+        positions = [at for at, line in enumerate(lines) if line.startswith("- ")]
+        lines.insert(random.choice(positions) + random.randint(0, 1), f"- {name} {n}\n")
     if random.random() < 0.3:
         lines.insert(4, f"### {name}\n\n- section of {name}\n\n")
     text = "".join(lines)

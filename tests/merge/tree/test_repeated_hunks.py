@@ -1,4 +1,4 @@
-"""A place that two conflict files list is open until one side removes it from both."""
+"""A hunk that two conflict files list is open until one side removes it from both."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def conflict_about_soup(hidden_last_line: str) -> Files:
 @pytest.mark.parametrize(
     ("ours", "theirs"), list(product(["both", "first", "second", "neither"], repeat=2))
 )
-def test_a_place_stays_open_while_each_side_keeps_a_file_with_it(ours: str, theirs: str) -> None:
+def test_a_hunk_stays_open_while_each_side_keeps_a_file_with_it(ours: str, theirs: str) -> None:
     first = conflict_about_soup("bread")
     second = conflict_about_soup("beans")
     keeping: dict[str, Files] = {
@@ -45,7 +45,7 @@ def test_a_place_stays_open_while_each_side_keeps_a_file_with_it(ours: str, thei
         assert files == keeping[ours]
 
 
-def test_dropping_a_repeated_place_does_not_close_it_in_a_renamed_file() -> None:
+def test_dropping_a_repeated_hunk_does_not_close_it_in_a_renamed_file() -> None:
     kept = conflict_about_soup("beans")
     base = {**kept, **conflict_about_soup("bread")}
     renamed = {path.replace("list", "menu"): text for path, text in base.items()}
@@ -56,7 +56,7 @@ def test_dropping_a_repeated_place_does_not_close_it_in_a_renamed_file() -> None
     assert drawing.outline(merged) == [("contents", "menu.txt")] * 2
 
 
-def test_an_unchanged_side_takes_no_repeated_place_from_the_other_side() -> None:
+def test_an_unchanged_side_takes_no_repeated_hunk_from_the_other_side() -> None:
     kept = {
         **conflict_about_soup("bread"),
         **conflict_about_soup("beans"),

@@ -1,4 +1,4 @@
-"""Drafts: new objects on top of a store, of which only what is wanted is kept."""
+"""Overlays: new objects on top of a store, of which only what is wanted is kept."""
 
 from __future__ import annotations
 
@@ -42,16 +42,16 @@ def test_what_is_put_is_read_back_and_the_rest_comes_from_below() -> None:
     store = ObjectStore(MemoryBackend())
     tree = Tree.of([TreeEntry(b"a", Mode.FILE, BLOB)])
     (below,) = put_all(store, [b"below"])
-    draft = OverlayStore(store)
-    blob, folder = draft.put(b"hello"), draft.put(tree)
-    commit = draft.put(commit_of(folder))
+    overlay = OverlayStore(store)
+    blob, folder = overlay.put(b"hello"), overlay.put(tree)
+    commit = overlay.put(commit_of(folder))
     assert blob == BLOB
-    assert (draft.blob(blob), draft.blob(below)) == (b"hello", b"below")
-    assert [draft.blob_up_to(oid, 5) for oid in (blob, below)] == [b"hello", b"below"]
-    assert [draft.blob_up_to(oid, 4) for oid in (blob, below)] == [None, None]
-    assert draft.tree(folder) == tree
-    assert draft.commit(commit) == commit_of(folder)
-    assert all(draft.has(oid) for oid in (blob, folder, commit, below))
+    assert (overlay.blob(blob), overlay.blob(below)) == (b"hello", b"below")
+    assert [overlay.blob_up_to(oid, 5) for oid in (blob, below)] == [b"hello", b"below"]
+    assert [overlay.blob_up_to(oid, 4) for oid in (blob, below)] == [None, None]
+    assert overlay.tree(folder) == tree
+    assert overlay.commit(commit) == commit_of(folder)
+    assert all(overlay.has(oid) for oid in (blob, folder, commit, below))
     assert not store.has(blob)
 
 
@@ -62,11 +62,11 @@ def test_an_object_of_another_kind_is_named_so_here_and_below(value: Object) -> 
     (oid,) = put_all(store, [value])
     fresh = OverlayStore(ObjectStore(MemoryBackend()))
     fresh.put(value)
-    for draft in (fresh, OverlayStore(store)):
+    for overlay in (fresh, OverlayStore(store)):
         asked = {
-            bytes: draft.blob,
-            Tree: draft.tree,
-            Commit: draft.commit,
+            bytes: overlay.blob,
+            Tree: overlay.tree,
+            Commit: overlay.commit,
         }
         for kind, ask in asked.items():
             if isinstance(value, kind):
@@ -77,42 +77,42 @@ def test_an_object_of_another_kind_is_named_so_here_and_below(value: Object) -> 
 
 
 def test_what_is_nowhere_is_missing() -> None:
-    draft = OverlayStore(ObjectStore(MemoryBackend()))
-    assert not draft.has(BLOB)
-    for ask in (draft.blob, draft.tree, draft.commit):
+    overlay = OverlayStore(ObjectStore(MemoryBackend()))
+    assert not overlay.has(BLOB)
+    for ask in (overlay.blob, overlay.tree, overlay.commit):
         with pytest.raises(ObjectMissing):
             ask(BLOB)
 
 
 def test_only_what_a_commit_reaches_is_kept() -> None:
     store = ObjectStore(MemoryBackend())
-    draft = OverlayStore(store)
-    blob, unwanted = draft.put(b"hello"), draft.put(b"only a virtual base needs this")
-    folder = draft.put(Tree.of([TreeEntry(b"a", Mode.FILE, blob)]))
-    tree = draft.put(
+    overlay = OverlayStore(store)
+    blob, unwanted = overlay.put(b"hello"), overlay.put(b"only a virtual base needs this")
+    folder = overlay.put(Tree.of([TreeEntry(b"a", Mode.FILE, blob)]))
+    tree = overlay.put(
         Tree.of([TreeEntry(b"d", Mode.TREE, folder), TreeEntry(b"e", Mode.FILE, blob)])
     )
-    parent = draft.put(commit_of(folder))
-    commit = draft.put(commit_of(tree, parent))
+    parent = overlay.put(commit_of(folder))
+    commit = overlay.put(commit_of(tree, parent))
     with StoreWriter(store) as writer:
-        draft.keep(commit, writer)
-        assert draft.commit(commit).tree == tree  # nothing is published yet
-        draft.keep(commit, writer)
+        overlay.keep(commit, writer)
+        assert overlay.commit(commit).tree == tree  # nothing is published yet
+        overlay.keep(commit, writer)
         writer.publish()
     assert {oid for oid, _ in store.oids()} == {blob, folder, tree, parent, commit}
     assert not store.has(unwanted)
-    assert draft.blob(unwanted)
+    assert overlay.blob(unwanted)
 
 
 def test_what_is_below_is_not_put_again() -> None:
     store = ObjectStore(MemoryBackend())
     put_all(store, [b"hello"])
-    draft = OverlayStore(store)
-    commit = draft.put(
-        commit_of(draft.put(Tree.of([TreeEntry(b"a", Mode.FILE, draft.put(b"hello"))])))
+    overlay = OverlayStore(store)
+    commit = overlay.put(
+        commit_of(overlay.put(Tree.of([TreeEntry(b"a", Mode.FILE, overlay.put(b"hello"))])))
     )
     with StoreWriter(store) as writer:
-        draft.keep(commit, writer)
+        overlay.keep(commit, writer)
         assert writer.count == 2
 
 

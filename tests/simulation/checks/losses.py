@@ -1,4 +1,4 @@
-"""Check the law: what nobody deleted, replaced as its writer, or answered against is in some file.
+"""Check the law: what nobody deleted, replaced as its writer, or decided against is in some file.
 
 It is checked from each commit to the next, so it holds for every tip.
 """
@@ -20,7 +20,7 @@ def check_commit_of_person(world: World, oid: Oid) -> None:
     own = model.written.setdefault(str(commit.replica), set())
     removed: set[str] = set()
     for parent in parents:
-        replaced = own & _in_changed_places(parent, version)
+        replaced = own & _in_changed_locations(parent, version)
         model.removed |= replaced
         removed |= replaced | version.removed_since(parent)
     model.removed_by[oid] = removed
@@ -44,7 +44,7 @@ def dropped_by(versions: Versions, oid: Oid) -> Tokens:
     return Tokens().union(*held) - versions[oid].held
 
 
-def _in_changed_places(old: Version, new: Version) -> set[str]:
+def _in_changed_locations(old: Version, new: Version) -> set[str]:
     """Return the tokens in the sides of those conflicts whose value a commit has changed.
 
     A conflict with an uncommitted edit is not in the parent yet. It counts if the commit has

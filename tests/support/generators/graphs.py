@@ -43,7 +43,7 @@ def grid(width: int, height: int) -> dict[int, tuple[int, ...]]:
     """A grid: (x, y) has the parents (x - 1, y) and (x, y - 1) as far as they exist.
 
     Node (x, y) is the number `y * width + x`; it descends from (x', y') just when x' <= x and
-    y' <= y, so every answer about it has a closed formula.
+    y' <= y, so every result about it has a closed formula.
     """
     return {
         y * width + x: tuple(

@@ -76,24 +76,24 @@ def pack_bytes(store: ObjectStore) -> int:
 
 
 def forged(
-    block: bytes, places: dict[Oid, PackEntry], *, length: int | None = None, encoding: int = 1
+    block: bytes, entries: dict[Oid, PackEntry], *, length: int | None = None, encoding: int = 1
 ) -> ObjectStore:
     """A store with one pack: a block as given, and an index that is right in itself."""
     size = len(block) if length is None else length
     body = MAGIC + BLOCK.pack(BLOCK_TAG, encoding, len(block), size) + block
-    return store_of(body + encode_index(places, len(body)))
+    return store_of(body + encode_index(entries, len(body)))
 
 
 def chunk_list_store(records: dict[Oid, bytes], blobs: tuple[bytes, ...] = ()) -> ObjectStore:
     """A store with blobs, and chunk lists under the oids that they are said to be of."""
-    content, places = b"", {}
+    content, entries = b"", {}
     for oid, record, chunked in [
         *((oid_of(encode(blob)), encode(blob), False) for blob in blobs),
         *((oid, record, True) for oid, record in records.items()),
     ]:
-        places[oid] = PackEntry(len(MAGIC), len(content), len(record), Kind.BLOB, chunked)
+        entries[oid] = PackEntry(len(MAGIC), len(content), len(record), Kind.BLOB, chunked)
         content += record
-    return forged(content, places, encoding=0)
+    return forged(content, entries, encoding=0)
 
 
 def read_everything(store: ObjectStore) -> list[tuple[Oid, Object]]:
@@ -112,9 +112,9 @@ def read_everything(store: ObjectStore) -> list[tuple[Oid, Object]]:
     return found
 
 
-def index_with(fanout: list[int], oids: list[bytes], places: list[tuple[int, ...]]) -> bytes:
+def index_with(fanout: list[int], oids: list[bytes], entries: list[tuple[int, ...]]) -> bytes:
     """A pack without blocks whose index says what is given, with the right hash."""
     index = struct.pack("<256I", *fanout) + b"".join(oids)
-    index += b"".join(struct.pack("<QIII", *place) for place in places)
+    index += b"".join(struct.pack("<QIII", *entry) for entry in entries)
     index += FOOTER.pack(b"pyvcsIX\x01", len(oids), 0, 0, len(MAGIC), b"")[:-32]
     return MAGIC + index + blake3(index).digest()

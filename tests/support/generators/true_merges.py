@@ -90,8 +90,8 @@ def true_merge(*, base: Node, ours: Node, theirs: Node) -> Any:
     versions = [{each.node.identity: each for each in _walk(root)} for root in (base, ours, theirs)]
     children: dict[Hashable, list[tuple[str | None, Hashable]]] = defaultdict(list)
     for identity in versions[1] | versions[2]:
-        if place := _place(*(version.get(identity) for version in versions)):
-            children[place[0]].append((place[1], identity))
+        if position := _position(*(version.get(identity) for version in versions)):
+            children[position[0]].append((position[1], identity))
 
     def merge(identity: Hashable) -> Any:
         old, *sides = (each[identity].node if identity in each else None for each in versions)
@@ -110,7 +110,7 @@ def true_merge(*, base: Node, ours: Node, theirs: Node) -> Any:
     return merge(base.identity)
 
 
-def _place(
+def _position(
     base: _Located | None, ours: _Located | None, theirs: _Located | None
 ) -> tuple[Hashable, str | None] | None:
     """Return the parent and the key of a value in the merge, or None if it is deleted."""

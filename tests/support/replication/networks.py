@@ -1,6 +1,6 @@
 """Machines with a network of their own, which can be divided: network namespaces of Linux.
 
-What is sent between two parts is dropped, as by a cable that is cut: a client gets no answer, not
+What is sent between two parts is dropped, as by a cable that is cut: a client gets no response, not
 even a refusal. Nothing of it can be reached from outside, and all of it ends with its processes.
 """
 

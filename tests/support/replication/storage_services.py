@@ -21,8 +21,8 @@ WITH_PARENT = ("setpriv", "--pdeathsig", "KILL")
 
 def new_prefix() -> str:
     """Return the address of a new prefix in the service that PYVCS_TEST_STORAGE names."""
-    place, _, query = os.environ["PYVCS_TEST_STORAGE"].partition("?")
-    return f"{place}/{os.urandom(8).hex()}?{query}"
+    location, _, query = os.environ["PYVCS_TEST_STORAGE"].partition("?")
+    return f"{location}/{os.urandom(8).hex()}?{query}"
 
 
 def start_daemon(command: Sequence[str], out: IO[bytes]) -> subprocess.Popen[bytes]:

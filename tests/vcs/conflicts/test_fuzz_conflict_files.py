@@ -53,7 +53,7 @@ def crafted_values(random: Random) -> bytes:
             **optional("value"),
         }
 
-    places = [
+    hunks = [
         {
             "kind": random.choice(KINDS),
             "address": random.choice([[], ["a"], ["p"], ["o"], random.choices(STEPS, k=2)]),
@@ -64,7 +64,7 @@ def crafted_values(random: Random) -> bytes:
         }
         for _ in range(random.randint(1, 2))
     ]
-    return json.dumps({"pyvcs conflict": 1, "places": places}).encode()
+    return json.dumps({"pyvcs conflict": 1, "places": hunks}).encode()
 
 
 def crafted(random: Random, form: str) -> bytes:

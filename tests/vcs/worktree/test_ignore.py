@@ -200,8 +200,8 @@ def write_case(root: bytes, tree: Tree, rules: Rules) -> None:
         else:
             Path(os.fsdecode(os.path.join(root, path))).touch()
     for folder, text in rules.items():
-        place = os.fsdecode(os.path.join(root, folder, b".gitignore"))
-        Path(place).write_bytes(text)
+        file = os.fsdecode(os.path.join(root, folder, b".gitignore"))
+        Path(file).write_bytes(text)
 
 
 def ask_git(root: Path, paths: list[bytes]) -> set[bytes]:

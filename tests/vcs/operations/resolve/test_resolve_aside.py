@@ -1,4 +1,4 @@
-"""A file that stepped aside is a file of its own, also when you answer conflicts."""
+"""A file that stepped aside is a file of its own, also when you resolve conflicts."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Check that an answer changes only its places, and note what the person answered against."""
+"""Check that a resolution changes only its conflicts, and note what the person rejected."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from simulation.versions import Version
 from simulation.world import World
 
 
-def check_answer(
+def check_resolution(
     world: World,
     what: str,
     asked: Sequence[Question],
@@ -19,9 +19,9 @@ def check_answer(
     *,
     overwritten: Tokens = frozenset(),
 ) -> None:
-    """Check the files before and after an answer to the `asked` conflicts.
+    """Check the files before and after a resolution of the `asked` conflicts.
 
-    An answer that sets a value is also an edit, which deletes the `overwritten` tokens.
+    A resolution that sets a value is also an edit, which deletes the `overwritten` tokens.
     """
     at_stake = overwritten.union(*(_at_stake(question, before) for question in asked))
     if lost := before.held - after.held - at_stake:
@@ -30,7 +30,9 @@ def check_answer(
     if is_inside_files and not before.with_markers:
         if changed := (before.shown ^ after.shown) - at_stake:
             is_order = all(question.kind == "order" for question in asked)
-            world.fault("order-answer" if is_order else "misplaced", f"{what}: {sorted(changed)}")
+            world.fault(
+                "order-resolution" if is_order else "misplaced", f"{what}: {sorted(changed)}"
+            )
         _check_other_files(world, what, asked, before, after)
         _check_other_records(world, what, asked, before, after)
     world.model.removed |= at_stake & after.removed_since(before)
@@ -38,7 +40,7 @@ def check_answer(
 
 
 def _at_stake(question: Question, version: Version) -> Tokens:
-    """Return the tokens that an answer to a conflict may remove or bring back."""
+    """Return the tokens that a resolution of a conflict may remove or bring back."""
     text = version.text(question.path)
     if question.form == "paths":  # only a side that deleted the file can delete it
         return tokens(text) if "" in question.wanted_paths else Tokens()
@@ -60,7 +62,7 @@ def _check_other_files(
 def _check_other_records(
     world: World, what: str, asked: Sequence[Question], before: Version, after: Version
 ) -> None:
-    """Check the records with an id that neither contain one of the places, nor are in a side."""
+    """Check the records with an id that neither contain one of the conflicts, nor are in a side."""
     if any(question.form != "values" for question in asked):
         return
     meant: set[str] = set()
@@ -71,15 +73,15 @@ def _check_other_records(
         new = records_in(after.document(path))
         for record_id in sorted((old.keys() | new.keys()) - meant):
             has_changed = old.get(record_id) != new.get(record_id)
-            if has_changed and not _has_place(record_id, asked, before):
+            if has_changed and not _has_conflict(record_id, asked, before):
                 world.fault("other-record", f"{what} changed {record_id} in {path}")
 
 
-def _has_place(record_id: str, asked: Sequence[Question], version: Version) -> bool:
-    """Return whether a place is inside a record. An address names no id outside of a list."""
+def _has_conflict(record_id: str, asked: Sequence[Question], version: Version) -> bool:
+    """Return whether a conflict is inside a record. An address names no id outside of a list."""
     for question in asked:
         record = records_in(version.document(question.path)).get(record_id)
-        place = version.value_in(question)
-        if place is not None and any(value is place for value in all_values(record)):
+        disputed = version.value_in(question)
+        if disputed is not None and any(value is disputed for value in all_values(record)):
             return True
     return False
