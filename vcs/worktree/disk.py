@@ -229,7 +229,7 @@ def name_refusal(limits: Limit, name: bytes) -> str | None:
 def is_reachable(path: bytes) -> bool:
     r"""Return whether this system takes a path of a commit as it is.
 
-    Windows takes `C:x`, `\\server\x` and `nul` for other places, so it must never get them.
+    Windows takes `C:x`, `\\server\x` and `nul` for other locations, so it must never get them.
     """
     return not _IS_WINDOWS or not any(name_refusal(Limit.NAMES, name) for name in path.split(b"/"))
 
@@ -283,7 +283,7 @@ class Listings:
         self._folders.clear()
 
     def name_for(self, path: bytes) -> bytes | None:
-        """Return the listed name that has the place of the last name of `path`, or None if free.
+        """Return the listed name that occupies the last name of `path`, or None if free.
 
         This is the name itself, another spelling of it, or a name that the disk confuses with it.
         It is b"" if `path` is the short name of some other file, such as `PROGRA~1`.
