@@ -13,6 +13,7 @@ import pytest
 from pyvcs.merge import merge_file, merge_json
 from pyvcs.objects.oid import Oid
 from support.generators.pasts import Past
+from support.seeds import SEED, seed_range
 
 SECTIONS = {
     "f.txt": "top {n}\nvalue {value}\nend {n}\n\n",
@@ -28,7 +29,7 @@ SECTIONS = {
 """By file name, a part of the file that has one value."""
 
 each_file = pytest.mark.parametrize("path", SECTIONS)
-SEEDS = range(4)
+SEEDS = seed_range(4)
 
 
 class Story:
@@ -83,7 +84,7 @@ def test_a_writer_who_changes_one_value_again_causes_no_mix(path: str) -> None:
 
 @each_file
 def test_an_edit_elsewhere_does_not_change_the_side(path: str) -> None:
-    story = Story(path, seed=0, writers=2)
+    story = Story(path, seed=SEED, writers=2)
     ann, bob = story.heads
     for note in "az":
         edited = story.commit(story.wrote[0], ann, note=note)

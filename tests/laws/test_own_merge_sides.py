@@ -18,6 +18,7 @@ from pyvcs.operations.rewrite.stash import pop_stash, stash
 from pyvcs.operations.undo import undo
 from pyvcs.replica import Replica
 from support.people import Files, commit, files_in, new_repository, root_of, write
+from support.seeds import seed_range
 
 Records = list[dict[str, str]]
 Command = Callable[[Replica, Files], None]
@@ -58,7 +59,7 @@ def edited(rng: Random, base: Records, name: str) -> Records:
 def generated(suffix: str, count: int) -> dict[str, Files]:
     """Return some files in the versions of base, ann and bob. Half of the lists have ids."""
     versions: dict[str, Files] = {"base": {}, "ann": {}, "bob": {}}
-    for seed in range(count):
+    for seed in seed_range(count):
         rng = Random(seed)
         keys = (rng.choice(["id", "room"]), "port", "user")
         base = [{key: f"{key}-{seed}-{number}" for key in keys} for number in range(8)]

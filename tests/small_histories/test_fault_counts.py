@@ -12,9 +12,13 @@ import pytest
 
 from small_histories.faults import KINDS
 from small_histories.survey import Row, parse_options, survey
+from support.seeds import SEED
 
 NEVER = {"crash", "lost", "closed", "undone", "swap"}
 NEVER_IN_FOUR_COMMITS = KINDS.keys() - {"stale"}
+
+VARIANT = SEED + 2
+"""The first two variants have their tokens in order."""
 
 MAX_BACK = 330
 """This limit is for the histories of five commits, of which there are about 69,000."""
@@ -38,11 +42,13 @@ def checked_rows(command: str, *, forbidden: set[str]) -> list[Row]:
     "shape", ["value", "line", "binary", "textfile", "lines --core", "records --core"]
 )
 def test_four_commits_lose_nothing_and_bring_nothing_back(shape: str) -> None:
-    checked_rows(f"all 4 --variants 1 --seed 2 --shapes {shape}", forbidden=NEVER_IN_FOUR_COMMITS)
+    checked_rows(
+        f"all 4 --variants 1 --seed {VARIANT} --shapes {shape}", forbidden=NEVER_IN_FOUR_COMMITS
+    )
 
 
 def test_a_few_runs_of_machines_lose_nothing() -> None:
-    checked_rows("machines 1 --shapes line,prose,nested", forbidden=NEVER)
+    checked_rows(f"machines 1 --seed {SEED} --shapes line,prose,nested", forbidden=NEVER)
 
 
 @exhaustive
@@ -64,12 +70,12 @@ def test_five_commits_lose_nothing_and_rarely_overrule_a_resolution() -> None:
 @pytest.mark.parametrize(
     "command",
     [
-        "all 6 --core --variants 1 --seed 2 --shapes line",
+        f"all 6 --core --variants 1 --seed {VARIANT} --shapes line",
         (
-            "machines 150 --seed 1000 --commits 20 --ways 2hub,2folder,3hub,3folder"
+            f"machines 150 --seed {SEED} --commits 20 --ways 2hub,2folder,3hub,3folder"
             " --shapes value,line,binary"
         ),
-        "machines 200 --seed 2000 --commits 30 --ways 4folder --shapes prose,records,nested",
+        f"machines 200 --seed {SEED} --commits 30 --ways 4folder --shapes prose,records,nested",
     ],
 )
 def test_longer_histories_lose_nothing(command: str) -> None:

@@ -1,0 +1,12 @@
+"""The seeds of the laws. They are always the same, unless `make fuzz` sets $PYVCS_SEED."""
+
+from __future__ import annotations
+
+import os
+
+SEED = int(os.environ.get("PYVCS_SEED", "0"))
+
+
+def seed_range(count: int) -> range:
+    """Return the seeds for `count` examples."""
+    return range(SEED, SEED + count)
