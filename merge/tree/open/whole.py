@@ -32,7 +32,7 @@ class WholeFile:
         if entry is None:
             return DELETED
         mode = entry.mode
-        return cls(mode.is_file, entry.oid, mode is Mode.EXECUTABLE, file=(mode, entry.oid))
+        return cls(mode.is_file, entry.oid, mode is Mode.EXECUTABLE, file=File(mode, entry.oid))
 
     def __bool__(self) -> bool:
         return self.file is not None

@@ -11,7 +11,7 @@ from pyvcs.objects.commit import Commit, Identity, Timestamp
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
-from pyvcs.objects.store.tree_files import apply_changes
+from pyvcs.objects.store.tree_files import File, apply_changes
 from pyvcs.replica import Replica
 
 START = 1_700_000_000
@@ -32,7 +32,7 @@ def store_commit(
     """Put a commit of just these files and parents into a store; no ref moves."""
     with StoreWriter(repository.store) as writer:
         changes = {
-            name.encode(): (Mode.FILE, writer.put(content)) for name, content in files.items()
+            name.encode(): File(Mode.FILE, writer.put(content)) for name, content in files.items()
         }
         time = Timestamp(seconds)
         commit = Commit(
