@@ -54,6 +54,8 @@ def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -
         return
 
     counts = [_count_names(version, merge.keys) for version in versions]
+    # Say /ketch and /yawl are equal. Both sides delete /ketch, and one adds an equal /sloop. That
+    # may be a copy of /yawl, so it doesn't count as a move.
     contested = [name for name in moved if all(count[name] < 2 for count in counts)]
     contested += clashing_ids
     by_ours = _outermost(by_ours, contested, names_in_base=counts[0])
@@ -89,6 +91,8 @@ def _next_free_ids(
     if not candidates:
         return []
     highest_in_base = max(_numeric_ids(versions[0], keys), default=("id", 0))
+    # Lists may have ranges of their own. If the base has boat 4 and sailor 11, a new boat 5 and a
+    # new sailor 5 don't come from one counter.
     new_ids = sorted(name for name in candidates if name > highest_in_base)
     if not new_ids:
         return []
@@ -122,6 +126,8 @@ def _outermost(
         if part.path not in contested_paths:
             continue
         has_moved_along = is_inside_any(part.path, contested_paths)
+        # Both sides delete a card with the tag "wet", and one adds another card with that tag. The
+        # tag has not moved.
         belongs_to_new_record = not _is_identity(name) and is_inside_any(part.path, new_records)
         if not has_moved_along and not belongs_to_new_record:
             outermost[name] = part
