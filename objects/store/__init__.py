@@ -11,7 +11,7 @@ Most callers take an ObjectReader or an ObjectWriter, so they also work on an ov
     repack.py              merges packs, in the order that path_order.py plans
     erase_blobs.py         replaces blobs by stubs
 
-A blob's content may be absent. Read the rules in placeholder.py before you compute with one.
+A *stub* is a blob whose content is absent. Read placeholder.py before you compute with blobs.
 
 Why not one file for each object? Each would need its own flush, and a crash could leave a commit
 without its trees. A pack appears completely or not at all. The price is many small packs, which
