@@ -16,5 +16,5 @@ into working files. stop.py and unfinished_merge.py tell a sync which conflicts 
 Why doesn't a conflict file say which side is ours? Every replica must compute the same merge
 commit, and "ours" differs between them. The file on the disk can't tell either, because after the
 merge it may show the other side. So note_sides.py notes our side when a conflict arrives, and
-our_side.py looks it up.
+our_side.py looks it up. worktree/conflict_notes.py stores these notes, which are never synced.
 """

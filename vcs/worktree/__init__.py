@@ -3,7 +3,8 @@
 For reading, start with changes.py. It compares a `Worktree` (files.py) with the `StatCache`, and
 reports each difference as a `ChangedFile`. ignore.py decides which new files count.
 
-For writing, start with update.py. An update takes these steps:
+For writing, start with update.py. A command gets a plan from `replica.planner`, and passes it to
+`Transaction.commit`, as operations/follow.py does for a sync. An update takes these steps:
 
     plan      plan_update.py     an `UpdatePlan`; a checkout has a `CheckoutPlan` (plan_checkout.py)
     stage     replace_files.py   `FileWriter` writes the new files to temporary paths
@@ -13,6 +14,8 @@ For writing, start with update.py. An update takes these steps:
 
 merge_edit.py and conflicting_edits.py carry uncommitted edits over to the new commit. A file with
 an `Obstacle`, such as an open database, can stay on its old commit: see held_files.py.
+marked_files.py tells the conflict markers that pyvcs wrote from your edits. kept_ignored.py keeps
+an ignored file out of commits after an update has removed its rule.
 
 Why not just write the files of the new commit? An editor may save one of them meanwhile, and that
 edit would be lost. After a crash halfway, the new files would look like your own edits. And a
