@@ -124,10 +124,10 @@ def test_edits_separated_by_what_is_unique_never_conflict(
 
 
 @given(few, few, few, few)
-def test_any_two_edits_separated_by_a_unique_run_never_conflict(
+def test_any_two_edits_separated_by_a_unique_item_never_conflict(
     first: list[int], new_first: list[int], second: list[int], new_second: list[int]
 ) -> None:
-    between = [100, 101]
+    between = [100]
     merged = diff3(
         base=first + between + second,
         ours=new_first + between + second,
