@@ -52,15 +52,15 @@ def test_an_incoming_resolution_removes_the_conflict_file(tmp_path: Path) -> Non
     assert not (bob.folder / "f.json.conflict").exists()
 
 
-@pytest.mark.parametrize("secret", ['{"port": "secret"}', '{"port": 1, "password": "secret"}'])
-def test_an_untracked_ignored_file_is_not_merged(tmp_path: Path, secret: str) -> None:
+@pytest.mark.parametrize("path", ["f.cfg", ".npmignore"], ids=["conflict", "clean union"])
+def test_an_untracked_ignored_file_is_not_merged(tmp_path: Path, path: str) -> None:
     ann = Terminal.init(tmp_path / "ann")
     ann.commit("first", {"a": ""})
     ann.run("clone", ".", "../bob")
     bob = ann.at(tmp_path / "bob")
-    bob.write(".pyvcs/exclude", "f.json\n")
-    bob.write("f.json", secret)
-    ann.commit("add", {"f.json": '{"port": 1}'})
+    bob.write(".pyvcs/exclude", path)
+    bob.write(path, "secret\n")
+    ann.commit("add", {path: "public\n"})
     assert "your files stay" in bob.run("sync", check=False).err
-    assert bob.read("f.json") == secret
+    assert bob.read(path) == "secret\n"
     assert bob.run("status", "--short").out == ""
