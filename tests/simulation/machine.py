@@ -14,10 +14,10 @@ import time
 from collections.abc import Iterator
 from contextlib import chdir, contextmanager
 
+from support.ram_disk import fast_temporary_folder
+
 START = 1_700_000_000
 """Seconds since 1970. It is in the past, so the stat cache trusts no real time of a file."""
-
-_IN_MEMORY = "/dev/shm"
 
 AUTHOR = {
     f"{role}_{part}": value
@@ -58,7 +58,7 @@ class Machine:
 def new_machine(keep: str | None = None, parent: str | None = None) -> Iterator[Machine]:
     """Run the block on a new machine, in a folder in `parent`. At the end, copy it to `keep`."""
     machine, real, environ = Machine(), (time.time_ns, os.urandom), dict(os.environ)
-    parent = parent or (_IN_MEMORY if os.access(_IN_MEMORY, os.W_OK) else None)
+    parent = parent or fast_temporary_folder()
     # FUSE keeps a removed file under another name while it is open.
     with tempfile.TemporaryDirectory(
         "", "simulation-", parent, ignore_cleanup_errors=True
