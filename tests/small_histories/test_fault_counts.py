@@ -39,7 +39,15 @@ def checked_rows(command: str, *, forbidden: set[str]) -> list[Row]:
 
 
 @pytest.mark.parametrize(
-    "shape", ["value", "line", "binary", "textfile", "lines --core", "records --core"]
+    "shape",
+    [
+        "value",
+        "line",
+        "binary",
+        pytest.param("textfile", marks=pytest.mark.slow),
+        pytest.param("lines --core", marks=pytest.mark.slow),
+        pytest.param("records --core", marks=pytest.mark.slow),
+    ],
 )
 def test_four_commits_lose_nothing_and_bring_nothing_back(shape: str) -> None:
     checked_rows(
