@@ -11,19 +11,10 @@ from simulation.world import World
 
 
 def check_resolution(
-    world: World,
-    what: str,
-    asked: Sequence[Question],
-    before: Version,
-    after: Version,
-    *,
-    overwritten: Tokens = frozenset(),
+    world: World, what: str, asked: Sequence[Question], before: Version, after: Version
 ) -> None:
-    """Check the files before and after a resolution of the `asked` conflicts.
-
-    A resolution that sets a value is also an edit, which deletes the `overwritten` tokens.
-    """
-    at_stake = overwritten.union(*(_at_stake(question, before) for question in asked))
+    """Check the files before and after a resolution of the `asked` conflicts."""
+    at_stake = Tokens().union(*(_at_stake(question, before) for question in asked))
     if lost := before.held - after.held - at_stake:
         world.fault("lost-on-resolve", f"{what}: {sorted(lost)}")
     is_inside_files = all(question.form in ("values", "lines") for question in asked)
