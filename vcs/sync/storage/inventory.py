@@ -3,7 +3,8 @@
 These words describe a segment:
 
 whole       All its files have arrived in the storage, and we know of no damage.
-received    We have its commits, whether they came from this segment or from elsewhere.
+received    We have its commits, whether they came from this segment or from elsewhere. Private
+            commits count only if they came from this storage: a header can name any id.
 replaced    A whole segment has all its commits and refs, so it can be deleted.
 live        It is received and not replaced. A pull returns the refs of the live segments.
 usable      It is live and whole, and so is what it builds on. A new clone could read it, so a push
@@ -29,6 +30,7 @@ from pyvcs.sync.transfer.merge_refs import (
     merge_known,
     with_valid_tips,
 )
+from pyvcs.sync.transfer.visible_store import VisibleStore
 
 
 @dataclass(slots=True)
@@ -58,6 +60,8 @@ class Inventory:
         self._replica = replica
         self.files: dict[str, SegmentFile] = {}
         """The segment files by name."""
+        self.visible = VisibleStore(replica, offered=())
+        """The objects that a segment may refer to without holding them. Each pull renews it."""
 
     def update(self, listing: Mapping[str, FileInfo]) -> None:
         """Take over a new listing, and keep what we know about the files that are still there."""
@@ -73,6 +77,7 @@ class Inventory:
         """Record a segment that we have just written. `now` is in seconds since 1970."""
         info = FileInfo(segment.size, now)
         self.files[segment.name] = SegmentFile(segment.name, info, segment, is_whole=True)
+        self.visible.add(heads_of(segment.header.refs).union(segment.header.heads))
         for name in segment.replaces:
             self.files[name].replaced_by = segment.name
 
@@ -118,9 +123,7 @@ class Inventory:
 
     def live(self) -> list[Segment]:
         """Return the live segments, by level."""
-        return by_level(
-            segment for segment in self.not_replaced() if is_received(self._replica, segment)
-        )
+        return by_level(segment for segment in self.not_replaced() if self.is_received(segment))
 
     def usable(self) -> list[Segment]:
         """Return the usable segments, by level."""
@@ -138,7 +141,7 @@ class Inventory:
         needs = segment.header.needs
         if heads.issuperset(needs):
             return True  # This is the usual case, and needs no walk through the history.
-        return has_all(self._replica, needs) and not lacking(self._replica, needs, heads)
+        return self.has_all(needs) and not lacking(self._replica, needs, heads)
 
     def skipped(self) -> list[str]:
         """Return the names of the segments whose commits or refs we could not take, sorted."""
@@ -160,20 +163,24 @@ class Inventory:
         """Return the join of the refs of some received segments."""
         return join_refs(self._replica, [segment.header.refs for segment in segments])
 
+    def is_received(self, segment: Segment) -> bool:
+        """Return whether we have the heads of a segment and of its refs."""
+        header = segment.header
+        if not self.has_all(heads_of(header.refs).union(header.heads)):
+            return False
+        # A hostile header may name one of our trees or blobs as the head of a branch.
+        store = self._replica.store
+        return all(store.kind(oid) is Kind.COMMIT for oid in branch_heads(header.refs))
 
-def is_received(replica: Replica, segment: Segment) -> bool:
-    """Return whether a replica has the heads of a segment and of its refs."""
-    header = segment.header
-    if not has_all(replica, heads_of(header.refs).union(header.heads)):
-        return False
-    # A hostile header may name one of our trees or blobs as the head of a branch.
-    return all(replica.store.kind(oid) is Kind.COMMIT for oid in branch_heads(header.refs))
+    def has_all(self, oids: Iterable[Oid]) -> bool:
+        """Return whether we have all these objects. Stubs and private objects don't count."""
+        store = self._replica.store
+        return all(self.visible.has(oid) and not store.is_stub(oid) for oid in oids)
 
-
-def has_all(replica: Replica, oids: Iterable[Oid]) -> bool:
-    """Return whether a replica has all these objects. A stub doesn't count."""
-    store = replica.store
-    return all(store.has(oid) and not store.is_stub(oid) for oid in oids)
+    def received_heads(self) -> set[Oid]:
+        """Return the heads of the live segments and of their refs."""
+        live = self.live()
+        return segment_heads(live).union(*(heads_of(segment.header.refs) for segment in live))
 
 
 def join_refs(replica: Replica, states: list[Refs]) -> Refs:

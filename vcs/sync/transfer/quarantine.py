@@ -51,6 +51,7 @@ from pyvcs.sync.protocol.blocks import (
 )
 from pyvcs.sync.transfer.incoming_pack import IncomingPack
 from pyvcs.sync.transfer.stubs import unlisted
+from pyvcs.sync.transfer.visible_store import VisibleStore
 
 _FSCK_HINT = "run `pyvcs fsck` there; nothing from this sync was saved"
 
@@ -69,12 +70,19 @@ class ObjectReceiver:
 
     Call `add` for each block. Then take the lock, and call `check_connectivity` and `publish`.
     `partial` are the packs of interrupted syncs to continue from; by default, those of the store.
+    The sender may refer only to the `visible` objects of the store; by default, to all of them.
     """
 
     def __init__(
-        self, store: ObjectStore, *, progress: Progress, partial: PartialPacks | None = None
+        self,
+        store: ObjectStore,
+        *,
+        progress: Progress,
+        partial: PartialPacks | None = None,
+        visible: VisibleStore | None = None,
     ) -> None:
         self._store = store
+        self._visible = store if visible is None else visible
         self._progress = progress
         self._pack = IncomingPack(store)
         self.partial = PartialPacks(store.backend) if partial is None else partial
@@ -148,7 +156,9 @@ class ObjectReceiver:
 
     def _read_bases(self, bases: Bases) -> bytes:
         """Return the bytes of the objects that a thin block was compressed against."""
-        oids = [self._by_short_oid(prefix) for prefix in bases.common]
+        # Files come before their folders, but `VisibleStore` finds them faster from the top down.
+        oids = [self._by_short_oid(prefix) for prefix in reversed(bases.common)]
+        oids.reverse()
         oids += [self._by_number(number) for number in bases.numbers]
         parts: list[bytes] = []
         size = 0
@@ -292,22 +302,34 @@ class ObjectReceiver:
                 f" the branch {ERASED_BRANCH} lists",
                 hint=_FSCK_HINT,
             )
+        self._check_no_stub_is_private(stubs)
+
+    def _check_no_stub_is_private(self, stubs: Collection[Oid]) -> None:
+        """Raise InvalidObject if a stub would put content that we never shared on a branch."""
+        for oid in sorted(stubs):
+            has_content = any(not entry.is_stub for _, entry in self._store.copies(oid))
+            if has_content and not self._visible.has(oid):
+                self.partial.remove()
+                # A server sends this error to its client, so it must not name our private path.
+                raise InvalidObject(
+                    f"the other side has erased a file ({oid.short()}) that you have but never"
+                    " shared, so its commits would publish your copy. Share the branch that has"
+                    " the file, or remove it from that branch and run `pyvcs erase PATH`",
+                    hint="whoever erased the file knows its path",
+                )
 
     def _may_be_stub(self, oid: Oid) -> bool:
-        """Return False if an object is not a blob, or if its content is hidden from the sender."""
+        """Return False if an object is not a blob."""
         for packs in (self._store, self.partial):
             for _, entry in packs.copies(oid):
                 if entry.kind is not Kind.BLOB:
-                    return False
-                # A `VisibleStore` denies having private content. A stub would make it reachable.
-                if not entry.is_stub and not packs.has(oid):
                     return False
         return not any(oid in self._known[kind] for kind in Kind if kind is not Kind.BLOB)
 
     def _unlisted(self, stubs: Collection[Oid], erasures: Collection[Oid]) -> set[Oid]:
         """Return the stubs that are new here, and that no head of the branch of erasures lists."""
         heads = [oid for oid in erasures if self._kind_of(oid) is Kind.COMMIT]
-        new = [oid for oid in stubs if not self._store.has(oid)]
+        new = [oid for oid in stubs if not self._visible.has(oid)]
         return unlisted(new, heads, lambda oid: self._read(oid)[0])
 
     # -- step 3: publish -------------------------------------------------------------------------
@@ -329,7 +351,10 @@ class ObjectReceiver:
     # -- lookups in this stream, the partial packs and the store ---------------------------------
 
     def _by_short_oid(self, prefix: bytes) -> Oid | None:
-        return self._store.resolve_short_oid(prefix) or self.partial.resolve_short_oid(prefix)
+        oid = self._store.resolve_short_oid(prefix)
+        if oid is not None and self._visible.has(oid):
+            return oid
+        return self.partial.resolve_short_oid(prefix)
 
     def _by_number(self, number: int) -> Oid | None:
         return self._numbered[number] if number < len(self._numbered) else None
@@ -338,7 +363,8 @@ class ObjectReceiver:
         for kind, known in self._known.items():
             if oid in known:
                 return kind
-        return self._store.local_kind(oid) or self.partial.local_kind(oid)
+        packs = self._store if self._visible.has(oid) else self.partial
+        return packs.local_kind(oid)
 
     def _read(self, oid: Oid) -> tuple[bytes, bool]:
         """Return the record of an object, and whether it is a chunk list.
@@ -348,9 +374,9 @@ class ObjectReceiver:
         received = self._pack.read(oid)
         if received is not None:
             return received
-        packs = self.partial if self.partial.has(oid) else self._store
-        if not packs.has(oid):
+        if not self.partial.has(oid) and not self._visible.has(oid):
             raise missing(oid)
+        packs = self.partial if self.partial.has(oid) else self._store
         self._prerequisites.add(oid)
         entry, record = packs.record(oid)
         return record, entry.chunked
