@@ -156,9 +156,9 @@ def public_changes(diff: FileDiff) -> list[Change]:
 
 def sync_warnings(report: SyncReport) -> Iterator[str]:
     """Yield a sentence for everything in the report of a sync that a person should know."""
-    yield from report.notes
     if report.has_skipped_commits:
         yield f"some commits could not be exchanged with {report.remote}"
+    yield from report.notes
     for removal in report.removed:
         commits = ", ".join(oid.short() for oid in removal.commits)
         yield f"somebody removed these commits from {removal.name}: {commits}"
