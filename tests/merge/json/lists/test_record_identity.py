@@ -1,0 +1,62 @@
+"""An edit stays with its record."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+import pytest
+import yaml
+
+from pyvcs.merge import Merged, merge_file, merge_json
+
+DETAILS = {"team": "shop", "city": "Oslo", "floor": 3, "admin": False}
+
+
+def replaced_and_edited(old: dict[str, Any], new: dict[str, Any], *others: Any) -> dict[str, Any]:
+    """Return three lists: ours replaces a record, while theirs makes the old one an admin."""
+    return {
+        "base": [old | DETAILS, *others],
+        "ours": [new | DETAILS, *others],
+        "theirs": [old | DETAILS | {"admin": True}, *others],
+    }
+
+
+def as_file(versions: dict[str, Any], path: str = "a.json", rules: Any = None) -> Merged[bytes]:
+    """Merge values as files that have a line for each member."""
+
+    def text(value: Any) -> str:
+        if path.endswith(".yaml"):
+            return yaml.safe_dump(value, sort_keys=False)
+        return json.dumps(value, indent=2)
+
+    contents = {side: text(value).encode() for side, value in versions.items()}
+    return merge_file(path, **contents, rules=rules)
+
+
+@pytest.mark.parametrize("path", ["a.json", "a.yaml"])
+@pytest.mark.parametrize("field", ["id", "_id", "@id", "uuid"])
+@pytest.mark.parametrize("repeats", [0, 2])
+def test_a_namesake_with_another_id_inherits_nothing(path: str, field: str, repeats: int) -> None:
+    others = [{field: 9, "name": f"guest {number}"} for number in range(repeats)]
+    versions = replaced_and_edited({field: 1, "name": "Kim"}, {field: 2, "name": "Kim"}, *others)
+    merged = as_file(versions, path)
+    assert not merged.is_clean
+    assert versions["ours"][0] in yaml.safe_load(merged.value)
+
+
+def test_another_id_inherits_nothing_below_a_renamed_key() -> None:
+    base, ours, theirs = replaced_and_edited({"id": 1}, {"id": 2}).values()
+    assert not as_file({"base": {"a": base}, "ours": {"b": ours}, "theirs": {"a": theirs}}).is_clean
+
+
+def test_the_highest_ranking_id_decides() -> None:
+    new = {"_id": 1, "uuid": "b", "name": "Eve"}
+    merged = merge_json(**replaced_and_edited({"_id": 1, "uuid": "a", "name": "Ann"}, new))
+    assert merged.is_clean
+    assert merged.value == [new | DETAILS | {"admin": True}]
+
+
+def test_lines_still_merge_a_record_that_got_or_lost_its_id() -> None:
+    assert as_file(replaced_and_edited({"run": "a"}, {"id": 1, "run": "b"})).is_clean
+    assert as_file(replaced_and_edited({"id": 1, "run": "a"}, {"run": "b"})).is_clean
