@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 import yaml
 
-from pyvcs.merge import Merged, merge_file, merge_json
+from pyvcs.merge import Merged, merge_file, merge_json, suggest
 
 DETAILS = {"team": "shop", "city": "Oslo", "floor": 3, "admin": False}
 
@@ -60,3 +60,35 @@ def test_the_highest_ranking_id_decides() -> None:
 def test_lines_still_merge_a_record_that_got_or_lost_its_id() -> None:
     assert as_file(replaced_and_edited({"run": "a"}, {"id": 1, "run": "b"})).is_clean
     assert as_file(replaced_and_edited({"id": 1, "run": "a"}, {"run": "b"})).is_clean
+
+
+@pytest.mark.parametrize(
+    ("old", "new"), [("Ann", "Eve"), (1, 2), ({"login": "ann"}, {"login": "eve"}), ([1], [2])]
+)
+def test_mixing_lookalikes_is_only_suggested_unless_lines_merge(old: Any, new: Any) -> None:
+    versions = replaced_and_edited({"user": old}, {"user": new})
+    merged = merge_json(**versions)
+    assert merged.value in (versions["ours"], versions["theirs"])
+    [conflict] = merged.conflicts
+    guess = suggest(conflict)
+    assert guess is not None
+    assert (guess.name, guess.value) == ("same-record", {"user": new, **DETAILS, "admin": True})
+    assert json.loads(as_file(versions).value) == [guess.value]
+
+
+def test_a_row_with_another_number_inherits_nothing() -> None:
+    assert not merge_json(
+        base=[[7, "Mill", "Oslo", False]],
+        ours=[[8, "Mill", "Oslo", False]],
+        theirs=[[7, "Mill", "Oslo", True]],
+    ).is_clean
+
+
+def test_a_new_member_replaces_no_record() -> None:
+    assert merge_json(**replaced_and_edited({"user": "Ann"}, {"user": "Ann", "age": 30})).is_clean
+
+
+def test_an_unchanged_name_identifies_a_record_unless_another_has_it_too() -> None:
+    old, new = {"name": "Kim", "age": 30}, {"name": "Kim", "age": 31}
+    assert merge_json(**replaced_and_edited(old, new, {"id": 1})).is_clean
+    assert not merge_json(**replaced_and_edited(old, new, {"name": "Kim"})).is_clean
