@@ -92,3 +92,37 @@ def test_an_unchanged_name_identifies_a_record_unless_another_has_it_too() -> No
     old, new = {"name": "Kim", "age": 30}, {"name": "Kim", "age": 31}
     assert merge_json(**replaced_and_edited(old, new, {"id": 1})).is_clean
     assert not merge_json(**replaced_and_edited(old, new, {"name": "Kim"})).is_clean
+
+
+@pytest.mark.parametrize("pointer", ["", "/**", "/staff", "/staff/*"])
+def test_strict_applies_to_a_list_from_its_items_or_from_above(pointer: str) -> None:
+    lists = replaced_and_edited({"name": "Kim", "age": 30}, {"name": "Kim", "age": 50})
+    versions = {side: {"staff": items} for side, items in lists.items()}
+    assert as_file(versions).is_clean
+    assert not as_file(versions, rules={pointer: {"strict": True}}).is_clean
+
+
+def test_strict_merges_inside_only_the_records_that_a_rule_identifies() -> None:
+    versions = replaced_and_edited({"id": 1, "age": 30}, {"id": 1, "age": 31})
+    assert merge_json(**versions, rules={"/**": {"identity": "id"}}, strict=True).is_clean
+    assert not merge_json(**versions, rules={"": {"identity": "typo"}}, strict=True).is_clean
+    assert not merge_json(**versions, strict=True).is_clean
+
+
+def test_strict_lets_no_edit_follow_a_guessed_move() -> None:
+    base, ours, theirs = replaced_and_edited({"name": "Kim"}, {"name": "Kim", "age": 50}).values()
+    assert not merge_json(
+        base={"a": base, "b": []},
+        ours={"a": [], "b": ours},
+        theirs={"a": theirs, "b": []},
+        rules={"/*": {"identity": "login", "moves": True}},
+        strict=True,
+    ).is_clean
+
+
+def test_only_lines_without_strict_take_an_edit_to_a_new_key() -> None:
+    admin = DETAILS | {"admin": True}
+    versions: Any = {"base": {"ann": DETAILS}, "ours": {"eve": DETAILS}, "theirs": {"ann": admin}}
+    assert as_file(versions).is_clean
+    assert not merge_json(**versions).is_clean
+    assert not as_file(versions, rules={"/**": {"strict": True}}).is_clean
