@@ -21,7 +21,8 @@ def judged(*, merges_per_family: int) -> tuple[Counter[str], str]:
     """Return the counts of all families together, and a report of the faults."""
     total: Counter[str] = Counter()
     faults: list[str] = []
-    for name in FAMILIES:
+    # Lookalikes are made to mislead a merge by lines, so they have a test of their own.
+    for name in sorted(FAMILIES.keys() - {"lookalikes"}):
         counts, found = judge(name, merges=merges_per_family, seed=str(SEED))
         total += counts
         faults += found
@@ -50,6 +51,14 @@ def test_clean_merges_are_rarely_wrong_and_conflicts_are_no_way_out() -> None:
     assert total["wrong"] <= 0.007 * total["merges"], report  # about 0.2 %, and 0.9 % for git
     assert total["only git right"] <= 0.025 * total["git right"], report
     assert total["right"] >= 0.7 * total["mergeable"], report
+
+
+@pytest.mark.git
+def test_lookalikes_mislead_git_more_often_than_a_strict_merge() -> None:
+    """Git gets about 12 % of these merges wrong, pyvcs 6 %, and with `strict` hardly any."""
+    counts, faults = judge("lookalikes", merges=160, seed=str(SEED), strict=True)
+    assert counts["asymmetric"] == 0, faults
+    assert counts["wrong"] < counts["git wrong"], faults
 
 
 def test_the_true_merge_follows_identities_and_leaves_open_what_no_side_decided() -> None:
