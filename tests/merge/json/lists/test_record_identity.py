@@ -62,17 +62,20 @@ def test_lines_still_merge_a_record_that_got_or_lost_its_id() -> None:
     assert as_file(replaced_and_edited({"id": 1, "run": "a"}, {"run": "b"})).is_clean
 
 
+@pytest.mark.parametrize("field", ["user", "name"])
 @pytest.mark.parametrize(
     ("old", "new"), [("Ann", "Eve"), (1, 2), ({"login": "ann"}, {"login": "eve"}), ([1], [2])]
 )
-def test_mixing_lookalikes_is_only_suggested_unless_lines_merge(old: Any, new: Any) -> None:
-    versions = replaced_and_edited({"user": old}, {"user": new})
+def test_mixing_lookalikes_is_only_suggested_unless_lines_merge(
+    field: str, old: Any, new: Any
+) -> None:
+    versions = replaced_and_edited({field: old}, {field: new})
     merged = merge_json(**versions)
     assert merged.value in (versions["ours"], versions["theirs"])
     [conflict] = merged.conflicts
     guess = suggest(conflict)
     assert guess is not None
-    assert (guess.name, guess.value) == ("same-record", {"user": new, **DETAILS, "admin": True})
+    assert (guess.name, guess.value) == ("same-record", {field: new, **DETAILS, "admin": True})
     assert json.loads(as_file(versions).value) == [guess.value]
 
 
