@@ -129,3 +129,19 @@ def test_only_lines_without_strict_take_an_edit_to_a_new_key() -> None:
     assert as_file(versions).is_clean
     assert not merge_json(**versions).is_clean
     assert not as_file(versions, rules={"/**": {"strict": True}}).is_clean
+
+
+def test_lines_bypass_no_rule_inside_a_lookalike() -> None:
+    old = {"user": "Ann", "desk": "left", "visits": 0, **DETAILS}
+    versions = {
+        "base": [old],
+        "ours": [old | {"user": "Anna", "visits": 1}],
+        "theirs": [old | {"admin": True, "visits": 1}],
+    }
+    assert as_file(versions, rules={"/*/floor": "max"}).is_clean
+    assert not as_file(versions, rules={"/*/visits": "counter"}).is_clean
+
+
+def test_lines_merge_a_lookalike_that_a_built_in_identity_does_not_fit() -> None:
+    lists = replaced_and_edited({"title": "Mill"}, {"title": "Old mill"})
+    assert as_file({side: {"features": lists[side]} for side in lists}, "a.geojson").is_clean
