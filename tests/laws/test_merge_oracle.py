@@ -45,11 +45,13 @@ def test_clean_merges_are_rarely_wrong_and_conflicts_are_no_way_out() -> None:
 
     Most of those would be wrong for other edits with the same three versions: both sides freed one
     seat and each booked another, or made two different jobs equal. We prefer the conflict.
+    We miss another 2 % in `merge_json`, whose values have no lines to overrule a conflict.
     """
     total, report = judged(merges_per_family=120)
     assert total["asymmetric"] == 0, report
     assert total["wrong"] <= 0.007 * total["merges"], report  # about 0.2 %, and 0.9 % for git
-    assert total["only git right"] <= 0.025 * total["git right"], report
+    assert total["only git right in a file"] <= 0.02 * total["git right"], report
+    assert total["only git right"] <= 0.06 * total["git right"], report
     assert total["right"] >= 0.7 * total["mergeable"], report
 
 
