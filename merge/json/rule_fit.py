@@ -1,0 +1,102 @@
+"""Decide whether a declared rule fits a value.
+
+A built-in rule applies where it fits, and is skipped elsewhere. A person who declares a rule relies
+on it, so the merge must not fall back to the guesses that the rule was meant to replace.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from pyvcs.merge.json.equality import ValueKeys
+from pyvcs.merge.json.lists.match_items import field_ids
+from pyvcs.merge.json.lists.name_items import item_texts
+from pyvcs.merge.json.value import ABSENT, Json, SideValue, members_of
+from pyvcs.merge.json.value_rules import NO_RULE, FileRules, Path, ValueRule
+
+
+def required_rule(rules: FileRules, path: Path, value: Json) -> ValueRule:
+    """Combine the declared rules that have to apply to the value at a path.
+
+    A pointer such as `/rows/**` matches values of all types, so it only means those of its rule.
+    """
+    combined = NO_RULE
+    for pattern, rule in rules.matching(path):
+        if rule.is_declared and not (pattern.is_open_ended and wrong_type(rule, [value])):
+            combined = rule.overlaid_on(combined)
+    return combined
+
+
+def misfit(rule: ValueRule, versions: Sequence[Json]) -> str:
+    """Return why a rule can't apply to the versions of a value, or "" if it can.
+
+    >>> misfit(ValueRule(merge_key="id"), [[{"id": 1}, {"id": 1}]])
+    "two records have the same 'id'"
+    """
+    if reason := wrong_type(rule, versions):
+        return reason
+    for version in versions:
+        if isinstance(version, list) and (reason := _misfit_of_items(rule, version)):
+            return reason
+    members = _members(versions)
+    for group in rule.together:
+        # Some members may be optional, but it takes two to belong together.
+        missing = [field for field in group if field not in members]
+        if missing and len(group) - len(missing) < 2:
+            return f"it has no {missing[0]!r}"
+    return ""
+
+
+def wrong_type(rule: ValueRule, versions: Sequence[Json]) -> str:
+    """Return why a rule is not for values of this type, or "" if it is."""
+    is_for_lists = rule.merge_key or rule.content or rule.union or rule.fixed
+    for value in versions:
+        # A program's function decides for itself, and expects only calls for real changes.
+        if rule.merger and rule.name != "function" and rule.merger(value, value, value) is ABSENT:
+            return f"it is not a valid value for {rule.name!r}"
+        if (rule.ordered or rule.together) and not isinstance(value, dict):
+            return "it is not an object"
+        if not isinstance(value, list):
+            if is_for_lists or not rule.has_positions:
+                return "it is not a list"
+        elif (rule.merge_key or rule.content) and value and not _records(value):
+            return "it is not a list of records"
+        elif rule.sorted_by and value and rule.sorted_by not in _members(value):
+            return f"no record has {rule.sorted_by!r}"
+    return ""
+
+
+def _members(values: Sequence[Json]) -> set[str]:
+    return {key for record in _records(values) for key in record}
+
+
+def _records(items: Sequence[Json]) -> list[dict[str, Json]]:
+    return [item for item in items if isinstance(item, dict)]
+
+
+def _misfit_of_items(rule: ValueRule, items: list[Json]) -> str:
+    """Return why a rule can't identify the records of a list, or "" if it can."""
+    records = _records(items)
+    has_texts = bool(rule.content) and item_texts(items, rule.content) is not None
+    if isinstance(rule.merge_key, (str, tuple)):
+        ids = [key for key in field_ids(records, rule.merge_key, ValueKeys()) if key is not None]
+        if len(set(ids)) < len(ids):
+            return f"two records have the same {rule.merge_key!r}"
+        if len(ids) < len(records) and not has_texts:
+            return f"a record has no string or number in {rule.merge_key!r}"
+    elif rule.content and not has_texts:
+        return f"a record has no text in {rule.content[0]!r}"
+    return ""
+
+
+def counts_in(rules: FileRules, path: Path, value: SideValue) -> dict[Path, Json]:
+    """Return the values of all counters in the value at a path, by their paths."""
+    if value is ABSENT or not rules.has_counters:
+        return {}
+    if required_rule(rules, path, value).name == "counter":
+        return {path: value}
+    counts: dict[Path, Json] = {}
+    if isinstance(value, (dict, list)):
+        for step, member in members_of(value):
+            counts |= counts_in(rules, (*path, step), member)
+    return counts
