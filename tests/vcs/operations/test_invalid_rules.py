@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from pyvcs import Repository
 from pyvcs.errors import InvalidRules
 from pyvcs.objects.commit import Identity
 from pyvcs.operations.commit import commit_worktree
@@ -38,3 +39,15 @@ def test_rules_in_the_working_tree_are_refused_until_they_are_valid(tmp_path: Pa
             commit_worktree(replica, "rules", author=ANN)
         rules.write_bytes(TYPO.replace(b"sett", b"set"))
         assert list_files(replica, commit_worktree(replica, "rules", author=ANN)) == [".pyvcs.toml"]
+
+
+def test_only_the_commit_that_changes_the_rules_warns_of_those_that_cannot_apply(
+    tmp_path: Path, caplog: pytest.LogCaptureFixture
+) -> None:
+    rules = TYPO.replace(b"sett", b"set") + b'[[file]]\npath = "*.jsno"\n'
+    with Repository.init(tmp_path / "store", bare=True) as store:
+        store.save({".pyvcs.toml": rules, "a.json": {"tags": 1}, "b.json": {}}, "one", author=ANN)
+        store.save({"a.json": {"tags": 2}}, "two", author=ANN)
+    wrong_type, wrong_path = caplog.messages
+    assert "can't apply to /tags in 'a.json'" in wrong_type
+    assert "'*.jsno' matches no file" in wrong_path
