@@ -145,3 +145,11 @@ def test_lines_bypass_no_rule_inside_a_lookalike() -> None:
 def test_lines_merge_a_lookalike_that_a_built_in_identity_does_not_fit() -> None:
     lists = replaced_and_edited({"title": "Mill"}, {"title": "Old mill"})
     assert as_file({side: {"features": lists[side]} for side in lists}, "a.geojson").is_clean
+
+
+@pytest.mark.parametrize("pointer", ["/shop", "/shop/staff", "/shop.staff"])
+def test_strict_finds_a_toml_list_by_the_keys_that_a_program_loads(pointer: str) -> None:
+    text = b'[[shop.staff]]\nname = "Kim"\nage = %d\nrank = %d\n'
+    base, ours, theirs = text % (30, 1), text % (50, 1), text % (30, 2)
+    rules = {pointer: {"strict": True}}
+    assert not merge_file("a.toml", base=base, ours=ours, theirs=theirs, rules=rules).is_clean
