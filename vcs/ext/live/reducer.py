@@ -15,7 +15,7 @@ from __future__ import annotations
 
 import asyncio  # noqa: TID253 - only programs with a reducer load this module
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Sized
 from contextlib import suppress
 from typing import Any, Generic, TypeVar
 
@@ -31,7 +31,7 @@ class Reducer(Generic[Event, State]):
 
     `map` turns an event into an update, which has the type of the state. `reduce(state, update)`
     returns the new state, and what was new in the update: something empty, or None, if nothing was.
-    `on_change` gets each such delta, including your own.
+    `on_change` gets each such delta, including your own. 0 and False are not empty.
     """
 
     def __init__(
@@ -82,7 +82,8 @@ class Reducer(Generic[Event, State]):
 
     def _apply(self, update: State, source: asyncio.StreamWriter | None = None) -> None:
         self.state, delta = self._reduce(self.state, update)
-        if not delta:
+        is_empty = isinstance(delta, Sized) and len(delta) == 0  # 0 and False are values
+        if delta is None or is_empty:
             return
         line = _line(delta)
         for peer in self._peers - {source}:

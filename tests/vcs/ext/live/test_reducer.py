@@ -60,3 +60,14 @@ def test_a_broken_update_ends_the_connection_and_changes_nothing(last: bytes) ->
         else:
             asyncio.run(run())
     assert reducer.state == {"a": 1}
+
+
+def test_only_none_and_empty_deltas_are_dropped() -> None:
+    heard: list[Any] = []
+    latest: Reducer[Any, Any] = Reducer(
+        map=lambda event: event, reduce=lambda _, new: (new, new), initial=3, on_change=heard.append
+    )
+    events: list[Any] = [0, None, "", [], {}, False]
+    for event in events:
+        latest.update(event)
+    assert heard == [0, False]
