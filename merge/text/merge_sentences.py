@@ -1,0 +1,160 @@
+"""Merge notes: the driver `sentences`.
+
+Idea.        Merge by lines, and by whole sentences where both sides changed a line. Keep the lines
+             that both add at one position, unless they may be two versions of one line.
+Invariant.   Each sentence of the result is one that a side wrote.
+Cost.        A few diffs of the lines in conflict.
+Result.      The same text if ours and theirs are swapped.
+Not handled. Sentences that depend on each other. A line break ends a sentence, and so does an
+             abbreviation before a capital, as in `Dr. Lee`. A key that the sides add at different
+             positions is there twice, as in git.
+"""
+
+from __future__ import annotations
+
+import re
+from bisect import bisect_left
+from collections.abc import Iterator
+
+from pyvcs.merge.text.line_edits import (
+    BLANKS,
+    CHECKBOX,
+    LINE,
+    align_insertions,
+    merge_decoded,
+    merge_edits,
+    merge_line_edits,
+    repeats,
+    token_edits,
+    without_tick,
+)
+
+# The characters are listed, because Unicode's classes change with Python.
+_SENTENCE_BREAK = re.compile(
+    r"""
+    (?<=[.!?][ ])
+    (?<!\b[0-9]\.[ ]) (?<!\b[0-9]{2}\.[ ])  # not in `3. Mai`
+    (?![ ]*+[a-z0-9\r\n])                   # not in `Dec. 3` or `9 a.m. on Friday`
+    | (?<=[\u3002\uff01\uff1f]) (?![\r\n])  # Chinese and Japanese have no blanks
+    """,
+    re.VERBOSE | re.ASCII,
+)
+_KEY = re.compile(
+    r"""
+    \| [^|]++ (?=\|)                  # the first cell of a row
+    | [^:]++ (?=:[:*_]*+[ \t\r\n])    # `due: May` or `**Due:** May`, but not `9:30` or a URL
+    | [^ =]++ (?=[ ]=[ ])             # `due = "May"`
+    """,
+    re.VERBOSE,
+)
+
+
+def resolve_by_sentences(
+    base: list[bytes], ours: list[bytes], theirs: list[bytes]
+) -> list[bytes] | None:
+    r"""Return the lines that resolve a conflict in a note, or None if the sentences conflict, too.
+
+    >>> resolve_by_sentences([b"Tea. Pie.\n"], [b"Milk. Pie.\n"], [b"Tea. Jam.\n"])
+    [b'Milk. Jam.\n']
+    >>> resolve_by_sentences([b"1,000 euro\n"], [b"2,000 euro\n"], [b"1,000 yen\n"])
+    """
+    return merge_decoded(_merge_note, base=base, ours=ours, theirs=theirs)
+
+
+def _merge_note(base: str, ours: str, theirs: str) -> str | None:
+    merged = merge_line_edits(base=base, ours=ours, theirs=theirs, resolve=_merge_overlap)
+    if merged is None or repeats(_tasks_and_keys, merged, ours=ours, theirs=theirs):
+        return None
+    return merged
+
+
+def _tasks_and_keys(text: str) -> Iterator[str]:
+    """Yield what identifies a line in all its versions: the text of a task, or a key."""
+    for line in LINE.findall(text + "\n"):
+        if box := CHECKBOX.match(line):
+            yield line[box.end() :].strip(BLANKS)
+        elif key := _KEY.match(line):
+            yield key[0].strip(BLANKS)
+
+
+def _merge_overlap(base: str, ours: str, theirs: str) -> str | None:
+    """Merge lines that both sides changed, or that they added at one position."""
+    return _merge_sentences(base, ours, theirs) if base else _join_new_lines(ours, theirs)
+
+
+# -- new lines ---------------------------------------------------------------------------------
+
+
+def _join_new_lines(ours: str, theirs: str) -> str | None:
+    """Keep the new lines of both sides, unless they look like one template, filled in twice."""
+    parts = list(align_insertions(ours, theirs))
+    differ_between_shared_lines = any(part.first and part.second for part in parts[1:-1])
+    first = _comparable_lines("".join(part.first for part in parts))
+    second = _comparable_lines("".join(part.second for part in parts))
+    if differ_between_shared_lines or _continues(first, second) or _continues(second, first):
+        return None
+    return "".join(part.text for part in parts)
+
+
+def _comparable_lines(text: str) -> list[str]:
+    """Return sorted lines without ticks. Each ends with a blank, so `tea` doesn't begin `team`."""
+    lines = (without_tick(line).strip(BLANKS) for line in LINE.findall(text))
+    return sorted(f"{line} " for line in lines if line)
+
+
+def _continues(sorted_lines: list[str], beginnings: list[str]) -> bool:
+    """Return whether a line has one of the beginnings, as `- run 5 km` has `- run `."""
+    for beginning in beginnings:
+        index = bisect_left(sorted_lines, beginning)
+        if index < len(sorted_lines) and sorted_lines[index].startswith(beginning):
+            return True
+    return False
+
+
+# -- changed lines -----------------------------------------------------------------------------
+
+
+def _merge_sentences(base: str, ours: str, theirs: str) -> str | None:
+    """Apply the edits of both sides, unless they overlap, or would join or repeat sentences."""
+    old = _split_sentences(base)
+    our_edits = set(token_edits(old, _split_sentences(ours)))
+    their_edits = set(token_edits(old, _split_sentences(theirs)))
+    edits = our_edits | their_edits
+    # A new first sentence needs its paragraph, which the other side may have replaced.
+    replaced_at = {edit.start for edit in edits if edit.start < edit.end}
+    prefixed_at = {start for start, end, text in edits if start == end and not text.endswith("\n")}
+    if replaced_at & prefixed_at:
+        return None
+    merged = merge_edits(base=base, ours=our_edits, theirs=their_edits, resolve=_join_additions)
+    if merged is None or repeats(_bare_sentences, merged, ours=ours, theirs=theirs):
+        return None
+    written = {*_bare_sentences(ours), *_bare_sentences(theirs)}
+    return merged if written.issuperset(_bare_sentences(merged)) else None
+
+
+def _join_additions(base: str, ours: str, theirs: str) -> str | None:
+    """Keep the sentences that both sides added at one position; return None for other overlaps."""
+    first, second = sorted([ours, theirs])
+    if not base:
+        are_lines = first.endswith("\n") and second.endswith("\n")
+        return _join_new_lines(ours, theirs) if are_lines else first + second
+    # The last sentence of a line includes the line ending, so an addition after it replaces it.
+    last = base.rstrip(BLANKS)
+    both_continue_the_line = all(
+        _split_sentences(side)[:1] == [f"{last} "] and side.count("\n") == 1
+        for side in (ours, theirs)
+    )
+    return first.rstrip(BLANKS) + second.removeprefix(last) if both_continue_the_line else None
+
+
+def _split_sentences(text: str) -> list[str]:
+    """Split a text into sentences. A task is one, because its tick is about all of its line."""
+    sentences: list[str] = []
+    for line in LINE.findall(text):
+        sentences += [line] if CHECKBOX.match(line) else _SENTENCE_BREAK.split(line)
+    return sentences
+
+
+def _bare_sentences(text: str) -> list[str]:
+    stripped = (sentence.strip(BLANKS) for sentence in _split_sentences(text))
+    return [sentence for sentence in stripped if sentence]

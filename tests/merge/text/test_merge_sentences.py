@@ -1,0 +1,105 @@
+"""The driver `sentences`. In the examples, a slash stands for a line break."""
+
+from __future__ import annotations
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from pyvcs.merge.json.value_rules import Driver, FileRules
+from support.file_merges import merge_file
+
+
+def merge(*notes: str, driver: Driver = "sentences", newline: str = "\n") -> str | None:
+    """Merge base, ours and theirs, and check that it doesn't matter which side is ours."""
+    base, *sides = (note.replace("/", newline).encode() for note in notes)
+    merges = [
+        merge_file("a.md", base=base, ours=ours, theirs=theirs, rules=FileRules(driver=driver))
+        for ours, theirs in (sides, sides[::-1])
+    ]
+    [content] = {merged.content if merged.is_clean else None for merged in merges}
+    return None if content is None else content.decode().replace(newline, "/")
+
+
+@pytest.mark.parametrize("newline", ["\n", "\r\n"])
+@pytest.mark.parametrize("end", ["/", ""])
+@pytest.mark.parametrize(
+    "notes",
+    [
+        ("Tea? Pie.", "Milk? Pie.", "Tea? Jam.", "Milk? Jam."),
+        ("晴れ。寒い。", "雨。寒い。", "晴れ。暑い。", "雨。暑い。"),
+        ("Tea.", "Tea. Pie.", "Tea. Jam.", "Tea. Jam. Pie."),
+        ("Tea.", "Pie. Tea.", "Jam. Tea.", "Jam. Pie. Tea."),
+        ("a: 1", "a: 2/b: 1", "a: 1/c: 1", "a: 2/b: 1/c: 1"),
+        ("Ann: a/Ann: b", "Ann: c/Ann: b", "Ann: a/Ann: d", "Ann: c/Ann: d"),
+        ("Log", "Log/9:30 tea", "Log/9:45 pie", "Log/9:30 tea/9:45 pie"),
+        ("Log", "Log/# May/tea", "Log/# May/team", "Log/# May/tea/team"),
+        ("[ ] a/[ ] b", "[x] a/[x] b", "[x] a/[ ] b/[ ] c", "[x] a/[x] b/[ ] c"),
+    ],
+)
+def test_edits_of_different_sentences_merge(notes: tuple[str, ...], end: str, newline: str) -> None:
+    *versions, expected = (note + end for note in notes)
+    assert merge(*versions, newline=newline) == expected
+
+
+@pytest.mark.parametrize(
+    "notes",
+    [
+        ("1,000 euro", "2,000 euro", "1,500 euro"),
+        ("On 3 May.", "On 10 May.", "On 3 June."),
+        ("Am 13. Mai", "Am 14. Mai", "Am 13. Juni"),
+        ("On Dec. 3", "On Nov. 3", "On Dec. 9"),
+        ("- [ ] buy milk", "- [x] buy milk", "- [ ] book flight"),
+        ("1. [ ] Now! Buy milk", "1. [x] Now! Buy milk", "1. [ ] Now! Book flight"),
+        ("Buy milk.", "Buy milk. Done.", "Book flight."),
+        ("Tea.", "Tea. Pie", "Tea. Jam"),
+        ("Buy milk.", "Done. Buy milk.", "Book flight."),
+    ],
+)
+def test_two_changes_of_one_sentence_conflict(notes: tuple[str, ...]) -> None:
+    assert merge(*notes) is None
+
+
+@pytest.mark.parametrize("base", ["", "# Monday/"])
+@pytest.mark.parametrize(
+    ("ours", "theirs"),
+    [
+        ("due: May", "due: June"),
+        ("due = 1", "due = 2"),
+        ("**Mood:** 3", "**Mood:** 4"),
+        ("| run | 5 |", "| run | |"),
+        ("- [x] run", "- [ ] run"),
+        ("- [x] run 5 km", "- [ ] run"),
+        ("## Sleep/7 hours/## Food", "## Sleep/8 hours/## Food"),
+    ],
+)
+def test_two_versions_of_a_new_line_conflict(base: str, ours: str, theirs: str) -> None:
+    assert merge(base, f"# Monday/{ours}/", f"# Monday/{theirs}/") is None
+
+
+EDITS = ("- [ ] task {0}/", "- [x] task {0}/", "", "- [ ] task {0}/- [ ] new {0}/")
+
+
+@pytest.mark.parametrize("driver", ["sentences", "words"])
+@given(st.lists(st.tuples(st.sampled_from(EDITS), st.booleans()), max_size=8))
+def test_edits_of_different_tasks_merge(driver: Driver, edits: list[tuple[str, bool]]) -> None:
+    base = ours = theirs = expected = ""
+    for number, (edit, is_ours) in enumerate(edits):
+        old, new = EDITS[0].format(number), edit.format(number)
+        base += old
+        ours += new if is_ours else old
+        theirs += old if is_ours else new
+        expected += new
+    assert merge(base, ours, theirs, driver=driver) == expected
+
+
+@given(st.lists(st.sampled_from(["A. ", "B.", "c ", "/", "/- [ ] "]), max_size=10), st.data())
+def test_no_insertion_is_lost_or_repeated(pieces: list[str], data: st.DataObject) -> None:
+    def edit(word: str) -> str:
+        start = data.draw(st.integers(0, len(pieces)))
+        end = start + data.draw(st.integers(0, 2))
+        ending = data.draw(st.sampled_from(["", ". ", "/"]))
+        return "".join([*pieces[:start], word, ending, *pieces[end:]])
+
+    merged = merge("".join(pieces), edit("X"), edit("Y"))
+    assert merged is None or merged.count("X") == merged.count("Y") == 1
