@@ -9,8 +9,8 @@ Three `TreeSide`s (side.py) become a `MergedTree`, in these steps:
     assign_names.py    if two entries of a folder want one name, one of them steps aside
     new_conflicts.py   `NewConflicts` collects the hunks of all steps, and writes their files last
 
-Each side of a hunk names its writer. new_hunks.py finds the writer of a value, and side_writers.py
-that of lines or a path. Both read older versions through file_history.py.
+Each side of a hunk names its writer. latest_sides.py finds the writer of a value, and
+side_writers.py that of lines or a path. Both read older versions through file_history.py.
 
 Why not stop at a conflict, or write markers into the file? A merge runs during a sync, when there
 may be no person to ask, and programs go on reading the file. So the file shows one side, and a

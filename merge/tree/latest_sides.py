@@ -1,0 +1,106 @@
+"""A hunk of a document keeps only the latest side of each writer.
+
+Idea.        Otherwise hosts that keep writing one value would add a side with each sync. A side
+             has a `writer` only as long as it is the work of that person alone. Their next side
+             then replaces it. Its `origins` are only a label, which no merge acts on.
+Invariant.   A side without a writer is never replaced, so in doubt, leave the writer out.
+             The result depends only on ancestors of the heads, so all replicas agree.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from pyvcs.merge.conflicts.conflict import ConflictSide
+from pyvcs.merge.conflicts.names import short_id
+from pyvcs.merge.conflicts.origins import Ancestry, Source, commit_origin, stored_commit
+from pyvcs.merge.conflicts.value_hunks import KINDS_THAT_HIDE_NOTHING, decode_value, leaves_of
+from pyvcs.merge.json.value import ABSENT
+from pyvcs.merge.tree.side import MergeStore, SideSources
+from pyvcs.merge.tree.value_history import NewHunk, ValueHistory
+from pyvcs.objects.oid import Oid
+
+
+def new_side(history: ValueHistory, hunk: NewHunk, content: bytes, source: Source) -> ConflictSide:
+    """Return a value that a source has as a side, with its origin as far as it is known."""
+    objects = history.objects
+    if source.commits and hunk.kind in KINDS_THAT_HIDE_NOTHING:  # so any head will do
+        latest = max(source.commits, key=lambda oid: objects.commit(oid).clock)
+        origins = history.origins(hunk, content, source)
+        return ConflictSide(content, origins, str(latest), _writer(objects, latest))
+    commit = history.first_with(hunk.address, decode_value(content), source)
+    if commit is None:  # a deletion, or a value that only the merge has
+        return ConflictSide(content, history.origins(hunk, content, source))
+    if listed := history.listed_side(commit, hunk.address, content):
+        return listed
+    if commit in source.shared or history.file.may_be_renamed_in(commit):  # it may be older
+        return ConflictSide(content, commit=str(commit))
+    writer = _writer(objects, commit) if _is_own_work(history, hunk, commit) else ""
+    return ConflictSide(content, (commit_origin(objects, commit),), str(commit), writer)
+
+
+def not_replaced(
+    objects: MergeStore,
+    sources: SideSources,
+    *,
+    old: Sequence[ConflictSide],
+    new: Sequence[ConflictSide],
+) -> list[ConflictSide]:
+    """Return the old sides whose writer has not gone on to one of the new ones."""
+    return [
+        side
+        for side in old
+        if not any(_replaces(objects, sources, new=later, old=side) for later in new)
+    ]
+
+
+def _is_own_work(history: ValueHistory, hunk: NewHunk, origin: Oid) -> bool:
+    """Return whether a commit changed a value, and its writer added all that the base lacks."""
+    objects = history.objects
+    before = [history.value(oid, hunk.address) for oid in objects.commit(origin).parents]
+    if not before or ABSENT in before:
+        return False  # the value may have been at another address
+    in_base = leaves_of(decode_value(hunk.base))
+    waiting = [(origin, leaves_of(history.value(origin, hunk.address)) - in_base)]
+    while waiting:
+        commit, added = waiting.pop()
+        for parent in objects.commit(commit).parents:
+            if inherited := added & leaves_of(history.value(parent, hunk.address)):
+                waiting.append((parent, inherited))
+                added -= inherited
+        if added and _writer(objects, commit) != _writer(objects, origin):
+            return False
+    return True
+
+
+def _writer(objects: MergeStore, oid: Oid) -> str:
+    """Return the id of a commit's author and replica, or "" for an automatic merge."""
+    commit = objects.commit(oid)
+    if commit.author is None:
+        return ""
+    names = commit.author.name, commit.author.email, str(commit.replica)
+    return short_id(*(name.encode(errors="replace") for name in names))
+
+
+def _replaces(
+    objects: MergeStore, sources: SideSources, *, new: ConflictSide, old: ConflictSide
+) -> bool:
+    """Return whether the history of the heads shows that one writer made `old`, and then `new`."""
+    if not new.writer or new.writer != old.writer or new.commit == old.commit:
+        return False
+    head_commits = sources.ours.commits + sources.theirs.commits
+    new_commit = _find_in_history(objects, new.commit, of=head_commits)
+    if new_commit is None:
+        return False
+    parents = objects.commit(new_commit).parents
+    return _find_in_history(objects, old.commit, of=parents) is not None
+
+
+def _find_in_history(objects: MergeStore, commit_id: str, *, of: Sequence[Oid]) -> Oid | None:
+    """Return the commit with this id if it is among some commits or their ancestors, or else None.
+
+    A conflict file can name any commit, such as the original of a rebased one, which only its
+    author has. So it must make no difference whether a commit outside this history is stored here.
+    """
+    goal = stored_commit(objects, commit_id)
+    return goal if goal is not None and goal in Ancestry(objects, of) else None

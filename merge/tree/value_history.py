@@ -1,0 +1,150 @@
+"""Read what earlier commits had at some addresses of a document.
+
+Cost.        One parse for each version of the document since the side was written; in YAML and
+             TOML, only of what it changed. A binary search could miss that somebody else has
+             restored the value, and the wrong writer could then replace this side.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from pyvcs.merge.conflicts.conflict import ConflictSide, Origin
+from pyvcs.merge.conflicts.conflict_file import load_conflict_file
+from pyvcs.merge.conflicts.names import ConflictName
+from pyvcs.merge.conflicts.origins import Source, find_origins
+from pyvcs.merge.conflicts.value_hunks import decode_value, encode_value
+from pyvcs.merge.documents.document import Document
+from pyvcs.merge.documents.read_document import parse_if_valid
+from pyvcs.merge.file_format import MAX_MERGE_BYTES
+from pyvcs.merge.json.address import Addresses, IndexedList
+from pyvcs.merge.json.equality import canonical_text, equal_values
+from pyvcs.merge.json.value import ABSENT, SideValue
+from pyvcs.merge.result import ConflictKind
+from pyvcs.merge.tree.file_history import FileHistory
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import file_at
+
+
+class NewHunk(NamedTuple):
+    """A hunk whose writers are not known yet. The address and the values are JSON text."""
+
+    kind: ConflictKind
+    address: bytes
+    shown: bytes
+    base: bytes
+    ours: bytes
+    theirs: bytes
+
+
+class ValueHistory:
+    """Finds out who wrote the values at some addresses of a document."""
+
+    def __init__(
+        self, file: FileHistory, path: bytes, file_format: str, addresses: Sequence[bytes]
+    ) -> None:
+        self.file = file
+        self.objects = file.objects
+        self._path = path
+        self._format = file_format
+        lists = filter(None, map(_list_around, addresses))
+        self._addresses = {address: decode_value(address) for address in (*addresses, *lists)}
+        self._values_by_blob: dict[Oid, dict[bytes, SideValue]] = {}
+        self._last_parsed: Document | None = None
+        self._items_by_list: dict[tuple[Oid | None, bytes], Counter[str]] = {}
+        self._sides_by_commit: dict[Oid, dict[bytes, Sequence[ConflictSide]]] = {}
+
+    def origins(self, question: NewHunk, content: bytes, source: Source) -> tuple[Origin, ...]:
+        """Return who last changed a value, or the items of an order."""
+        objects = self.objects
+
+        def look(commit: Oid) -> object:
+            value = self.value(commit, question.address)
+            if question.kind is not ConflictKind.ORDER or not isinstance(value, list):
+                return encode_value(value)
+            items = IndexedList(value)
+            steps = {items.index_of(step): step for step in decode_value(question.shown)}
+            return [steps[index] for index in range(len(value)) if index in steps]
+
+        def look_in_list(commit: Oid) -> int:
+            # An item without an id is addressed by the shown side, which misses a hidden one.
+            address = _list_around(question.address)
+            added_or_deleted = content or question.base
+            if not (address and added_or_deleted):
+                return 0
+            return self._items(commit, address)[canonical_text(decode_value(added_or_deleted))]
+
+        file = self.file
+        holders = [head for head in source.commits if file.blob(head)]
+        return find_origins(
+            objects,
+            source,
+            holders,
+            look,
+            look_in_list,
+            rough_looks=[file.blob],
+            is_doubtful=file.may_be_renamed_in,
+        )
+
+    def listed_side(self, commit: Oid, address: bytes, content: bytes) -> ConflictSide | None:
+        """Return the side with this content, if a commit has it in conflict at this address.
+
+        Then the commit only shows the value, as a cherry-pick does. Its author replaced nothing.
+        """
+        if commit not in self._sides_by_commit:
+            path = ConflictName(self.file.path_in(commit)).path
+            stored = file_at(self.objects, self.objects.commit(commit).tree, path)
+            file = load_conflict_file(self.objects, path, stored.oid) if stored else None
+            hunks = file.hunks if file else []
+            self._sides_by_commit[commit] = {hunk.address: hunk.sides for hunk in hunks}
+        sides = self._sides_by_commit[commit].get(address, ())
+        return next((side for side in sides if side.content == content), None)
+
+    def first_with(self, address: bytes, value: SideValue, source: Source) -> Oid | None:
+        """Go back while a commit has this value, up to the merge base, and return the last one."""
+        if value is ABSENT:
+            return None
+        first = None
+        commits = source.commits
+        while same := [oid for oid in commits if equal_values(self.value(oid, address), value)]:
+            first = same[0]
+            commits = () if first in source.shared else self.objects.commit(first).parents
+        return first
+
+    def _items(self, commit: Oid, address: bytes) -> Counter[str]:
+        """Count the items of a list by their canonical text, once for all conflicts in it."""
+        key = self.file.blob(commit), address
+        if key not in self._items_by_list:
+            value = self.value(commit, address)
+            items = value if isinstance(value, list) else []
+            self._items_by_list[key] = Counter(map(canonical_text, items))
+        return self._items_by_list[key]
+
+    def value(self, commit: Oid, address: bytes) -> SideValue:
+        """Return what a commit has at an address."""
+        blob = self.file.blob(commit)
+        if blob is None:
+            return ABSENT
+        if blob not in self._values_by_blob:
+            document = Addresses(self._parse(blob))
+            self._values_by_blob[blob] = {
+                text: document.locate(steps).value for text, steps in self._addresses.items()
+            }
+        return self._values_by_blob[blob][address]
+
+    def _parse(self, blob: Oid) -> SideValue:
+        """Return the value of a version, or ABSENT. Most of its text is like that of the last."""
+        content = self.objects.blob_up_to(blob, MAX_MERGE_BYTES)
+        document = parse_if_valid(self._path, content, self._format, like=self._last_parsed)
+        if document is None:
+            return ABSENT
+        self._last_parsed = document
+        return document.value
+
+
+def _list_around(address: bytes) -> bytes | None:
+    """Return the address of the list, if an address leads to one of its items."""
+    steps = decode_value(address)
+    return encode_value(steps[:-1]) if steps and isinstance(steps[-1], dict) else None
