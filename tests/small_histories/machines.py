@@ -8,7 +8,6 @@ from enum import StrEnum
 from random import Random
 
 from small_histories.actions import Kind
-from small_histories.faults import GRAVE
 from small_histories.steps import Step, heads_of
 from small_histories.world import Turn, Verdict, World
 
@@ -32,15 +31,7 @@ class Network:
 
 def random_history(world: World, network: Network, *, seed: int, commits: int) -> Iterator[Verdict]:
     """Judge each merge that a machine sees, until one has a grave fault."""
-    judged = set()
-    for steps in _Machines(world, network, Random(seed)).run(commits):
-        heads = heads_of(steps)
-        if len(heads) > 1 and heads not in judged:
-            judged.add(heads)
-            verdict = world.judge(steps)
-            yield verdict
-            if verdict.faults & GRAVE:
-                return
+    return world.judge_each(_Machines(world, network, Random(seed)).run(commits))
 
 
 class _Machines:

@@ -6,7 +6,9 @@ import argparse
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
+from random import Random
 
+from small_histories.dense import dense_history
 from small_histories.every_history import every_history
 from small_histories.faults import KINDS
 from small_histories.machines import Network, Way, random_history
@@ -43,17 +45,21 @@ def parse_options(words: Sequence[str]) -> argparse.Namespace:
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     add = parser.add_argument
-    add("mode", choices=["all", "machines"], help="every small history, or longer random ones")
-    add("size", type=int, help="all: the most commits after the root; machines: the number of runs")
+    modes = "every small history; random syncs; or random work on the same open conflict"
+    add("mode", choices=["all", "machines", "dense"], help=modes)
+    add("size", type=int, help="all: the most commits after the root; else the number of runs")
     add("--shapes", type=_shapes, default=list(NARROW_SHAPES), help=f"some of {','.join(SHAPES)}")
     add("--core", action="store_true", help="leave out earlier values and most deletions")
     add("--show", action="store_true", help="print the smallest history for each fault of a row")
     add("--seed", type=int, default=0, help="the first variant or run")
     add("--variants", type=int, default=2, help="all: how many orders of tokens and commit ids")
-    add("--commits", type=int, default=14, help="machines: the length of a run")
+    add("--commits", type=int, help="the length of a run (machines: 14, dense: 8)")
     ways = "2hub,2folder,3hub,3folder,3peers"
     add("--ways", type=_networks, default=ways, help=f"machines: how many sync, and how ({ways})")
-    return parser.parse_args(words)
+    options = parser.parse_args(words)
+    if options.commits is None:
+        options.commits = 8 if options.mode == "dense" else 14
+    return options
 
 
 def survey(options: argparse.Namespace) -> Iterator[Row]:
@@ -61,6 +67,8 @@ def survey(options: argparse.Namespace) -> Iterator[Row]:
     for shape in options.shapes:
         if options.mode == "all":
             yield from _rows_by_size(shape, options)
+        elif options.mode == "dense":
+            yield _dense_row(shape, options)
         else:
             yield from (_row_of_network(shape, network, options) for network in options.ways)
 
@@ -77,10 +85,22 @@ def _rows_by_size(shape: str, options: argparse.Namespace) -> list[Row]:
 def _row_of_network(shape: str, network: Network, options: argparse.Namespace) -> Row:
     row = Row(shape, network)
     for seed in range(options.seed, options.seed + options.size):
-        variant = seed + 2  # the first two variants have their tokens in order
-        world = World(SHAPES[shape], variant, core=options.core)
+        world = _random_world(shape, seed, options)
         row.add_history(*random_history(world, network, seed=seed, commits=options.commits))
     return row
+
+
+def _dense_row(shape: str, options: argparse.Namespace) -> Row:
+    row = Row(shape, options.commits)
+    for seed in range(options.seed, options.seed + options.size):
+        world = _random_world(shape, seed, options)
+        row.add_history(*dense_history(world, Random(f"{shape}{seed}"), commits=options.commits))
+    return row
+
+
+def _random_world(shape: str, seed: int, options: argparse.Namespace) -> World:
+    variant = seed + 2  # the first two variants have their tokens in order
+    return World(SHAPES[shape], variant, core=options.core)
 
 
 def _shapes(text: str) -> list[str]:

@@ -11,6 +11,7 @@ from collections import Counter
 import pytest
 
 from small_histories.faults import KINDS
+from small_histories.shapes import SHAPES
 from small_histories.survey import Row, parse_options, survey
 from support.seeds import SEED
 
@@ -59,6 +60,10 @@ def test_a_few_runs_of_machines_lose_nothing() -> None:
     checked_rows(f"machines 1 --seed {SEED} --shapes line,prose,nested", forbidden=NEVER)
 
 
+def test_a_few_dense_histories_lose_nothing() -> None:
+    checked_rows(f"dense 3 --seed {SEED} --shapes line,records,jsonfile", forbidden=NEVER)
+
+
 @exhaustive
 @pytest.mark.slow
 def test_five_commits_lose_nothing_and_rarely_overrule_a_resolution() -> None:
@@ -84,6 +89,7 @@ def test_five_commits_lose_nothing_and_rarely_overrule_a_resolution() -> None:
             " --shapes value,line,binary"
         ),
         f"machines 200 --seed {SEED} --commits 30 --ways 4folder --shapes prose,records,nested",
+        f"dense 200 --seed {SEED} --shapes {','.join(SHAPES)}",
     ],
 )
 def test_longer_histories_lose_nothing(command: str) -> None:
