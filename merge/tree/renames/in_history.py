@@ -1,0 +1,206 @@
+"""Correct the renames of a side with what its commits did.
+
+Idea.        Two trees can mislead. Ann deletes an order, and later adds a similar one: that looks
+             like a rename. She moves a note, and later rewrites it: that looks like a deletion. So
+             follow each file from commit to commit. Similarity only counts within one commit.
+Invariant.   What is known at a commit depends only on its tree and its parents, and not on clocks
+             or on the order of the walk. So all replicas agree.
+Cost.        Looks up the followed paths in each commit, and compares whole trees only where one of
+             them changes. There is no walk if the side has added no file, or if it still has all
+             the missing files unchanged under other names.
+Not handled. Picks, rebases and stashes, whose sides have no history. A file whose old path has a
+             file again, or whose new path had one in the base: both look like edits.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Set as AbstractSet
+from graphlib import TopologicalSorter
+from itertools import islice
+from typing import NamedTuple, TypeAlias
+
+from pyvcs.merge.conflicts.names import path_before_aside
+from pyvcs.merge.tree.directory_cache import DirectoryCache, Entries, entries_of, is_folder
+from pyvcs.merge.tree.renames.of_side import MAX_CHANGED, added_paths, renames_between
+from pyvcs.merge.tree.side import MergeStore, TreeSide
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import Difference, differences, entry_at, file_at
+from pyvcs.objects.tree import folded
+
+
+def correct_by_history(
+    objects: MergeStore,
+    folders: DirectoryCache,
+    base: Entries,
+    side: TreeSide,
+    *,
+    relevant: AbstractSet[bytes],
+    guesses: Mapping[bytes, bytes],
+) -> Mapping[bytes, bytes]:
+    """Return the new paths of the files in `relevant` that a side renamed, by old path.
+
+    `guesses` are the renames that a comparison of the base with the side has found.
+    """
+    root = entries_of(side.tree)
+
+    def is_doubtful(old: bytes) -> bool:
+        if folders.file_at(root, old):
+            return False
+        if old not in guesses:
+            return True
+        before, after = folders.file_at(base, old), folders.file_at(root, guesses[old])
+        is_unchanged = before and after and before.oid == after.oid
+        return not is_unchanged and folded(old) != folded(guesses[old])
+
+    doubtful = set(filter(is_doubtful, relevant))
+    if not doubtful:
+        return guesses
+    targets = added_paths(folders, base, root) | set(guesses.values())
+    commits = side.own_commits() if targets else ()
+    if len(commits) < 2:  # the trees show all that happened
+        return guesses
+    walk = _Walk(objects, doubtful, guessed=[guesses[old] for old in doubtful & guesses.keys()])
+    locations = walk.follow(commits, side)
+    old_by_new = {new: old for old, new in guesses.items() if old not in locations}
+    for old, location in sorted(locations.items()):
+        if location.exists and location.path in targets:
+            old_by_new.setdefault(location.path, old)
+    # A move can take two commits: one deletes the file, and another one adds an equal file.
+    for old, new in guesses.items():
+        if old in locations and walk.added_blobs[new] == {locations[old].deleted_blob}:
+            old_by_new.setdefault(new, old)
+    return {old: new for new, old in old_by_new.items()}
+
+
+class _Location(NamedTuple):
+    """The path of a file in a commit. A deleted file has its last path, and its last blob."""
+
+    path: bytes
+    deleted_blob: bytes = b""
+
+    @property
+    def exists(self) -> bool:
+        return not self.deleted_blob
+
+
+_Locations: TypeAlias = Mapping[bytes, _Location]
+"""Where a commit has the followed files, by their paths in the base."""
+
+
+class _Step(NamedTuple):
+    """The locations in a parent, and those that a comparison with it gives for its child."""
+
+    before: _Locations
+    after: _Locations
+
+
+class _Walk:
+    """Follows some files of the base, and notes the blobs that commits add at `guessed` paths."""
+
+    def __init__(
+        self, objects: MergeStore, paths: AbstractSet[bytes], *, guessed: Iterable[bytes]
+    ) -> None:
+        self._objects = objects
+        self._paths = paths
+        self._by_commit: dict[Oid, _Locations] = {}
+        self.added_blobs: dict[bytes, set[bytes]] = {path: set() for path in guessed}
+
+    def follow(self, commits: Sequence[Oid], side: TreeSide) -> _Locations:
+        """Return where a side has the files, except for those that only a virtual base has."""
+        objects = self._objects
+        parents = {oid: objects.commit(oid).parents for oid in commits}
+        for oid in TopologicalSorter(parents).static_order():
+            tree = objects.commit(oid).tree
+            if oid in parents:
+                self._by_commit[oid] = self._locate(tree, parents[oid])
+            else:  # both sides have this commit, so the walk starts here
+                present = (path for path in self._paths if file_at(objects, tree, path))
+                self._by_commit[oid] = {path: _Location(path) for path in present}
+        # The side may be an unfinished merge of several heads, which has no commit yet.
+        heads = [head for head in side.source.commits if head in self._by_commit]
+        return self._locate(objects.put(side.tree), heads)
+
+    def _locate(self, tree: Oid, parents: Sequence[Oid]) -> _Locations:
+        steps = [
+            _Step(self._by_commit[parent], self._compare(parent, tree, is_merge=len(parents) > 1))
+            for parent in parents
+        ]
+        if steps and all(step.after == steps[0].after for step in steps):
+            return steps[0].after
+        known = {old for step in steps for old in step.after}
+        return {old: _location_in_merge(old, steps) for old in known}
+
+    def _compare(self, parent: Oid, tree: Oid, *, is_merge: bool) -> _Locations:
+        """Return where the files of a parent are in the tree of its child."""
+        parent_tree = self._objects.commit(parent).tree
+        locations = self._by_commit[parent]
+        watched = [*(at.path for at in locations.values()), *self.added_blobs]
+        if not _differ_at(self._objects, parent_tree, tree, watched):
+            return locations
+        changes = self._changes(parent_tree, tree)
+        deleted = {path: before.oid for path, before, after in changes if before and not after}
+        added = {path: after.oid for path, before, after in changes if after and not before}
+        if not is_merge:  # a merge only seems to add the files of its other parents
+            for path in added.keys() & self.added_blobs.keys():
+                self.added_blobs[path].add(added[path])
+        contested = set(filter(None, map(path_before_aside, added)))
+        vacated = {at.path for at in locations.values() if at.exists} & {*deleted, *contested}
+        renames = self._renames(parent_tree, tree, vacated, contested) if added and vacated else {}
+
+        def next_location(at: _Location) -> _Location:
+            if not at.exists:
+                is_restored = added.get(at.path) == at.deleted_blob
+                return _Location(at.path) if is_restored else at
+            if at.path in renames:
+                return _Location(renames[at.path])
+            return _Location(at.path, deleted.get(at.path, b""))
+
+        return {old: next_location(at) for old, at in locations.items()}
+
+    def _changes(self, before: Oid, after: Oid) -> list[Difference]:
+        """Return the files that differ between two trees; none if there are too many."""
+        changes = list(islice(differences(self._objects, before, after), MAX_CHANGED + 1))
+        return changes if len(changes) <= MAX_CHANGED else []
+
+    def _renames(
+        self, before: Oid, after: Oid, relevant: AbstractSet[bytes], contested: AbstractSet[bytes]
+    ) -> Mapping[bytes, bytes]:
+        objects = self._objects
+        folders = DirectoryCache(objects)  # a shared one would keep the folders of every commit
+        old_root, new_root = entries_of(objects.tree(before)), entries_of(objects.tree(after))
+        return renames_between(objects, folders, old_root, new_root, relevant, contested)
+
+
+def _differ_at(objects: MergeStore, before: Oid, after: Oid, paths: Iterable[bytes]) -> bool:
+    """Return whether two trees may differ at some paths, without parsing a whole folder."""
+    paths_by_name: dict[bytes, list[bytes]] = {}
+    for path in paths:
+        name, _, rest = path.partition(b"/")
+        paths_by_name.setdefault(name, []).append(rest)
+    for name, below in paths_by_name.items():
+        old, new = entry_at(objects, before, name), entry_at(objects, after, name)
+        if old == new:
+            continue
+        if not (old and new and is_folder(old) and is_folder(new)):
+            return True
+        if _differ_at(objects, old.oid, new.oid, filter(None, below)):
+            return True
+    return False
+
+
+def _location_in_merge(old: bytes, steps: Sequence[_Step]) -> _Location:
+    """Return where a merge has a file. A parent that agrees with the merge about it knows best.
+
+    Ann deletes an order, and later adds a similar one. Compared with Bob's head, their merge does
+    both at once, which looks like a rename. But her head knows that the order was deleted.
+    """
+
+    def rank(step: _Step) -> tuple[bool, bool, bool, _Location]:
+        before, after = step.before[old], step.after[old]
+        has_stepped_aside = path_before_aside(after.path) == before.path
+        agrees_with_merge = before == after or has_stepped_aside
+        was_moved = before.path != old
+        return agrees_with_merge, after.exists, was_moved, after
+
+    return max((step for step in steps if old in step.after), key=rank).after[old]
