@@ -117,3 +117,14 @@ def test_a_rejected_side_does_not_come_back_beside_a_third_edit(story: Story) ->
     story.choose(ann, among=(ann, bob))
     assert story.merged().held == ann.written | cid.written
     assert "back" in story.faults_if_merged_to(bob)
+
+
+@pytest.mark.parametrize("shape", ["jsonfile", "textfile"])
+def test_a_file_that_was_kept_against_a_deletion_stays_among_further_edits(story: Story) -> None:
+    ann = story.commit("write")
+    bob = story.commit("delete")
+    cid = story.commit("write")
+    dan = story.commit("write")
+    story.commit("elsewhere", story.commit("keep", ann, bob), cid)
+    story.commit("elsewhere", story.commit("take gone", ann, bob), dan)
+    assert story.holds(ann, cid, dan)
