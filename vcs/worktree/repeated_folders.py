@@ -1,7 +1,7 @@
 """Leave out of a checkout what no disk could store: folders that a small commit repeats endlessly.
 
 Idea.        Ten names for the same folder, nested ten levels deep, are ten billion files in a few
-             kilobytes. Visit each distinct folder once, and count its files and copies. Files that
+             kilobytes. Visit each distinct folder once, and count its paths and copies. Files that
              aren't repeated like this are checked out.
 Cost.        Nothing for a checkout of up to MAX_FILES, otherwise linear in the distinct folders.
 """
@@ -12,16 +12,21 @@ from collections.abc import Collection, Iterator
 from itertools import islice
 from typing import NamedTuple
 
+from pyvcs.errors import Refused
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.partial_decode import FOLDER, tree_entries
 from pyvcs.objects.store.object_store import ObjectReader
-from pyvcs.objects.store.tree_files import Difference, File, commit_differences, entry_at, files_of
+from pyvcs.objects.store.tree_files import (
+    MAX_COPIES,
+    MAX_FILES,
+    Difference,
+    File,
+    commit_differences,
+    entry_at,
+    files_of,
+)
 from pyvcs.objects.tree import MAX_DEPTH
-
-MAX_FILES = 100_000
-MAX_COPIES = 100
-"""A folder is left out if a commit has more copies of it, with more than MAX_FILES in total."""
 
 
 class CheckoutDifferences(NamedTuple):
@@ -35,11 +40,11 @@ def checkout_differences(
     objects: ObjectReader, before: Oid | None, after: Oid | None, left_out: Collection[bytes] = ()
 ) -> CheckoutDifferences:
     """Return the differences between two commits. `left_out` are skipped folders of the old one."""
-    differences = list(islice(commit_differences(objects, before, after), MAX_FILES + 1))
-    if len(differences) <= MAX_FILES and not left_out:
+    differences = _few_differences(objects, before, after)
+    if differences is not None and not left_out:
         return CheckoutDifferences(differences, ())
     tree = None if after is None else objects.commit(after).tree
-    if len(differences) <= MAX_FILES:
+    if differences is not None:
         remaining = [
             path for path in left_out if tree is not None and entry_at(objects, tree, path)
         ]
@@ -53,6 +58,17 @@ def checkout_differences(
     return CheckoutDifferences(
         differences, () if tree is None else folders_at(objects, tree, repeated)
     )
+
+
+def _few_differences(
+    objects: ObjectReader, before: Oid | None, after: Oid | None
+) -> list[Difference] | None:
+    """Return all differences, or None if there are too many files or repeated folders."""
+    try:
+        differences = list(islice(commit_differences(objects, before, after), MAX_FILES + 1))
+    except Refused:
+        return None
+    return differences if len(differences) <= MAX_FILES else None
 
 
 def listed_files(
@@ -69,27 +85,27 @@ def left_out_of(objects: ObjectReader, tree: Oid) -> tuple[bytes, ...]:
 
 def repeated_folders(objects: ObjectReader, root: Oid) -> set[Oid]:
     """Return the trees below `root` that its checkout leaves out."""
-    file_counts: dict[Oid, int] = {}
+    path_counts: dict[Oid, int] = {}
     subtrees: dict[Oid, list[Oid]] = {}
 
     def count(tree: Oid, depth: int = 0) -> int:
-        if tree not in file_counts:
+        if tree not in path_counts:
             entries = tree_entries(objects.canonical(tree)) if depth < MAX_DEPTH else []
             subtrees[tree] = [Oid(oid) for letter, _, oid in entries if letter == FOLDER]
             inside = sum([count(subtree, depth + 1) for subtree in subtrees[tree]])
-            file_counts[tree] = len(entries) - len(subtrees[tree]) + inside
-        return file_counts[tree]
+            path_counts[tree] = len(entries) + inside
+        return path_counts[tree]
 
     if count(root) <= MAX_FILES:
         return set()
-    copies = dict.fromkeys(file_counts, 0) | {root: 1}
-    for tree in reversed(file_counts):  # parent folders first
+    copies = dict.fromkeys(path_counts, 0) | {root: 1}
+    for tree in reversed(path_counts):  # parent folders first
         for subtree in subtrees[tree]:
             copies[subtree] += copies[tree]
     return {
         tree
         for tree, number in copies.items()
-        if number > MAX_COPIES and number * file_counts[tree] > MAX_FILES
+        if number > MAX_COPIES and number * path_counts[tree] > MAX_FILES
     }
 
 
