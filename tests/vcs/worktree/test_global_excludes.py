@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs.worktree.files import Worktree
-from pyvcs.worktree.ignore import Ignore, global_excludes
+from pyvcs.worktree.ignore import worktree_ignore
 
 pytestmark = pytest.mark.git
 
@@ -25,6 +25,19 @@ HOMES = {
         ".config/git/config": "[core]\n\tExcludesFile=~/other\n",
         "other": "*.log\n!kept.log\n",
     },
+    "named before a comment": {".gitconfig": "[core]\nexcludesfile = ~/a # b\n", "a": "*.tmp\n"},
+    "named in an included file": {
+        ".gitconfig": "[include]\npath = shared\n",
+        "shared": "[core]\nexcludesfile = ~/other\n",
+        "other": "*.bak\n",
+    },
+    "named for this project": {
+        ".gitconfig": '[includeIf "gitdir:project/"]\npath = shared\n',
+        "shared": "[core] excludesfile = ~/other\n",
+        "other": "*.bak\n",
+    },
+    "named by the project": {"project/.git/config": "[core]\nexcludesfile = ../a\n", "a": "d\n"},
+    "named in another section": {".gitconfig": "[other]\nexcludesfile = ~/a\n", "a": "d\n"},
     "nothing": {},
 }
 
@@ -47,6 +60,6 @@ def test_decides_as_git_does(
         monkeypatch.delenv(name, raising=False)
     command = ["git", "-C", str(root), "check-ignore", *PATHS]
     listed = subprocess.run(command, capture_output=True, text=True, check=False).stdout
-    ignore = Ignore(Worktree(bytes(root), bytes(root)).read, global_excludes)
+    ignore = worktree_ignore(Worktree(bytes(root), bytes(root)))
     ours = [path for path in PATHS if ignore.is_ignored(path.encode(), is_dir=False)]
     assert ours == listed.splitlines()
