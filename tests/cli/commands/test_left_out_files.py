@@ -1,0 +1,48 @@
+"""What you leave out stays on your machine, and what others have stays on theirs."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from pyvcs.operations.follow import update_worktree
+from pyvcs.replica import Replica
+from support.terminals.terminal import Terminal
+
+
+@pytest.fixture
+def ben(tmp_path: Path) -> Terminal:
+    ben = Terminal.init(tmp_path / "ben")
+    ben.commit("first", {"list": "milk\n", "videos/a [1].mp4": "film\n", "git/ignore": "*.zip\n"})
+    return ben
+
+
+@pytest.fixture
+def ann(ben: Terminal, tmp_path: Path) -> Terminal:
+    ben.run("clone", ".", "../ann")
+    return ben.at(tmp_path / "ann")
+
+
+@pytest.mark.parametrize("incoming", ["ideas", "same", "private", "deep/ideas"])
+def test_no_incoming_file_publishes_a_nested_repository(
+    ann: Terminal, ben: Terminal, incoming: str
+) -> None:
+    ann.write("thesis/.git/HEAD", "")
+    ann.write("thesis/same", "public\n")
+    ann.write("thesis/private", "patients\n")
+    ben.commit("ideas", {f"thesis/{incoming}": "public\n", "news": "arrived\n"})
+    ann.run("sync", check=False)
+    update_worktree(Replica.open(ann.folder), hold=True)  # A watcher updates all that it can.
+    ann.commit("tea", {"list": "tea\n"})
+    assert "patients" not in ann.run("log", "-p").out
+    assert ann.read("thesis/private") == "patients\n"
+    assert ann.read("news") == "arrived\n"
+
+
+def test_an_incoming_global_excludes_file_uncovers_nothing(ann: Terminal, ben: Terminal) -> None:
+    ann.environ["XDG_CONFIG_HOME"] = str(ann.folder)
+    ann.write("tax.zip", "private")
+    ben.commit("no rules", {"git/ignore": ""})
+    assert "tax.zip" in ann.run("sync").err
+    assert ann.run("status", "--short").out == ""
