@@ -46,3 +46,10 @@ def test_an_incoming_global_excludes_file_uncovers_nothing(ann: Terminal, ben: T
     ben.commit("no rules", {"git/ignore": ""})
     assert "tax.zip" in ann.run("sync").err
     assert ann.run("status", "--short").out == ""
+
+
+def test_the_deletion_of_what_only_you_ignore_needs_to_be_named(ann: Terminal) -> None:
+    ann.write(".pyvcs/exclude", "videos/\n")
+    ann.run("rm", "-r", "videos")
+    assert "only this machine ignores" in ann.commit("tea", {"list": "tea\n"}).err
+    assert "1 file removed" in ann.run("commit", "-m", "delete", "videos").out
