@@ -53,3 +53,20 @@ def test_the_deletion_of_what_only_you_ignore_needs_to_be_named(ann: Terminal) -
     ann.run("rm", "-r", "videos")
     assert "only this machine ignores" in ann.commit("tea", {"list": "tea\n"}).err
     assert "1 file removed" in ann.run("commit", "-m", "delete", "videos").out
+
+
+def test_rm_cached_needs_a_committed_rule_and_keeps_every_copy(
+    ann: Terminal, ben: Terminal
+) -> None:
+    film = "videos/a [1].mp4"
+    line = ann.run("rm", "--cached", film, check=False).err.split("`")[1]
+    ann.write("videos/.gitignore", line)
+    assert ann.run("rm", "--cached", film, check=False).code != 0
+    ann.run("commit", "-m", "ignore")
+    ann.write(film, "edited\n")
+    ann.write("list", "tea\n")
+    ann.run("rm", "--cached", film)
+    assert ann.run("status", "--short").out == " M list\n"
+    ben.run("sync", "../ann")
+    assert (ann.read(film), ben.read(film)) == ("edited\n", "film\n")
+    assert ben.run("cat", f"HEAD:{film}", check=False).code != 0
