@@ -70,3 +70,10 @@ def test_rm_cached_needs_a_committed_rule_and_keeps_every_copy(
     ben.run("sync", "../ann")
     assert (ann.read(film), ben.read(film)) == ("edited\n", "film\n")
     assert ben.run("cat", f"HEAD:{film}", check=False).code != 0
+
+
+def test_status_lists_ignored_paths_with_their_rules(ben: Terminal) -> None:
+    ben.commit("rules", {".gitignore": "out/\nvideos/\n", "out/a": "", "videos/new": ""})
+    assert ben.run("status", "--ignored", "-s").out == "!! out/\n!! videos/new\n"
+    assert ben.run("status", "--ignored", "out/a").out.endswith("out/ (`out/` in .gitignore:1)\n")
+    assert '"line": 2' in ben.run("status", "--ignored", "--json").out

@@ -1,0 +1,42 @@
+"""List what ignore rules leave out of commits: `pyvcs status --ignored`."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass
+
+from pyvcs.objects.paths import is_selected, is_within
+from pyvcs.replica import Replica
+from pyvcs.worktree.ignore import IgnoreRule, worktree_ignore
+from pyvcs.worktree.stat_scan import compare
+
+
+@dataclass(frozen=True, slots=True)
+class IgnoredPath:
+    """An untracked file or a whole folder, and the rule that ignores it."""
+
+    path: bytes
+    is_dir: bool
+    rule: IgnoreRule
+
+
+def ignored_paths(replica: Replica, paths: Collection[bytes] = ()) -> list[IgnoredPath]:
+    """Return the topmost ignored paths, sorted: all, or those at, below or above `paths`."""
+    ignore = worktree_ignore(replica.worktree)
+    tracked = replica.stat_cache(replica.refs.position.commit)
+    found = []
+
+    def enter(folder: bytes) -> bool:
+        rule = ignore.rule_for(folder, is_dir=True)
+        if rule is None or tracked.holds_folder(folder):
+            return True
+        if is_selected(folder, paths) or any(is_within(path, folder) for path in paths):
+            found.append(IgnoredPath(folder, is_dir=True, rule=rule))
+        return False
+
+    for path, row, _ in compare(replica.worktree, enter, tracked.packed()):
+        if row is not None or tracked.tracks_subject_of(path) or not is_selected(path, paths):
+            continue
+        if rule := ignore.rule_for(path, is_dir=False):
+            found.append(IgnoredPath(path, is_dir=False, rule=rule))
+    return sorted(found, key=lambda ignored: ignored.path)
