@@ -77,3 +77,10 @@ def test_status_lists_ignored_paths_with_their_rules(ben: Terminal) -> None:
     assert ben.run("status", "--ignored", "-s").out == "!! out/\n!! videos/new\n"
     assert ben.run("status", "--ignored", "out/a").out.endswith("out/ (`out/` in .gitignore:1)\n")
     assert '"line": 2' in ben.run("status", "--ignored", "--json").out
+
+
+def test_the_first_sync_from_a_subfolder_names_the_top(ben: Terminal) -> None:
+    ben.run("init", "--folder", "../stick")
+    below = ben.at(ben.folder / "videos")
+    assert f"whole repository {ben.folder}" in below.run("sync", "../../stick").err
+    assert "whole repository" not in below.run("sync", "../../stick").err
