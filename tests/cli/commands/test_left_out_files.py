@@ -84,3 +84,11 @@ def test_the_first_sync_from_a_subfolder_names_the_top(ben: Terminal) -> None:
     below = ben.at(ben.folder / "videos")
     assert f"whole repository {ben.folder}" in below.run("sync", "../../stick").err
     assert "whole repository" not in below.run("sync", "../../stick").err
+
+
+def test_a_held_deletion_does_not_conflict_with_an_edit(ann: Terminal, ben: Terminal) -> None:
+    ann.write(".pyvcs/exclude", "list\n")
+    ann.run("rm", "list")
+    ben.commit("tea", {"list": "tea\n"})
+    ann.run("sync")
+    assert ann.read("list") == "tea\n"
