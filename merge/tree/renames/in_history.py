@@ -2,7 +2,8 @@
 
 Idea.        Two trees can mislead. Ann deletes an order, and later adds a similar one: that looks
              like a rename. She moves a note, and later rewrites it: that looks like a deletion. So
-             follow each file from commit to commit. Similarity only counts within one commit.
+             follow each file from commit to commit. Similarity only counts within one commit,
+             and never for a file that has the rule `strict`.
 Invariant.   What is known at a commit depends only on its tree and its parents, and not on clocks
              or on the order of the walk. So all replicas agree.
 Cost.        Looks up the followed paths in each commit, and compares whole trees only where one of
@@ -21,6 +22,7 @@ from itertools import islice
 from typing import NamedTuple, TypeAlias
 
 from pyvcs.merge.conflicts.names import path_before_aside
+from pyvcs.merge.rules.rules import Rules, rules_for_path
 from pyvcs.merge.tree.directory_cache import DirectoryCache, Entries, entries_of, is_folder
 from pyvcs.merge.tree.renames.of_side import MAX_CHANGED, added_paths, renames_between
 from pyvcs.merge.tree.side import MergeStore, TreeSide
@@ -37,32 +39,33 @@ def correct_by_history(
     *,
     relevant: AbstractSet[bytes],
     guesses: Mapping[bytes, bytes],
+    rules: Rules,
 ) -> Mapping[bytes, bytes]:
     """Return the new paths of the files in `relevant` that a side renamed, by old path.
 
     `guesses` are the renames that a comparison of the base with the side has found.
     """
     root = entries_of(side.tree)
+    strict = {old for old in {*relevant, *guesses} if rules_for_path(rules, old).has_strict_rule}
+    certain = {old for old, new in guesses.items() if _is_certain(folders, base, root, old, new)}
+    allowed = {old: new for old, new in guesses.items() if old in certain or old not in strict}
 
     def is_doubtful(old: bytes) -> bool:
-        if folders.file_at(root, old):
+        if old in certain or folders.file_at(root, old):
             return False
-        if old not in guesses:
-            return True
-        before, after = folders.file_at(base, old), folders.file_at(root, guesses[old])
-        is_unchanged = before and after and before.oid == after.oid
-        return not is_unchanged and folded(old) != folded(guesses[old])
+        return old not in allowed or folded(old) != folded(allowed[old])
 
     doubtful = set(filter(is_doubtful, relevant))
     if not doubtful:
-        return guesses
+        return allowed
     targets = added_paths(folders, base, root) | set(guesses.values())
     commits = side.own_commits() if targets else ()
     if len(commits) < 2:  # the trees show all that happened
-        return guesses
-    walk = _Walk(objects, doubtful, guessed=[guesses[old] for old in doubtful & guesses.keys()])
+        return allowed
+    guessed = [guesses[old] for old in doubtful & guesses.keys()]
+    walk = _Walk(objects, doubtful, strict=strict, guessed=guessed)
     locations = walk.follow(commits, side)
-    old_by_new = {new: old for old, new in guesses.items() if old not in locations}
+    old_by_new = {new: old for old, new in allowed.items() if old not in locations}
     for old, location in sorted(locations.items()):
         if location.exists and location.path in targets:
             old_by_new.setdefault(location.path, old)
@@ -71,6 +74,15 @@ def correct_by_history(
         if old in locations and walk.added_blobs[new] == {locations[old].deleted_blob}:
             old_by_new.setdefault(new, old)
     return {old: new for new, old in old_by_new.items()}
+
+
+def _is_certain(
+    folders: DirectoryCache, before: Entries, after: Entries, old: bytes, new: bytes
+) -> bool:
+    """Return whether a rename is no guess: the content is equal, or a merge moved it aside."""
+    old_file, new_file = folders.file_at(before, old), folders.file_at(after, new)
+    is_unchanged = old_file and new_file and old_file.oid == new_file.oid
+    return bool(is_unchanged) or path_before_aside(new) == old
 
 
 class _Location(NamedTuple):
@@ -99,10 +111,16 @@ class _Walk:
     """Follows some files of the base, and notes the blobs that commits add at `guessed` paths."""
 
     def __init__(
-        self, objects: MergeStore, paths: AbstractSet[bytes], *, guessed: Iterable[bytes]
+        self,
+        objects: MergeStore,
+        paths: AbstractSet[bytes],
+        *,
+        strict: AbstractSet[bytes],
+        guessed: Iterable[bytes],
     ) -> None:
         self._objects = objects
         self._paths = paths
+        self._strict = strict
         self._by_commit: dict[Oid, _Locations] = {}
         self.added_blobs: dict[bytes, set[bytes]] = {path: set() for path in guessed}
 
@@ -146,7 +164,7 @@ class _Walk:
                 self.added_blobs[path].add(added[path])
         contested = set(filter(None, map(path_before_aside, added)))
         vacated = {at.path for at in locations.values() if at.exists} & {*deleted, *contested}
-        renames = self._renames(parent_tree, tree, vacated, contested) if added and vacated else {}
+        renames = self._renames(parent, tree, vacated, contested) if added and vacated else {}
 
         def next_location(at: _Location) -> _Location:
             if not at.exists:
@@ -164,12 +182,19 @@ class _Walk:
         return changes if len(changes) <= MAX_CHANGED else []
 
     def _renames(
-        self, before: Oid, after: Oid, relevant: AbstractSet[bytes], contested: AbstractSet[bytes]
+        self, parent: Oid, tree: Oid, relevant: AbstractSet[bytes], contested: AbstractSet[bytes]
     ) -> Mapping[bytes, bytes]:
         objects = self._objects
         folders = DirectoryCache(objects)  # a shared one would keep the folders of every commit
-        old_root, new_root = entries_of(objects.tree(before)), entries_of(objects.tree(after))
-        return renames_between(objects, folders, old_root, new_root, relevant, contested)
+        before = entries_of(objects.tree(objects.commit(parent).tree))
+        after = entries_of(objects.tree(tree))
+        renames = renames_between(objects, folders, before, after, relevant, contested)
+        strict = {at.path for old, at in self._by_commit[parent].items() if old in self._strict}
+        return {
+            old: new
+            for old, new in renames.items()
+            if old not in strict or _is_certain(folders, before, after, old, new)
+        }
 
 
 def _differ_at(objects: MergeStore, before: Oid, after: Oid, paths: Iterable[bytes]) -> bool:

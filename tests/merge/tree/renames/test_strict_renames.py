@@ -22,6 +22,22 @@ SIMILAR = ORDER | {"number": 8}
         ("*", [{"old.json": None, "new.json": ORDER}], True),
         ("*", [{"old.json": None, "new.json": ORDER}, {"new.json": SIMILAR}], True),
         ("*", [{"old.json": SIMILAR}, {"old.json": None, "new.json": SIMILAR}], True),
+        ("*", [{"old.json": None}, {"new.json": ORDER}, {"new.json": SIMILAR}], True),
+        ("*", [{"other.json": []}, {"old.json": None, "new.json": SIMILAR}], False),
+        (
+            "*",
+            [
+                {"old.json": None, "next.json": ORDER},
+                {"next.json": SIMILAR},
+                {"next.json": None, "new.json": SIMILAR},
+            ],
+            True,
+        ),
+        (
+            "*",
+            [{"old.json": SIMILAR}, {"old.json": ORDER}, {"old.json": None, "new.json": SIMILAR}],
+            False,
+        ),
     ],
 )
 def test_an_edit_follows_a_strict_file_only_if_it_moved_unchanged(
