@@ -26,6 +26,7 @@ BLANKS = " \t\r\n"
 LINE = re.compile(r"[^\n]*\n|[^\n]+")
 CHECKBOX = re.compile(r"^([-*+>0-9.) \t]*+)\[[^\]0-9]\](?![^ \t\r\n])")
 """The start of a task, such as `- [x]` or `1. [ ]`. The group is what comes before the box."""
+_EMPTY_ITEM = re.compile(r"[ \t]*+[-*+]? ?(?:\[ \])?[ \t\r\n]*+")
 
 MergeStrings: TypeAlias = Callable[[str, str, str], str | None]
 """Takes base, ours and theirs. Returns the merged text, or None for a conflict."""
@@ -87,6 +88,12 @@ def merge_line_edits(*, base: str, ours: str, theirs: str, resolve: MergeStrings
     is_ended = _merge_final_newline(base=base, ours=ours, theirs=theirs)
     base, ours, theirs = (_end_last_line(text, newline) for text in (base, ours, theirs))
     our_edits, their_edits = set(_line_edits(base, ours)), set(_line_edits(base, theirs))
+    groups = _group_overlapping(our_edits | their_edits)
+    around_new_lines = {group.edits[0] for group in groups if group.is_edit_around_insertions}
+    for edits in (our_edits, their_edits):
+        for edit in edits & around_new_lines:
+            edits.remove(edit)
+            edits.update(_split_into_tasks(base, edit))
     merged = merge_edits(base=base, ours=our_edits, theirs=their_edits, resolve=resolve)
     if merged is None or repeats(_lines_with_text, merged, ours=ours, theirs=theirs):
         return None
@@ -128,6 +135,11 @@ class _Group:
     start: int
     end: int
     edits: list[TextEdit]
+
+    @property
+    def is_edit_around_insertions(self) -> bool:
+        """Whether the first edit overlaps others, and all of those only add text."""
+        return len(self.edits) > 1 and all(edit.start == edit.end for edit in self.edits[1:])
 
     def apply(self, old: str, side: set[TextEdit]) -> str:
         """Return the old text of this range with the edits of one side."""
@@ -171,6 +183,16 @@ def _split_at_ticks(base: str, edit: TextEdit) -> Iterator[TextEdit]:
             yield TextEdit(offsets[index], offsets[index + 1], line)
 
 
+def _split_into_tasks(base: str, edit: TextEdit) -> list[TextEdit]:
+    """Split an edit that rewords or deletes several tasks, so that a new one fits between them."""
+    old = LINE.findall(base[edit.start : edit.end])
+    new = LINE.findall(edit.text) or [""] * len(old)
+    if len(old) != len(new) or not all(map(CHECKBOX.match, old)):
+        return [edit]
+    offsets = list(accumulate(map(len, old), initial=edit.start))
+    return list(map(TextEdit, offsets, offsets[1:], new))
+
+
 def _merge_final_newline(*, base: str, ours: str, theirs: str) -> bool:
     """Return whether the merged text ends with a line ending. An empty side has no say."""
     are_ended = [side.endswith("\n") for side in (ours, theirs) if side]
@@ -182,7 +204,8 @@ def _end_last_line(text: str, newline: str) -> str:
 
 
 def _lines_with_text(text: str) -> list[str]:
-    return [line for line in LINE.findall(text) if line.strip(BLANKS)]
+    """Leave out blank lines, and the empty items that an editor adds when you press Enter."""
+    return [line for line in LINE.findall(text) if not _EMPTY_ITEM.fullmatch(line)]
 
 
 class InsertedPart(NamedTuple):

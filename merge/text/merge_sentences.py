@@ -34,7 +34,8 @@ _SENTENCE_BREAK = re.compile(
     r"""
     (?<=[.!?][ ])
     (?<!\b[0-9]\.[ ]) (?<!\b[0-9]{2}\.[ ])  # not in `3. Mai`
-    (?![ ]*+[a-z0-9\r\n])                   # not in `Dec. 3` or `9 a.m. on Friday`
+    (?<!\.[A-Za-z]\.[ ])                    # not in `9 a.m. Friday`
+    (?![ ]*+[a-z0-9$£¥€\r\n])               # not in `Dec. 3`, `max. $50` or `incl. tax`
     | (?<=[\u3002\uff01\uff1f]) (?![\r\n])  # Chinese and Japanese have no blanks
     """,
     re.VERBOSE | re.ASCII,
@@ -44,6 +45,7 @@ _KEY = re.compile(
     \| [^|]++ (?=\|)                  # the first cell of a row
     | [^:]++ (?=:[:*_]*+[ \t\r\n])    # `due: May` or `**Due:** May`, but not `9:30` or a URL
     | [^ =]++ (?=[ ]=[ ])             # `due = "May"`
+    | [A-Za-z0-9_.-]++ (?==)          # `due=May`, but not a URL
     """,
     re.VERBOSE,
 )
@@ -72,7 +74,8 @@ def _tasks_and_keys(text: str) -> Iterator[str]:
     """Yield what identifies a line in all its versions: the text of a task, or a key."""
     for line in LINE.findall(text + "\n"):
         if box := CHECKBOX.match(line):
-            yield line[box.end() :].strip(BLANKS)
+            if task := line[box.end() :].strip(BLANKS):
+                yield task
         elif key := _KEY.match(line):
             yield key[0].strip(BLANKS)
 
@@ -88,10 +91,11 @@ def _merge_overlap(base: str, ours: str, theirs: str) -> str | None:
 def _join_new_lines(ours: str, theirs: str) -> str | None:
     """Keep the new lines of both sides, unless they look like one template, filled in twice."""
     parts = list(align_insertions(ours, theirs))
-    differ_between_shared_lines = any(part.first and part.second for part in parts[1:-1])
+    # A shared line can follow only one side's lines: Monday's `- gym` would be under Tuesday.
+    differ_before_shared_lines = any(part.first and part.second for part in parts[:-1])
     first = _comparable_lines("".join(part.first for part in parts))
     second = _comparable_lines("".join(part.second for part in parts))
-    if differ_between_shared_lines or _continues(first, second) or _continues(second, first):
+    if differ_before_shared_lines or _continues(first, second) or _continues(second, first):
         return None
     return "".join(part.text for part in parts)
 

@@ -48,6 +48,8 @@ def test_edits_of_different_sentences_merge(notes: tuple[str, ...], end: str, ne
         ("1,000 euro", "2,000 euro", "1,500 euro"),
         ("On 3 May.", "On 10 May.", "On 3 June."),
         ("Am 13. Mai", "Am 14. Mai", "Am 13. Juni"),
+        ("At 9 a.m. Friday", "At 11 a.m. Friday", "At 9 a.m. Monday"),
+        ("Daily max. $50", "Weekly max. $50", "Daily max. $20"),
         ("On Dec. 3", "On Nov. 3", "On Dec. 9"),
         ("- [ ] buy milk", "- [x] buy milk", "- [ ] book flight"),
         ("1. [ ] Now! Buy milk", "1. [x] Now! Buy milk", "1. [ ] Now! Book flight"),
@@ -65,6 +67,8 @@ def test_two_changes_of_one_sentence_conflict(notes: tuple[str, ...]) -> None:
     ("ours", "theirs"),
     [
         ("due: May", "due: June"),
+        ("due=1", "due=2"),
+        ("7 hours/## Food", "8 hours/## Food"),
         ("due = 1", "due = 2"),
         ("**Mood:** 3", "**Mood:** 4"),
         ("| run | 5 |", "| run | |"),
@@ -75,6 +79,30 @@ def test_two_changes_of_one_sentence_conflict(notes: tuple[str, ...]) -> None:
 )
 def test_two_versions_of_a_new_line_conflict(base: str, ours: str, theirs: str) -> None:
     assert merge(base, f"# Monday/{ours}/", f"# Monday/{theirs}/") is None
+
+
+def test_entries_that_share_a_line_are_not_mixed() -> None:
+    assert merge("Log/", "Log/# Mon/- gym/- read/", "Log/# Tue/- gym/- cook/") is None
+
+
+def test_a_tick_with_a_remark_does_not_reach_another_task() -> None:
+    notes = "- [ ] buy milk/", "- [x] buy milk today/", "- [ ] sell milk/"
+    assert merge(*notes, driver="words") is None
+
+
+@pytest.mark.parametrize("driver", ["sentences", "words"])
+@pytest.mark.parametrize(
+    ("ours", "theirs", "expected"),
+    [
+        ("[ ] A/[ ] B/", "[ ] a/[ ] new/[ ] b/", "[ ] A/[ ] new/[ ] B/"),
+        ("", "[ ] a/[ ] new/[ ] b/", "[ ] new/"),
+        ("[x] a/[ ] /[ ] b/", "[ ] a/[x] b/[ ] /", "[x] a/[ ] /[x] b/[ ] /"),
+    ],
+)
+def test_a_new_task_fits_between_changed_ones(
+    driver: Driver, ours: str, theirs: str, expected: str
+) -> None:
+    assert merge("[ ] a/[ ] b/", ours, theirs, driver=driver) == expected
 
 
 EDITS = ("- [ ] task {0}/", "- [x] task {0}/", "", "- [ ] task {0}/- [ ] new {0}/")
