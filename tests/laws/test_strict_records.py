@@ -113,3 +113,12 @@ def test_no_edit_reaches_another_record(way: str, rule: Rule) -> None:
             for account in result.get("accounts") or []:
                 meant_for = {account[member].split()[0] for member in EDITED}
                 assert meant_for <= {"none", account["login"]}, f"seed {seed}"
+
+
+@pytest.mark.parametrize("pointer", ["/rows/1", "/rows/1/**"])
+def test_a_rule_for_one_position_protects_its_record(pointer: str) -> None:
+    rent = {"id": 2, "to": "landlord", "approved": False}
+    versions = (rent, rent | {"to": "stranger"}, rent | {"approved": True})
+    base, ours, theirs = ({"rows": [{"id": 1}, record]} for record in versions)
+    merged = merge_json(base=base, ours=ours, theirs=theirs, rules={pointer: {"strict": True}})
+    assert not merged.is_clean
