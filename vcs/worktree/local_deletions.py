@@ -16,6 +16,11 @@ from pyvcs.worktree.ignore import Ignore, worktree_ignore
 from pyvcs.worktree.path_text import path_text, some_of
 
 
+def is_ignored_only_here(path: bytes, *, here: Ignore, shared: Ignore) -> bool:
+    """Return whether the rules of this machine ignore a file, but the committed ones don't."""
+    return here.is_ignored(path, is_dir=False) and not shared.is_ignored(path, is_dir=False)
+
+
 def local_deletions(
     worktree: Worktree,
     shared: Ignore,
@@ -24,12 +29,14 @@ def local_deletions(
 ) -> set[bytes]:
     """Return the paths of the changes that delete files which are ignored here, but not `shared`.
 
+    That includes additions which take the place of such a file, or of a folder above it.
+
     A person can delete them everywhere: `named` must have the file, or an ignored folder above it.
     """
     here = worktree_ignore(worktree)
 
     def is_local(path: bytes) -> bool:
-        if not here.is_ignored(path, is_dir=False) or shared.is_ignored(path, is_dir=False):
+        if not is_ignored_only_here(path, here=here, shared=shared):
             return False
         above = [name for name in named if is_within(path, name)]
         return not any(name == path or here.is_ignored(name, is_dir=True) for name in above)
