@@ -1,4 +1,4 @@
-"""Find git's global excludes file.
+"""Find git's excludes files.
 
 Only git reads its settings correctly, with their comments, quotes and conditional includes. But
 starting it would slow down every `status`, so we ask only if the settings may name such a file.
@@ -11,7 +11,7 @@ import os
 from pyvcs.state.config import git_settings
 
 _KEY = "core.excludesfile"
-_SETTINGS_VARIABLES = ("GIT_CONFIG_COUNT", "GIT_CONFIG_PARAMETERS")
+_SETTINGS_VARIABLES = ("GIT_CONFIG_COUNT", "GIT_CONFIG_PARAMETERS", "GIT_DIR")
 
 
 def global_excludes_path(root: bytes) -> bytes:
@@ -22,12 +22,17 @@ def global_excludes_path(root: bytes) -> bytes:
     return os.path.join(root, os.fsencode(os.path.expanduser(path)))
 
 
+def repository_excludes_path(root: bytes) -> bytes:
+    """Return the path of `info/exclude` for a git repository in `root`. It may not exist."""
+    return os.fsencode(os.path.join(_git_folder(os.fsdecode(root)), "info", "exclude"))
+
+
 def content_or_empty(path: str | bytes) -> bytes:
     """Return the content of a file. As in git, one that can't be read counts as empty."""
     try:
         with open(path, "rb") as file:
             return file.read()
-    except OSError:
+    except (OSError, ValueError):  # A damaged `.git` may name a path with NUL.
         return b""
 
 
@@ -36,8 +41,8 @@ def _configured_path(root: str) -> str | None:
     may_be_set = (
         b"excludesfile" in config.lower()
         or b"[include" in config.lower()
+        or b"worktreeconfig" in config.lower()
         or any(name in os.environ for name in _SETTINGS_VARIABLES)
-        or os.path.isfile(os.path.join(root, ".git"))  # It points to settings elsewhere.
     )
     if not may_be_set:
         return None
@@ -54,7 +59,19 @@ def _config_files(root: str) -> list[str]:
     personal = [os.path.join(_user_folder(), "config"), os.path.expanduser("~/.gitconfig")]
     if chosen := os.environ.get("GIT_CONFIG_GLOBAL"):
         personal = [chosen]
-    return [system, *personal, os.path.join(root, ".git", "config")]
+    top = root
+    while not os.path.lexists(os.path.join(top, ".git")) and top != os.path.dirname(top):
+        top = os.path.dirname(top)
+    return [system, *personal, os.path.join(_git_folder(top), "config")]
+
+
+def _git_folder(top: str) -> str:
+    """Return the folder with git's settings. In a submodule or linked worktree, `.git` names it."""
+    folder = os.path.join(top, ".git")
+    if link := content_or_empty(folder).removeprefix(b"gitdir:").strip():
+        folder = os.path.join(top, os.fsdecode(link))
+    common = content_or_empty(os.path.join(folder, "commondir")).strip()
+    return os.path.join(folder, os.fsdecode(common))
 
 
 def _guess_without_git(config: bytes) -> str | None:

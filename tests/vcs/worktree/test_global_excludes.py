@@ -63,3 +63,25 @@ def test_decides_as_git_does(
     ignore = worktree_ignore(Worktree(bytes(root), bytes(root)))
     ours = [path for path in PATHS if ignore.is_ignored(path.encode(), is_dir=False)]
     assert ours == listed.splitlines()
+
+
+@pytest.mark.parametrize(
+    ("folder", "file"),
+    [("main/below", "config"), ("main", "config.worktree"), ("linked", "info/exclude")],
+)
+def test_finds_the_settings_of_git_in_any_layout(folder: str, file: str, tmp_path: Path) -> None:
+    (tmp_path / "main/below").mkdir(parents=True)
+    for command in (
+        "init",
+        "-c user.name=A -c user.email=a@example.com commit --allow-empty -m first",
+        "config extensions.worktreeConfig true",
+        "worktree add ../linked",
+    ):
+        subprocess.run(["git", *command.split()], cwd=tmp_path / "main", check=True)
+    rules = tmp_path / "rules"
+    rules.write_text("*.key\n")
+    text = "*.key\n" if file == "info/exclude" else f"[core]\nexcludesFile = {rules.as_posix()}\n"
+    (tmp_path / "main/.git" / file).write_text(text)
+    root = tmp_path / folder
+    subprocess.run(["git", "check-ignore", "a.key"], cwd=root, check=True)
+    assert worktree_ignore(Worktree(bytes(root), bytes(root))).is_ignored(b"a.key", is_dir=False)

@@ -112,7 +112,7 @@ def test_each_ignore_file_is_read_once() -> None:
     ignore = Ignore(read)
     for name in (b"a/b", b"a/c", b"d", b"a/b"):
         ignore.is_ignored(name, is_dir=False)
-    names = [b".git/info/exclude", b".gitignore", b".pyvcsignore"]
+    names = [b".gitignore", b".pyvcsignore"]
     assert sorted(asked) == [*names, b"a/.gitignore", b"a/.pyvcsignore"]
 
 
