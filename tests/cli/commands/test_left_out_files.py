@@ -92,3 +92,39 @@ def test_a_held_deletion_does_not_conflict_with_an_edit(ann: Terminal, ben: Term
     ben.commit("tea", {"list": "tea\n"})
     ann.run("sync")
     assert ann.read("list") == "tea\n"
+
+
+@pytest.mark.parametrize("hidden_by", [".pyvcs/exclude", "app/.git/HEAD"])
+def test_an_equal_incoming_file_does_not_publish_your_later_edits(
+    ann: Terminal, ben: Terminal, hidden_by: str
+) -> None:
+    ann.write(hidden_by, "settings\n")
+    ann.write("app/settings", "password =\n")
+    ben.commit("template", {"app/settings": "password =\n", "news": "arrived\n"})
+    assert "move them away" in ann.run("sync", check=False).err
+    assert "move them away" in ann.run("merge", check=False).err
+    update_worktree(Replica.open(ann.folder), hold=True)
+    assert ann.read("news") == "arrived\n"
+    assert "your own file" in ann.run("status").out
+    ann.commit("tea", {"list": "tea\n", "app/settings": "password = hunter2\n"})
+    assert "hunter2" not in ann.run("log", "-p").out
+
+
+def test_rm_cached_can_be_undone_and_its_past_can_be_visited(ann: Terminal) -> None:
+    ann.commit("ignore", {".gitignore": "list\n"})
+    ann.run("branch", "before")
+    ann.run("rm", "--cached", "list")
+    ann.run("undo")
+    ann.run("rm", "--cached", "list")
+    ann.run("switch", "before")
+    ann.run("switch", "main")
+    ann.run("revert", "HEAD")
+    assert ann.run("cat", "HEAD:list").out == ann.read("list")
+
+
+def test_a_sync_that_untracked_a_file_can_be_undone(ann: Terminal, ben: Terminal) -> None:
+    ben.commit("ignore", {".gitignore": "list\n"})
+    ben.run("rm", "--cached", "list")
+    ann.run("sync")
+    ann.run("undo")
+    assert ann.run("cat", "HEAD:list").out == ann.read("list")
