@@ -125,7 +125,7 @@ class _Walk:
         self.added_blobs: dict[bytes, set[bytes]] = {path: set() for path in guessed}
 
     def follow(self, commits: Sequence[Oid], side: TreeSide) -> _Locations:
-        """Return where a side has the files, except for those that only a virtual base has."""
+        """Return where a side has the files, as far as its commits show that."""
         objects = self._objects
         parents = {oid: objects.commit(oid).parents for oid in commits}
         for oid in TopologicalSorter(parents).static_order():
@@ -144,9 +144,16 @@ class _Walk:
             _Step(self._by_commit[parent], self._compare(parent, tree, is_merge=len(parents) > 1))
             for parent in parents
         ]
-        if steps and all(step.after == steps[0].after for step in steps):
+        if len(steps) == 1:
             return steps[0].after
-        known = {old for step in steps for old in step.after}
+        # A merge can move a file that all its parents have. With the edits of all of them, it may
+        # resemble none. The commits then don't tell where the file is, so the guess stands.
+        known = {
+            old
+            for step in steps
+            for old, after in step.after.items()
+            if after.exists or not step.before[old].exists
+        }
         return {old: _location_in_merge(old, steps) for old in known}
 
     def _compare(self, parent: Oid, tree: Oid, *, is_merge: bool) -> _Locations:
