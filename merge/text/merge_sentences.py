@@ -31,14 +31,14 @@ from pyvcs.merge.text.line_edits import (
 
 # The characters are listed, because Unicode's classes change with Python.
 _SENTENCE_BREAK = re.compile(
-    r"""
+    r"""(?x)
     (?<=[.!?][ ])
     (?<!\b[0-9]\.[ ]) (?<!\b[0-9]{2}\.[ ])  # not in `3. Mai`
     (?<!\.[A-Za-z]\.[ ])                    # not in `9 a.m. Friday`
     (?![ ]*+[a-z0-9$£¥€\r\n])               # not in `Dec. 3`, `max. $50` or `incl. tax`
     | (?<=[\u3002\uff01\uff1f]) (?![\r\n])  # Chinese and Japanese have no blanks
     """,
-    re.VERBOSE | re.ASCII,
+    re.ASCII,
 )
 _KEY = re.compile(
     r"""
