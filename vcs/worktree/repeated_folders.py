@@ -20,6 +20,7 @@ from pyvcs.objects.store.object_store import ObjectReader
 from pyvcs.objects.store.tree_files import (
     MAX_COPIES,
     MAX_FILES,
+    MAX_REPEATED_PATHS,
     Difference,
     File,
     commit_differences,
@@ -85,28 +86,28 @@ def left_out_of(objects: ObjectReader, tree: Oid) -> tuple[bytes, ...]:
 
 def repeated_folders(objects: ObjectReader, root: Oid) -> set[Oid]:
     """Return the trees below `root` that its checkout leaves out."""
-    path_counts: dict[Oid, int] = {}
+    file_counts: dict[Oid, int] = {}  # with subfolders; an empty folder counts as a file
+    entry_counts: dict[Oid, int] = {}
     subtrees: dict[Oid, list[Oid]] = {}
 
     def count(tree: Oid, depth: int = 0) -> int:
-        if tree not in path_counts:
+        if tree not in file_counts:
             entries = tree_entries(objects.canonical(tree)) if depth < MAX_DEPTH else []
+            entry_counts[tree] = len(entries)
             subtrees[tree] = [Oid(oid) for letter, _, oid in entries if letter == FOLDER]
             inside = sum([count(subtree, depth + 1) for subtree in subtrees[tree]])
-            path_counts[tree] = len(entries) + inside
-        return path_counts[tree]
+            file_counts[tree] = max(1, len(entries) - len(subtrees[tree]) + inside)
+        return file_counts[tree]
 
-    if count(root) <= MAX_FILES:
-        return set()
-    copies = dict.fromkeys(path_counts, 0) | {root: 1}
-    for tree in reversed(path_counts):  # parent folders first
+    count(root)
+    copies = dict.fromkeys(file_counts, 0) | {root: 1}
+    for tree in reversed(file_counts):  # parent folders first
         for subtree in subtrees[tree]:
             copies[subtree] += copies[tree]
-    return {
-        tree
-        for tree, number in copies.items()
-        if number > MAX_COPIES and number * path_counts[tree] > MAX_FILES
-    }
+    repeated = {tree for tree, number in copies.items() if number > MAX_COPIES}
+    too_large = {tree for tree in repeated if copies[tree] * file_counts[tree] > MAX_FILES}
+    other_paths = sum(copies[tree] * entry_counts[tree] for tree in repeated - too_large)
+    return repeated if other_paths > MAX_REPEATED_PATHS else too_large
 
 
 def folders_at(
