@@ -62,10 +62,17 @@ def _files_in(objects: ObjectReader, tree: Oid, folder: bytes) -> set[bytes]:
 
 
 def _sources_of_moves(objects: ObjectReader, *, base: Oid, side: Oid) -> set[bytes]:
-    """Return the folders above the files that a side has moved to another folder."""
-    changes = list(differences(objects, base, side))
+    """Return the folders that a side has moved files out of, and has renamed none within."""
+    renames = renames_between(objects, base, side)
+    sources = {folder for old in renames.values() for folder in folders_above(old)}
+    return sources - {
+        folder_of(new) for new, old in renames.items() if folder_of(new) == folder_of(old)
+    }
+
+
+def renames_between(objects: ObjectReader, old: Oid, new: Oid) -> dict[bytes, bytes]:
+    """Return the old path of each file that was renamed between two trees, by its new path."""
+    changes = list(differences(objects, old, new))
     deleted = {path: before for path, before, after in changes if before and not after}
     added = {path: after for path, before, after in changes if after and not before}
-    renames = detect_renames(objects, deleted, added)
-    moved = [old for new, old in renames.items() if folder_of(old) != folder_of(new)]
-    return {folder for path in moved for folder in folders_above(path)}
+    return detect_renames(objects, deleted, added)
