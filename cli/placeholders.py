@@ -1,4 +1,4 @@
-"""The exit code of commands that check out a whole commit, if some of its files were erased."""
+"""The exit code of commands that write stored files, if some of these were erased."""
 
 from __future__ import annotations
 
