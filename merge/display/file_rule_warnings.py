@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import chain
 
 from pyvcs.merge.display.rule_warnings import RuledValue, rule_warnings
 from pyvcs.merge.documents.merge_document import with_toml_keys
@@ -30,15 +31,16 @@ def tree_warnings(
         if not matched:
             yield f"the path {table.name!r} matches no file"
         elif table.rules.has_declared_rules:
-            values = [_read(at, rules_for_path(rules, at), content_of(at)) for at in matched]
+            values = (_read(at, rules_for_path(rules, at), content_of(at)) for at in matched)
             yield from (f"{table.name}: {text}" for text in _warnings(table.rules, values))
 
 
-def _warnings(rules: FileRules, values: Sequence[RuledValue | None]) -> list[str]:
-    documents = [value for value in values if value is not None]
-    if not documents:
+def _warnings(rules: FileRules, values: Iterable[RuledValue | None]) -> list[str]:
+    documents = (value for value in values if value is not None)
+    first = next(documents, None)
+    if first is None:
         return ["the rules for values can't apply, because the file doesn't merge by value"]
-    return list(rule_warnings(rules, documents))
+    return list(rule_warnings(rules, chain([first], documents)))
 
 
 def _read(path: bytes, rules: FileRules, content: bytes | None) -> RuledValue | None:

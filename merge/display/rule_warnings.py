@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from pyvcs.merge.json.pointer import join_pointer
@@ -19,32 +19,55 @@ class RuledValue(NamedTuple):
     file: str = ""
 
 
-def rule_warnings(rules: FileRules, documents: Sequence[RuledValue]) -> Iterator[str]:
-    """Yield a sentence for each declared rule that matches in no document, or doesn't fit one."""
-    for pattern, rule in rules.value_rules:
-        if rule.is_declared and (problem := _problem(pattern, rule, documents)):
-            yield f"the rule for {join_pointer(pattern.steps)!r} {problem}"
+def rule_warnings(rules: FileRules, documents: Iterable[RuledValue]) -> Iterator[str]:
+    """Yield a sentence for each declared rule that matches in no document, or doesn't fit one.
 
-
-def _problem(pattern: PointerPattern, rule: ValueRule, documents: Sequence[RuledValue]) -> str:
-    has_match = False
-    unseen_members = {field for group in rule.together for field in group}
+    It reads the documents one by one, so they need not fit into memory together.
+    """
+    checks = [_RuleCheck(pattern, rule) for pattern, rule in rules.value_rules if rule.is_declared]
     for document in documents:
+        for check in checks:
+            check.read(document)
+    for check in checks:
+        if problem := check.problem():
+            yield f"the rule for {join_pointer(check.pattern.steps)!r} {problem}"
+
+
+class _RuleCheck:
+    """What the documents so far have shown about one rule."""
+
+    def __init__(self, pattern: PointerPattern, rule: ValueRule) -> None:
+        self.pattern = pattern
+        self._rule = rule
+        self._has_match = False
+        self._unseen_members = {field for group in rule.together for field in group}
+        self._first_misfit = ""
+
+    def read(self, document: RuledValue) -> None:
+        """Try the rule on one more document."""
+        if self._first_misfit:
+            return
         toml_keys = document.rules.toml_keys
-        matches = list(pattern.find(toml_keys.nested(document.value))) if toml_keys else []
-        for path, value in matches or pattern.find(document.value):
-            if pattern.is_open_ended and wrong_type(rule, [value]):
+        matches = list(self.pattern.find(toml_keys.nested(document.value))) if toml_keys else []
+        for path, value in matches or self.pattern.find(document.value):
+            if self.pattern.is_open_ended and wrong_type(self._rule, [value]):
                 continue
-            has_match = True
+            self._has_match = True
             if isinstance(value, dict):
-                unseen_members.difference_update(value)
-            reason = misfit(rule, [value])
+                self._unseen_members.difference_update(value)
+            reason = misfit(self._rule, [value])
             # Another rule may override or complete this one.
             if reason and misfit(required_rule(document.rules, path, value), [value]):
                 in_file = f" in {document.file}" if document.file else ""
-                return f"can't apply to {join_pointer(path) or 'the document'}{in_file}: {reason}"
-    if not has_match:
-        return "matches no value that it can apply to; check its pointer"
-    if unseen_members:
-        return f"names the member {min(unseen_members)!r}, which no object there has"
-    return ""
+                self._first_misfit = f"{join_pointer(path) or 'the document'}{in_file}: {reason}"
+                return
+
+    def problem(self) -> str:
+        """Return what is wrong with the rule, or "" if nothing is."""
+        if self._first_misfit:
+            return f"can't apply to {self._first_misfit}"
+        if not self._has_match:
+            return "matches no value that it can apply to; check its pointer"
+        if self._unseen_members:
+            return f"names the member {min(self._unseen_members)!r}, which no object there has"
+        return ""
