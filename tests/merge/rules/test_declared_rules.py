@@ -116,3 +116,9 @@ def test_a_rule_covers_a_scattered_toml_table(text: str, rule: Any) -> None:
     merged = merge_text("a.toml", text, {"/a": rule})
     assert (merged.is_clean, merged.warnings) == (False, ())
     assert tomllib.loads(merged.take("ours").decode()) == tomllib.loads(text.replace("10", "11"))
+
+
+def test_lines_bypass_no_rule_below_a_renamed_key() -> None:
+    base = json.dumps({"room 10": {"size": OBJECT, "door": {"width": 1}}}, indent=2)
+    assert merge_text("a.json", base, {"/*/door": {"whole": True}}).is_clean
+    assert not merge_text("a.json", base, {"/*/size": {"whole": True}}).is_clean
