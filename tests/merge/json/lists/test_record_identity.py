@@ -153,3 +153,28 @@ def test_strict_finds_a_toml_list_by_the_keys_that_a_program_loads(pointer: str)
     base, ours, theirs = text % (30, 1), text % (50, 1), text % (30, 2)
     rules = {pointer: {"strict": True}}
     assert not merge_file("a.toml", base=base, ours=ours, theirs=theirs, rules=rules).is_clean
+
+
+@pytest.mark.parametrize("reused", [1, 2])
+def test_another_id_inherits_nothing_if_other_records_use_the_same_numbers(reused: int) -> None:
+    lines = {"lines": [{"id": reused}]}
+    assert not as_file(replaced_and_edited({"id": 1} | lines, {"id": 2} | lines)).is_clean
+    assert not as_file(replaced_and_edited({"id": 1}, {"id": 2}, {"id": reused})).is_clean
+
+
+def test_an_id_in_extended_json_outranks_the_name() -> None:
+    old = {"_id": {"$oid": "a1"}, "name": "Kim"}
+    assert merge_json(**replaced_and_edited(old, old | {"name": "Eve"})).is_clean
+    versions = replaced_and_edited(old, old | {"_id": {"$oid": "b2"}})
+    assert json.loads(as_file(versions).take("ours")) == versions["ours"]
+
+
+def test_a_record_with_a_new_name_and_more_changes_shows_once() -> None:
+    new = {"name": "Eve", "age": 31}
+    versions = replaced_and_edited({"name": "Ann", "age": 30}, new, {"name": "Bob"})
+    merged = merge_json(**versions)
+    assert (merged.take("ours"), merged.take("theirs")) == (versions["ours"], versions["theirs"])
+    [conflict] = merged.conflicts
+    guess = suggest(conflict)
+    assert guess is not None
+    assert (guess.name, guess.value) == ("same-record", new | DETAILS | {"admin": True})
