@@ -313,8 +313,9 @@ class ObjectReceiver:
                 # A server sends this error to its client, so it must not name our private path.
                 raise InvalidObject(
                     f"the other side has erased a file ({oid.short()}) that you have but never"
-                    " shared, so its commits would publish your copy. Share the branch that has"
-                    " the file, or remove it from that branch and run `pyvcs erase PATH`",
+                    " shared, so its commits would publish your copy. It may be on a private"
+                    " branch, in a stash, or only in the undo log. To go on, share a commit that"
+                    " has the file, or remove it where it is in use and run `pyvcs erase PATH`",
                     hint="whoever erased the file knows its path",
                 )
 
