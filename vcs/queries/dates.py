@@ -21,12 +21,15 @@ _UNITS = {
 }
 
 
-def parse_time(text: str, *, now: Timestamp, option: str) -> Timestamp:
+def parse_time(text: str, *, now: Timestamp, option: str, whole_days: bool = False) -> Timestamp:
     """Parse a time. The default time zone is that of `now`.
 
     Accepts ISO 8601, dates of e-mails, seconds since 1970 with `@` or a time zone, `now`,
     `yesterday`, and `N days ago` (or seconds, minutes, hours, weeks, months, years). Raises Usage
     for anything else.
+
+    `today` and `yesterday` have the time of day of `now`. With `whole_days`, they start at
+    midnight, which suits the start of a period to show or to keep.
     """
     word = text.strip()
     timestamp = _unix_time(word)
@@ -34,6 +37,9 @@ def parse_time(text: str, *, now: Timestamp, option: str) -> Timestamp:
         return timestamp
     age = _ago(word.lower())
     if age is not None:
+        if whole_days and word.lower() in ("today", "yesterday"):
+            local_time = timedelta(seconds=now.seconds, minutes=now.offset)
+            age += local_time % timedelta(days=1)
         return Timestamp(now.seconds - int(age.total_seconds()), now.offset)
     moment = _calendar(word)
     if moment is None:
