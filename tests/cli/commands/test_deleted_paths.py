@@ -1,0 +1,35 @@
+"""Commands find a file that a commit has deleted."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from support.terminals.terminal import Terminal
+
+
+@pytest.fixture
+def ada(tmp_path: Path) -> Terminal:
+    """A file was edited and deleted. A newer, merged commit still has its first version."""
+    ada = Terminal.init(tmp_path / "ada")
+    ada.commit("add", {"d/my soup": "leek", "d/other": "1"})
+    ada.run("branch", "topic")
+    ada.commit("edit", {"d/my soup": "salt"})
+    ada.run("rm", "d/my soup")
+    ada.commit("delete", {})
+    ada.run("switch", "topic")
+    ada.commit("unrelated", {"d/other": "2"})
+    ada.run("merge", "main")
+    return ada.at(ada.folder / "d")
+
+
+def test_log_takes_a_deleted_file_but_no_typo(ada: Terminal) -> None:
+    assert ada.run("log", "--format=%s", "my soup").out.split() == ["delete", "edit", "add"]
+    assert "no such path" in ada.run("log", "my soap", check=False).err
+
+
+def test_restore_prints_the_command_for_the_last_version(ada: Terminal) -> None:
+    command = ada.run("restore", "my soup", check=False).err.split("`")[1]
+    assert ada.type_line(command).code == 0
+    assert ada.read("my soup") == "salt"
