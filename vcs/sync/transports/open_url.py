@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from contextlib import AbstractContextManager
+from shlex import quote
 
 from pyvcs.errors import InvalidConfig, Usage
 from pyvcs.operations.remotes import remotes, ssh_url
@@ -21,9 +22,11 @@ def open_transport(
 ) -> AbstractContextManager[Transport]:
     """Return a context with the transport to a URL. A server receives the token of `token_for`."""
     if full_url := ssh_url(url):
-        command = SshUrl.parse(full_url).command(replica.environ)
+        pyvcs = _remote_setting(replica, url, "pyvcs") or "pyvcs"
+        command = SshUrl.parse(full_url).command(replica.environ, pyvcs)
         seconds = _timeout_seconds(replica)
-        return PipeTransport(command, url, environ=replica.environ, seconds=seconds)
+        hint = _missing_pyvcs_hint(replica, url)
+        return PipeTransport(command, url, environ=replica.environ, seconds=seconds, exit_hint=hint)
     if is_http(url):
         from pyvcs.sync.transports.http import HttpTransport
 
@@ -33,6 +36,17 @@ def open_transport(
         hint="use https://HOST[:PORT]/, ssh://[USER@]HOST[:PORT]/PATH, s3://BUCKET/PREFIX, gs://,"
         " az://, or a path",
     )
+
+
+def _missing_pyvcs_hint(replica: Replica, url: str) -> str:
+    """Return how to set the path of pyvcs for an address behind ssh."""
+    name = next((remote.name for remote in remotes(replica) if remote.url == url), None)
+    if name is None:
+        how = f"`pyvcs remote add NAME {quote(url)}` and `pyvcs config remote.NAME.pyvcs PATH`"
+    else:
+        key = quote(f"remote.{name}.pyvcs")
+        how = f"`pyvcs config {key} PATH`, or for a new clone with `--remote-pyvcs PATH`"
+    return f"is pyvcs installed there? Set its path with {how}"
 
 
 def _timeout_seconds(replica: Replica) -> float:
@@ -55,15 +69,15 @@ def token_for(replica: Replica, url: str, given: str | None) -> str | None:
     This is the token of the remote with exactly this URL, else the given one, else the secret of
     the group if the URL is one of our peers.
     """
-    return _token_of(replica, url) or given or _group_secret(replica, url)
+    return _remote_setting(replica, url, "token") or given or _group_secret(replica, url)
 
 
-def _token_of(replica: Replica, url: str) -> str | None:
-    """Return the token of a remote. It is only sent to the server that it was set for."""
+def _remote_setting(replica: Replica, url: str, field: str) -> str | None:
+    """Return remote.NAME.FIELD for exactly this URL, so that no other server gets a token."""
     for remote in remotes(replica):
-        token = replica.config.get(f"remote.{remote.name}.token")
-        if remote.url == url and token is not None:
-            return str(token)
+        value = replica.config.get(f"remote.{remote.name}.{field}")
+        if remote.url == url and value is not None:
+            return str(value)
     return None
 
 
