@@ -87,3 +87,19 @@ def test_commits_that_take_turns_at_two_conflicts(
     first = rebased(replica, name, base=base, main=main, topic=topic)
     resolve(replica, name, take="ours")
     assert squashed_versions(replica, name, first) == topic
+
+
+@pytest.mark.parametrize(
+    ("aside", "other"), [("a", "A"), ("d/x", "D/y"), ("d", "D/y"), ("d", "d/y")]
+)
+def test_what_stepped_aside_gets_its_name_back(tmp_path: Path, aside: str, other: str) -> None:
+    replica = new_repository(tmp_path)
+    commit(replica, {"start": "1"})
+    create_branch(replica, "topic")
+    commit(replica, {aside: "main"})
+    switch(replica, "topic")
+    commit(replica, {other: "topic"})
+    first = rebase(replica, "main", markers=True).created[0].oid
+    [conflict] = conflicts(replica)
+    resolve(replica, conflict.path, take=2)
+    assert squashed_versions(replica, aside, first) == ["main"]
