@@ -1,0 +1,28 @@
+"""Find the renames in a list of changes, to show them to people.
+
+Nothing is read or loaded unless files were both deleted and added. If a file can't be read, no
+renames are found: the list is still true without them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from pyvcs.errors import PyvcsError
+from pyvcs.replica import Replica
+from pyvcs.worktree.changes import ChangedFile
+
+
+def uncommitted_renames(replica: Replica, changes: Collection[ChangedFile]) -> dict[bytes, bytes]:
+    """Return the old path of each file that was moved in the working tree, by its new path."""
+    deleted = [change for change in changes if change.found is None]
+    added = [change for change in changes if change.before is None]
+    if not deleted or not added:
+        return {}
+    from pyvcs.queries.diff import diff_changes
+
+    try:
+        files = diff_changes(replica, [*deleted, *added])
+    except (PyvcsError, OSError):
+        return {}
+    return {file.path: file.source for file in files if file.source is not None}
