@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from pyvcs.errors import PyvcsError
+from pyvcs.refs.operation_log import FileChanges
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
 
@@ -26,3 +27,17 @@ def uncommitted_renames(replica: Replica, changes: Collection[ChangedFile]) -> d
     except (PyvcsError, OSError):
         return {}
     return {file.path: file.source for file in files if file.source is not None}
+
+
+def stored_renames(replica: Replica, changes: FileChanges) -> dict[bytes, bytes]:
+    """Return the old paths by new path, for changes whose versions are in the store."""
+    deleted = {path: old for path, (old, new) in changes.items() if old and not new}
+    added = {path: new for path, (old, new) in changes.items() if new and not old}
+    if not deleted or not added:
+        return {}
+    from pyvcs.merge.tree.renames.detect import detect_renames
+
+    try:
+        return detect_renames(replica.store, deleted, added)
+    except (PyvcsError, OSError):
+        return {}
