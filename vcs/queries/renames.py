@@ -20,10 +20,18 @@ def uncommitted_renames(replica: Replica, changes: Collection[ChangedFile]) -> d
     added = [change for change in changes if change.before is None]
     if not deleted or not added:
         return {}
+    from pyvcs.merge.tree.renames.similarity import MAX_BYTES
     from pyvcs.queries.diff import diff_changes
 
     try:
-        files = diff_changes(replica, [*deleted, *added])
+        # A large file is renamed only with equal content, so don't hash a new video in vain.
+        sizes = {replica.store.blob_size(old.before.oid) for old in deleted if old.before}
+        candidates = [
+            new
+            for new in added
+            if new.found and (new.found.stat.size <= MAX_BYTES or new.found.stat.size in sizes)
+        ]
+        files = diff_changes(replica, [*deleted, *candidates])
     except (PyvcsError, OSError):
         return {}
     return {file.path: file.source for file in files if file.source is not None}
