@@ -9,7 +9,9 @@ from pyvcs.objects.commit import Identity
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import switch
 from pyvcs.operations.commit import commit_worktree
+from pyvcs.operations.heads import with_heads
 from pyvcs.operations.merge import merge
+from pyvcs.refs.ref import Position
 from pyvcs.replica import Replica
 
 ADA = Identity("Ada", "ada@example.org")
@@ -51,6 +53,16 @@ def merged_branches(folder: Path, base: Files, ours: Files, theirs: Files) -> Re
     commit(replica, ours, "ours")
     merge(replica, "topic")
     return replica
+
+
+def merge_automatically(folder: Path, *others: str) -> None:
+    """Give the current branch the heads of other branches, as if a sync had brought them."""
+    with Replica.open(folder) as replica, replica.transaction("sync") as tx:
+        branch = tx.refs.position.branch
+        assert branch is not None
+        heads = {oid for name in (branch, *others) for oid in tx.refs.branch(name).oids}
+        moved = with_heads(replica, tx.refs, branch, heads)
+        tx.move_head(moved, Position(branch, moved.tips[branch]), "sync")
 
 
 def root_of(replica: Replica) -> Path:
