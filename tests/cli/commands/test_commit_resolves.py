@@ -1,0 +1,264 @@
+"""Merge, edit, commit: what a commit takes for a resolution, and what the commands say about it."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+from pyvcs import Identity, Repository
+from support.terminals.pseudo_terminal import on_a_terminal
+from support.terminals.terminal import Done, Terminal
+
+TEXT = "top\n1\n2\n3\nroom %s\n4\n5\n6\nend\n"
+JSON = '{\n "room": "%s",\n "guests": 12\n}\n'
+COMMANDS = ["sync", "merge", "rebase", "cherry-pick", "stash"]
+
+
+def apart(folder: Path, name: str = "f", form: str = TEXT) -> Terminal:
+    """The base has "open", origin has "cellar", and you have "garden", not yet committed."""
+    origin = Terminal.init(folder / "origin")
+    origin.commit("start", {name: form % "open"})
+    origin.run("clone", ".", "../you")
+    origin.run("clone", ".", "../third")
+    origin.commit("cellar", {name: form % "cellar"})
+    you = Terminal(folder / "you")
+    you.write(name, form % "garden")
+    return you
+
+
+def marked(folder: Path, command: str = "sync", name: str = "f", form: str = TEXT) -> Terminal:
+    """A command has marked the conflict between your "garden" and their "cellar"."""
+    you = apart(folder, name, form)
+    if command == "sync":
+        you.commit("garden", {})
+        you.run("sync", "--stop-on-conflict", check=False)
+        done = you.run("merge", check=False)
+    elif command == "stash":
+        you.run("stash")
+        you.run("sync")
+        done = you.run("stash", "pop", check=False)
+    else:
+        you.run("switch", "-c", "topic")
+        you.commit("garden", {})
+        you.run("sync")
+        done = you.run(command, "main", check=False)
+    assert "<<<<<<<" in you.read(name)
+    assert "Fast-forward" not in done.out
+    assert done.err.count("hint:") == 2
+    return you
+
+
+def count_open(you: Terminal) -> int:
+    return len(json.loads(you.run("conflicts", "--json", check=False).out))
+
+
+def sync(you: Terminal, *options: str) -> Done:
+    return you.run("sync", *options, check=False)
+
+
+@pytest.fixture(params=COMMANDS)
+def you(tmp_path: Path, request: pytest.FixtureRequest) -> Terminal:
+    return marked(tmp_path, request.param)
+
+
+# The last two are also the old buffers that get through, as docs/laws.md says.
+@pytest.mark.parametrize("room", ["both", "cellar", "gardens"])
+def test_a_commit_resolves_what_you_have_edited(you: Terminal, room: str) -> None:
+    done = you.commit("decide", {"f": TEXT % room})
+    assert "Resolved by your edit" in done.err
+    assert count_open(you) == 0
+    assert you.run("cat", "HEAD:f").out == TEXT % room
+    assert you.run("status", "--short").out == ""
+
+
+def restore_and_edit(you: Terminal) -> None:
+    you.run("restore", "f")
+    you.write("f", TEXT % "both")
+
+
+def commit_by_library(you: Terminal) -> None:
+    you.write("f", TEXT % "both")
+    with Repository.open(you.folder) as repository:
+        repository.commit("save", author=Identity("App", "app@example.org"))
+    you.write("f", TEXT % "roof")
+
+
+def undo_the_resolution(you: Terminal) -> None:
+    you.commit("decide", {"f": TEXT % "both"})
+    you.run("undo")
+
+
+TRAPS: dict[str, Callable[[Terminal], None]] = {
+    "old buffer": lambda you: you.write("f", TEXT % "garden"),
+    "old buffer, edited elsewhere": lambda you: you.write("f", TEXT % "garden" + "cake\n"),
+    "old buffer, edited on the next line": lambda you: you.write("f", TEXT % "garden\ncake"),
+    "deleted": lambda you: (you.folder / "f").unlink(),
+    "emptied": lambda you: you.write("f", ""),
+    "divider left": lambda you: you.write("f", TEXT % "hall\n=======\nroof"),
+    "restored": restore_and_edit,
+    "library": commit_by_library,
+    "undone": undo_the_resolution,
+}
+
+
+@pytest.mark.parametrize("trap", TRAPS)
+def test_a_conflict_stays_open_without_a_decision(you: Terminal, trap: str) -> None:
+    TRAPS[trap](you)
+    done = you.commit("more", {"other": "text\n"})
+    assert "resolved" not in (done.out + done.err).lower()
+    assert count_open(you) == 1
+
+
+@pytest.mark.parametrize("lines", [["switch --detach HEAD^1", "switch main"], ["undo", "sync"]])
+def test_markers_that_a_command_removed_are_no_decision(tmp_path: Path, lines: list[str]) -> None:
+    you = marked(tmp_path)
+    for line in lines:
+        you.run(*line.split(), check=False)
+    assert "<<<<<<<" not in you.read("f")
+    you.commit("more", {"f": TEXT % "both"})
+    assert count_open(you) == 1
+
+
+@pytest.mark.parametrize("text", ['{"room": "both",,', '{"guests": 12}', '{"room": "garden"}'])
+@pytest.mark.parametrize("command", COMMANDS)
+def test_a_document_needs_a_new_value(tmp_path: Path, command: str, text: str) -> None:
+    you = marked(tmp_path, command, name="f.json", form=JSON)
+    you.commit("more", {"f.json": text})
+    assert count_open(you) == 1
+
+
+def test_a_conflict_that_the_markers_did_not_show_stays_open(tmp_path: Path) -> None:
+    def party(room: str, order: str) -> dict[str, str]:
+        guests = json.dumps([{"id": guest} for guest in order])
+        return {"f.json": f'{{\n "room": "{room}",\n "n": 1,\n "guests": {guests}\n}}\n'}
+
+    you = Terminal.init(tmp_path / "you")
+    you.commit("start", party("open", "abcdef"))
+    you.run("switch", "-c", "topic")
+    you.commit("cellar", party("cellar", "bcadef"))
+    you.run("switch", "main")
+    you.commit("garden", party("garden", "bcdefa"))
+    you.run("merge", "topic", check=False)
+    you.commit("decide", party("both", "bcdefa"))
+    [left] = json.loads(you.run("conflicts", "--json", check=False).out)
+    assert left["kind"] == "order"
+
+
+@pytest.mark.parametrize("edits_first", [False, True])
+def test_a_third_side_stays_listed(tmp_path: Path, edits_first: bool) -> None:
+    you = marked(tmp_path)
+    Terminal(tmp_path / "third").commit("roof", {"f": TEXT % "roof"})
+    if edits_first:
+        you.write("f", TEXT % "both")
+    sync(you, "../third")
+    you.write("other", "text\n")
+    you.commit("decide", {} if edits_first else {"f": TEXT % "both"})
+    you.run("merge", check=False)
+    assert "room roof" in you.run("conflicts", check=False).out
+
+
+def test_your_edit_outlasts_another_commit_and_another_merge(you: Terminal) -> None:
+    you.write("f", TEXT % "both")
+    you.write("other", "text\n")
+    you.run("commit", "-m", "other", "other")
+    you.run("merge", check=False)
+    assert (count_open(you), you.read("f")) == (1, TEXT % "both")
+    assert " 1 file changed, 1 conflict resolved\n" in you.commit("decide", {}).out
+    assert count_open(you) == 0
+
+
+@pytest.mark.posix
+def test_a_terminal_asks_if_only_your_side_is_left(you: Terminal) -> None:
+    you.write("f", TEXT % "garden")
+    code, shown = on_a_terminal(you, "commit", "-m", "mine", typed="\n")
+    assert "Did you see the other side" in shown
+    assert (code, count_open(you)) == (5, 1)
+    code, shown = on_a_terminal(you, "commit", "-m", "mine", typed="y\n")
+    assert (code, count_open(you)) == (0, 0)
+
+
+@pytest.mark.parametrize(
+    ("ours", "theirs", "saved", "left"),
+    [
+        ("a\n", "b\n", "above\na\nbelow\n", 1),
+        ("b\n", "a\n", "above\nb\nbelow\n", 1),
+        ("a\n", "b\n", "a\r\n", 1),
+        ("", "b\n", "", 1),
+        ("a\n", "", "a\nbelow\n", 1),
+        ("a\n", "b\n", "a\nb\n", 0),
+        ("b\n", "a\n", "b\na\n", 0),
+        ("", "b\n", "b\n", 0),
+        ("a\n", "", "", 0),
+    ],
+)
+def test_it_does_not_matter_which_side_the_merge_shows(
+    tmp_path: Path, ours: str, theirs: str, saved: str, left: int
+) -> None:
+    you = Terminal.init(tmp_path / "you")
+    you.commit("start", {"f": "top\nopen\nend\n"})
+    you.run("switch", "-c", "topic")
+    you.commit("theirs", {"f": f"top\n{theirs}end\n"})
+    you.run("switch", "main")
+    you.commit("ours", {"f": f"top\n{ours}end\n"})
+    you.run("merge", "topic", check=False)
+    you.commit("save", {"f": f"top\n{saved}end\n", "other": "text\n"})
+    assert count_open(you) == left
+
+
+def test_a_commit_after_resolve_says_so(tmp_path: Path) -> None:
+    you = marked(tmp_path)
+    you.run("resolve", "f", "--both")
+    assert you.commit("decide", {}).out.endswith(" 1 file changed, 1 conflict resolved\n")
+
+
+def test_a_moved_conflict_is_not_called_resolved(tmp_path: Path) -> None:
+    you = marked(tmp_path)
+    you.run("restore", "f")
+    you.run("mv", "f", "g")
+    assert "resolved" not in you.commit("move", {}).out
+
+
+def test_a_bystander_gets_neither_markers_nor_a_hint_at_ours(tmp_path: Path) -> None:
+    you = apart(tmp_path)
+    you.commit("garden", {})
+    assert "`pyvcs merge`" in sync(you).err
+    third = Terminal(tmp_path / "third")
+    for done in (sync(third), third.run("merge", check=False)):
+        assert "--side N" in done.err
+        assert "--ours" not in done.err
+        assert "markers" not in done.err
+    assert "<<<<<<<" not in third.read("f")
+
+
+def test_no_markers_are_promised_for_a_binary_file(tmp_path: Path) -> None:
+    you = apart(tmp_path, "f.png", "\0%s")
+    you.commit("garden", {})
+    for done in (sync(you), you.run("merge", check=False)):
+        assert "--ours" in done.err
+        assert "markers" not in done.err
+
+
+@pytest.mark.parametrize("is_committed", [False, True])
+@pytest.mark.parametrize(
+    ("name", "form"),
+    [("f", TEXT), ("f.json", JSON), ("f.png", "\0%s")],
+    ids=["text", "json", "binary"],
+)
+def test_a_waiting_conflict_is_shown_and_no_file_changes(
+    tmp_path: Path, name: str, form: str, is_committed: bool
+) -> None:
+    you = apart(tmp_path, name, form)
+    if is_committed:
+        you.commit("garden", {})
+    sync(you, "--stop-on-conflict")
+    done = you.run("conflicts", check=False)
+    assert done.code == 1
+    if name != "f.png":
+        assert all(room in done.out for room in ("open", "cellar", "garden"))
+    [listed] = json.loads(you.run("conflicts", "--json", check=False).out)
+    assert listed["waiting"]
+    assert you.read(name) == form % "garden"
+    assert {path.name for path in you.folder.iterdir()} == {".pyvcs", name}
