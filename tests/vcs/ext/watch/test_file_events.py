@@ -1,0 +1,209 @@
+"""An idle watcher scans nothing, and yet it misses nothing."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from dataclasses import dataclass
+from pathlib import Path, PurePosixPath
+
+import pytest
+
+from pyvcs.ext.watch.file_events import MAX_SCAN_AGE_MS, FileEvents
+from pyvcs.ext.watch.mounts import parse_mounts
+from pyvcs.find_replica import find_replica
+from support.terminals.terminal import Terminal
+from support.waiting import wait_until
+
+pytestmark = pytest.mark.posix
+
+COUNTING_WATCHER = """
+import os, threading
+from pyvcs.cli.main import main
+from pyvcs.ext.watch import file_events, gossip
+from pyvcs.queries.worktree_scan import WorktreeScan
+
+LETTERS = {gossip.Gossip.step.__code__: b"r", WorktreeScan.__init__.__code__: b"s"}
+
+def count(frame, event, argument):
+    if frame.f_code in LETTERS:
+        os.write(1, LETTERS[frame.f_code])
+
+file_events.MAX_SCAN_AGE_MS *= 1000
+threading.settrace(count)
+main()
+"""
+"""Prints `r` for each round and `s` for each scan. No periodic scan covers up for a lost event."""
+
+
+@dataclass(frozen=True)
+class Watcher:
+    here: Terminal
+    counts: Path
+    log: Path
+
+    def wait_for(self, letters: str) -> None:
+        start = len(self.counts.read_text())
+        wait_until(lambda: letters in self.counts.read_text()[start:], f"the rounds {letters}")
+
+    def wait_until_idle(self) -> None:
+        self.wait_for("rrrr")
+
+    def wait_for_log(self, text: str) -> None:
+        wait_until(lambda: text in self.log.read_text(), text)
+
+    def wait_until_committed(self) -> None:
+        wait_until(lambda: not self.here.run("status", "--short").out, "a commit")
+        self.wait_until_idle()
+
+
+@pytest.fixture
+def here(tmp_path: Path) -> Terminal:
+    there = Terminal.init(tmp_path / "there")
+    there.commit("first", {f"notes/{name}": f"all about {name}\n" for name in "abcd"})
+    there.run("clone", ".", "../here")
+    return there.at(tmp_path / "here")
+
+
+@contextmanager
+def watching(here: Terminal, *prefix: str) -> Iterator[Watcher]:
+    watcher = Watcher(here, here.folder.with_suffix(".counts"), here.folder.with_suffix(".log"))
+    with (
+        watcher.counts.open("w") as counts,
+        watcher.log.open("w") as log,
+        subprocess.Popen(
+            [*prefix, sys.executable, "-c", COUNTING_WATCHER, "watch", "--every", "0.02"],
+            cwd=here.folder,
+            env={**here.environ, "XDG_CONFIG_HOME": os.fspath(here.folder.parent)},
+            stdin=subprocess.DEVNULL,
+            stdout=counts,
+            stderr=log,
+        ) as process,
+    ):
+        try:
+            yield watcher
+        finally:
+            process.kill()
+
+
+def test_each_kind_of_edit_is_scanned_and_then_the_scans_stop(here: Terminal) -> None:
+    edits = [
+        "echo more >> notes/a",
+        "chmod +x notes/a",
+        "mv notes moved",
+        "rm moved/b",
+        "mkdir -p new/deep; echo 1 > new/deep/file",
+        "echo 2 >> new/deep/file",
+        "mv new ..",
+    ]
+    with watching(here) as watcher:
+        watcher.wait_until_idle()
+        for edit in edits:
+            scans = watcher.counts.read_text().count("s")
+            subprocess.run(["sh", "-ec", edit], cwd=here.folder, check=True)
+            watcher.wait_until_committed()
+            assert watcher.counts.read_text().count("s") >= scans + 2
+
+
+@pytest.mark.parametrize("rules", [".pyvcs/exclude", "../git/ignore"])
+def test_a_file_is_committed_when_a_rule_of_this_machine_goes(here: Terminal, rules: str) -> None:
+    here.write(rules, "draft\n")
+    here.write("draft", "1\n")
+    with watching(here) as watcher:
+        watcher.wait_until_idle()
+        assert "Edit draft" not in watcher.log.read_text()
+        here.write(rules, "")
+        watcher.wait_for_log("Edit draft")
+
+
+def test_a_warning_ends_when_another_command_commits_the_file(here: Terminal) -> None:
+    here.write("talk.key", "slides\n")
+    with watching(here) as watcher:
+        watcher.wait_until_idle()
+        assert "talk.key may contain" in here.run("status").out
+        here.run("commit", "-m", "add", "talk.key")
+        watcher.wait_until_idle()
+        assert "talk.key" not in here.run("status").out
+
+
+@pytest.mark.parametrize("by_peer", [False, True])
+def test_a_held_back_deletion_follows_its_ignore_rule(here: Terminal, *, by_peer: bool) -> None:
+    here.write(".pyvcs/exclude", "/notes/a\n")
+    (here.folder / "notes/a").unlink()
+    with watching(here) as watcher:
+        watcher.wait_until_idle()
+        watcher.wait_for_log("only this machine ignores")
+        if by_peer:
+            here.at(here.folder.parent / "there").commit("ignore", {".pyvcsignore": "/notes/a\n"})
+        else:
+            here.write(".pyvcsignore", "/notes/a\n")
+        watcher.wait_for_log("Delete notes/a")
+
+
+@pytest.mark.root
+def test_a_drive_inside_the_folder_may_come_and_go(here: Terminal, tmp_path: Path) -> None:
+    for number in range(9):
+        here.write(f"../drive/{number}", f"{number}\n")
+    mount_point = here.folder / "photos"
+    mount_point.mkdir()
+    with watching(here) as watcher:
+        watcher.wait_until_idle()
+        subprocess.run(["mount", "--bind", tmp_path / "drive", mount_point], check=True)
+        try:
+            watcher.wait_until_committed()
+            here.write("photos/1", "edited\n")
+            watcher.wait_until_committed()
+        finally:
+            subprocess.run(["umount", "--lazy", mount_point], check=True)
+        watcher.wait_for_log("9 of 13 files have vanished")
+        watcher.wait_for("rsrsrs")
+        assert "Delete" not in watcher.log.read_text()
+
+
+@pytest.mark.root
+@pytest.mark.parametrize("limit", ["watches", "instances"])
+def test_without_events_it_warns_once_and_scans_in_each_round(here: Terminal, limit: str) -> None:
+    script = f'echo 0 > /proc/sys/user/max_inotify_{limit}; exec "$@"'
+    with watching(here, "unshare", "--map-root-user", "sh", "-ec", script, "sh") as watcher:
+        watcher.wait_for("rs" * 5)
+        here.write("new", "1\n")
+        watcher.wait_for_log("Edit new")
+        assert watcher.log.read_text().count("can't use file events") == 1
+
+
+def test_a_scan_is_due_each_minute_and_when_the_clock_goes_back(here: Terminal) -> None:
+    replica = find_replica(os.fspath(here.folder))
+
+    def needs_scan_at(minutes: float) -> bool:
+        replica.now_ms = lambda: int(minutes * MAX_SCAN_AGE_MS)
+        return events.needs_scan(replica)
+
+    with closing(FileEvents(os.fspath(here.folder))) as events:
+        assert list(filter(needs_scan_at, [0, 0.5, 1, 1.9, 2, 0.1])) == [0, 1, 2, 0.1]
+
+
+def test_only_the_first_write_after_a_quiet_round_is_urgent(here: Terminal) -> None:
+    replica = find_replica(os.fspath(here.folder))
+    with closing(FileEvents(os.fspath(here.folder))) as events:
+        events.needs_scan(replica)
+        here.write("log", "1")
+        wait_until(lambda: events.has_first_write, "an event")
+        assert events.needs_scan(replica)
+        here.write("log", "12")
+        assert not events.has_first_write
+
+
+@pytest.mark.parametrize(
+    ("folder", "is_shared"),
+    [("/home", True), ("/home/my nas/a", True), ("/home/my", False), ("/home/my nas/usb", False)],
+)
+def test_a_network_drive_counts_around_and_inside_a_folder(folder: str, *, is_shared: bool) -> None:
+    table = (
+        b"/dev/sda / ext4 rw 0 0\n"
+        b"nas:/ /home/my\\040nas nfs4 rw 0 0\n"
+        b"/dev/sdb /home/my\\040nas/usb fuseblk rw 0 0\n"
+    )
+    assert any(mount.is_shared for mount in parse_mounts(table, PurePosixPath(folder))) == is_shared

@@ -1,0 +1,105 @@
+"""Tell from file events whether a scan could find anything new, so that an idle watcher can rest.
+
+Events are only a hint: what is committed always comes from scans. Some changes cause no event in
+the working tree. Each round compares those that are cheap to read: the checked-out commit, this
+machine's ignore files, and the mounts. A scan each minute finds the others, such as a write through
+a memory map, or through a hard link elsewhere.
+"""
+
+from __future__ import annotations
+
+import logging  # noqa: TID253 - only a service loads this module
+import os
+from threading import Event
+
+from watchdog import events
+from watchdog.observers import Observer
+
+from pyvcs.ext.watch.mounts import Mount, mounts_of
+from pyvcs.replica import Replica
+from pyvcs.state.location import RepositoryLocation
+from pyvcs.worktree.ignore import local_excludes
+
+MAX_SCAN_AGE_MS = 60 * 1000
+
+_WRITES: list[type[events.FileSystemEvent]] = [
+    events.FileAttribEvent,
+    events.FileCreatedEvent,
+    events.FileDeletedEvent,
+    events.FileModifiedEvent,
+    events.FileMovedEvent,
+    events.DirAttribEvent,
+    events.DirCreatedEvent,
+    events.DirDeletedEvent,
+    events.DirMovedEvent,
+    events.EventsLostEvent,
+]
+"""Linux also reports reads, so without this filter each scan would ask for the next one."""
+
+_log = logging.getLogger(__name__)
+
+
+class FileEvents(events.FileSystemEventHandler):
+    """Listens to the working tree at `root`, from the first `needs_scan` until `close`."""
+
+    def __init__(self, root: str) -> None:
+        self._root = os.path.realpath(root)
+        self._own_folder = os.fsdecode(RepositoryLocation.of_worktree(self._root).folder) + os.sep
+        self._observer = Observer()
+        self._written = Event()
+        self._was_written = False
+        self._location: object = None
+        self._scan_inputs: object = None
+        self._scanned_ms = 0
+
+    @property
+    def has_first_write(self) -> bool:
+        """Whether a file was written after a quiet round. A busy log must not hurry every round."""
+        return self._written.is_set() and not self._was_written
+
+    def needs_scan(self, replica: Replica) -> bool:
+        """Return whether the status may have changed since the last call. If so, you must scan."""
+        mounts = mounts_of(self._root)
+        location = (os.stat(self._root).st_ino, mounts)
+        if location != self._location:  # The system still reports on the folders that were here.
+            self._location = location
+            self._listen(mounts)
+
+        refs = replica.refs
+        inputs = (location, refs.position, refs.held, local_excludes(replica.worktree))
+        now_ms = replica.now_ms()
+        is_recent = 0 <= now_ms - self._scanned_ms < MAX_SCAN_AGE_MS
+        is_listening = any(emitter.is_alive() for emitter in self._observer.emitters)
+        self._was_written = self._written.is_set()
+        if is_listening and is_recent and not self._was_written and inputs == self._scan_inputs:
+            return False
+        self._written.clear()
+        self._scan_inputs = inputs
+        self._scanned_ms = now_ms
+        return True
+
+    def close(self) -> None:
+        """Stop listening."""
+        self._observer.stop()
+
+    def on_any_event(self, event: events.FileSystemEvent) -> None:
+        """Note a write, in watchdog's thread. A checkout moves files out of our own folder."""
+        paths = [os.fsdecode(path) for path in (event.src_path, event.dest_path) if path]
+        if not all(path.startswith(self._own_folder) for path in paths):
+            self._written.set()
+
+    def _listen(self, mounts: list[Mount]) -> None:
+        self.close()
+        self._observer = Observer()
+        if shared := next((mount for mount in mounts if mount.is_shared), None):
+            _warn_of_polling(f"{shared.path} may be a network drive ({shared.type})")
+            return
+        try:
+            self._observer.schedule(self, self._root, recursive=True, event_filter=_WRITES)
+            self._observer.start()
+        except OSError as error:
+            _warn_of_polling(error.strerror or str(error))
+
+
+def _warn_of_polling(reason: str) -> None:
+    _log.warning("can't use file events, so each round scans all files: %s", reason)
