@@ -1,0 +1,77 @@
+"""Measure how much content has vanished from the working tree, as after a crash or a wrong `rm`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from pyvcs.errors import PyvcsError
+from pyvcs.merge.conflicts.names import parse_conflict_name
+from pyvcs.merge.file_format import BINARY_PROBE, is_binary
+from pyvcs.objects.oid import Oid
+from pyvcs.replica import Replica
+from pyvcs.worktree.changes import ChangedFile
+from pyvcs.worktree.files import WorktreeEntry
+
+
+@dataclass(frozen=True, slots=True)
+class VanishedContent:
+    """The files that have lost most of their content, and the size of the whole commit."""
+
+    paths: frozenset[bytes] = frozenset()
+    lost_bytes: int = 0
+    total_files: int = 0
+    total_bytes: int = 0
+
+    @property
+    def is_most_files(self) -> bool:
+        """Whether these are several files, and more than half of all."""
+        return len(self.paths) > 1 and 2 * len(self.paths) > self.total_files
+
+    @property
+    def is_most_bytes(self) -> bool:
+        """Whether more than half of all bytes are gone."""
+        return 2 * self.lost_bytes > self.total_bytes
+
+
+def vanished_content(replica: Replica, changes: Iterable[ChangedFile]) -> VanishedContent:
+    """Find the files that were deleted, cut to less than half, or overwritten with garbage."""
+    lost: dict[bytes, int] = {}
+    for change in changes:
+        if change.before is None or parse_conflict_name(change.path):
+            continue
+        _, blob = change.before
+        old_size = _blob_size(replica, blob)
+        if change.found is None or _is_garbled(replica, blob, change.found):
+            lost[change.path] = old_size
+        elif 2 * change.found.stat.size < old_size:
+            lost[change.path] = old_size - change.found.stat.size
+    if not lost:
+        return VanishedContent()
+    committed = replica.stat_cache(replica.refs.position.commit)
+    sizes = [_blob_size(replica, file.oid) for _, file in committed.items()]
+    return VanishedContent(frozenset(lost), sum(lost.values()), len(sizes), sum(sizes))
+
+
+def _blob_size(replica: Replica, blob: Oid) -> int:
+    return replica.store.blob_size(blob) if replica.store.has(blob) else 0
+
+
+def _is_garbled(replica: Replica, blob: Oid, found: WorktreeEntry) -> bool:
+    """Return whether the start of a file has turned into zeros, or from text into binary data."""
+    if not found.mode.is_file:
+        return False
+    try:
+        new = _start_of(replica.worktree.stream(found).pieces())
+        if not is_binary(new):
+            return False
+        old = _start_of(replica.store.blob_stream(blob))
+    except (PyvcsError, OSError):  # the commit will report this
+        return False
+    had_content = any(old)
+    is_zeroed = not any(new)
+    return had_content and (is_zeroed or not is_binary(old))
+
+
+def _start_of(pieces: Iterable[bytes]) -> bytes:
+    return next(iter(pieces), b"")[:BINARY_PROBE]
