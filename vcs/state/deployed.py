@@ -1,0 +1,25 @@
+"""Deployed: the result of the hook `deploy`, which tells whether it has to run again."""
+
+from __future__ import annotations
+
+from dataclasses import asdict, dataclass
+from typing import Any
+
+from pyvcs.state.state_file import StateFile
+
+
+@dataclass(frozen=True, slots=True)
+class Deployed:
+    """The last success of the hook, and the failure since then."""
+
+    commit: str = ""
+    """The oid of the last commit for which it succeeded, or ""."""
+    failure: str = ""
+    """A sentence about its last run, or "" if that run succeeded."""
+
+
+def _from_json(document: dict[str, Any]) -> Deployed:
+    return Deployed(str(document["commit"]), str(document["failure"]))
+
+
+DEPLOYED: StateFile[Deployed] = StateFile("deployed", asdict, _from_json, Deployed)
