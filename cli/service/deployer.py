@@ -1,0 +1,54 @@
+"""Deployer: run the hook `deploy` after the rounds of a watcher, less often while it fails."""
+
+from __future__ import annotations
+
+import logging
+import math
+
+from pyvcs.cli.hooks import deploy
+from pyvcs.cli.session import Session
+from pyvcs.errors import PyvcsError
+from pyvcs.ext.watch.gossip import backoff_seconds
+from pyvcs.objects.oid import Oid
+from pyvcs.queries.branches import head
+from pyvcs.state.deployed import DEPLOYED
+
+_log = logging.getLogger(__name__)
+
+
+class Deployer:
+    """Waits `every` seconds after a failure, and then twice as long each time, up to a limit."""
+
+    def __init__(self, every: float) -> None:
+        self.warning = ""
+        """Why the commit that is checked out is not deployed, or ""."""
+        self._every = every
+        self._commit: Oid | None = None
+        self._failures = 0
+        self._tried_at = -math.inf
+
+    def poll(self, session: Session, *, now: float) -> None:
+        """Run the hook if it is due. `now` is in seconds, from a monotonic clock."""
+        try:
+            commit = head(session.replica).commit
+            if commit != self._commit:  # It may be the fix, so it doesn't wait.
+                self._commit = commit
+                self._failures = 0
+            if now - self._tried_at < backoff_seconds(self._failures, self._every):
+                return
+            self._tried_at = now
+            problem = deploy(session)
+            has_failed = bool(DEPLOYED.read(session.replica.backend).failure)
+            self._failures = self._failures + 1 if has_failed else 0
+        except (PyvcsError, OSError) as error:
+            problem = str(error)
+        self._report(f"not deployed: {problem}" if problem else "")
+
+    def _report(self, warning: str) -> None:
+        if warning == self.warning:
+            return
+        if warning:
+            _log.warning(warning)
+        else:
+            _log.info(f"settled: {self.warning.partition(';')[0]}")
+        self.warning = warning

@@ -1,0 +1,194 @@
+"""`watch --once` and `--pull`, on machines that nobody watches."""
+
+from __future__ import annotations
+
+import os
+import re
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+
+from pyvcs.cli.service.deployer import Deployer
+from pyvcs.cli.session import Session
+from pyvcs.replica import Replica
+from support.replication.moto_service import moto_bucket
+from support.replication.servers import serving
+from support.terminals.hosts import LOAD, loaded, new_admin, new_host, set_deploy
+from support.terminals.terminal import IDENTITY, Done, Terminal
+
+pytestmark = pytest.mark.posix
+
+SILENT = Done(0, "", "")
+
+
+@pytest.fixture
+def admin(tmp_path: Path) -> Terminal:
+    return new_admin(tmp_path)
+
+
+@pytest.fixture
+def host(admin: Terminal) -> Terminal:
+    return new_host(admin)
+
+
+@pytest.fixture
+def newcomer(tmp_path: Path) -> Terminal:
+    """A machine without a repository or an author."""
+    terminal = Terminal(tmp_path / "newcomer")
+    for name in IDENTITY:
+        del terminal.environ[name]
+    return terminal
+
+
+def once(host: Terminal, *options: str) -> Done:
+    return host.run("watch", "--once", "--every", "0.01", *options, check=False)
+
+
+def mail(host: Terminal, *options: str) -> str:
+    done = once(host, *options)
+    assert done.code == 1, done
+    return done.err
+
+
+def test_it_sends_edits_but_no_secret(admin: Terminal, host: Terminal) -> None:
+    host.write("shop", "2\n")
+    assert once(host) == SILENT
+    assert admin.run("cat", "main:shop").out == "2\n"
+    host.write("tls.key", "secret\n")
+    assert "tls.key" in mail(host)
+    assert admin.run("cat", "main:tls.key", check=False).code != 0
+    assert "stopped" not in host.run("status").out
+    assert loaded(host) == ["2"]
+
+
+@pytest.mark.parametrize("options", [(), ("--pull",)])
+def test_it_stops_if_most_files_are_gone(
+    admin: Terminal, host: Terminal, options: tuple[str, ...]
+) -> None:
+    host.type_line("rm blog wiki")
+    assert "vanished" in mail(host, *options)
+    assert admin.run("cat", "main:blog").out == "blog\n"
+    assert loaded(host) == []
+
+
+def test_a_held_file_is_reported_in_each_round(admin: Terminal, host: Terminal) -> None:
+    admin.commit("second", {"shop": "2\n", "local": "theirs\n"})
+    host.write(".pyvcs/exclude", "local\n")
+    host.write("local", "ours\n")
+    for _ in range(2):
+        assert "not updated yet: local" in mail(host, "--pull")
+    assert loaded(host) == []
+    (host.folder / "local").unlink()
+    assert once(host, "--pull") == SILENT
+    assert loaded(host) == ["2"]
+
+
+def test_a_failed_sync_is_reported(admin: Terminal, host: Terminal, tmp_path: Path) -> None:
+    admin.folder.rename(tmp_path / "away")
+    assert "nothing to sync with" in mail(host, "--pull")
+
+
+def test_a_hotfix_is_reported_until_it_arrives(admin: Terminal, host: Terminal) -> None:
+    host.write("shop", "2\n")
+    assert "edited here, and not sent: shop" in mail(host, "--pull")
+    admin.commit("the same fix", {"shop": "2\n"})
+    assert once(host, "--pull") == SILENT
+
+
+def test_the_hint_drops_a_committed_hotfix(admin: Terminal, host: Terminal) -> None:
+    host.commit("hotfix", {"shop": "3\n"})
+    admin.commit("second", {"shop": "2\n"})
+    [hint] = re.findall("`(pyvcs switch .*?)`", mail(host, "--pull"))
+    assert "hotfix" not in admin.run("log", "main").out
+    host.type_line(hint)
+    assert once(host, "--pull") == SILENT
+    assert loaded(host)[-1] == "2"
+
+
+def test_a_deleted_branch_is_not_reported_forever(admin: Terminal, host: Terminal) -> None:
+    admin.run("switch", "-c", "topic")
+    admin.commit("second", {"shop": "2\n"})
+    admin.run("branch", "--share", "topic")
+    admin.run("switch", "main")
+    assert once(host, "--pull") == SILENT
+    admin.run("branch", "-D", "topic")
+    once(host, "--pull")
+    assert once(host, "--pull") == SILENT
+
+
+def test_a_host_joins_with_a_read_only_token(admin: Terminal, newcomer: Terminal) -> None:
+    newcomer.environ["PYVCS_TOKEN"] = admin.run("token", "add", "web", "--read-only").out.strip()
+    newcomer.write("tls.key", "secret\n")
+    with serving(Replica.open(str(admin.folder))) as url:
+        assert once(newcomer, "--pull", url).code == 0
+        admin.commit("second", {"shop": "2\n"})
+        assert once(newcomer, "--pull") == SILENT
+    assert newcomer.read("shop") == "2\n"
+
+
+def test_a_host_writes_nothing_to_a_storage(
+    admin: Terminal, newcomer: Terminal, tmp_path: Path
+) -> None:
+    key = admin.run("init", "--folder", "--encrypt", "../stick").out.strip()
+    admin.environ["PYVCS_KEY"] = newcomer.environ["PYVCS_KEY"] = key
+    admin.run("sync", "../stick")
+    before = set(tmp_path.glob("stick/**/*"))
+    assert once(newcomer, "--pull", "../stick").code == 0
+    del newcomer.environ["PYVCS_KEY"]
+    assert once(newcomer, "--pull") == SILENT
+    assert newcomer.read("shop") == "1\n"
+    assert set(tmp_path.glob("stick/**/*")) == before
+
+
+def test_a_host_pulls_from_a_bucket(admin: Terminal, newcomer: Terminal) -> None:
+    address = moto_bucket().address()
+    for machine in (admin, newcomer):
+        machine.environ = {**os.environ, **machine.environ}
+    assert once(admin, address).code == 0
+    assert once(newcomer, "--pull", address).code == 0
+    assert once(newcomer, "--pull") == SILENT
+    assert newcomer.read("shop") == "1\n"
+
+
+def test_a_host_that_joins_checks_out_no_conflict(
+    admin: Terminal, host: Terminal, newcomer: Terminal
+) -> None:
+    admin.commit("second", {"shop": "2\n"})
+    host.commit("hotfix", {"shop": "3\n"})
+    host.run("sync", check=False)
+    assert "conflict" in mail(newcomer, "--pull", "../admin")
+    assert os.listdir(newcomer.folder) == [".pyvcs"]
+
+
+def test_a_mistyped_address_creates_nothing(
+    host: Terminal, newcomer: Terminal, tmp_path: Path
+) -> None:
+    for machine in (host, newcomer):
+        assert once(machine, "--pull", "../amdin").code != 0
+    assert not (tmp_path / "amdin").exists()
+    assert os.listdir(newcomer.folder) == []
+    assert host.run("remote").out.count("\n") == 1
+
+
+def test_runs_that_overlap_deploy_once(admin: Terminal, host: Terminal) -> None:
+    admin.commit("second", {"shop": "2\n"})
+    set_deploy(host, f"pyvcs status > /dev/null && {LOAD}")
+    commands = ["watch --once --pull", "watch --once --pull", "sync -q"]
+    with ThreadPoolExecutor() as pool:
+        results = set(pool.map(lambda command: host.run_process(*command.split()), commands))
+    assert results == {SILENT}
+    assert loaded(host) == ["2"]
+
+
+def test_a_failing_hook_waits_longer_each_time_but_not_with_a_new_commit(host: Terminal) -> None:
+    set_deploy(host, "cat ../now >> ../loaded; exit 1")
+    deployer = Deployer(every=1)
+    session = Session(str(host.folder))
+    for now in range(10):
+        if now == 9:
+            host.commit("fix", {"shop": "2\n"})
+        host.write("../now", f"{now}\n")
+        deployer.poll(session, now=now)
+    session.close()
+    assert loaded(host) == ["0", "1", "3", "7", "9"]

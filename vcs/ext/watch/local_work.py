@@ -1,0 +1,56 @@
+"""Find the local work that makes a machine differ from the others, if it only pulls."""
+
+from __future__ import annotations
+
+from shlex import quote
+
+from pyvcs.errors import Refused
+from pyvcs.operations.remotes import address_of
+from pyvcs.operations.status import status
+from pyvcs.queries.vanished_content import vanished_content
+from pyvcs.replica import Replica
+from pyvcs.state.remote_state import RemoteState
+from pyvcs.worktree.path_text import path_text, some_of
+
+
+def check_local_work(replica: Replica) -> list[str]:
+    """Return a warning for edits of tracked files, and one for commits that no remote has.
+
+    New files get none, because a host may have its own, such as a key. Raises Refused if you are
+    not on a shared branch, or if most files have vanished: don't sync then.
+    """
+    if not replica.has_worktree:
+        return []
+    current = status(replica)
+    if current.branch is None or current.is_private:
+        raise Refused(
+            "you are not on a shared branch, so your files get no updates",
+            hint="`pyvcs switch BRANCH` goes back",
+        )
+    vanished = vanished_content(replica, current.changes)
+    if vanished.is_most_files:
+        raise Refused(
+            f"stopped, because {len(vanished.paths):,} of {vanished.total_files:,} files have"
+            " vanished or lost most of their content",
+            hint="to get them back, connect their drive, or run `pyvcs restore .`",
+        )
+    warnings = []
+    edited = [path_text(change.path) for change in current.changes if change.before is not None]
+    if edited:
+        warnings.append(
+            f"edited here, and not sent: {some_of(edited)};"
+            " `pyvcs diff` shows the edits, and `pyvcs restore .` drops them"
+        )
+    if current.remotes and all(remote.ahead for remote in current.remotes):
+        hint = _drop_hint(replica, current.remotes[0].remote, current.branch)
+        warnings.append(f"{current.branch} has commits that were not sent; {hint}")
+    return warnings
+
+
+def _drop_hint(replica: Replica, remote: str, branch: str) -> str:
+    """Say how to move a branch back to what a remote had at the last sync."""
+    state = RemoteState.load(replica.backend, address_of(replica, remote))
+    heads = () if state is None else state.branches.get(branch, ())
+    if len(heads) != 1:  # We may lack their merge of several heads.
+        return f"you can drop them once {remote} has a new commit on that branch"
+    return f"`pyvcs switch -C {quote(branch)} {heads[0].short()}` drops them"
