@@ -262,3 +262,9 @@ def test_a_waiting_conflict_is_shown_and_no_file_changes(
     assert listed["waiting"]
     assert you.read(name) == form % "garden"
     assert {path.name for path in you.folder.iterdir()} == {".pyvcs", name}
+
+
+def test_resolve_says_how_to_get_the_waiting_conflict_of_an_edit(tmp_path: Path) -> None:
+    you = apart(tmp_path)
+    sync(you, "--stop-on-conflict")
+    assert "`pyvcs merge`" in you.run("resolve", "f", "--theirs", check=False).err
