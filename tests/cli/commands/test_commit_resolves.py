@@ -268,3 +268,10 @@ def test_resolve_says_how_to_get_the_waiting_conflict_of_an_edit(tmp_path: Path)
     you = apart(tmp_path)
     sync(you, "--stop-on-conflict")
     assert "`pyvcs merge`" in you.run("resolve", "f", "--theirs", check=False).err
+
+
+def test_without_a_terminal_you_learn_how_to_keep_your_side(you: Terminal) -> None:
+    you.write("f", TEXT % "garden")
+    assert "`pyvcs resolve f`" in you.run("commit", "-m", "mine", check=False).err
+    you.run("resolve", "f")
+    assert (count_open(you), you.read("f")) == (0, TEXT % "garden")
