@@ -275,3 +275,13 @@ def test_without_a_terminal_you_learn_how_to_keep_your_side(you: Terminal) -> No
     assert "`pyvcs resolve f`" in you.run("commit", "-m", "mine", check=False).err
     you.run("resolve", "f")
     assert (count_open(you), you.read("f")) == (0, TEXT % "garden")
+
+
+def test_a_stash_and_a_revert_call_an_automatic_merge_by_its_name(tmp_path: Path) -> None:
+    you = apart(tmp_path)
+    you.commit("other", {"f": TEXT % "open", "other": "text\n"})
+    you.run("sync")
+    you.write("other", "more\n")
+    you.run("stash")
+    assert "Automatic merge" in you.run("stash", "list").out
+    assert 'Revert "Automatic merge"' in you.run("revert", "-m", "1", "HEAD").out
