@@ -72,3 +72,25 @@ def test_it_can_sync_without_waiting_for_itself(tmp_path: Path) -> None:
     set_deploy(host, f"pyvcs sync -q && {LOAD}")
     host.run("sync")
     assert loaded(host) == ["1"]
+
+
+def test_it_waits_while_a_sync_is_stopped_at_a_conflict(tmp_path: Path) -> None:
+    admin = new_admin(tmp_path)
+    host = new_host(admin)
+    admin.commit("second", {"shop": "2\n"})
+    host.write("shop", "3\n")
+    assert host.run("sync", "--stop-on-conflict", check=False).code == 1
+    host.run("restore", ".")
+    host.run("sync")
+    assert loaded(host) == ["2"]
+
+
+@pytest.mark.parametrize("accident", ["rm wiki", "cp /dev/null wiki"])
+def test_it_waits_for_a_single_vanished_file(tmp_path: Path, accident: str) -> None:
+    host = new_host(new_admin(tmp_path))
+    host.type_line(accident)
+    assert "wiki" in host.run("sync", check=False).err
+    assert loaded(host) == []
+    host.run("restore", ".")
+    host.run("sync")
+    assert loaded(host) == ["1"]
