@@ -51,6 +51,15 @@ def mail(host: Terminal, *options: str) -> str:
     return done.err
 
 
+def commit_side_by_side(admin: Terminal, *, ours: dict[str, str], theirs: dict[str, str]) -> None:
+    """Give the branch of the admin two heads."""
+    admin.run("clone", ".", "../colleague")
+    colleague = Terminal(admin.folder.parent / "colleague")
+    colleague.commit("theirs", {**theirs})
+    admin.commit("ours", {**ours})
+    admin.run("sync", "../colleague", check=False)
+
+
 def test_it_sends_edits_but_no_secret(admin: Terminal, host: Terminal) -> None:
     host.write("shop", "2\n")
     assert once(host) == SILENT
@@ -192,3 +201,13 @@ def test_a_failing_hook_waits_longer_each_time_but_not_with_a_new_commit(host: T
         deployer.poll(session, now=now)
     session.close()
     assert loaded(host) == ["0", "1", "3", "7", "9"]
+
+
+def test_a_conflict_on_another_branch_is_no_problem_of_a_host_that_pulls(
+    admin: Terminal, host: Terminal
+) -> None:
+    admin.run("switch", "-c", "topic")
+    admin.run("branch", "--share", "topic")
+    commit_side_by_side(admin, ours={"shop": "2\n"}, theirs={"shop": "3\n"})
+    assert once(host, "--pull") == SILENT
+    assert "conflict on topic" in mail(host)
