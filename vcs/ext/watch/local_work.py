@@ -5,6 +5,8 @@ from __future__ import annotations
 from shlex import quote
 
 from pyvcs.errors import Refused
+from pyvcs.merge.conflicts.names import parse_conflict_name
+from pyvcs.operations.heads import publish_merge
 from pyvcs.operations.remotes import address_of
 from pyvcs.operations.status import status
 from pyvcs.queries.vanished_content import vanished_content
@@ -14,7 +16,7 @@ from pyvcs.worktree.path_text import path_text, some_of
 
 
 def check_local_work(replica: Replica) -> list[str]:
-    """Return a warning for edits of tracked files, and one for commits that no remote has.
+    """Return warnings for edits of tracked files, their conflicts, and commits that no remote has.
 
     New files get none, because a host may have its own, such as a key. Raises Refused if you are
     not on a shared branch, or if most files have vanished: don't sync then.
@@ -41,6 +43,12 @@ def check_local_work(replica: Replica) -> list[str]:
             f"edited here, and not sent: {some_of(edited)};"
             " `pyvcs diff` shows the edits, and `pyvcs restore .` drops them"
         )
+    added = [change.path for change in current.changes if change.before is None]
+    if any(map(parse_conflict_name, added)):
+        warnings.append(
+            "a local edit has left a conflict; to take the shared version, run `pyvcs restore .`"
+            " and then `pyvcs resolve .`"
+        )
     if current.remotes and all(remote.ahead for remote in current.remotes):
         hint = _drop_hint(replica, current.remotes[0].remote, current.branch)
         warnings.append(f"{current.branch} has commits that were not sent; {hint}")
@@ -51,6 +59,8 @@ def _drop_hint(replica: Replica, remote: str, branch: str) -> str:
     """Say how to move a branch back to what a remote had at the last sync."""
     state = RemoteState.load(replica.backend, address_of(replica, remote))
     heads = () if state is None else state.branches.get(branch, ())
-    if len(heads) != 1:  # We may lack their merge of several heads.
+    if not heads or not all(map(replica.store.has, heads)):
         return f"you can drop them once {remote} has a new commit on that branch"
-    return f"`pyvcs switch -C {quote(branch)} {heads[0].short()}` drops them"
+    # Our own tip also merges the unsent commits, so theirs may not be stored yet.
+    tip = heads[0] if len(heads) == 1 else publish_merge(replica, heads)
+    return f"`pyvcs switch -C {quote(branch)} {tip.short()}` drops them"

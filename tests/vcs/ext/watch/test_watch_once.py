@@ -211,3 +211,29 @@ def test_a_conflict_on_another_branch_is_no_problem_of_a_host_that_pulls(
     commit_side_by_side(admin, ours={"shop": "2\n"}, theirs={"shop": "3\n"})
     assert once(host, "--pull") == SILENT
     assert "conflict on topic" in mail(host)
+
+
+def test_the_hint_drops_a_hotfix_after_an_automatic_merge(admin: Terminal, host: Terminal) -> None:
+    host.commit("hotfix", {"shop": "3\n"})
+    commit_side_by_side(admin, ours={"shop": "2\n"}, theirs={"blog": "news\n"})
+    [hint] = re.findall("`(pyvcs switch .*?)`", mail(host, "--pull"))
+    host.type_line(hint)
+    assert once(host, "--pull") == SILENT
+    assert host.read("blog") == "news\n"
+    admin.commit("third", {"shop": "4\n"})
+    assert once(host, "--pull") == SILENT
+    assert loaded(host) == ["2", "4"]
+
+
+@pytest.mark.parametrize("has_markers", [False, True])
+def test_the_hint_drops_an_edit_with_its_conflict(
+    admin: Terminal, newcomer: Terminal, has_markers: bool
+) -> None:
+    newcomer.write("shop", "3\n")
+    mail(newcomer, "--pull", str(admin.folder))
+    if has_markers:
+        newcomer.run("merge", check=False)
+    for hint in re.findall("`(pyvcs .*?)`", mail(newcomer, "--pull")):
+        newcomer.type_line(hint)
+    assert once(newcomer, "--pull") == SILENT
+    assert newcomer.read("shop") == "1\n"
