@@ -237,3 +237,11 @@ def test_the_hint_drops_an_edit_with_its_conflict(
         newcomer.type_line(hint)
     assert once(newcomer, "--pull") == SILENT
     assert newcomer.read("shop") == "1\n"
+
+
+def test_the_file_that_a_host_joins_with_is_ours(admin: Terminal, newcomer: Terminal) -> None:
+    newcomer.write("shop", "3\n")
+    mail(newcomer, "--pull", str(admin.folder))
+    newcomer.run("resolve", "shop", "--theirs")
+    assert once(newcomer, "--pull") == SILENT
+    assert newcomer.read("shop") == "1\n"
