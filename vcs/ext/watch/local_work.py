@@ -38,16 +38,15 @@ def check_local_work(replica: Replica) -> list[str]:
         )
     warnings = []
     edited = [path_text(change.path) for change in current.changes if change.before is not None]
-    if edited:
+    added = [change.path for change in current.changes if change.before is None]
+    if any(map(parse_conflict_name, added)):  # `restore` would leave these conflicts open.
+        warnings.append(
+            "a local edit has a conflict; `pyvcs resolve . --theirs` takes the shared version"
+        )
+    elif edited:
         warnings.append(
             f"edited here, and not sent: {some_of(edited)};"
             " `pyvcs diff` shows the edits, and `pyvcs restore .` drops them"
-        )
-    added = [change.path for change in current.changes if change.before is None]
-    if any(map(parse_conflict_name, added)):
-        warnings.append(
-            "a local edit has left a conflict; to take the shared version, run `pyvcs restore .`"
-            " and then `pyvcs resolve .`"
         )
     if current.remotes and all(remote.ahead for remote in current.remotes):
         hint = _drop_hint(replica, current.remotes[0].remote, current.branch)

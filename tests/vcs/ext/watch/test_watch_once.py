@@ -245,3 +245,15 @@ def test_the_file_that_a_host_joins_with_is_ours(admin: Terminal, newcomer: Term
     newcomer.run("resolve", "shop", "--theirs")
     assert once(newcomer, "--pull") == SILENT
     assert newcomer.read("shop") == "1\n"
+
+
+def test_the_hint_drops_a_hotfix_of_a_deleted_file(admin: Terminal, host: Terminal) -> None:
+    host.write("blog", "hotfix\n")
+    admin.type_line("rm blog")
+    admin.run("commit", "-m", "close the blog")
+    mail(host, "--pull")
+    host.run("merge", check=False)
+    [hint] = re.findall("`(pyvcs resolve .*?)`", mail(host, "--pull"))
+    host.type_line(hint)
+    assert once(host, "--pull") == SILENT
+    assert not (host.folder / "blog").exists()
