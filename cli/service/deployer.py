@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import logging
 import math
+import time
+from collections.abc import Callable
 
 from pyvcs.cli.hooks import deploy
 from pyvcs.cli.session import Session
@@ -19,25 +21,26 @@ _log = logging.getLogger(__name__)
 class Deployer:
     """Waits `every` seconds after a failure, and then twice as long each time, up to a limit."""
 
-    def __init__(self, every: float) -> None:
+    def __init__(self, every: float, clock: Callable[[], float] = time.monotonic) -> None:
         self.warning = ""
         """Why the commit that is checked out is not deployed, or ""."""
         self._every = every
+        self._clock = clock
         self._commit: Oid | None = None
         self._failures = 0
         self._tried_at = -math.inf
 
-    def poll(self, session: Session, *, now: float) -> None:
-        """Run the hook if it is due. `now` is in seconds, from a monotonic clock."""
+    def poll(self, session: Session) -> None:
+        """Run the hook if it is due."""
         try:
             commit = head(session.replica).commit
             if commit != self._commit:  # It may be the fix, so it doesn't wait.
                 self._commit = commit
                 self._failures = 0
-            if now - self._tried_at < backoff_seconds(self._failures, self._every):
+            if self._clock() - self._tried_at < backoff_seconds(self._failures, self._every):
                 return
-            self._tried_at = now
             problem = deploy(session)
+            self._tried_at = self._clock()  # A slow hook must not use up its own pause.
             has_failed = bool(DEPLOYED.read(session.replica.backend).failure)
             self._failures = self._failures + 1 if has_failed else 0
         except (PyvcsError, OSError) as error:

@@ -192,15 +192,26 @@ def test_runs_that_overlap_deploy_once(admin: Terminal, host: Terminal) -> None:
 
 def test_a_failing_hook_waits_longer_each_time_but_not_with_a_new_commit(host: Terminal) -> None:
     set_deploy(host, "cat ../now >> ../loaded; exit 1")
-    deployer = Deployer(every=1)
+    deployer = Deployer(every=1, clock=lambda: float(host.read("../now")))
     session = Session(str(host.folder))
     for now in range(10):
         if now == 9:
             host.commit("fix", {"shop": "2\n"})
         host.write("../now", f"{now}\n")
-        deployer.poll(session, now=now)
+        deployer.poll(session)
     session.close()
     assert loaded(host) == ["0", "1", "3", "7", "9"]
+
+
+def test_the_pause_begins_when_a_slow_hook_has_failed(host: Terminal) -> None:
+    set_deploy(host, "cat ../now >> ../loaded; echo 100 > ../now; exit 1")
+    host.write("../now", "0\n")
+    deployer = Deployer(every=1, clock=lambda: float(host.read("../now")))
+    session = Session(str(host.folder))
+    deployer.poll(session)
+    deployer.poll(session)
+    session.close()
+    assert loaded(host) == ["0"]
 
 
 def test_a_conflict_on_another_branch_is_no_problem_of_a_host_that_pulls(
