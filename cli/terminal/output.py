@@ -84,7 +84,10 @@ def prepare() -> None:
         _open_what_is_closed()
     for stream in (sys.stdout, sys.stderr):
         if isinstance(stream, TextIOWrapper):
-            stream.reconfigure(encoding="utf-8", errors="surrogateescape", newline="\n")
+            # Only the byte buffer keeps its data if a flush fails, so all text goes there at once.
+            stream.reconfigure(
+                encoding="utf-8", errors="surrogateescape", newline="\n", write_through=True
+            )
 
 
 def _open_what_is_closed() -> None:
@@ -143,7 +146,7 @@ def write_exact_json(value: Any) -> None:
 
 def info(text: str) -> None:
     """Print a line for people, to stderr. A stderr that can't be written changes no result."""
-    _run_before_text()
+    _before_stderr()
     with suppress(OSError):
         sys.stderr.write(clean(text) + "\n")
         sys.stderr.flush()
@@ -157,10 +160,17 @@ def write_notes(texts: Iterable[str]) -> None:
 
 def prompt(question: str) -> str:
     """Ask a question on the terminal. Returns the answer, or "" at the end of input."""
-    _run_before_text()
+    _before_stderr()
     sys.stderr.write(clean(question))
     sys.stderr.flush()
     return sys.stdin.readline().strip()
+
+
+def _before_stderr() -> None:
+    """Write out earlier data, so that it comes first if both streams go to one pipe."""
+    _run_before_text()
+    with suppress(OSError):  # The flush at the end of the command reports it.
+        sys.stdout.flush()
 
 
 def _run_before_text() -> None:

@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import json
+import os
+import subprocess
+import sys
 from collections.abc import Callable
 from pathlib import Path
 
@@ -285,3 +288,15 @@ def test_a_stash_and_a_revert_call_an_automatic_merge_by_its_name(tmp_path: Path
     you.run("stash")
     assert "Automatic merge" in you.run("stash", "list").out
     assert 'Revert "Automatic merge"' in you.run("revert", "-m", "1", "HEAD").out
+
+
+def test_hints_follow_their_conflict_in_a_pipe(tmp_path: Path) -> None:
+    done = subprocess.run(
+        [sys.executable, "-m", "pyvcs", "merge"],
+        cwd=marked(tmp_path).folder,
+        env={**os.environ, "PYTHONUNBUFFERED": ""},
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        check=False,
+    )
+    assert done.stdout.index(b"Conflict:") < done.stdout.index(b"hint:")
