@@ -50,6 +50,8 @@ def marked(folder: Path, command: str = "sync", name: str = "f", form: str = TEX
         done = you.run(command, "main", check=False)
     assert "<<<<<<<" in you.read(name)
     assert "Fast-forward" not in done.out
+    if command in ("sync", "merge"):
+        assert f"Wrote markers into {name}" in done.out
     assert done.err.count("hint:") == 2
     return you
 
