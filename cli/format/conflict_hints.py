@@ -5,9 +5,15 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 
 from pyvcs.conflicts.our_side import our_sides
+from pyvcs.conflicts.removed_markers import edited_conflicts, keeps_old_side, last_marked
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.replica import Replica
 from pyvcs.worktree.marked_files import file_has_markers
+
+_MERGE = "run `pyvcs merge` to get markers, edit until they are gone, and commit"
+_EDIT = "edit the file until its markers are gone, and commit"
+_COMMIT = "the markers are gone, so `pyvcs commit` resolves it"
+_CONFIRM = "only your old side is left; on a terminal, `pyvcs commit` asks whether to resolve it"
 
 
 def conflict_hints(
@@ -28,18 +34,48 @@ def conflict_hints(
     return [f"hint: {edit}", f"hint: or see all sides with `pyvcs conflicts`, and {take_side}"]
 
 
+def next_steps(replica: Replica, conflicts: Collection[OpenConflict]) -> dict[OpenConflict, str]:
+    """Return what is left of "merge, edit, commit", for the conflicts that this way resolves."""
+    if not conflicts or not replica.has_worktree:
+        return {}
+    paths = {conflict.path for conflict in conflicts}
+    edited = edited_conflicts(replica, paths)
+    doubtful = keeps_old_side(replica, edited)
+    finished = {(conflict.path, conflict.hunk.id) for conflict in edited}
+    marked = {
+        note.path: note.conflict_ids
+        for note in last_marked(replica, paths)
+        if file_has_markers(replica.worktree, note.path)
+    }
+    markable = _markable_paths(replica, conflicts)
+    steps = {}
+    for conflict in conflicts:
+        if (conflict.path, conflict.hunk.id) in finished:
+            steps[conflict] = _CONFIRM if conflict.path in doubtful else _COMMIT
+        elif conflict.hunk.id in marked.get(conflict.path, ()):
+            steps[conflict] = _EDIT
+        elif conflict.path in markable:
+            steps[conflict] = _MERGE
+    return steps
+
+
+def _markable_paths(replica: Replica, conflicts: Collection[OpenConflict]) -> set[bytes]:
+    """Return the files into which `pyvcs merge` would write markers."""
+    # This import loads the merge engine.
+    from pyvcs.conflicts.local_markers import markable_paths, paths_to_mark
+
+    if replica.refs.position.branch is None:
+        return set()
+    to_mark = paths_to_mark(replica, conflicts)
+    return markable_paths(replica, [conflict for conflict in conflicts if conflict.path in to_mark])
+
+
 def _how_to_edit(replica: Replica, conflicts: Collection[OpenConflict]) -> str | None:
     """Return how to resolve conflicts in an editor, or None if the reader gets no markers."""
-    from pyvcs.conflicts.local_markers import can_mark, paths_to_mark  # loads the merge engine
-
     paths = {conflict.path for conflict in conflicts}
     if any(file_has_markers(replica.worktree, path) for path in paths):
         return "edit each file until its markers are gone, and commit"
-    to_mark = paths_to_mark(replica, conflicts)
-    ours = [conflict for conflict in conflicts if conflict.path in to_mark]
-    if replica.refs.position.branch is not None and can_mark(replica, ours):
-        return "run `pyvcs merge` to get markers, edit until they are gone, and commit"
-    return None
+    return _MERGE if _markable_paths(replica, conflicts) else None
 
 
 def _command_to_take_a_side(replica: Replica, conflicts: Collection[OpenConflict]) -> str:
