@@ -319,3 +319,20 @@ def test_the_advice_names_the_next_step(tmp_path: Path, command: str, name: str,
     assert "`pyvcs commit` resolves it" in you.run(command, check=False).out
     you.run("restore", name)
     assert "`pyvcs commit` resolves it" not in you.run(command, check=False).out
+
+
+@pytest.mark.parametrize("incoming", [TEXT % "roof", "new\n" + TEXT % "open"])
+@pytest.mark.parametrize("edit", ["", "cake\n"])
+def test_a_sync_does_not_call_markers_your_edits(tmp_path: Path, incoming: str, edit: str) -> None:
+    you = apart(tmp_path)
+    you.commit("garden", {})
+    sync(you)
+    you.run("merge", check=False)
+    you.write("f", you.read("f") + edit)
+    third = Terminal(tmp_path / "third")
+    third.commit("more", {"f": incoming})
+    sync(third)
+    done = sync(you)
+    assert "took the markers out" in done.err
+    assert ("your edits" in done.out) == bool(edit)
+    assert you.read("f").endswith(edit)
