@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from pyvcs.errors import Usage
+from contextlib import suppress
+
+from pyvcs.errors import LocationTaken, NotARepository, Usage
 from pyvcs.objects.arguments import FilePath
 from pyvcs.replica import Replica
 from pyvcs.state.location import is_bucket
@@ -25,3 +27,22 @@ def find_replica(path: FilePath, *, search: bool = True, repair_format: bool = F
             python="copy it with `Repository.clone`, then sync",
         )
     return Replica.open(path, search=search, repair_format=repair_format)
+
+
+def open_or_create(path: FilePath, *, branch: str, bare: bool) -> Replica:
+    """Open the repository that is exactly at `path`, or create it with `branch` and `bare`.
+
+    Several processes may do this at once. Raises LocationTaken if something else is in the way,
+    and NotARepository for a bucket without a repository.
+    """
+    try:
+        return find_replica(path, search=False)
+    except NotARepository:
+        if isinstance(path, str) and is_bucket(path):
+            raise
+    try:
+        return Replica.init(path, branch=branch, bare=bare)
+    except LocationTaken:
+        with suppress(NotARepository):
+            return Replica.open(path, search=False)  # Another process was faster.
+        raise
