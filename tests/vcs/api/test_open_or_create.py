@@ -24,6 +24,7 @@ for line in sys.stdin:
     folder = line.strip()
     with Repository.init(folder, bare="bare" in folder, exist_ok=True) as store:
         store.save({f"{name}.json": {"n": 0}}, name, author=ada)
+        store.set_rules("*.json", {"/n": "counter"}, author=ada)
     print("saved", flush=True)
 """
 
@@ -49,7 +50,8 @@ def test_workers_that_start_at_once_share_one_repository(tmp_path: Path) -> None
                 pipe.flush()
             assert {output.readline() for output in outputs} == {"saved\n"}
             with Repository.open(tmp_path / folder) as store:
-                assert sorted(commit.message for commit in store.log()) == names
+                messages = sorted(commit.message for commit in store.log())
+                assert messages == ["Set merge rules for *.json", *names]
                 assert store.fsck() == []
 
 

@@ -1,0 +1,107 @@
+"""A repository takes the rules of `merge_json`."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+import pytest
+
+from pyvcs import Identity, Repository
+from pyvcs.errors import InvalidRules
+from pyvcs.merge import merge_json
+
+ADA = Identity("Ada", "ada@example.org")
+
+BY_HAND = b"""# our rules
+version = 1
+
+[[file]]
+path = '*.json'  # all documents
+
+# the stock
+[[file.place]]
+pointer = "/n"
+merge = "min"  # ask Bob
+
+# logs
+[[file]]
+path = "*.log"
+driver = "union"
+"""
+
+
+def store_with(rules_file: bytes) -> Repository:
+    store = Repository.in_memory()
+    store.save({".pyvcs.toml": rules_file}, "rules", author=ADA)
+    return store
+
+
+def merged_in(store: Repository) -> Any:
+    base = store.save({"a.json": {"n": 1, "m": 1}}, "base", author=ADA)
+    for number in (2, 3):
+        store.save({"a.json": {"n": number, "m": number}}, "edit", onto=base, author=ADA)
+    return store.read_json("a.json")
+
+
+@pytest.mark.parametrize(
+    "old",
+    [
+        b"version = 1",
+        BY_HAND,
+        BY_HAND.rstrip(),
+        BY_HAND.replace(b"\n", b"\r\n"),
+        BY_HAND.replace(b'merge = "min"', b"whole = true"),
+        BY_HAND.replace(b"# logs", b"[builtin]\nnotebooks = false\n# logs"),
+        BY_HAND + b"[builtin]\nnotebooks = false # why\n",
+        b"version = 1\nfile = []\n",
+        b'version = 1\nfile = [{path = "*.json", place = [{whole = true, pointer = "/n"}]}]\n',
+        b'version = 1\n[[file]]\npath = "*.json"\nplace = [{pointer = "/n", whole = true}] # why',
+    ],
+    ids=range(10),
+)
+def test_rules_apply_in_their_order_and_keep_all_comments(old: bytes) -> None:
+    store = store_with(old)
+    rules = {"/*": "max", "/n": "counter", "/x": {"identity": ["a", "b"], "by": None}}
+    commit = store.set_rules("*.json", rules, author=ADA)
+    assert store.set_rules("*.json", rules, author=ADA) == commit
+    new = store.read_bytes(".pyvcs.toml")
+    assert sorted(re.findall(b"#.*", new)) == sorted(re.findall(b"#.*", old))
+    assert merged_in(store) == {"n": 4, "m": 3}
+
+
+def test_a_rule_changes_where_it_is() -> None:
+    store = store_with(BY_HAND)
+    store.set_rules("*.json", {"/n": "max"}, author=ADA)
+    assert store.read_bytes(".pyvcs.toml") == BY_HAND.replace(b"min", b"max")
+
+
+def test_calls_add_up_and_an_empty_rule_clears_one() -> None:
+    store = Repository.in_memory()
+    for _start in range(2):
+        store.set_rules("*.json", {"/n": "counter"}, author=ADA)
+        store.set_rules("*.json", {"/m": "counter"}, author=ADA)
+    assert len(list(store.log())) == 2
+    store.set_rules("*.json", {"/m": {}}, author=ADA)
+    assert merged_in(store)["n"] == 4
+    assert [conflict.pointer for conflict in store.conflicts()] == ["/m"]
+
+
+@pytest.mark.parametrize(
+    ("pattern", "rule", "message"),
+    [
+        ("*", max, "every replica"),
+        ("*", {"hole": True}, "unknown key"),
+        ("a/", "max", "match files"),
+    ],
+)
+def test_invalid_rules_commit_nothing(pattern: str, rule: Any, message: str) -> None:
+    store = Repository.in_memory()
+    with pytest.raises(InvalidRules, match=message):
+        store.set_rules(pattern, {"/n": rule}, author=ADA)
+    assert store.files() == []
+
+
+def test_an_unknown_rule_lists_the_short_rules() -> None:
+    with pytest.raises(InvalidRules, match=r"counter, .*words.*, appended, sorted, fixed"):
+        merge_json(base=1, ours=2, theirs=3, rules={"": "append"})
