@@ -102,7 +102,7 @@ def _with_tables(content: bytes, pattern: str, tables: Sequence[_Table]) -> byte
 def _replace_keys(table: Any, wanted: _Table) -> None:
     """Change a table of tomlkit. The comment beside a removed key moves to the table's header."""
     for key in sorted(set(table).difference(wanted)):
-        if comment := table.item(key).trivia.comment:
+        if comment := table.value.item(key).trivia.comment:
             table.comment(f"{table.trivia.comment} {comment}".strip())
         del table[key]
     for key, value in wanted.items():
