@@ -105,3 +105,13 @@ def test_invalid_rules_commit_nothing(pattern: str, rule: Any, message: str) -> 
 def test_an_unknown_rule_lists_the_short_rules() -> None:
     with pytest.raises(InvalidRules, match=r"counter, .*words.*, appended, sorted, fixed"):
         merge_json(base=1, ours=2, theirs=3, rules={"": "append"})
+
+
+def test_a_new_app_gets_no_warning_until_it_has_files(caplog: pytest.LogCaptureFixture) -> None:
+    store = Repository.in_memory()
+    store.set_rules("*.json", {"/n": "counter"}, author=ADA)
+    store.set_rules("a.*", {"/m": "max"}, author=ADA)
+    assert merged_in(store) == {"n": 4, "m": 3}
+    assert caplog.messages == []
+    store.set_rules("*.jsno", {"/n": "max"}, author=ADA)
+    assert caplog.messages == [".pyvcs.toml: the path '*.jsno' matches no file"]
