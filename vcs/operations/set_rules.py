@@ -114,14 +114,16 @@ def _tables_to_append(existing: Sequence[_Table], wanted: Sequence[_Table]) -> S
     """Return the wanted tables from the first one on that is missing or out of order.
 
     Later rules win. So if a program puts a new "/*" before its old "/price", the rule for "/price"
-    has to be repeated after it.
+    has to be repeated after it. The order of two pointers without a `*` doesn't matter.
     """
     pointers = [table["pointer"] for table in existing]
     last_position = {pointer: position for position, pointer in enumerate(pointers)}
-    previous = -1
     for index, table in enumerate(wanted):
-        position = last_position.get(table["pointer"])
-        if position is None or position < previous:
+        pointer = table["pointer"]
+        if pointer not in last_position:
             return wanted[index:]
-        previous = position
+        earlier = (other["pointer"] for other in wanted[:index])
+        may_overlap = (other for other in earlier if "*" in other or "*" in pointer)
+        if any(last_position[other] > last_position[pointer] for other in may_overlap):
+            return wanted[index:]
     return []

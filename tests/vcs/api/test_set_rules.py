@@ -115,3 +115,10 @@ def test_a_new_app_gets_no_warning_until_it_has_files(caplog: pytest.LogCaptureF
     assert caplog.messages == []
     store.set_rules("*.jsno", {"/n": "max"}, author=ADA)
     assert caplog.messages == [".pyvcs.toml: the path '*.jsno' matches no file"]
+
+
+def test_the_order_of_plain_pointers_is_no_change() -> None:
+    """A dict that is built from a set has another order in each worker."""
+    store = Repository.in_memory()
+    commit = store.set_rules("*.json", {"/n": "counter", "/m": "max"}, author=ADA)
+    assert store.set_rules("*.json", {"/m": "max", "/n": "counter"}, author=ADA) == commit
