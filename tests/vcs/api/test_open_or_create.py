@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs import Identity, Repository
-from pyvcs.errors import LocationTaken
+from pyvcs.errors import LocationTaken, Usage
 
 ADA = Identity("Ada", "ada@example.org")
 
@@ -96,3 +96,16 @@ def test_a_slow_worker_keeps_what_a_faster_one_has_saved(tmp_path: Path) -> None
         store = Repository.init(tmp_path / "store", bare=True, exist_ok=True)
         store.save({"a": b""}, "add", author=ADA)
         assert slow.communicate()[0].endswith("['a']\n")
+
+
+@pytest.mark.parametrize("address", ["s3://bucket/a", Path("gs://bucket/a"), "https://host/a"])
+def test_an_address_does_not_become_a_folder(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, address: str | Path
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    Repository.init("source").close()
+    with pytest.raises(Usage, match="is an address"):
+        Repository.init(address, bare=True)
+    with pytest.raises(Usage, match="is an address"):
+        Repository.clone("source", address)
+    assert [path.name for path in tmp_path.iterdir()] == ["source"]
