@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import platform
+import sys
 import tempfile
 from datetime import date
 from importlib.metadata import version
@@ -12,8 +13,8 @@ from statistics import mean, median
 
 from measure import Row, run
 
-PROGRAMS = ("git", "hg", "rclone", "syncthing")
-LIBRARIES = ("nbdime", "loro", "pygit2")
+PROGRAMS = ("git", "rclone", "syncthing")
+LIBRARIES = ("mercurial", "nbdime", "loro", "pygit2")
 
 PAGE = """\
 # Results
@@ -62,7 +63,8 @@ def describe_versions() -> list[str]:
     commit = run(here, "sh", "-c", "git rev-parse --short HEAD || echo unknown").strip()
     file_system = run(here, "df", "--output=fstype", tempfile.gettempdir()).split()[-1]
     return [
-        f"{date.today()}, pyvcs at commit {commit}, Python {platform.python_version()}",
+        f"{date.today()}, pyvcs at commit {commit}",
+        f"pyvcs and its Python peers ran on `{Path(sys.executable).resolve()}`: {sys.version}",
         f"Linux on {platform.machine()}, {os.cpu_count()} cores, data on {file_system}",
         *(run(here, program, "--version").splitlines()[0] for program in PROGRAMS),
         ", ".join(f"{library} {version(library)}" for library in LIBRARIES),

@@ -6,6 +6,7 @@ import argparse
 import os
 import shutil
 import sys
+import sysconfig
 import tempfile
 import time
 from pathlib import Path
@@ -47,6 +48,7 @@ def main() -> None:
     parser.add_argument("--quick", action="store_true", help="test the benchmarks with tiny data")
     options = parser.parse_args()
     names = [options.name] if options.name else list(BENCHMARKS)
+    _require_optimised_python()
     _require_programs()
     versions = report.describe_versions()
 
@@ -59,7 +61,7 @@ def main() -> None:
             rows += _run_benchmark(name, Scale(is_quick=options.quick))
             loads.append(os.getloadavg()[0])
     effort = report.describe_effort(time.monotonic() - started, loads)
-    print("\n".join(effort), file=sys.stderr)
+    print("\n".join(effort + versions), file=sys.stderr)
 
     is_full_run = not options.name and not options.quick
     if is_full_run:
@@ -69,19 +71,30 @@ def main() -> None:
         chart.draw(here)
 
 
+def _require_optimised_python() -> None:
+    has_option = "--enable-optimizations" in sysconfig.get_config_var("CONFIG_ARGS")
+    # Debian optimises its Python, but sysconfig does not show that.
+    is_from_distribution = sys.base_prefix == "/usr"
+    if not (has_option or is_from_distribution):
+        sys.exit(
+            f"error: the Python in {sys.base_prefix} was built without --enable-optimizations\n"
+            "hint: use that of your distribution: `make bench SCRATCH_PYTHON=/usr/bin/python3`"
+        )
+
+
 def _require_programs() -> None:
     needed = (*report.PROGRAMS, "time", "git-json-merge")
     missing = [program for program in needed if not shutil.which(program)]
     if missing:
         sys.exit(
             f"error: the benchmarks need these programs: {', '.join(missing)}\n"
-            "hint: on Debian, run `sudo apt install git mercurial rclone syncthing time npm`,"
+            "hint: on Debian, run `sudo apt install git rclone syncthing time npm`,"
             " and `sudo npm install --global git-json-merge@1.0.0`"
         )
 
 
 def _use_default_settings(home: Path) -> None:
-    """Hide the user's settings from all programs, and put this Python's pyvcs first on the PATH."""
+    """Hide the user's settings, and put the commands of this Python first on the PATH."""
     path = os.pathsep.join([str(Path(sys.executable).parent), os.environ["PATH"]])
     os.environ.clear()
     os.environ.update(PATH=path, HOME=str(home), TMPDIR=str(home), LANG="C.UTF-8", HGUSER="Ada")
