@@ -1,4 +1,4 @@
-"""Everyday commands on a large working tree, beside git and Mercurial."""
+"""Everyday commands on a large working tree, beside git, Mercurial and dulwich."""
 
 from __future__ import annotations
 
@@ -27,6 +27,8 @@ class Tool:
     leave_topic: str
     merge_topic: str
     gc: str
+    modified_label: str = "M"
+    """The text that `status` prints before the path of an edited file."""
 
 
 PYVCS = Tool(
@@ -36,7 +38,7 @@ PYVCS = Tool(
     commit_new_files="pyvcs commit -qm add",
     commit="pyvcs commit -qm edit",
     status="pyvcs status --short",
-    restore="pyvcs restore .",
+    restore="pyvcs restore {path}",
     start_topic="pyvcs switch -c {topic}",
     leave_topic="pyvcs switch main",
     merge_topic="pyvcs merge -q {topic}",
@@ -50,7 +52,7 @@ GIT = Tool(
     commit_new_files="git add . && git -c gc.auto=0 commit -qm add",
     commit="git commit -qam edit",
     status="git status --short",
-    restore="git restore .",
+    restore="git restore {path}",
     start_topic="git switch -c {topic}",
     leave_topic="git switch main",
     merge_topic="git -c gc.auto=0 merge -q --no-edit {topic}",
@@ -63,13 +65,28 @@ MERCURIAL = Tool(
     commit_new_files="hg commit -qAm add",
     commit="hg commit -qm edit",
     status="hg status",
-    restore="hg revert --all",
+    restore="hg revert {path}",
     start_topic="hg branch {topic}",
     leave_topic="hg update default",
     merge_topic="hg merge -q {topic} && hg commit -qm merge",
     gc="true",  # Mercurial needs none
 )
-TOOLS = (PYVCS, GIT, MERCURIAL)
+DULWICH = Tool(
+    name="dulwich",
+    store=".git",
+    init="dulwich init",
+    # As for git, an automatic gc does not count.
+    commit_new_files="dulwich add . && GIT_AUTO_GC=0 dulwich commit -m add",
+    commit="GIT_AUTO_GC=0 dulwich commit -a -m edit",
+    status="dulwich status",
+    restore="dulwich restore {path}",
+    start_topic="dulwich switch -c {topic} HEAD",
+    leave_topic="dulwich switch main",
+    merge_topic="GIT_AUTO_GC=0 dulwich merge {topic}",
+    gc="dulwich gc",
+    modified_label="Changes not staged for commit:",
+)
+TOOLS = (PYVCS, GIT, MERCURIAL, DULWICH)
 
 
 def benchmark(folder: Path, scale: Scale) -> list[Row]:
@@ -120,7 +137,8 @@ def status_and_commit(folder: Path, scale: Scale, files: Files) -> list[Row]:
             write_files(tree, {path: files[path] + b"one more line\n"})
             with status.cpu_time(tool.name):
                 output = _shell(tree, tool.status)
-            check(output.split() == ["M", path], f"{tool.name} shows a wrong status: {output}")
+            expected = [*tool.modified_label.split(), path]
+            check(output.split() == expected, f"{tool.name} shows a wrong status: {output}")
             with commit.cpu_time(tool.name):
                 _shell(tree, tool.commit)
             _check_committed(tree, tool)
@@ -165,7 +183,7 @@ def large_file(folder: Path, scale: Scale) -> Row:
         copy = shutil.copyfile(original, tree / "video")
         row.cpu_time_and_memory(tool.name, tree, "sh", "-c", tool.commit_new_files)
         copy.unlink()
-        _shell(tree, tool.restore)
+        _shell(tree, tool.restore.format(path=copy.name))
         check(filecmp.cmp(original, copy, shallow=False), f"{tool.name} changed the large file")
     return row
 

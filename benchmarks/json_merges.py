@@ -1,8 +1,8 @@
-"""Merge lists of JSON records from Python, beside nbdime and Loro.
+"""Merge JSON records from Python, beside nbdime, Loro and dictdiffer.
 
 Each side changes the price of one in a hundred records, and at least one. Ours also appends a
-record, and theirs deletes the first. pyvcs and nbdime have to find these edits. Loro has recorded
-them beforehand, which is not measured.
+record, and theirs deletes the first. Loro has recorded these edits beforehand, which is not
+measured. The others have to find them.
 """
 
 from __future__ import annotations
@@ -16,6 +16,7 @@ from loro import ExportMode, LoroDoc, LoroList, LoroMap
 from measure import Row, Scale, check, python_program, run
 from sample_data import record
 
+VERSIONS = ("base.json", "ours.json", "theirs.json")
 OUR_PRICE = 1001
 THEIR_PRICE = 1002
 
@@ -23,21 +24,44 @@ THEIR_PRICE = 1002
 def benchmark(folder: Path, scale: Scale) -> list[Row]:
     """Measure many small merges, and a few larger ones."""
     return [
-        merge(folder, scale, records=10, merges=scale.size(1_000)),
-        merge(folder, scale, records=scale.size(1_000), merges=scale.size(10)),
+        merge_list(folder, scale, records=10, merges=scale.size(1_000)),
+        merge_list(folder, scale, records=scale.size(1_000), merges=scale.size(10)),
+        merge_dict(folder, scale, records=10, merges=scale.size(1_000)),
+        merge_dict(folder, scale, records=scale.size(1_000), merges=scale.size(10)),
     ]
 
 
-def merge(folder: Path, scale: Scale, *, records: int, merges: int) -> Row:
-    """Start a program for each library, which loads and merges the versions `merges` times."""
+def merge_list(folder: Path, scale: Scale, *, records: int, merges: int) -> Row:
+    """Merge a list of records. dictdiffer can't do this, since it matches items by position."""
     row = Row(f"merge {records:,} JSON records, {merges:,} times")
     expected = _write_versions(folder, records)
     for _ in scale.runs(3):
-        for library in ("pyvcs", "nbdime", "Loro"):
-            with row.cpu_time(library):
-                output = run(folder, *python_program("merge_records.py"), library, str(merges))
-            check(json.loads(output) == expected, f"{library} merged the records wrongly")
+        _measure(row, folder, ["pyvcs", "nbdime", "Loro"], merges, expected)
     return row
+
+
+def merge_dict(folder: Path, scale: Scale, *, records: int, merges: int) -> Row:
+    """Merge the same records in a dict, with their ids as keys."""
+    row = Row(f"merge {records:,} JSON records in a dict, {merges:,} times")
+    expected = _by_id(_write_versions(folder, records))
+    for name in VERSIONS:
+        path = folder / name
+        path.write_text(json.dumps(_by_id(json.loads(path.read_text()))))
+    for _ in scale.runs(3):
+        _measure(row, folder, ["pyvcs", "dictdiffer"], merges, expected)
+    return row
+
+
+def _measure(row: Row, folder: Path, libraries: list[str], merges: int, expected: object) -> None:
+    """Start a program for each library, which loads and merges the versions `merges` times."""
+    for library in libraries:
+        with row.cpu_time(library):
+            output = run(folder, *python_program("merge_records.py"), library, str(merges))
+        check(json.loads(output) == expected, f"{library} merged the records wrongly")
+
+
+def _by_id(records: list[Any]) -> dict[str, Any]:
+    return {fields["id"]: fields for fields in records}
 
 
 def _write_versions(folder: Path, count: int) -> list[Any]:

@@ -14,7 +14,7 @@ from statistics import mean, median
 from measure import Row, run
 
 PROGRAMS = ("git", "rclone", "syncthing")
-LIBRARIES = ("mercurial", "nbdime", "loro", "pygit2")
+LIBRARIES = ("mercurial", "dulwich", "merge3", "dictdiffer", "nbdime", "loro", "pygit2")
 
 PAGE = """\
 # Results

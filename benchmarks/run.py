@@ -19,6 +19,7 @@ import history
 import idle_watch
 import json_merges
 import large_documents
+import line_merges
 import lock_conflict
 import many_writers
 import replication
@@ -33,6 +34,7 @@ BENCHMARKS = {
     "large_documents": large_documents.benchmark,
     "lock_conflict": lock_conflict.benchmark,
     "json_merges": json_merges.benchmark,
+    "line_merges": line_merges.benchmark,
     "document_store": document_store.benchmark,
     "replication": replication.benchmark,
     "servers": servers.benchmark,

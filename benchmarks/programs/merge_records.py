@@ -37,11 +37,27 @@ def merge_with_loro() -> object:
     return document.get_deep_value()["records"]
 
 
+def merge_with_dictdiffer() -> object:
+    """Compare the three versions, and apply the changes of both sides to the base."""
+    from dictdiffer import patch
+    from dictdiffer.merge import Merger
+
+    base = _read("base")
+    merger = Merger(base, _read("ours"), _read("theirs"), actions={})
+    merger.run()
+    return patch(merger.unified_patches, base, in_place=True)
+
+
 def _read(side: str) -> Any:
     return json.loads(Path(f"{side}.json").read_bytes())
 
 
-MERGE_WITH = {"pyvcs": merge_with_pyvcs, "nbdime": merge_with_nbdime, "Loro": merge_with_loro}
+MERGE_WITH = {
+    "pyvcs": merge_with_pyvcs,
+    "nbdime": merge_with_nbdime,
+    "Loro": merge_with_loro,
+    "dictdiffer": merge_with_dictdiffer,
+}
 
 if __name__ == "__main__":
     library, times = sys.argv[1:]
