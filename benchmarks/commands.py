@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from random import Random
 
-from measure import MIB, Row, Scale, check, run, size_in_kib
+from measure import MIB, Row, Scale, check, measure_command_floor, run, size_in_kib
 from sample_data import Files, has_files, text_files, write_files
 
 
@@ -114,6 +114,7 @@ def first_commit(folder: Path, scale: Scale, files: Files) -> Row:
             with row.cpu_time(tool.name):
                 _shell(tree, tool.commit_new_files)
             _check_committed(tree, tool)
+        measure_command_floor(row)
     return row
 
 
@@ -142,6 +143,7 @@ def status_and_commit(folder: Path, scale: Scale, files: Files) -> list[Row]:
             with commit.cpu_time(tool.name):
                 _shell(tree, tool.commit)
             _check_committed(tree, tool)
+        measure_command_floor(status, commit)
     return [status, commit]
 
 
@@ -167,6 +169,7 @@ def merge(folder: Path, scale: Scale, files: Files) -> Row:
                 _shell(tree, tool.merge_topic.format(topic=topic))
             check(has_files(tree, ours | theirs), f"the merge of {tool.name} lost an edit")
             _check_committed(tree, tool)
+        measure_command_floor(row)
     return row
 
 

@@ -6,7 +6,7 @@ import shutil
 from pathlib import Path
 from random import Random
 
-from measure import Row, Scale, check, run, size_in_kib
+from measure import Row, Scale, check, measure_command_floor, run, size_in_kib
 from sample_data import Files, has_files, text_files, text_line, write_files
 
 from pyvcs import Repository
@@ -39,6 +39,7 @@ def benchmark(folder: Path, scale: Scale) -> list[Row]:
             _measure_clone(clone_after_gc, program, folder, files, commits)
             with log.cpu_time(program):
                 _check_log(program, folder / program, commits)
+        measure_command_floor(clone_as_grown, clone_after_gc, log)
     return [clone_as_grown, clone_after_gc, log, space]
 
 

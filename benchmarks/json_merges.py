@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from loro import ExportMode, LoroDoc, LoroList, LoroMap
-from measure import Row, Scale, check, python_program, run
+from measure import THREE_PARSES, Row, Scale, check, python_program, run
 from sample_data import record
 
 VERSIONS = ("base.json", "ours.json", "theirs.json")
@@ -58,6 +58,8 @@ def _measure(row: Row, folder: Path, libraries: list[str], merges: int, expected
         with row.cpu_time(library):
             output = run(folder, *python_program("merge_records.py"), library, str(merges))
         check(json.loads(output) == expected, f"{library} merged the records wrongly")
+    with row.cpu_time(THREE_PARSES):
+        run(folder, *python_program("parse_versions.py"), "json", str(merges))
 
 
 def _by_id(records: list[Any]) -> dict[str, Any]:

@@ -12,7 +12,7 @@ from pathlib import Path
 from random import Random
 from typing import Any
 
-from measure import Row, Scale, check
+from measure import THREE_PARSES, Row, Scale, check, python_program
 from sample_data import record
 
 Records = list[dict[str, Any]]
@@ -80,6 +80,8 @@ def merge(folder: Path, scale: Scale, suffix: str, as_text: Callable[[Records], 
             )
             is_right = json.loads(result.read_text()) == json.loads(expected)
             check(is_right, f"git-json-merge merged {ours.name} wrongly")
+    # The floor runs only once, because PyYAML takes very long.
+    row.cpu_time_and_memory(THREE_PARSES, folder, *python_program("parse_versions.py"), suffix, "1")
     return row
 
 

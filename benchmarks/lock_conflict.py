@@ -6,7 +6,7 @@ import shutil
 from hashlib import sha256
 from pathlib import Path
 
-from measure import Row, Scale, check, run
+from measure import Row, Scale, check, measure_command_floor, run
 from sample_data import Files, has_files, write_files
 
 LOCK_FILE = "pnpm-lock.yaml"
@@ -51,6 +51,7 @@ def benchmark(folder: Path, scale: Scale) -> list[Row]:
                     run(tree, program, *arguments)
             check(has_files(tree, theirs), f"{program} did not take their side")
             shutil.rmtree(tree)
+        measure_command_floor(merge, status, resolve)
     return [merge, status, resolve]
 
 

@@ -19,6 +19,11 @@ QUICK_DIVISOR = 50
 POLL_SECONDS = 0.25
 TIMEOUT_SECONDS = 300
 
+IMPORT_CLICK = "`import click`"
+THREE_PARSES = "three parses"
+FLOORS = (IMPORT_CLICK, THREE_PARSES)
+"""A row records these like programs, but they only do the first step of the work."""
+
 
 class BenchmarkFailed(Exception):
     """A program failed, or did not do the work."""
@@ -95,6 +100,13 @@ def run(folder: Path, *command: str | Path, exit_code: int = 0) -> str:
         f"`{words}` exited with {result.returncode}\n{result.stderr}",
     )
     return result.stdout
+
+
+def measure_command_floor(*rows: Row) -> None:
+    """Add to each row the time of a Python that only imports click, as each command must."""
+    for row in rows:
+        with row.cpu_time(IMPORT_CLICK):
+            run(Path.home(), sys.executable, "-c", "import click")
 
 
 def python_program(name: str) -> list[str | Path]:

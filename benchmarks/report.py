@@ -11,7 +11,7 @@ from importlib.metadata import version
 from pathlib import Path
 from statistics import mean, median
 
-from measure import Row, run
+from measure import FLOORS, Row, run
 
 PROGRAMS = ("git", "rclone", "syncthing")
 LIBRARIES = ("mercurial", "dulwich", "merge3", "dictdiffer", "nbdime", "loro", "pygit2")
@@ -21,6 +21,7 @@ PAGE = """\
 
 A ratio is the time or space of pyvcs, divided by that of the other program.
 Less is better: **bold** shows where pyvcs loses.
+The last column divides by a [floor](README.md#floors) instead: only starting Python, or parsing.
 
 {ratios}
 
@@ -47,13 +48,14 @@ def results_page(rows: list[Row], conditions: list[str]) -> str:
 
 def ratio_table(rows: list[Row]) -> str:
     """Return a table with a line for each piece of work, which compares the medians."""
-    lines = ["| work | pyvcs | ratios |", "| --- | --- | --- |"]
+    lines = ["| work | pyvcs | ratios | floor |", "| --- | --- | --- | --- |"]
     for row in rows:
         cost = f"{_rounded(median(row.values['pyvcs']))} {row.unit}"
         if row.peak_mib:
             cost += f", {row.peak_mib['pyvcs']:.0f} MiB of memory"
-        ratios = [_ratio(row, peer) for peer in row.values if peer != "pyvcs"]
-        lines.append(f"| {row.work} | {cost} | {', '.join(ratios)} |")
+        ratios = [_ratio(row, name) for name in row.values if name not in ("pyvcs", *FLOORS)]
+        floors = [_ratio(row, name) for name in row.values if name in FLOORS]
+        lines.append(f"| {row.work} | {cost} | {', '.join(ratios)} | {', '.join(floors)} |")
     return "\n".join(lines)
 
 
@@ -89,7 +91,8 @@ def describe_effort(elapsed_seconds: float, loads: list[float]) -> list[str]:
 def _ratio(row: Row, peer: str) -> str:
     ratio = median(row.values["pyvcs"]) / median(row.values[peer])
     text = f"{_rounded(ratio)} x {peer}"
-    return f"**{text}**" if ratio > 1 else text
+    is_loss = ratio > 1 and peer not in FLOORS
+    return f"**{text}**" if is_loss else text
 
 
 def _figure_table(rows: list[Row]) -> str:
