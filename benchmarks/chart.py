@@ -10,17 +10,36 @@ from dataclasses import dataclass
 from math import ceil, floor, log10
 from pathlib import Path
 
-TITLE = "CPU time or space of pyvcs, divided by that of git (less is better)"
-RATIO_TO_GIT = re.compile(r"^\| (?P<work>[^|]+) \|.*?(?P<ratio>[\d.,]+) x git\b", re.MULTILINE)
+TITLE = "CPU time or space of pyvcs, divided by that of another program (less is better)"
+USES = {
+    "Commit, merge and sync": re.compile(r"^(status of|commit 1 of|merge,) "),
+    "Merge JSON from Python": re.compile(r" JSON records|^diff3 "),
+    "Keep machines in sync": re.compile(r"^sync "),
+}
+"""The uses that the README names, each with a pattern for the names of its rows."""
+
+OTHER_WORK = "Other work"
+ROW = re.compile(r"^\| (?P<work>[^|]+) \|[^|]+\| (?P<ratios>[^|]+) \|", re.MULTILINE)
+RATIO = re.compile(r"(?P<ratio>\d[\d.,]*) x (?P<peer>[\w-]+)")
 BLUE = "#2b7bba"
 ORANGE = "#d9772b"
 
 # These are in pixels.
-WIDTH = 720
-AXIS_LEFT = 290
-AXIS_WIDTH = 390
-TOP = 44
-ROW_HEIGHT = 22
+WIDTH = 840
+PEER_RIGHT = 470
+AXIS_LEFT = 480
+AXIS_WIDTH = 325
+TOP = 56
+ROW_HEIGHT = 18
+
+
+@dataclass(frozen=True)
+class Bar:
+    """The cost of pyvcs for a piece of work, divided by that of a peer."""
+
+    work: str
+    peer: str
+    ratio: float
 
 
 @dataclass(frozen=True)
@@ -36,20 +55,39 @@ class Axis:
         return round(AXIS_LEFT + AXIS_WIDTH * fraction)
 
 
-def ratios(results: str) -> dict[str, float]:
-    """Return the ratios to git in the text of RESULTS.md, by the name of the work."""
-    return {
-        row["work"].replace("`", ""): float(row["ratio"].replace(",", ""))
-        for row in RATIO_TO_GIT.finditer(results)
-    }
+def ratios(results: str) -> dict[str, list[Bar]]:
+    """Return the bars for the text of RESULTS.md, by the headings of the chart.
+
+    A row of a use gets a bar for each peer. Any other row gets one for its first peer, which is
+    git if git takes part. A comparison of pyvcs with itself gets none.
+    """
+    sections: dict[str, list[Bar]] = {heading: [] for heading in (*USES, OTHER_WORK)}
+    for row in ROW.finditer(results):
+        work = row["work"].replace("`", "")
+        bars = [
+            Bar(work, found["peer"], float(found["ratio"].replace(",", "")))
+            for found in RATIO.finditer(row["ratios"])
+            if found["peer"] != "pyvcs"
+        ]
+        use = next((use for use, pattern in USES.items() if pattern.search(work)), None)
+        if use:
+            sections[use] += bars
+        else:
+            sections[OTHER_WORK] += bars[:1]
+    sections[OTHER_WORK].sort(key=lambda bar: bar.ratio)
+    return sections
 
 
-def chart(bars: dict[str, float]) -> str:
-    """Return an SVG with a bar for each ratio, the smallest first. Bars begin at 1."""
-    powers = [log10(ratio) for ratio in (1, *bars.values())]
-    axis = Axis(min_power=floor(min(powers)), max_power=ceil(max(powers)))
-    bottom = TOP + ROW_HEIGHT * len(bars)
-    size = f'width="{WIDTH}" height="{bottom + 30}"'
+def chart(sections: dict[str, list[Bar]]) -> str:
+    """Return an SVG with the bars under their headings. Bars begin at 1."""
+    powers = [log10(bar.ratio) for bars in sections.values() for bar in bars]
+    axis = Axis(min_power=floor(min(0, *powers)), max_power=ceil(max(0, *powers)))
+    body = []
+    bottom = TOP
+    for heading, bars in sections.items():
+        body += _section(axis, heading, bars, top=bottom)
+        bottom += ROW_HEIGHT * (1 + len(bars)) + ROW_HEIGHT // 2
+    size = f'width="{WIDTH}" height="{bottom + 10}"'
     elements = [
         f'<svg xmlns="http://www.w3.org/2000/svg" {size} font-family="sans-serif" font-size="13">',
         f'<rect {size} fill="#fff"/>',
@@ -57,9 +95,7 @@ def chart(bars: dict[str, float]) -> str:
     ]
     for power in range(axis.min_power, axis.max_power + 1):
         elements += _grid_line(axis, 10**power, bottom)
-    for number, work in enumerate(sorted(bars, key=lambda work: bars[work])):
-        elements += _bar(axis, work, bars[work], top=TOP + ROW_HEIGHT * number)
-    return "\n".join([*elements, "</svg>", ""])
+    return "\n".join([*elements, *body, "</svg>", ""])
 
 
 def draw(folder: Path) -> None:
@@ -70,21 +106,33 @@ def draw(folder: Path) -> None:
 
 def _grid_line(axis: Axis, ratio: float, bottom: int) -> list[str]:
     x = axis.position(ratio)
-    label = "1 = git" if ratio == 1 else f"{ratio:g}"
     colour = "#222" if ratio == 1 else "#ddd"
     return [
         f'<path d="M{x} {TOP}V{bottom}" stroke="{colour}"/>',
-        f'<text x="{x}" y="{bottom + 18}" text-anchor="middle">{label}</text>',
+        f'<text x="{x}" y="{TOP - 6}" text-anchor="middle">{ratio:g}</text>',
     ]
 
 
-def _bar(axis: Axis, work: str, ratio: float, *, top: int) -> list[str]:
-    left, right = sorted([axis.position(1), axis.position(ratio)])
-    colour = BLUE if ratio < 1 else ORANGE
+def _section(axis: Axis, heading: str, bars: list[Bar], *, top: int) -> list[str]:
+    elements = [f'<text x="12" y="{top + 13}" font-weight="bold">{heading}</text>']
+    previous_work = None
+    for bar in bars:
+        top += ROW_HEIGHT
+        if bar.work != previous_work:
+            elements.append(f'<path d="M12 {top}H{AXIS_LEFT + AXIS_WIDTH}" stroke="#eee"/>')
+            elements.append(f'<text x="12" y="{top + 14}">{bar.work}</text>')
+        elements += _bar(axis, bar, top=top)
+        previous_work = bar.work
+    return elements
+
+
+def _bar(axis: Axis, bar: Bar, *, top: int) -> list[str]:
+    left, right = sorted([axis.position(1), axis.position(bar.ratio)])
+    colour = BLUE if bar.ratio < 1 else ORANGE
     return [
-        f'<text x="12" y="{top + 16}">{work}</text>',
-        f'<rect x="{left}" y="{top + 4}" width="{right - left}" height="16" fill="{colour}"/>',
-        f'<text x="{right + 6}" y="{top + 16}">{ratio:g}</text>',
+        f'<text x="{PEER_RIGHT}" y="{top + 14}" text-anchor="end">{bar.peer}</text>',
+        f'<rect x="{left}" y="{top + 3}" width="{right - left}" height="13" fill="{colour}"/>',
+        f'<text x="{right + 6}" y="{top + 14}">{bar.ratio:g}</text>',
     ]
 
 

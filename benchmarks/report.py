@@ -115,4 +115,4 @@ def _rounded(value: float) -> str:
         return f"{value:,.0f}"
     if value >= 1:
         return f"{value:.1f}"
-    return f"{value:.2f}"
+    return f"{value:#.2g}"  # never 0.00, which has no place on the axis of the chart
