@@ -1,71 +1,170 @@
 // Folders and files in any commit.
 
-import {address, anchor, ask, breadcrumbs, button, empty, escaped, fileLink, link, pager, revisionMenu, session, size, span, tabs, title} from './common.js';
+import {
+  address,
+  anchor,
+  ask,
+  breadcrumbs,
+  button,
+  empty,
+  escaped,
+  fileLink,
+  link,
+  pager,
+  revisionMenu,
+  session,
+  size,
+  span,
+  tabs,
+  title,
+} from './common.js';
 import {element} from './form.js';
 import {request} from './live.js';
 
-const MAX_IMAGES = 50;   // each takes a request; further ones in a Markdown file are links
+const MAX_IMAGES = 50; // each takes a request; further ones in a Markdown file are links
 const NOT_SHOWN = {binary: 'A binary file', large: 'Too large to show', image: 'An image'};
 
 export const isText = ({kind}) => kind === 'text' || kind === 'markdown';
 
 // Return the links to the views of a file. You can edit it only in the current branch.
 export function fileTabs(current, path, rev, canEdit) {
-  return tabs(current, canEdit && ['Edit', fileLink(path)],
-    ['View', link('tree', path, {rev})], ['History', link('history', path, {rev})]);
+  return tabs(
+    current,
+    canEdit && ['Edit', fileLink(path)],
+    ['View', link('tree', path, {rev})],
+    ['History', link('history', path, {rev})],
+  );
 }
 
 export async function treeView(path, query) {
-  const {rev = '', skip} = query, {branch} = session.status;
-  const head = (...tools) => title(path ? span('crumbs', anchor('Files', link('tree', '', {rev})), span('soft', '/'), breadcrumbs(path, rev)) : 'Files', revisionMenu('tree', path, rev), ...tools);
+  const {rev = '', skip} = query,
+    {branch} = session.status;
+  const head = (...tools) =>
+    title(
+      path
+        ? span(
+            'crumbs',
+            anchor('Files', link('tree', '', {rev})),
+            span('soft', '/'),
+            breadcrumbs(path, rev),
+          )
+        : 'Files',
+      revisionMenu('tree', path, rev),
+      ...tools,
+    );
   let found;
   try {
     found = await ask(address('files', path, {rev, skip, content: 1}));
   } catch (error) {
     if (error.status !== 404) throw error;
-    return [head(fileTabs('View', path, rev)), element('p', {className: 'empty', role: 'alert'}, error.message)];
+    return [
+      head(fileTabs('View', path, rev)),
+      element('p', {className: 'empty', role: 'alert'}, error.message),
+    ];
   }
-  if (found.kind === 'folder') return [head(anchor('History', link('history', path, {rev}), 'button')), ...await folder(found, path, query)];
-  return [head(fileTabs('View', path, rev, session.repository.editable && (rev || branch) === branch && isText(found))), fileCard(found, path, rev)];
+  if (found.kind === 'folder')
+    return [
+      head(anchor('History', link('history', path, {rev}), 'button')),
+      ...(await folder(found, path, query)),
+    ];
+  return [
+    head(
+      fileTabs(
+        'View',
+        path,
+        rev,
+        session.repository.editable && (rev || branch) === branch && isText(found),
+      ),
+    ),
+    fileCard(found, path, rev),
+  ];
 }
 
 async function folder({entries, next, rev: id}, path, query) {
-  const {rev} = query, inside = name => path ? `${path}/${name}` : name;
-  const row = (name, to, kind, note = '') => element('li', {}, anchor(name, link('tree', to, {rev}), `entry ${kind}`), span('soft', note));
-  const rows = entries.map(({name, kind, size: bytes}) => row(name, inside(name), kind, {folder: '', link: 'link'}[kind] ?? size(bytes)));
+  const {rev} = query,
+    inside = name => (path ? `${path}/${name}` : name);
+  const row = (name, to, kind, note = '') =>
+    element('li', {}, anchor(name, link('tree', to, {rev}), `entry ${kind}`), span('soft', note));
+  const rows = entries.map(({name, kind, size: bytes}) =>
+    row(name, inside(name), kind, {folder: '', link: 'link'}[kind] ?? size(bytes)),
+  );
   if (path) rows.unshift(row('..', path.split('/').slice(0, -1).join('/'), 'folder'));
-  const readme = entries.find(({name, kind}) => kind === 'file' && /^readme\.(md|markdown)$/i.test(name));
-  return [rows.length ? element('ul', {className: 'card rows entries'}, ...rows) : empty('There are no files.'), pager('tree', path, query, next),
-    readme && fileCard(await ask(address('files', inside(readme.name), {rev: id, content: 1})), inside(readme.name), rev)];
+  const readme = entries.find(
+    ({name, kind}) => kind === 'file' && /^readme\.(md|markdown)$/i.test(name),
+  );
+  return [
+    rows.length
+      ? element('ul', {className: 'card rows entries'}, ...rows)
+      : empty('There are no files.'),
+    pager('tree', path, query, next),
+    readme &&
+      fileCard(
+        await ask(address('files', inside(readme.name), {rev: id, content: 1})),
+        inside(readme.name),
+        rev,
+      ),
+  ];
 }
 
 function fileCard(file, path, rev) {
-  const name = path.split('/').at(-1), body = content(file, path, rev);
+  const name = path.split('/').at(-1),
+    body = content(file, path, rev);
   const download = async () => {
     try {
-      const url = URL.createObjectURL(await (await request(session, address('raw', path, {rev: file.rev}))).blob());
+      const url = URL.createObjectURL(
+        await (await request(session, address('raw', path, {rev: file.rev}))).blob(),
+      );
       element('a', {href: url, download: name}).click();
       setTimeout(() => URL.revokeObjectURL(url), 60_000);
-    } catch (error) { body.before(element('p', {className: 'empty', role: 'alert'}, error.message)); }
+    } catch (error) {
+      body.before(element('p', {className: 'empty', role: 'alert'}, error.message));
+    }
   };
-  return element('section', {className: 'card'},
-    element('div', {className: 'bar'}, span('strong', name), span('soft', size(file.size)), button('Download', download)), body);
+  return element(
+    'section',
+    {className: 'card'},
+    element(
+      'div',
+      {className: 'bar'},
+      span('strong', name),
+      span('soft', size(file.size)),
+      button('Download', download),
+    ),
+    body,
+  );
 }
 
 // Return the content of a file, or say why it is not shown. Links in Markdown start at `path` in the revision `rev`.
 export function content(file, path = '', rev = '') {
   if (file.image) {
-    const image = element('img', {src: file.image, alt: path, onerror: () => image.replaceWith('This image is damaged.')});
+    const image = element('img', {
+      src: file.image,
+      alt: path,
+      onerror: () => image.replaceWith('This image is damaged.'),
+    });
     return element('div', {className: 'picture'}, image);
   }
-  if (file.kind === 'link') return empty('A symbolic link', ...file.text ? [' to ', element('code', {}, file.text)] : []);
-  if (file.html === undefined && file.text === undefined) return empty(`${NOT_SHOWN[file.kind] ?? 'A text'}, ${size(file.size)}`);
+  if (file.kind === 'link')
+    return empty('A symbolic link', ...(file.text ? [' to ', element('code', {}, file.text)] : []));
+  if (file.html === undefined && file.text === undefined)
+    return empty(`${NOT_SHOWN[file.kind] ?? 'A text'}, ${size(file.size)}`);
   if (!file.size) return empty('This file is empty.');
   // A template loads and runs nothing. The server has escaped all that the file contains.
   const body = file.text ?? element('template', {innerHTML: file.html}).content;
-  if (file.kind === 'markdown' && file.html !== undefined) return element('article', {className: 'markdown'}, withLinks(body, path, rev, file.rev));
-  const code = element('pre', {className: 'source', tabIndex: 0}, body), count = code.textContent.replace(/\n$/, '').split('\n').length;
-  return element('div', {className: 'code'}, element('pre', {className: 'number', ariaHidden: 'true'}, Array.from({length: count}, (_, n) => n + 1).join('\n')), code);
+  if (file.kind === 'markdown' && file.html !== undefined)
+    return element('article', {className: 'markdown'}, withLinks(body, path, rev, file.rev));
+  const code = element('pre', {className: 'source', tabIndex: 0}, body),
+    count = code.textContent.replace(/\n$/, '').split('\n').length;
+  return element(
+    'div',
+    {className: 'code'},
+    element(
+      'pre',
+      {className: 'number', ariaHidden: 'true'},
+      Array.from({length: count}, (_, n) => n + 1).join('\n'),
+    ),
+    code,
+  );
 }
 
 // Point the links and images of Markdown at the repository. Images of other sites would tell these who reads, so they become links.
@@ -74,10 +173,15 @@ function withLinks(body, path, rev, id) {
   const target = written => {
     try {
       const url = new URL(written, here);
-      if (url.origin !== here.origin) return ['https:', 'http:', 'mailto:'].includes(url.protocol) ? {href: url.href, target: '_blank', rel: 'noreferrer'} : {};
+      if (url.origin !== here.origin)
+        return ['https:', 'http:', 'mailto:'].includes(url.protocol)
+          ? {href: url.href, target: '_blank', rel: 'noreferrer'}
+          : {};
       const file = decodeURIComponent(url.pathname).replace(/^\/|\/$/g, '');
       return {file, href: link('tree', file, {rev, to: decodeURIComponent(url.hash.slice(1))})};
-    } catch { return {}; }
+    } catch {
+      return {};
+    }
   };
   for (const each of body.querySelectorAll('a')) {
     const found = target(each.getAttribute('href'));
@@ -85,14 +189,21 @@ function withLinks(body, path, rev, id) {
     Object.assign(each, found);
   }
   body.querySelectorAll('img:not([src^="data:"])').forEach((image, n) => {
-    const found = target(image.getAttribute('src')), {alt} = image;
+    const found = target(image.getAttribute('src')),
+      {alt} = image;
     const instead = element(image.closest('a') ? 'span' : 'a', found, alt || 'Image');
     image.replaceWith(instead);
     if (!found.file || n >= MAX_IMAGES) return;
-    ask(address('files', found.file, {rev: id, content: 1})).then(({image: src}) => src && instead.replaceWith(element('img', {src, alt})), () => {});
+    ask(address('files', found.file, {rev: id, content: 1})).then(
+      ({image: src}) => src && instead.replaceWith(element('img', {src, alt})),
+      () => {},
+    );
   });
   for (const heading of body.querySelectorAll('h1, h2, h3, h4, h5, h6')) {
-    heading.dataset.anchor = heading.textContent.toLowerCase().replace(/[^\p{L}\p{N} _-]/gu, '').replaceAll(' ', '-');
+    heading.dataset.anchor = heading.textContent
+      .toLowerCase()
+      .replace(/[^\p{L}\p{N} _-]/gu, '')
+      .replaceAll(' ', '-');
   }
   return body;
 }

@@ -12,7 +12,7 @@ export function element(tag, properties = {}, ...children) {
 
 // A field has only \n, so a text with \r\n gets that back. Positions in a document count both characters.
 const withLf = text => text.replaceAll(/\r\n?/g, '\n');
-const withEndings = (field, text) => field.hasCrLf ? text.replaceAll('\n', '\r\n') : text;
+const withEndings = (field, text) => (field.hasCrLf ? text.replaceAll('\n', '\r\n') : text);
 
 // Put a text into a field by replacing only its changed middle, so that it doesn't scroll.
 export function setText(field, text) {
@@ -26,37 +26,54 @@ export function setText(field, text) {
 // others change, so `hold` keeps that back. If `edit` returns false, the text is not finished either.
 export function onTyping(field, edit, hold) {
   const typed = () => hold(edit(withEndings(field, field.value)) === false);
-  field.addEventListener('compositionstart', () => { field.composing = true; hold(true); });
-  field.addEventListener('compositionend', () => { field.composing = false; typed(); });
+  field.addEventListener('compositionstart', () => {
+    field.composing = true;
+    hold(true);
+  });
+  field.addEventListener('compositionend', () => {
+    field.composing = false;
+    typed();
+  });
   field.addEventListener('input', () => field.composing || typed());
 }
 
 // Let `show` update the fields in an element with the changes of others, and put the caret where its text is then.
 export function keepCaret(parent, change, show) {
-  const field = document.activeElement, {pointer} = field.dataset;
+  const field = document.activeElement,
+    {pointer} = field.dataset;
   if (!change?.ops.length || !parent.contains(field) || pointer === undefined) return show();
-  const [start, end] = [field.selectionStart, field.selectionEnd].map(n => withEndings(field, field.value.slice(0, n)).length);
-  const direction = field.selectionDirection, selection = change.follow({pointer, start, end});
-  if (selection?.pointer !== pointer) field.blur();                        // it is about to show another value
+  const [start, end] = [field.selectionStart, field.selectionEnd].map(
+    n => withEndings(field, field.value.slice(0, n)).length,
+  );
+  const direction = field.selectionDirection,
+    selection = change.follow({pointer, start, end});
+  if (selection?.pointer !== pointer) field.blur(); // it is about to show another value
   show();
-  const next = selection && parent.querySelector(`:is(input, textarea)[data-pointer="${CSS.escape(selection.pointer)}"]`);
+  const next =
+    selection &&
+    parent.querySelector(`:is(input, textarea)[data-pointer="${CSS.escape(selection.pointer)}"]`);
   next?.focus({preventScroll: true});
   if (!next || next.selectionStart === null) return;
   const text = withEndings(next, next.value);
-  next.setSelectionRange(...[selection.start, selection.end].map(n => withLf(text.slice(0, n)).length), direction);
+  next.setSelectionRange(
+    ...[selection.start, selection.end].map(n => withLf(text.slice(0, n)).length),
+    direction,
+  );
 }
 
-const number = text => text.trim() === '' ? NaN : Number(text);
+const number = text => (text.trim() === '' ? NaN : Number(text));
 // Whether a field shows a number in other digits, such as "1." on the way to "1.5", or what may become a number, such as "-".
 const isTyped = (field, value) => {
   const typed = number(field.value);
   return typed === value || (Number.isNaN(typed) && field === document.activeElement);
 };
-const kindOf = value => Array.isArray(value) ? 'list' : value === null ? 'null' : typeof value;
+const kindOf = value => (Array.isArray(value) ? 'list' : value === null ? 'null' : typeof value);
 
 export class Form {
   // `actions` has edit(op), hold(held), at(pointer), value(pointer), history(pointer) and save(); `editable` may be false.
-  constructor(actions, editable) { Object.assign(this, {actions, editable}); }
+  constructor(actions, editable) {
+    Object.assign(this, {actions, editable});
+  }
 
   // Return the element that shows a value: the old one, brought up to date, if it is of that kind.
   update(old, value, pointer, notes) {
@@ -71,26 +88,45 @@ export class Form {
     return shown;
   }
 
-  object() { return element('fieldset', {className: 'object'}); }
-  list() { return element('fieldset', {className: 'list'}); }
-  null() { return element('span', {className: 'soft', textContent: 'empty'}); }
-  string() { return this.field('textarea', {rows: 1}, text => text); }
-  number() { return this.field('input', {inputMode: 'decimal'}, number); }
+  object() {
+    return element('fieldset', {className: 'object'});
+  }
+  list() {
+    return element('fieldset', {className: 'list'});
+  }
+  null() {
+    return element('span', {className: 'soft', textContent: 'empty'});
+  }
+  string() {
+    return this.field('textarea', {rows: 1}, text => text);
+  }
+  number() {
+    return this.field('input', {inputMode: 'decimal'}, number);
+  }
   boolean() {
     const box = element('input', {type: 'checkbox', disabled: !this.editable});
-    box.onchange = () => this.actions.edit({op: 'replace', path: box.dataset.pointer, value: box.checked});
+    box.onchange = () =>
+      this.actions.edit({op: 'replace', path: box.dataset.pointer, value: box.checked});
     return box;
   }
 
   field(tag, properties, read) {
     const field = element(tag, {...properties, disabled: !this.editable, spellcheck: false});
-    onTyping(field, text => {
-      const value = read(text);
-      field.setCustomValidity(Number.isNaN(value) ? 'This is a number' : '');
-      if (field.reportValidity()) this.actions.edit({op: 'replace', path: field.dataset.pointer, value});
-    }, this.actions.hold);
+    onTyping(
+      field,
+      text => {
+        const value = read(text);
+        field.setCustomValidity(Number.isNaN(value) ? 'This is a number' : '');
+        if (field.reportValidity())
+          this.actions.edit({op: 'replace', path: field.dataset.pointer, value});
+      },
+      this.actions.hold,
+    );
     field.addEventListener('focus', () => this.actions.at(field.dataset.pointer));
-    field.addEventListener('blur', () => { this.actions.at(null); this.actions.save(); });
+    field.addEventListener('blur', () => {
+      this.actions.at(null);
+      this.actions.save();
+    });
     return field;
   }
 
@@ -98,53 +134,87 @@ export class Form {
     const rows = [...parent.children].filter(row => row.classList.contains('member'));
     const isList = parent.dataset.kind === 'list';
     const byKey = new Map(rows.map(row => [row.dataset.key, row]));
-    const kept = entries.map(([key, value]) => this.fill(byKey.get(String(key)) ?? this.row(isList), key, value, join(pointer, key), isList, notes));
+    const kept = entries.map(([key, value]) =>
+      this.fill(
+        byKey.get(String(key)) ?? this.row(isList),
+        key,
+        value,
+        join(pointer, key),
+        isList,
+        notes,
+      ),
+    );
     for (const row of rows) if (!kept.includes(row)) row.remove();
-    kept.forEach((row, n) => { if (parent.children[n] !== row) parent.insertBefore(row, parent.children[n] ?? null); });
-    if (isList && this.editable && !parent.querySelector(':scope > .add')) parent.append(this.adder(parent));
+    kept.forEach((row, n) => {
+      if (parent.children[n] !== row) parent.insertBefore(row, parent.children[n] ?? null);
+    });
+    if (isList && this.editable && !parent.querySelector(':scope > .add'))
+      parent.append(this.adder(parent));
   }
 
   row(isList) {
-    const row = element('div', {className: 'member'}), tools = element('span', {className: 'tools'});
-    const tool = (sign, name, act) => tools.append(
-      element('button', {type: 'button', textContent: sign, title: name, ariaLabel: name, onclick: () => act(row.dataset.pointer)}));
+    const row = element('div', {className: 'member'}),
+      tools = element('span', {className: 'tools'});
+    const tool = (sign, name, act) =>
+      tools.append(
+        element('button', {
+          type: 'button',
+          textContent: sign,
+          title: name,
+          ariaLabel: name,
+          onclick: () => act(row.dataset.pointer),
+        }),
+      );
     tool('◷', 'Who set this?', pointer => this.actions.history(pointer));
-    if (isList && this.editable) tool('✕', 'Remove', pointer => this.actions.edit({op: 'remove', path: pointer}));
+    if (isList && this.editable)
+      tool('✕', 'Remove', pointer => this.actions.edit({op: 'remove', path: pointer}));
     row.append(element('label', {className: 'name'}), tools);
     return row;
   }
 
   fill(row, key, value, pointer, isList, notes) {
-    const [name, ...rest] = row.children, tools = row.querySelector(':scope > .tools');
+    const [name, ...rest] = row.children,
+      tools = row.querySelector(':scope > .tools');
     const old = rest.find(child => child.dataset.kind);
     const shown = this.update(old, value, pointer, notes);
     const isDeep = value instanceof Object;
-    if (old !== shown) {   // else it stays where it is: a moved field would lose the caret
+    if (old !== shown) {
+      // else it stays where it is: a moved field would lose the caret
       old?.remove();
-      if (isDeep) tools.after(shown); else tools.before(shown);
+      if (isDeep) tools.after(shown);
+      else tools.before(shown);
     }
     Object.assign(row.dataset, {key, pointer});
     row.classList.toggle('deep', isDeep);
     name.textContent = isList ? `${key + 1}` : key;
-    shown.id ||= `field-${Form.count = (Form.count ?? 0) + 1}`;
-    if (isDeep) shown.ariaLabel = name.textContent; else name.htmlFor = shown.id;
+    shown.id ||= `field-${(Form.count = (Form.count ?? 0) + 1)}`;
+    if (isDeep) shown.ariaLabel = name.textContent;
+    else name.htmlFor = shown.id;
     notes(row, pointer);
     return row;
   }
 
   adder(list) {
-    return element('button', {type: 'button', className: 'add', textContent: 'Add', onclick: () => {
-      const last = this.actions.value(list.dataset.pointer).at(-1);
-      this.actions.edit({op: 'add', path: `${list.dataset.pointer}/-`, value: blank(last)});
-      list.querySelector(':scope > .member:nth-last-of-type(1) :is(input, textarea)')?.focus();
-    }});
+    return element('button', {
+      type: 'button',
+      className: 'add',
+      textContent: 'Add',
+      onclick: () => {
+        const last = this.actions.value(list.dataset.pointer).at(-1);
+        this.actions.edit({op: 'add', path: `${list.dataset.pointer}/-`, value: blank(last)});
+        list.querySelector(':scope > .member:nth-last-of-type(1) :is(input, textarea)')?.focus();
+      },
+    });
   }
 }
 
 // A new item has the members of the last one, empty, and an id of its own.
 function blank(like, key) {
   if (Array.isArray(like)) return [];
-  if (like instanceof Object) return Object.fromEntries(Object.entries(like).map(([name, value]) => [name, blank(value, name)]));
+  if (like instanceof Object)
+    return Object.fromEntries(
+      Object.entries(like).map(([name, value]) => [name, blank(value, name)]),
+    );
   if (typeof like === 'number') return key === 'id' ? Date.now() : 0;
   return typeof like === 'boolean' ? false : key === 'id' ? newId() : '';
 }

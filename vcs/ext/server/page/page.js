@@ -1,29 +1,47 @@
 // The page around the views: the token, the list of files, and which view a URL shows.
 
 import {commitView, compareView} from './changes.js';
-import {$, address, anchor, ask, branchRevision, counted, fileLink, session, withCode} from './common.js';
+import {
+  $,
+  address,
+  anchor,
+  ask,
+  branchRevision,
+  counted,
+  fileLink,
+  session,
+  withCode,
+} from './common.js';
 import {conflictsView} from './conflicts.js';
 import {closeDocument, documentView, isEditing, useToken} from './editor.js';
 import {isText, treeView} from './files.js';
 import {element} from './form.js';
 import {branchesView, historyView} from './history.js';
 
-const KEY = 'pyvcs:token', MAX_LISTED = 500;
+const KEY = 'pyvcs:token',
+  MAX_LISTED = 500;
 
 // A view takes the path and the query of `#/NAME/PATH?QUERY`, and returns its elements. `section` is its link in the menu.
-const VIEWS = new Map(Object.entries({
-  history: {view: historyView, section: 'history'}, commit: {view: commitView, section: 'history'},
-  tree: {view: treeView, section: 'tree'}, file: {view: fileView},
-  branches: {view: branchesView, section: 'branches'}, compare: {view: compareView, section: 'branches'},
-  conflicts: {view: conflictsView, section: 'conflicts'},
-}));
+const VIEWS = new Map(
+  Object.entries({
+    history: {view: historyView, section: 'history'},
+    commit: {view: commitView, section: 'history'},
+    tree: {view: treeView, section: 'tree'},
+    file: {view: fileView},
+    branches: {view: branchesView, section: 'branches'},
+    compare: {view: compareView, section: 'branches'},
+    conflicts: {view: conflictsView, section: 'conflicts'},
+  }),
+);
 
 // -- views --------------------------------------------------------------------------------------
 
 // Edit a text of the current branch; show any other file. Without a response, the editor waits for the server.
 async function fileView(path, query, isCurrent) {
   const found = await ask(address('files', path)).catch(() => ({kind: 'text'}));
-  const isLive = session.repository.editable ? isText(found) : session.status.branch && found.kind === 'text';
+  const isLive = session.repository.editable
+    ? isText(found)
+    : session.status.branch && found.kind === 'text';
   if (!isLive) return treeView(path, {});
   return isCurrent() ? documentView(path, Boolean(query.text)) : [];
 }
@@ -31,17 +49,23 @@ async function fileView(path, query, isCurrent) {
 let visits = 0;
 
 async function route() {
-  const visit = ++visits, isCurrent = () => visit === visits, top = history.state ?? 0, focused = document.activeElement?.id;
+  const visit = ++visits,
+    isCurrent = () => visit === visits,
+    top = history.state ?? 0,
+    focused = document.activeElement?.id;
   const [, name, path, search] = location.hash.match(/^#\/([^/?]*)\/?([^?]*)\??(.*)/) ?? [];
-  const {view, section} = VIEWS.get(name || 'history') ?? {}, query = Object.fromEntries(new URLSearchParams(search));
+  const {view, section} = VIEWS.get(name || 'history') ?? {},
+    query = Object.fromEntries(new URLSearchParams(search));
   closeDocument();
   $('side').hidden = true;
   for (const id of ['people', 'state', 'main']) $(id).replaceChildren();
-  for (const each of $('sections').children) each.ariaCurrent = each.dataset.section === section ? 'page' : null;
+  for (const each of $('sections').children)
+    each.ariaCurrent = each.dataset.section === section ? 'page' : null;
   try {
     if (!view) throw new Error('There is no such page.');
     reveal(decodeURIComponent(path ?? ''));
-    if (!session.status.rev && ['tree', 'conflicts'].includes(name)) {   // the current branch is hidden, or has no commit
+    if (!session.status.rev && ['tree', 'conflicts'].includes(name)) {
+      // the current branch is hidden, or has no commit
       query.rev ||= branchRevision(Object.keys(session.status.branches)[0]);
       if (!query.rev) throw new Error('There are no commits yet.');
     }
@@ -52,26 +76,43 @@ async function route() {
     if (!isCurrent()) return;
     fail(error);
   }
-  document.title = [$('main').querySelector('h1')?.textContent, 'pyvcs'].filter(Boolean).join(' · ');
-  if (visit > 1 && document.activeElement !== $('filter')) (focused === 'revision' && $(focused) || $('main')).focus({preventScroll: true});
-  const heading = !top && query.to && $('main').querySelector(`[data-anchor="${CSS.escape(query.to)}"]`);
-  if (heading) heading.scrollIntoView(); else scrollTo(0, top);
+  document.title = [$('main').querySelector('h1')?.textContent, 'pyvcs']
+    .filter(Boolean)
+    .join(' · ');
+  if (visit > 1 && document.activeElement !== $('filter'))
+    ((focused === 'revision' && $(focused)) || $('main')).focus({preventScroll: true});
+  const heading =
+    !top && query.to && $('main').querySelector(`[data-anchor="${CSS.escape(query.to)}"]`);
+  if (heading) heading.scrollIntoView();
+  else scrollTo(0, top);
 }
 
 function fail(error) {
-  const textContent = navigator.onLine ? error.message : 'You are offline. This page loads when you are online again.';
-  if (error.status === 401) login(); else $('main').replaceChildren(element('p', {className: 'empty', role: 'alert', textContent}));
+  const textContent = navigator.onLine
+    ? error.message
+    : 'You are offline. This page loads when you are online again.';
+  if (error.status === 401) login();
+  else $('main').replaceChildren(element('p', {className: 'empty', role: 'alert', textContent}));
 }
 
 // -- the menu -----------------------------------------------------------------------------------
 
-const opened = new Set();   // the folders that are open in the list of files
+const opened = new Set(); // the folders that are open in the list of files
 
 function showFiles() {
-  const wanted = $('filter').value.toLowerCase(), {files} = session.repository;
-  const found = () => files.filter(path => path.toLowerCase().includes(wanted)).slice(0, MAX_LISTED).map(path => fileItem(path, path));
+  const wanted = $('filter').value.toLowerCase(),
+    {files} = session.repository;
+  const found = () =>
+    files
+      .filter(path => path.toLowerCase().includes(wanted))
+      .slice(0, MAX_LISTED)
+      .map(path => fileItem(path, path));
   const items = wanted ? found() : folderItems(files, '');
-  $('files').replaceChildren(...items.length || !wanted ? items : [element('li', {className: 'soft'}, 'No file has this name.')]);
+  $('files').replaceChildren(
+    ...(items.length || !wanted
+      ? items
+      : [element('li', {className: 'soft'}, 'No file has this name.')]),
+  );
   markFile();
 }
 
@@ -79,19 +120,39 @@ const fileItem = (name, path) => element('li', {}, anchor(name, fileLink(path), 
 
 // Return the items for the paths below a folder. A folder is filled when it opens.
 function folderItems(paths, prefix) {
-  const groups = Map.groupBy(paths, path => path.slice(prefix.length).match(/^[^/]*\/|/)[0]), files = groups.get('') ?? [];
+  const groups = Map.groupBy(paths, path => path.slice(prefix.length).match(/^[^/]*\/|/)[0]),
+    files = groups.get('') ?? [];
   groups.delete('');
   const folder = ([name, below]) => {
-    const path = prefix + name, list = element('ul');
-    const fill = () => { if (!list.children.length) list.append(...folderItems(below, path)); };
-    const details = element('details', {open: opened.has(path)}, element('summary', {className: 'entry folder'}, name.slice(0, -1)), list);
-    details.ontoggle = () => { if (details.open) { opened.add(path); fill(); markFile(); } else opened.delete(path); };
+    const path = prefix + name,
+      list = element('ul');
+    const fill = () => {
+      if (!list.children.length) list.append(...folderItems(below, path));
+    };
+    const details = element(
+      'details',
+      {open: opened.has(path)},
+      element('summary', {className: 'entry folder'}, name.slice(0, -1)),
+      list,
+    );
+    details.ontoggle = () => {
+      if (details.open) {
+        opened.add(path);
+        fill();
+        markFile();
+      } else opened.delete(path);
+    };
     if (details.open) fill();
     return element('li', {}, details);
   };
-  const items = [...[...groups].slice(0, MAX_LISTED).map(folder), ...files.slice(0, MAX_LISTED).map(path => fileItem(path.slice(prefix.length), path))];
+  const items = [
+    ...[...groups].slice(0, MAX_LISTED).map(folder),
+    ...files.slice(0, MAX_LISTED).map(path => fileItem(path.slice(prefix.length), path)),
+  ];
   const left = groups.size + files.length - items.length;
-  return left ? [...items, element('li', {className: 'soft'}, `and ${left.toLocaleString()} more`)] : items;
+  return left
+    ? [...items, element('li', {className: 'soft'}, `and ${left.toLocaleString()} more`)]
+    : items;
 }
 
 // Open the folders above a path, and mark it.
@@ -105,28 +166,48 @@ function reveal(path) {
 
 function markFile() {
   const hash = location.hash.split('?')[0].replace('#/tree/', '#/file/');
-  for (const each of $('files').querySelectorAll('a')) each.ariaCurrent = each.hash === hash ? 'page' : null;
+  for (const each of $('files').querySelectorAll('a'))
+    each.ariaCurrent = each.hash === hash ? 'page' : null;
 }
 
 // The page shows and makes commits. Say where the files on the owner's disk differ from them.
-function showWorktree({branch, worktree: {changed, behind, in_the_way: inTheWay, in_conflict: inConflict = []} = {}}) {
-  $('uncommitted').textContent = changed ? `${counted(changed, 'file')} with uncommitted changes. This page shows what is committed.` : '';
-  $('notice').replaceChildren(...!behind ? [] : !inTheWay.length ? [`Your files are behind ${branch}. `, ...withCode('`pyvcs merge` updates them.')]
-    : [`Your files are behind ${branch}, because your uncommitted edits of ${inTheWay.join(', ')} conflict with it. They are untouched. `,
-      ...withCode('Run `pyvcs commit`, then `pyvcs merge`.')]);
-  if (inConflict.length) $('notice').append(` Your uncommitted edits of ${inConflict.join(', ')} have conflicts. `, ...withCode('`pyvcs conflicts` shows them.'));
+function showWorktree({
+  branch,
+  worktree: {changed, behind, in_the_way: inTheWay, in_conflict: inConflict = []} = {},
+}) {
+  $('uncommitted').textContent = changed
+    ? `${counted(changed, 'file')} with uncommitted changes. This page shows what is committed.`
+    : '';
+  $('notice').replaceChildren(
+    ...(!behind
+      ? []
+      : !inTheWay.length
+        ? [`Your files are behind ${branch}. `, ...withCode('`pyvcs merge` updates them.')]
+        : [
+            `Your files are behind ${branch}, because your uncommitted edits of ${inTheWay.join(', ')} conflict with it. They are untouched. `,
+            ...withCode('Run `pyvcs commit`, then `pyvcs merge`.'),
+          ]),
+  );
+  if (inConflict.length)
+    $('notice').append(
+      ` Your uncommitted edits of ${inConflict.join(', ')} have conflicts. `,
+      ...withCode('`pyvcs conflicts` shows them.'),
+    );
 }
 
 // Load what the menu shows, and return whether a branch or tag has moved.
 async function refresh() {
-  const status = await ask('status'), old = session.status, refs = each => JSON.stringify({...each, worktree: null});
+  const status = await ask('status'),
+    old = session.status,
+    refs = each => JSON.stringify({...each, worktree: null});
   if (!status.rev) session.repository = {files: [], editable: false};
-  else if (status.rev !== session.repository?.rev || status.branch !== session.repository.branch) session.repository = await ask('documents');
+  else if (status.rev !== session.repository?.rev || status.branch !== session.repository.branch)
+    session.repository = await ask('documents');
   session.status = status;
   $('branch').textContent = status.branch;
   $('open').textContent = status.conflicts || '';
   showWorktree(status);
-  if (String(session.repository.files) !== $('files').listed) showFiles();   // else the focus stays in the list
+  if (String(session.repository.files) !== $('files').listed) showFiles(); // else the focus stays in the list
   $('files').listed = String(session.repository.files);
   return refs(status) !== refs(old);
 }
@@ -145,7 +226,11 @@ function login() {
 }
 
 async function start() {
-  try { await refresh(); } catch (error) { return fail(error); }
+  try {
+    await refresh();
+  } catch (error) {
+    return fail(error);
+  }
   await route();
 }
 
@@ -156,20 +241,39 @@ async function catchUp() {
 }
 
 const given = new URLSearchParams(location.hash.slice(1)).get('token');
-if (given) { localStorage.setItem(KEY, given); history.replaceState(null, '', '#/'); }
+if (given) {
+  localStorage.setItem(KEY, given);
+  history.replaceState(null, '', '#/');
+}
 session.token = localStorage.getItem(KEY) ?? '';
-history.scrollRestoration = 'manual';   // a view is not there yet when the browser would scroll
+history.scrollRestoration = 'manual'; // a view is not there yet when the browser would scroll
 
 addEventListener('hashchange', () => {
-  if (location.hash.startsWith('#token=')) location.reload();   // somebody followed a link with a token
-  else if (session.status) { route(); catchUp(); }
+  if (location.hash.startsWith('#token='))
+    location.reload(); // somebody followed a link with a token
+  else if (session.status) {
+    route();
+    catchUp();
+  }
 });
-addEventListener('scrollend', () => { if ($('main').children.length) history.replaceState(scrollY, ''); });
-addEventListener('focus', () => { if (session.status) catchUp(); });   // you may come from a terminal
-addEventListener('online', () => { if (!isEditing()) start(); });      // a document reconnects by itself
+addEventListener('scrollend', () => {
+  if ($('main').children.length) history.replaceState(scrollY, '');
+});
+addEventListener('focus', () => {
+  if (session.status) catchUp();
+}); // you may come from a terminal
+addEventListener('online', () => {
+  if (!isEditing()) start();
+}); // a document reconnects by itself
 session.addEventListener('login', login);
-let pause;   // while you type, each commit would ask for the status of the working tree
-session.addEventListener('moved', () => { clearTimeout(pause); pause = setTimeout(() => refresh().catch(() => {}), 400); });
-$('skip').onclick = event => { event.preventDefault(); $('main').focus(); };
+let pause; // while you type, each commit would ask for the status of the working tree
+session.addEventListener('moved', () => {
+  clearTimeout(pause);
+  pause = setTimeout(() => refresh().catch(() => {}), 400);
+});
+$('skip').onclick = event => {
+  event.preventDefault();
+  $('main').focus();
+};
 $('filter').oninput = showFiles;
 start();
