@@ -134,7 +134,8 @@ function fileCard(file, path, rev) {
   );
 }
 
-// Return the content of a file, or say why it is not shown. Links in Markdown start at `path` in the revision `rev`.
+// Return the content of a file, or say why it is not shown. Links in Markdown start at `path` in
+// the revision `rev`.
 export function content(file, path = '', rev = '') {
   if (file.image) {
     const image = element('img', {
@@ -167,7 +168,8 @@ export function content(file, path = '', rev = '') {
   );
 }
 
-// Point the links and images of Markdown at the repository. Images of other sites would tell these who reads, so they become links.
+// Point the links and images of Markdown at the repository. Images of other sites would tell these
+// who reads, so they become links.
 function withLinks(body, path, rev, id) {
   const here = new URL(`https://repository.invalid/${escaped(path)}`);
   const target = written => {

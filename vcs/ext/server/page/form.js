@@ -1,4 +1,5 @@
-// A JSON value as a form. `update` changes only what is different, and `keepCaret` lets the caret follow its text.
+// A JSON value as a form. `update` changes only what is different, and `keepCaret` lets the caret
+// follow its text.
 
 import {difference, join, newId} from './live.js';
 
@@ -10,7 +11,8 @@ export function element(tag, properties = {}, ...children) {
   return made;
 }
 
-// A field has only \n, so a text with \r\n gets that back. Positions in a document count both characters.
+// A field has only \n, so a text with \r\n gets that back. Positions in a document count both
+// characters.
 const withLf = text => text.replaceAll(/\r\n?/g, '\n');
 const withEndings = (field, text) => (field.hasCrLf ? text.replaceAll('\n', '\r\n') : text);
 
@@ -22,8 +24,9 @@ export function setText(field, text) {
   if (start < end || middle) field.setRangeText(middle, start, end);
 }
 
-// Call `edit` with the text of a field after each key. Until an input method is done, the field can't show what
-// others change, so `hold` keeps that back. If `edit` returns false, the text is not finished either.
+// Call `edit` with the text of a field after each key. Until an input method is done, the field
+// can't show what others change, so `hold` keeps that back. If `edit` returns false, the text is
+// not finished either.
 export function onTyping(field, edit, hold) {
   const typed = () => hold(edit(withEndings(field, field.value)) === false);
   field.addEventListener('compositionstart', () => {
@@ -37,7 +40,8 @@ export function onTyping(field, edit, hold) {
   field.addEventListener('input', () => field.composing || typed());
 }
 
-// Let `show` update the fields in an element with the changes of others, and put the caret where its text is then.
+// Let `show` update the fields in an element with the changes of others, and put the caret where
+// its text is then.
 export function keepCaret(parent, change, show) {
   const field = document.activeElement,
     {pointer} = field.dataset;
@@ -62,15 +66,19 @@ export function keepCaret(parent, change, show) {
 }
 
 const number = text => (text.trim() === '' ? NaN : Number(text));
-// Whether a field shows a number in other digits, such as "1." on the way to "1.5", or what may become a number, such as "-".
+// Whether a field shows a number in other digits, such as "1." on the way to "1.5", or what may
+// become a number, such as "-".
 const isTyped = (field, value) => {
   const typed = number(field.value);
   return typed === value || (Number.isNaN(typed) && field === document.activeElement);
 };
 const kindOf = value => (Array.isArray(value) ? 'list' : value === null ? 'null' : typeof value);
 
+let fieldCount = 0;
+
 export class Form {
-  // `actions` has edit(op), hold(held), at(pointer), value(pointer), history(pointer) and save(); `editable` may be false.
+  // `actions` has edit(op), hold(held), at(pointer), value(pointer), history(pointer) and save();
+  // `editable` may be false.
   constructor(actions, editable) {
     Object.assign(this, {actions, editable});
   }
@@ -187,7 +195,7 @@ export class Form {
     Object.assign(row.dataset, {key, pointer});
     row.classList.toggle('deep', isDeep);
     name.textContent = isList ? `${key + 1}` : key;
-    shown.id ||= `field-${(Form.count = (Form.count ?? 0) + 1)}`;
+    shown.id ||= `field-${++fieldCount}`;
     if (isDeep) shown.ariaLabel = name.textContent;
     else name.htmlFor = shown.id;
     notes(row, pointer);

@@ -21,7 +21,8 @@ import {branchesView, historyView} from './history.js';
 const KEY = 'pyvcs:token',
   MAX_LISTED = 500;
 
-// A view takes the path and the query of `#/NAME/PATH?QUERY`, and returns its elements. `section` is its link in the menu.
+// A view takes the path and the query of `#/NAME/PATH?QUERY`, and returns its elements. `section`
+// is its link in the menu.
 const VIEWS = new Map(
   Object.entries({
     history: {view: historyView, section: 'history'},
@@ -36,7 +37,8 @@ const VIEWS = new Map(
 
 // -- views --------------------------------------------------------------------------------------
 
-// Edit a text of the current branch; show any other file. Without a response, the editor waits for the server.
+// Edit a text of the current branch; show any other file. Without a response, the editor waits for
+// the server.
 async function fileView(path, query, isCurrent) {
   const found = await ask(address('files', path)).catch(() => ({kind: 'text'}));
   const isLive = session.repository.editable
@@ -184,7 +186,8 @@ function showWorktree({
       : !inTheWay.length
         ? [`Your files are behind ${branch}. `, ...withCode('`pyvcs merge` updates them.')]
         : [
-            `Your files are behind ${branch}, because your uncommitted edits of ${inTheWay.join(', ')} conflict with it. They are untouched. `,
+            `Your files are behind ${branch}, because your uncommitted edits of `,
+            `${inTheWay.join(', ')} conflict with it. They are untouched. `,
             ...withCode('Run `pyvcs commit`, then `pyvcs merge`.'),
           ]),
   );
@@ -207,7 +210,8 @@ async function refresh() {
   $('branch').textContent = status.branch;
   $('open').textContent = status.conflicts || '';
   showWorktree(status);
-  if (String(session.repository.files) !== $('files').listed) showFiles(); // else the focus stays in the list
+  // else the focus stays in the list
+  if (String(session.repository.files) !== $('files').listed) showFiles();
   $('files').listed = String(session.repository.files);
   return refs(status) !== refs(old);
 }
@@ -234,7 +238,8 @@ async function start() {
   await route();
 }
 
-// A view opens without waiting for the menu. If the refs have moved meanwhile, it loads again, unless you may be typing in it.
+// A view opens without waiting for the menu. If the refs have moved meanwhile, it loads again,
+// unless you may be typing in it.
 async function catchUp() {
   const isMoved = await refresh().catch(() => false);
   if (isMoved && !isEditing() && !document.activeElement.matches('main input')) await route();
