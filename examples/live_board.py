@@ -71,6 +71,7 @@ class Window:
         self.page: Page = self.context.new_page()
         self.page.goto(f"{url}#token={token}")
         self.page.get_by_text("board.json").click()
+        self.page.get_by_role("link", name="Edit", exact=True).click()
         self.sees("/title", "Harbour")
 
     def field(self, pointer: str) -> Locator:

@@ -8,7 +8,6 @@ import {
   button,
   empty,
   escaped,
-  fileLink,
   link,
   pager,
   revisionMenu,
@@ -30,8 +29,8 @@ export const isText = ({kind}) => kind === 'text' || kind === 'markdown';
 export function fileTabs(current, path, rev, canEdit) {
   return tabs(
     current,
-    canEdit && ['Edit', fileLink(path)],
     ['View', link('tree', path, {rev})],
+    canEdit && ['Edit', link('edit', path)],
     ['History', link('history', path, {rev})],
   );
 }

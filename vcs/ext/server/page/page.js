@@ -8,7 +8,7 @@ import {
   ask,
   branchRevision,
   counted,
-  fileLink,
+  link,
   session,
   withCode,
 } from './common.js';
@@ -29,6 +29,7 @@ const VIEWS = new Map(
     commit: {view: commitView, section: 'history'},
     tree: {view: treeView, section: 'tree'},
     file: {view: fileView},
+    edit: {view: editView},
     branches: {view: branchesView, section: 'branches'},
     compare: {view: compareView, section: 'branches'},
     conflicts: {view: conflictsView, section: 'conflicts'},
@@ -37,14 +38,22 @@ const VIEWS = new Map(
 
 // -- views --------------------------------------------------------------------------------------
 
-// Edit a text of the current branch; show any other file. Without a response, the editor waits for
-// the server.
+// Open a live document in the editor, and any other file for reading.
 async function fileView(path, query, isCurrent) {
+  const mayBeNew = !session.repository.files.includes(path);
+  if (mayBeNew) await refresh();
+  const isLive = session.repository.live.includes(path);
+  return isLive ? editView(path, query, isCurrent) : treeView(path, {});
+}
+
+// Edit a text of the current branch. Someone who may not write can watch a live document there.
+// Without a response, the editor waits for the server.
+async function editView(path, query, isCurrent) {
   const found = await ask(address('files', path)).catch(() => ({kind: 'text'}));
-  const isLive = session.repository.editable
-    ? isText(found)
-    : session.status.branch && found.kind === 'text';
-  if (!isLive) return treeView(path, {});
+  const {editable, live, branch} = session.repository;
+  const canEdit = editable && isText(found);
+  const canWatch = branch && live.includes(path) && found.kind === 'text';
+  if (!canEdit && !canWatch) return treeView(path, {});
   return isCurrent() ? documentView(path, Boolean(query.text)) : [];
 }
 
@@ -118,7 +127,7 @@ function showFiles() {
   markFile();
 }
 
-const fileItem = (name, path) => element('li', {}, anchor(name, fileLink(path), 'entry'));
+const fileItem = (name, path) => element('li', {}, anchor(name, link('file', path), 'entry'));
 
 // Return the items for the paths below a folder. A folder is filled when it opens.
 function folderItems(paths, prefix) {
@@ -167,7 +176,7 @@ function reveal(path) {
 }
 
 function markFile() {
-  const hash = location.hash.split('?')[0].replace('#/tree/', '#/file/');
+  const hash = location.hash.split('?')[0].replace(/^#\/(tree|edit)\//, '#/file/');
   for (const each of $('files').querySelectorAll('a'))
     each.ariaCurrent = each.hash === hash ? 'page' : null;
 }
@@ -203,7 +212,7 @@ async function refresh() {
   const status = await ask('status'),
     old = session.status,
     refs = each => JSON.stringify({...each, worktree: null});
-  if (!status.rev) session.repository = {files: [], editable: false};
+  if (!status.rev) session.repository = {files: [], live: [], editable: false};
   else if (status.rev !== session.repository?.rev || status.branch !== session.repository.branch)
     session.repository = await ask('documents');
   session.status = status;

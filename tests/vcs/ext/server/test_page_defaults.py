@@ -1,0 +1,87 @@
+"""What a writer and a reader see in a real browser, and what their clicks commit."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack
+from pathlib import Path
+from typing import Any, TypeAlias
+
+import pytest
+from playwright import sync_api
+
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.queries.commit_files import read_file
+from pyvcs.replica import Replica
+from pyvcs.sync.protocol.permissions import ALL_RIGHTS, READ_ONLY, Rights
+from support.browsers import Person, open_browser
+from support.people import new_repository
+from support.replication.servers import new_token, serving
+from support.waiting import wait_until
+
+pytestmark = pytest.mark.needs("chromium")
+expect = sync_api.expect
+
+Visit: TypeAlias = Callable[[Rights], Person]
+
+
+@pytest.fixture(scope="module")
+def browser() -> Iterator[Any]:
+    with open_browser() as browser:
+        yield browser
+
+
+@pytest.fixture
+def replica(tmp_path: Path) -> Replica:
+    return new_repository(tmp_path / "harbour")
+
+
+@pytest.fixture
+def visit(browser: Any, replica: Replica) -> Iterator[Visit]:
+    """Serves the replica, and opens its page for a person with some rights."""
+    people: list[Person] = []
+    with serving(replica) as url, ExitStack() as windows:
+
+        def open_page(rights: Rights) -> Person:
+            person = Person(browser, url, new_token(replica, f"guest{len(people)}", rights))
+            windows.callback(person.context.close)
+            people.append(person)
+            return person
+
+        yield open_page
+    assert [error for person in people for error in person.errors] == []
+
+
+def follow(person: Person, name: str) -> None:
+    person.page.get_by_role("link", name=name, exact=True).first.click()
+
+
+def test_a_file_opens_for_reading_and_editing_is_a_choice(replica: Replica, visit: Visit) -> None:
+    first = commit_changes(replica, "start", {"a.py": b"pass\n", "b.md": b"*Pier*\n"})
+    writer, reader = visit(ALL_RIGHTS), visit(READ_ONLY)
+    for person in (writer, reader):
+        follow(person, "b.md")
+        expect(person.page.locator(".markdown em")).to_have_text("Pier")
+        follow(person, "a.py")
+        person.page.locator(".source .k").click()
+        person.page.keyboard.press("Space")
+        expect(person.page.locator("textarea")).to_have_count(0)
+    reader.go("#/edit/a.py")
+    expect(reader.page.locator(".tabs a")).to_have_text(["View", "History"])
+    expect(reader.page.locator(".source")).to_be_visible()
+    follow(writer, "Edit")
+    expect(writer.page.locator("main")).to_contain_text("What you type is committed to main.")
+    assert replica.refs.tips["main"] == first
+    writer.page.locator("textarea").fill("typed")
+    wait_until(lambda: read_file(replica, "main", "a.py") == b"typed", "the edit")
+
+
+def test_a_live_document_opens_as_a_form(replica: Replica, visit: Visit) -> None:
+    rules = b'version = 1\nlive = ["a.json"]\n'
+    commit_changes(replica, "start", {".pyvcs.toml": rules, "a.json": {"title": "Pier"}})
+    writer, reader = visit(ALL_RIGHTS), visit(READ_ONLY)
+    for person in (writer, reader):
+        follow(person, "a.json")
+    writer.field("/title").fill("Quay")
+    reader.sees("/title", "Quay")
+    expect(reader.field("/title")).to_be_disabled()
