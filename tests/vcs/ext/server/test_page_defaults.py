@@ -85,3 +85,11 @@ def test_a_live_document_opens_as_a_form(replica: Replica, visit: Visit) -> None
     writer.field("/title").fill("Quay")
     reader.sees("/title", "Quay")
     expect(reader.field("/title")).to_be_disabled()
+
+
+def test_the_page_names_the_repository_and_its_address(replica: Replica, visit: Visit) -> None:
+    commit_changes(replica, "start", {"a.txt": b""})
+    reader = visit(READ_ONLY)
+    expect(reader.page).to_have_title("History · harbour")
+    expect(reader.page.get_by_role("banner").get_by_role("link")).to_have_text("harbour")
+    expect(reader.page.get_by_text(f"Clone from {reader.url}")).to_be_visible()

@@ -87,7 +87,7 @@ async function route() {
     if (!isCurrent()) return;
     fail(error);
   }
-  document.title = [$('main').querySelector('h1')?.textContent, 'pyvcs']
+  document.title = [$('main').querySelector('h1')?.textContent, $('name').textContent]
     .filter(Boolean)
     .join(' · ');
   if (visit > 1 && document.activeElement !== $('filter'))
@@ -216,6 +216,10 @@ async function refresh() {
   else if (status.rev !== session.repository?.rev || status.branch !== session.repository.branch)
     session.repository = await ask('documents');
   session.status = status;
+  $('name').textContent = status.repository || 'pyvcs';
+  // Behind a proxy, only the browser knows the address.
+  $('address').textContent = session.server.href;
+  $('clone').hidden = status.owner;
   $('branch').textContent = status.branch;
   $('open').textContent = status.conflicts || '';
   showWorktree(status);
