@@ -93,3 +93,31 @@ def test_the_page_names_the_repository_and_its_address(replica: Replica, visit: 
     expect(reader.page).to_have_title("History · harbour")
     expect(reader.page.get_by_role("banner").get_by_role("link")).to_have_text("harbour")
     expect(reader.page.get_by_text(f"Clone from {reader.url}")).to_be_visible()
+
+
+def disagree(replica: Replica, path: str, *, base: object, ours: object, theirs: object) -> None:
+    first = commit_changes(replica, "start", {path: base})
+    for side in (ours, theirs):
+        commit_changes(replica, "change", {path: side}, onto=first)
+
+
+def test_a_mark_leads_from_a_file_to_its_conflict(replica: Replica, visit: Visit) -> None:
+    disagree(replica, "a.txt", base=b"dock\n", ours=b"pier\n", theirs=b"quay\n")
+    disagree(replica, "b.bin", base=b"\0a", ours=b"\0b", theirs=b"\0c")
+    commit_changes(replica, "only a name", {"c.conflict": b"An essay\n"})
+    reader = visit(READ_ONLY)
+    follow(reader, "Files")
+    for files in (reader.page.locator("#files"), reader.page.locator(".entries")):
+        expect(files.locator(".entry")).to_have_text(["a.txt", "b.bin", "c.conflict"])
+        expect(files.locator(".warn")).to_have_count(2)
+    follow(reader, "Conflict in b.bin")
+    expect(reader.page.locator("main h2")).to_have_text(["b.bin"])
+    expect(reader.page.locator("main button")).to_have_count(0)
+    reader.page.get_by_role("link", name="b (conflict").click()
+    expect(reader.page.get_by_role("button", name="Download")).to_be_visible()
+
+    writer = visit(ALL_RIGHTS)
+    follow(writer, "a.txt")
+    writer.page.locator(".bar").get_by_role("link", name="Conflict in a.txt").click()
+    writer.page.get_by_role("button", name="as it is now").click()
+    expect(writer.page.locator("#files .warn")).to_have_count(1)

@@ -64,7 +64,8 @@ def _raw(documents: Documents, request: Request) -> Response:
 
 def read_conflicts(documents: Documents, request: Request) -> Json:
     """Respond to GET /api/conflicts."""
-    return conflicts.conflicts(documents, _query(request, "rev"), _skip(request))
+    path = _query(request, "path").encode()
+    return conflicts.conflicts(documents, _query(request, "rev"), _skip(request), path)
 
 
 VIEWS = {

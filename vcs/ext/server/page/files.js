@@ -6,6 +6,7 @@ import {
   ask,
   breadcrumbs,
   button,
+  conflictMark,
   empty,
   escaped,
   link,
@@ -82,10 +83,16 @@ export async function treeView(path, query) {
 async function folder({entries, next, rev: id}, path, query) {
   const {rev} = query,
     inside = name => (path ? `${path}/${name}` : name);
-  const row = (name, to, kind, note = '') =>
-    element('li', {}, anchor(name, link('tree', to, {rev}), `entry ${kind}`), span('soft', note));
-  const rows = entries.map(({name, kind, size: bytes}) =>
-    row(name, inside(name), kind, {folder: '', link: 'link'}[kind] ?? size(bytes)),
+  const row = (name, to, kind, note = '', inConflict = false) =>
+    element(
+      'li',
+      {},
+      anchor(name, link('tree', to, {rev}), `entry ${kind}`),
+      inConflict ? conflictMark(to, rev) : null,
+      span('soft', note),
+    );
+  const rows = entries.map(({name, kind, size: bytes, in_conflict: inConflict}) =>
+    row(name, inside(name), kind, {folder: '', link: 'link'}[kind] ?? size(bytes), inConflict),
   );
   if (path) rows.unshift(row('..', path.split('/').slice(0, -1).join('/'), 'folder'));
   const readme = entries.find(
@@ -127,6 +134,7 @@ function fileCard(file, path, rev) {
       {className: 'bar'},
       span('strong', name),
       span('soft', size(file.size)),
+      file.in_conflict ? conflictMark(path, rev) : null,
       button('Download', download),
     ),
     body,

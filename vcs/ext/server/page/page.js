@@ -7,6 +7,7 @@ import {
   anchor,
   ask,
   branchRevision,
+  conflictMark,
   counted,
   link,
   session,
@@ -127,7 +128,10 @@ function showFiles() {
   markFile();
 }
 
-const fileItem = (name, path) => element('li', {}, anchor(name, link('file', path), 'entry'));
+function fileItem(name, path) {
+  const mark = session.repository.in_conflict.includes(path) ? conflictMark(path) : null;
+  return element('li', {className: 'file'}, anchor(name, link('file', path), 'entry'), mark);
+}
 
 // Return the items for the paths below a folder. A folder is filled when it opens.
 function folderItems(paths, prefix) {
@@ -177,7 +181,7 @@ function reveal(path) {
 
 function markFile() {
   const hash = location.hash.split('?')[0].replace(/^#\/(tree|edit)\//, '#/file/');
-  for (const each of $('files').querySelectorAll('a'))
+  for (const each of $('files').querySelectorAll('a.entry'))
     each.ariaCurrent = each.hash === hash ? 'page' : null;
 }
 
@@ -212,7 +216,7 @@ async function refresh() {
   const status = await ask('status'),
     old = session.status,
     refs = each => JSON.stringify({...each, worktree: null});
-  if (!status.rev) session.repository = {files: [], live: [], editable: false};
+  if (!status.rev) session.repository = {files: [], live: [], in_conflict: [], editable: false};
   else if (status.rev !== session.repository?.rev || status.branch !== session.repository.branch)
     session.repository = await ask('documents');
   session.status = status;
@@ -223,9 +227,9 @@ async function refresh() {
   $('branch').textContent = status.branch;
   $('open').textContent = status.conflicts || '';
   showWorktree(status);
-  // else the focus stays in the list
-  if (String(session.repository.files) !== $('files').listed) showFiles();
-  $('files').listed = String(session.repository.files);
+  const listed = JSON.stringify([session.repository.files, session.repository.in_conflict]);
+  if (listed !== $('files').listed) showFiles(); // else the focus stays in the list
+  $('files').listed = listed;
   return refs(status) !== refs(old);
 }
 
