@@ -121,3 +121,37 @@ def test_a_mark_leads_from_a_file_to_its_conflict(replica: Replica, visit: Visit
     writer.page.locator(".bar").get_by_role("link", name="Conflict in a.txt").click()
     writer.page.get_by_role("button", name="as it is now").click()
     expect(writer.page.locator("#files .warn")).to_have_count(1)
+
+
+def side_with(person: Person, text: str) -> Any:
+    return person.page.locator(".sides > div", has_text=text).first
+
+
+@pytest.mark.parametrize("path", ["a.txt", "a.json"])
+def test_a_conflict_marks_the_words_that_differ(replica: Replica, visit: Visit, path: str) -> None:
+    disagree(
+        replica,
+        path,
+        base=b'{"plan": "Meet soon"}\n',
+        ours=b'{"plan": "Meet on Monday at the old pier"}\n',
+        theirs=b'{"plan": "Meet on Friday at the new pier"}\n',
+    )
+    writer = visit(ALL_RIGHTS)
+    for view in ("conflicts", "edit"):
+        writer.go(f"#/{view}/{path}")
+        expect(side_with(writer, "Monday").locator("mark")).to_have_text(["Monday", "old"])
+        expect(side_with(writer, "Friday").locator("mark")).to_have_text(["Friday", "new"])
+
+
+def test_the_button_of_a_deletion_says_delete(replica: Replica, visit: Visit) -> None:
+    disagree(replica, "file.txt", base=b"dock\n", ours=b"pier\n", theirs=None)
+    disagree(replica, "line.txt", base=b"a\nb\n", ours=b"a\nc\n", theirs=b"a\n")
+    disagree(replica, "value.json", base={"a": 1}, ours={"a": None}, theirs={})
+    writer = visit(ALL_RIGHTS)
+    delete = writer.page.get_by_role("button", name="Delete")
+    for path in ("file.txt", "value.json", "line.txt"):
+        for view in ("conflicts", "edit"):
+            writer.go(f"#/{view}/{path}")
+            expect(delete).to_have_count(1)
+    delete.click()
+    expect(writer.page.locator("textarea")).to_have_value("a\n")
