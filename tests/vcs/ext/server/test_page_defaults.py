@@ -155,3 +155,38 @@ def test_the_button_of_a_deletion_says_delete(replica: Replica, visit: Visit) ->
             expect(delete).to_have_count(1)
     delete.click()
     expect(writer.page.locator("textarea")).to_have_value("a\n")
+
+
+@pytest.mark.parametrize("is_offline", [False, True])
+def test_a_side_does_not_overwrite_a_later_edit(
+    replica: Replica, visit: Visit, is_offline: bool
+) -> None:
+    disagree(replica, "a.json", base={"at": "dock"}, ours={"at": "pier"}, theirs={"at": "quay"})
+    writer = visit(ALL_RIGHTS)
+    writer.go("#/edit/a.json")
+    writer.sees_state("Saved")
+    writer.context.set_offline(is_offline)
+    writer.field("/at").fill("beach")
+    writer.sees_state("Offline" if is_offline else "Saved")
+    reason = "you are offline" if is_offline else "doesn't fit"
+    for side in ("dock", "pier", "quay"):
+        side_with(writer, side).get_by_role("button").click()
+        expect(writer.page.locator("#unresolved")).to_contain_text(reason)
+        writer.sees("/at", "beach")
+    writer.page.get_by_role("button", name="as it is now").click()
+    expect(writer.page.locator(".conflict")).to_have_count(0)
+    writer.context.set_offline(False)
+    writer.sees_state("Saved")
+    assert b"beach" in read_file(replica, "main", "a.json")
+
+
+def test_a_side_that_fits_can_be_taken_offline(replica: Replica, visit: Visit) -> None:
+    base, ours, theirs = ({"at": place, "note": ""} for place in ("dock", "pier", "quay"))
+    disagree(replica, "a.json", base=base, ours=ours, theirs=theirs)
+    writer = visit(ALL_RIGHTS)
+    writer.go("#/edit/a.json")
+    writer.sees_state("Saved")
+    writer.context.set_offline(True)
+    writer.field("/note").fill("about something else")
+    side_with(writer, "dock").get_by_role("button").click()
+    writer.sees("/at", "dock")
