@@ -11,12 +11,13 @@ import pytest
 from playwright import sync_api
 
 from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.operations.undo import undo
 from pyvcs.queries.commit_files import read_file
 from pyvcs.replica import Replica
 from pyvcs.sync.protocol.permissions import ALL_RIGHTS, READ_ONLY, Rights
 from support.browsers import Person, open_browser
-from support.people import new_repository
-from support.replication.servers import new_token, serving
+from support.people import commit, files_in, new_repository, root_of
+from support.replication.servers import Ui, new_token, serving
 from support.waiting import wait_until
 
 pytestmark = pytest.mark.needs("chromium")
@@ -190,3 +191,37 @@ def test_a_side_that_fits_can_be_taken_offline(replica: Replica, visit: Visit) -
     writer.field("/note").fill("about something else")
     side_with(writer, "dock").get_by_role("button").click()
     writer.sees("/at", "dock")
+
+
+def test_a_writer_restores_a_version_from_the_history(replica: Replica, visit: Visit) -> None:
+    commit_changes(replica, "start", {"a.txt": b"old", "b.txt": b"old"})
+    commit_changes(replica, "later", {"a.txt": b"new", "b.txt": b"new"})
+    writer, reader = visit(ALL_RIGHTS), visit(READ_ONLY)
+    for person in (writer, reader):
+        person.go("#/history/a.txt")
+        person.page.get_by_role("link", name="View").last.click()
+        expect(person.page.locator(".source")).to_have_text("old")
+    expect(reader.page.get_by_role("button", name="Restore")).to_have_count(0)
+    version = writer.page.evaluate("location.hash")
+    writer.page.get_by_role("button", name="Restore").click()
+    expect(writer.page.locator("h1")).to_contain_text("restore a.txt from")
+    assert [read_file(replica, "main", path) for path in ("a.txt", "b.txt")] == [b"old", b"new"]
+    again = writer.open(version)
+    again.get_by_role("button", name="Restore").click()
+    expect(again.locator(".refused")).to_contain_text("main already has this version")
+
+
+def test_the_owner_restores_a_deleted_file_and_can_undo_it(browser: Any, replica: Replica) -> None:
+    root = root_of(replica)
+    commit(replica, {"docs/a.bin": b"\0\xff"})
+    commit(replica, {"docs/a.bin": None}, "tidy up")
+    with Ui(root, "--no-browser") as ui:
+        owner = Person(browser, ui.url, ui.token)
+        follow(owner, "tidy up")
+        follow(owner, "docs/a.bin")
+        owner.page.get_by_role("button", name="Restore").click()
+        expect(owner.page.locator("h1")).to_contain_text("restore docs/a.bin from")
+        owner.context.close()
+    assert files_in(root) == {"docs/a.bin": b"\0\xff"}
+    undo(replica)
+    assert files_in(root) == {}

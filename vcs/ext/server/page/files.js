@@ -67,6 +67,7 @@ export async function treeView(path, query) {
       head(anchor('History', link('history', path, {rev}), 'button')),
       ...(await folder(found, path, query)),
     ];
+  const canRestore = session.repository.editable && rev && found.rev !== session.status.rev;
   return [
     head(
       fileTabs(
@@ -76,8 +77,27 @@ export async function treeView(path, query) {
         session.repository.editable && (rev || branch) === branch && isText(found),
       ),
     ),
+    ...(canRestore ? restoreOffer(path, found.rev) : []),
     fileCard(found, path, rev),
   ];
+}
+
+// Return the elements that let you commit a version of a file to the current branch.
+function restoreOffer(path, rev) {
+  const {branch} = session.status;
+  const said = element('p', {className: 'said refused', role: 'alert'});
+  const restore = button('Restore this version', async () => {
+    restore.disabled = true;
+    try {
+      const commit = await ask('restore', {path, rev, branch});
+      location.hash = link('commit', commit.rev);
+    } catch (error) {
+      said.textContent = `Not restored: ${error.message}`;
+    }
+    restore.disabled = false;
+  });
+  const note = span('soft', `This makes a new commit on ${branch}.`);
+  return [element('p', {className: 'offer'}, restore, note), said];
 }
 
 async function folder({entries, next, rev: id}, path, query) {
