@@ -1,0 +1,65 @@
+"""The work of a sync doesn't depend on the age of the oldest tag."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from pyvcs.operations.tag import create_tag
+from pyvcs.queries.revision import resolve_commit
+from pyvcs.replica import Replica
+from pyvcs.sync.storage.connect import init_folder
+from pyvcs.sync.sync import sync
+from pyvcs.sync.transfer.merge_refs import offered_refs
+from support.counted_work import counted_calls
+from support.people import commit, new_repository
+
+COMMITS = 50
+
+
+def commits_walked_by_sync(replica: Replica, remote: Path) -> int:
+    with counted_calls() as calls:
+        sync(replica, str(remote))
+    return calls["parents"]
+
+
+@pytest.mark.parametrize("is_tagged_later", [False, True])
+@pytest.mark.parametrize("kind", ["hub", "folder"])
+def test_a_sync_does_not_walk_down_to_old_tags(
+    tmp_path: Path, kind: str, is_tagged_later: bool
+) -> None:
+    remote = tmp_path / kind
+    if kind == "hub":
+        Replica.init(remote, bare=True)
+    else:
+        init_folder(str(remote))
+    ada = new_repository(tmp_path / "ada")
+    for number in range(COMMITS):
+        commit(ada, {"a": str(number)})
+    if is_tagged_later:
+        sync(ada, str(remote))
+    create_tag(ada, "v1", f"main~{COMMITS - 1}")
+    create_tag(ada, "v2", f"main~{COMMITS - 2}", message="the second release")
+    sync(ada, str(remote))
+    bob = new_repository(tmp_path / "bob")
+    for replica in (bob, ada, bob):
+        sync(replica, str(remote))
+    assert bob.refs.tags == ada.refs.tags
+
+    assert commits_walked_by_sync(ada, remote) < COMMITS / 2
+    assert commits_walked_by_sync(bob, remote) < COMMITS / 2
+    commit(ada, {"a": "new"})
+    assert 0 < commits_walked_by_sync(ada, remote) < COMMITS
+    assert 0 < commits_walked_by_sync(bob, remote) < COMMITS
+
+
+def test_a_tag_does_not_share_a_commit_before_it_is_sent(tmp_path: Path) -> None:
+    ada = new_repository(tmp_path / "ada")
+    commit(ada, {"a": "1"})
+    create_tag(ada, "v1")
+    tagged = resolve_commit(ada, "v1")
+    offered_refs(ada)
+    assert not ada.shared.among([tagged])
+    sync(ada, Replica.init(tmp_path / "hub", bare=True))
+    assert ada.shared.among([tagged])
