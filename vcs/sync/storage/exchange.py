@@ -134,7 +134,7 @@ def _push(
     if stubs := remote.inventory.stubs():
         store = replica.store
         commits = _new_commits(replica, refs, stored=stored)
-        dropped = paths_with_content(store, dropped_files(store, commits, stubs))
+        dropped = paths_with_content(store, dropped_files(store, commits, stubs.__contains__))
     return FetchResult(count or 0, moved, lost_refs(refs), dropped=dropped, withheld=withheld), refs
 
 
