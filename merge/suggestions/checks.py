@@ -8,8 +8,6 @@ from dataclasses import replace
 from pyvcs.merge.file_format import is_lock_file
 from pyvcs.merge.merged_file import FileConflict, MergedFile
 from pyvcs.merge.result import ConflictKind
-from pyvcs.merge.suggestions.check_changelog import changelog_faults
-from pyvcs.merge.suggestions.check_lock_file import lock_file_faults
 from pyvcs.merge.suggestions.names import is_changelog
 
 
@@ -46,11 +44,15 @@ def failed_checks(
     """
     reasons: list[str] = []
     if is_changelog(path):
+        from pyvcs.merge.suggestions.check_changelog import changelog_faults
+
         faults = changelog_faults(base=base or b"", sides=sides, merged=merged)
         if len(faults) > 1:  # one suggestion resolves them all
             reasons.append(f"{faults[0]} (and {len(faults) - 1} more)")
         else:
             reasons.extend(faults)
     if is_lock_file(path):
+        from pyvcs.merge.suggestions.check_lock_file import lock_file_faults
+
         reasons.extend(lock_file_faults(path, sides=sides, merged=merged))
     return tuple(FileConflict(ConflictKind.CHECK, None, reason=reason) for reason in reasons)
