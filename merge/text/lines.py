@@ -41,13 +41,11 @@ def line_ending(content: bytes) -> bytes | None:
     >>> line_ending(b"a\r\nb"), line_ending(b"a\nb\r\n"), line_ending(b"a")
     (b'\r\n', b'', None)
     """
-    all_endings = content.count(LF)
-    crlf_endings = content.count(CRLF)
-    if all_endings == 0:
+    if LF not in content:
         return None
-    if crlf_endings == 0:
+    if b"\r" not in content or CRLF not in content:  # Searching for one byte is far faster.
         return LF
-    return CRLF if crlf_endings == all_endings else MIXED
+    return CRLF if content.count(CRLF) == content.count(LF) else MIXED
 
 
 def merge_line_endings(*, base: bytes, ours: bytes, theirs: bytes) -> bytes:
