@@ -8,8 +8,9 @@ Start with `merge_by_value` in merge_document.py, which merge/driver.py calls.
     write    bytes            write_document.py, from the text that pieces.py has split
     check    MergedFile       duplicate_keys.py and check_quotes.py
 
-document.py has the steps that all formats share. reparse.py only saves time. If a step raises
-InvalidDocument, the driver merges by lines. After CannotWrite, even a clean result is a conflict.
+document.py has the steps that all formats share. reparse.py and reparse_json.py only save time.
+If a step raises InvalidDocument, the driver merges by lines. After CannotWrite, even a clean result
+is a conflict.
 
 Why not load, merge and dump? That loses comments, quotes and layout. So a Node knows its position,
 and the writer copies text from the versions. Copied text can mean something else in its new

@@ -5,7 +5,7 @@ The readers of all formats return this tree, and `write_document` writes a merge
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from typing import Any, NamedTuple, TypeAlias
 
 from pyvcs.merge.json.value import Json
@@ -25,14 +25,14 @@ class Member(NamedTuple):
     end: int
 
 
-Content: TypeAlias = "Layout | Callable[[Node], Iterable[Member]] | None"
+Content: TypeAlias = "Layout | Callable[[Node], Layout] | None"
 
 
 class Node(NamedTuple):
     """A value and its position: `text[start:end]`.
 
     Attributes:
-        content: A function that returns the members of this node; None if it has none.
+        content: Where its members are, or a function that finds them; None if it has none.
         is_flow: Whether a container is written between brackets, with commas between its members.
         column: Otherwise each member starts on a new line, in this column.
         scope: Equal for two values if nothing between them changes the meaning of later text, as
@@ -56,14 +56,10 @@ class Node(NamedTuple):
         return self.content is not None and not self.is_flow
 
     @property
-    def members(self) -> Sequence[Member]:
+    def members(self) -> Members:
         """The members of a container, in the order of `value`."""
-        members = self.each_member()
-        return members if isinstance(members, Sequence) else tuple(members)
-
-    def each_member(self) -> Iterable[Member]:
-        """Return the members one by one, without keeping them."""
-        return self.content(self) if self.content else ()
+        layout = self.content(self) if callable(self.content) else self.content
+        return Members(layout or Layout((), ()), self)
 
 
 class Shape(NamedTuple):
@@ -74,9 +70,9 @@ class Shape(NamedTuple):
     value_end: int
     end: int
     content: Content
-    is_flow: bool
-    column: int
-    scope: bytes
+    is_flow: bool = True
+    column: int = 0
+    scope: bytes = b""
 
     @classmethod
     def of(cls, member: Member) -> Shape:
@@ -109,30 +105,31 @@ class Layout(NamedTuple):
     offsets: tuple[int, ...]
     shapes: tuple[Shape, ...]
 
-    def __call__(self, container: Node) -> Sequence[Member]:
-        """Return the members of the container."""
-        return _LaidOut(self, container)
 
+class Members(Sequence[Member]):
+    """The members of a layout. Each one is made when it is asked for, and isn't kept.
 
-class _LaidOut(Sequence[Member]):
-    """The members of a layout. Each one is made when it is asked for, and isn't kept."""
+    To go through many members, use the columns `starts`, `shapes` and `values`, which are faster.
+    """
 
     def __init__(self, layout: Layout, container: Node) -> None:
-        self._offsets, self._shapes = layout
         self._text = container.text
-        self._start = container.start
-        value = container.value
-        assert isinstance(value, (dict, list))
-        self._values = list(value.values()) if isinstance(value, dict) else value
+        self.shapes = layout.shapes
+        self.starts = [container.start + offset for offset in layout.offsets]
+        value: Any = container.value
+        self.values: list[Json] = list(value.values()) if isinstance(value, dict) else value
 
     def __len__(self) -> int:
-        return len(self._shapes)
+        return len(self.shapes)
 
     def __getitem__(self, index: Any) -> Any:
         if isinstance(index, slice):
             return [self[position] for position in range(len(self))[index]]
-        start = self._start + self._offsets[index]
-        return self._shapes[index].member(self._text, start, self._values[index])
+        return self.shapes[index].member(self._text, self.starts[index], self.values[index])
+
+    def value_end(self, index: int) -> int:
+        """Return where the value of a member ends."""
+        return self.starts[index] + self.shapes[index].value_end
 
 
 def layout_of(members: Collection[Member], start: int, known: dict[Shape, Shape]) -> Layout | None:
