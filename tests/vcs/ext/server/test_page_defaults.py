@@ -225,3 +225,13 @@ def test_the_owner_restores_a_deleted_file_and_can_undo_it(browser: Any, replica
     assert files_in(root) == {"docs/a.bin": b"\0\xff"}
     undo(replica)
     assert files_in(root) == {}
+
+
+def test_the_history_marks_a_deletion_and_links_to_versions(replica: Replica, visit: Visit) -> None:
+    commit_changes(replica, "start", {"a.txt": b"old"})
+    commit_changes(replica, "tidy up", {"a.txt": None})
+    reader = visit(READ_ONLY)
+    reader.go("#/history/a.txt")
+    assert "deleted" in reader.page.locator(".graph li", has_text="tidy up").inner_text()
+    follow(reader, "View")
+    expect(reader.page.locator(".source")).to_have_text("old")
