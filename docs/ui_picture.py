@@ -47,7 +47,7 @@ def main() -> None:
     options = ["--no-sandbox"] if os.getuid() == 0 else []
     with tempfile.TemporaryDirectory() as folder, sync_playwright() as driver:
         browser = driver.chromium.launch(executable_path="/usr/bin/chromium", args=options)
-        take_history(Path(folder, "history"), browser)
+        take_history(Path(folder, "harbour"), browser)
         browser.close()
 
 
