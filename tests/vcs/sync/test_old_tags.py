@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from pyvcs.operations.branch import share_branch, switch
 from pyvcs.operations.tag import create_tag
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.replica import Replica
@@ -63,3 +64,26 @@ def test_a_tag_does_not_share_a_commit_before_it_is_sent(tmp_path: Path) -> None
     assert not ada.shared.among([tagged])
     sync(ada, Replica.init(tmp_path / "hub", bare=True))
     assert ada.shared.among([tagged])
+
+
+def test_a_new_tag_survives_the_loss_of_a_segment_with_another_branch(tmp_path: Path) -> None:
+    folder = tmp_path / "folder"
+    init_folder(str(folder))
+    ada = new_repository(tmp_path / "ada")
+    commit(ada, {"a": "first"})
+    switch(ada, "fix", create=True)
+    commit(ada, {"b": "1"})
+    switch(ada, "main")
+    for number in range(3):
+        commit(ada, {"a": str(number)})
+    sync(ada, str(folder))
+    share_branch(ada, "fix")
+    sync(ada, str(folder))
+    create_tag(ada, "v1", "main~3", message="the first release")
+    sync(ada, str(folder))
+    _, with_fix, _ = sorted((folder / "segments").iterdir())
+    with_fix.unlink()
+
+    bob = new_repository(tmp_path / "bob")
+    sync(bob, str(folder))
+    assert bob.refs.tags == ada.refs.tags
