@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shutil
 from pathlib import Path
 
 import pytest
@@ -87,3 +88,20 @@ def test_a_new_tag_survives_the_loss_of_a_segment_with_another_branch(tmp_path: 
     bob = new_repository(tmp_path / "bob")
     sync(bob, str(folder))
     assert bob.refs.tags == ada.refs.tags
+
+
+def test_the_cache_of_tags_offers_no_commit_that_counts_as_private(tmp_path: Path) -> None:
+    ada = new_repository(tmp_path / "ada")
+    commit(ada, {"a": "1"})
+    switch(ada, "draft", create=True)
+    tagged = commit(ada, {"a": "2"})
+    create_tag(ada, "v1")
+    shutil.copytree(tmp_path / "ada", tmp_path / "backup")
+    ada.shared.add([commit(ada, {"a": "3"})])
+    assert "v1" in offered_refs(ada).tags
+
+    # The backup lacks the shared head, which alone shows that the tagged commit is shared.
+    shutil.copy(tmp_path / "ada" / ".pyvcs" / "shared", tmp_path / "backup" / ".pyvcs")
+    with Replica.open(tmp_path / "backup") as restored:
+        assert not restored.shared.among([tagged])
+        assert "v1" not in offered_refs(restored).tags
