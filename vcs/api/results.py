@@ -164,8 +164,8 @@ def sync_warnings(report: SyncReport) -> Iterator[str]:
         yield f"somebody removed these commits from {removal.name}: {commits}"
     for old_name, new_name in report.renamed.items():
         yield f"your private branch {old_name} is now {new_name}, because a shared one has its name"
-    for path in report.following.blocking:
-        yield f"your files were not updated, because {display(path)} has uncommitted changes"
+    if report.following.blocking.paths:
+        yield f"your files were not updated, {report.following.blocking.explanation}"
     if merged_edits := report.following.merged_edits:
         conflicted = {conflict.path for conflict in report.conflicts}
         for path in sorted(conflicted.intersection(merged_edits)):
