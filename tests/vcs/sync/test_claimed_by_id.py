@@ -269,3 +269,22 @@ def test_commits_that_no_ref_reaches_are_downloaded_only_once(ann: Replica) -> N
     for name, (content, modified) in storage.files.items():
         storage.files[name] = (bytes(len(content)), modified)
     assert not sync_with(bob, storage).notes
+
+
+def test_a_file_of_an_outdated_automatic_merge_is_not_private(tmp_path: Path) -> None:
+    ann, bob = new_repository(tmp_path / "ann"), new_repository(tmp_path / "bob")
+    commit(ann, {"a": "1\n2\n3\n"})
+    sync(bob, ann)
+    commit(ann, {"a": "one\n2\n3\n"})
+    commit(bob, {"a": "1\n2\nthree\n"})
+    sync(ann, bob, push=False)
+    [merged] = ann.store.tree(ann.store.commit(resolve_commit(ann, "main")).tree)
+    commit(bob, {"a": "1\n2\nTHREE\n"})
+    sync(ann, bob, push=False)
+    commit(ann, {"b": "1\n"})
+    # Someone else has committed the same merged file, and has erased it since.
+    list_as_erased(ann, merged.oid)
+    claim = as_a_stub(ann, merged.oid)
+    assert claim is not None
+    Client(ann, LyingPeer(bob, claim), SyncOptions(push=False)).run()
+    assert claim.refs.branches.keys() <= ann.refs.branches.keys()
