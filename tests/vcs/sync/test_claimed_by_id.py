@@ -286,5 +286,6 @@ def test_a_file_of_an_outdated_automatic_merge_is_not_private(tmp_path: Path) ->
     list_as_erased(ann, merged.oid)
     claim = as_a_stub(ann, merged.oid)
     assert claim is not None
-    Client(ann, LyingPeer(bob, claim), SyncOptions(push=False)).run()
+    request = map(SyncSession(Role.CLIENT).send, [hello(bob), *messages_of(claim)])
+    list(Server(ann, can_read_folder=False).respond(request))
     assert claim.refs.branches.keys() <= ann.refs.branches.keys()
