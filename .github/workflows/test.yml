@@ -22,7 +22,7 @@ jobs:
       - run: git config --global core.autocrlf false # tests compare the bytes of fixtures
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # a test runs version 0.3.0 from the history
+          fetch-depth: 0 # some tests run earlier releases from the history
       - uses: actions/setup-python@v6
         with:
           python-version: ${{ matrix.python }}

@@ -21,7 +21,7 @@ RULES = 'version = 1\n[[file]]\npath = "review.txt"\ndriver = "always-review"\n'
 
 @pytest.fixture(scope="module")
 def release(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    return unpack_release(tmp_path_factory.mktemp("release"))
+    return unpack_release("0.3.0", tmp_path_factory.mktemp("release"))
 
 
 def text(word: str) -> str:
