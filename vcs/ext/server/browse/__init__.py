@@ -2,5 +2,5 @@
 
 Start with routes.py, which calls files.py, history.py and conflicts.py. render.py turns Markdown
 and code into safe HTML. It also runs as a process, because a thread that is stuck in a regular
-expression can't be stopped. restore.py commits an old version of a file.
+expression can't be stopped.
 """
