@@ -99,7 +99,7 @@ def test_the_library_shows_one_side_whichever_is_ours(swap: bool) -> None:
     values = {"base": base, "ours": bob if swap else ann, "theirs": ann if swap else bob}
     texts = {name: json.dumps(value).encode() for name, value in values.items()}
 
-    assert merge_json(**values).value == ann
+    assert merge_json(**values, strict=False).value == ann
     assert json.loads(merge_file("f.json", rules=None, **texts).value) == ann
 
 
