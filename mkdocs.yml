@@ -47,6 +47,7 @@ nav:
       - Python API: docs/api.md
       - Documents: docs/formats/documents.md
       - How JSON merges: docs/json-merges.md
+      - When a clean merge can be wrong: docs/wrong-merges.md
       - Merge rules: docs/formats/rules.md
       - Conflicts: docs/suggestions.md
       - Glossary: docs/glossary.md
