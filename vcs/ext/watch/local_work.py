@@ -9,6 +9,7 @@ from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.operations.heads import publish_merge
 from pyvcs.operations.remotes import address_of
 from pyvcs.operations.status import status
+from pyvcs.queries.diff import diff_commits
 from pyvcs.queries.vanished_content import vanished_content
 from pyvcs.replica import Replica
 from pyvcs.state.remote_state import RemoteState
@@ -55,11 +56,16 @@ def check_local_work(replica: Replica) -> list[str]:
 
 
 def _drop_hint(replica: Replica, remote: str, branch: str) -> str:
-    """Say how to move a branch back to what a remote had at the last sync."""
+    """Say how to move a branch back to what a remote had, and which files that deletes."""
     state = RemoteState.load(replica.backend, address_of(replica, remote))
     heads = () if state is None else state.branches.get(branch, ())
     if not heads or not all(map(replica.store.has, heads)):
         return f"you can drop them once {remote} has a new commit on that branch"
     # Our own tip also merges the unsent commits, so theirs may not be stored yet.
     tip = heads[0] if len(heads) == 1 else publish_merge(replica, heads)
-    return f"`pyvcs switch -C {quote(branch)} {tip.short()}` drops them"
+    hint = f"`pyvcs switch -C {quote(branch)} {tip.short()}` drops them"
+    # The commit of a hotfix also takes the host's own files, such as its key.
+    diffs = diff_commits(replica, replica.refs.position.commit, tip)
+    if deleted := [path_text(diff.path) for diff in diffs if diff.after is None]:
+        return f"{hint}, and deletes {some_of(deleted)}, so first copy what this machine needs"
+    return hint

@@ -115,6 +115,13 @@ def test_the_hint_drops_a_committed_hotfix(admin: Terminal, host: Terminal) -> N
     assert loaded(host)[-1] == "2"
 
 
+def test_the_hint_names_the_files_that_it_deletes(host: Terminal) -> None:
+    host.commit("hotfix", {"shop": "3\n"})
+    assert "deletes" not in mail(host, "--pull")
+    host.commit("another hotfix", {"shop": "4\n", "tls.crt": "only here\n"})
+    assert "and deletes tls.crt, so first copy" in mail(host, "--pull")
+
+
 def test_a_deleted_branch_is_not_reported_forever(admin: Terminal, host: Terminal) -> None:
     admin.run("switch", "-c", "topic")
     admin.commit("second", {"shop": "2\n"})
