@@ -122,6 +122,17 @@ def test_the_hint_names_the_files_that_it_deletes(host: Terminal) -> None:
     assert "and deletes tls.crt, so first copy" in mail(host, "--pull")
 
 
+def test_no_hint_writes_markers_into_a_hotfix(admin: Terminal, host: Terminal) -> None:
+    host.write("shop", "3\n")
+    admin.commit("second", {"shop": "2\n"})
+    report = mail(host, "--pull")
+    assert "pyvcs merge" not in report
+    assert "`pyvcs conflicts`" in report
+    host.run("restore", ".")
+    assert once(host, "--pull") == SILENT
+    assert loaded(host) == ["2"]
+
+
 def test_a_deleted_branch_is_not_reported_forever(admin: Terminal, host: Terminal) -> None:
     admin.run("switch", "-c", "topic")
     admin.commit("second", {"shop": "2\n"})
