@@ -65,12 +65,24 @@ export function keepCaret(parent, change, show) {
   );
 }
 
+// Whether a JSON value has a number that JavaScript may have rounded, such as a 64-bit id.
+export const hasLargeNumber = value =>
+  value instanceof Object
+    ? Object.values(value).some(hasLargeNumber)
+    : typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER;
+
+// Return why a field can't save a value, or '' if it can.
+function refusal(value) {
+  if (Number.isNaN(value)) return 'Enter a number, such as 4.5';
+  return hasLargeNumber(value) ? 'This number is too large for a form. Enter it under Text' : '';
+}
+
 const number = text => (text.trim() === '' ? NaN : Number(text));
 // Whether a field shows a number in other digits, such as "1." on the way to "1.5", or what may
-// become a number, such as "-".
+// become a number, such as "-". A refused text stays while its field has the focus.
 const isTyped = (field, value) => {
   const typed = number(field.value);
-  return typed === value || (Number.isNaN(typed) && field === document.activeElement);
+  return typed === value || (refusal(typed) !== '' && field === document.activeElement);
 };
 const kindOf = value => (Array.isArray(value) ? 'list' : value === null ? 'null' : typeof value);
 
@@ -124,7 +136,7 @@ export class Form {
       field,
       text => {
         const value = read(text);
-        field.setCustomValidity(Number.isNaN(value) ? 'This is a number' : '');
+        field.setCustomValidity(refusal(value));
         if (field.reportValidity())
           this.actions.edit({op: 'replace', path: field.dataset.pointer, value});
       },
