@@ -286,3 +286,9 @@ def test_the_hint_drops_a_hotfix_of_a_deleted_file(admin: Terminal, host: Termin
     host.type_line(hint)
     assert once(host, "--pull") == SILENT
     assert not (host.folder / "blog").exists()
+
+
+def test_a_folder_joins_by_a_path_that_leads_out_of_a_repository(admin: Terminal) -> None:
+    (admin.folder.parent / "new").mkdir()
+    admin.run("-C", "../new", "watch", "--once", "--pull", str(admin.folder))
+    assert admin.read("../new/shop") == admin.read("shop")
