@@ -178,3 +178,13 @@ def test_a_check_that_writes_does_not_wait_for_itself(repository: Repository) ->
         repository.save({"refused.txt": b""}, "add", check=write_audit_file, author=ADA)
     repository.save({"later.txt": b""}, "add", author=ADA)
     assert repository.files() == ["a.json", "later.txt"]
+
+
+@pytest.mark.parametrize("content", [{"low": 2}, None])
+def test_a_save_that_refuses_conflicts_never_overwrites_what_it_has_not_read(
+    repository: Repository, content: dict[str, int] | None
+) -> None:
+    tip = repository.save({"new.json": []}, "add", on_conflict="raise", author=ADA)
+    with pytest.raises(Refused, match=r"'a\.json' exists.*`onto`"):
+        repository.save({"b.json": [], "a.json": content}, "edit", on_conflict="raise", author=ADA)
+    assert repository.lookup() == tip
