@@ -30,6 +30,15 @@ def test_a_time_in_any_zone_names_the_tip_of_that_time() -> None:
             store.files(at=early)
 
 
+def test_everything_in_a_new_store_has_happened_since_last_week() -> None:
+    store = Repository.in_memory()
+    last_week = datetime.now(UTC) - timedelta(days=7)
+    assert list(store.log(since=last_week)) == []
+    first = store.save({"a.json": [1]}, "add", author=ADA)
+    assert list(store.log(since=last_week)) == [first]
+    assert store.changes(since=last_week) == store.changes(first) != []
+
+
 def test_a_time_needs_a_zone() -> None:
     with pytest.raises(ValueError, match="time zone"):
         Repository.in_memory().files(at=NOON.replace(tzinfo=None))
