@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import subprocess
 from pathlib import Path
 
 import pytest
@@ -128,3 +129,50 @@ def test_a_sync_that_untracked_a_file_can_be_undone(ann: Terminal, ben: Terminal
     ann.run("sync")
     ann.run("undo")
     assert ann.run("cat", "HEAD:list").out == ann.read("list")
+
+
+@pytest.mark.parametrize("kind", ["--bare", "--folder"])
+def test_a_hub_inside_the_working_tree_is_left_out_with_a_note(ann: Terminal, kind: str) -> None:
+    ann.run("init", kind, "backup/hub")
+    ann.run("sync", "backup/hub")
+    ann.write("backup/format", "A4\n")
+    assert "backup/hub (a bare repository or" in ann.run("status").out
+    done = ann.run("commit", "-m", "paper", "backup")
+    assert "1 file added" in done.out
+    assert "backup/hub (a bare repository or" in done.err
+
+
+@pytest.mark.git
+def test_a_bare_repository_of_git_is_left_out(ann: Terminal) -> None:
+    subprocess.run(["git", "init", "-q", "--bare", ann.folder / "hub.git"], check=True)
+    assert ann.run("status", "--short").out == ""
+
+
+@pytest.mark.parametrize("kind", ["--bare", "--folder"])
+def test_a_hub_that_you_commit_by_name_is_a_folder_like_any_other(
+    ann: Terminal, ben: Terminal, kind: str
+) -> None:
+    ben.run("init", kind, "fixtures/hub")
+    ben.run("commit", "-m", "a fixture", "fixtures/hub")
+    ben.run("undo")
+    ben.run("redo")
+    ann.run("sync")
+    assert "1 file added" in ann.commit("more", {"fixtures/hub/notes": "new\n"}).out
+
+    ann.run("init", kind, "private")
+    ann.run("sync", "private")
+    (ann.folder / "fixtures").rename(ann.folder / "samples")
+    assert "private (a bare repository or" in ann.run("commit", "-m", "move").err
+    assert ann.run("cat", "HEAD:samples/hub/notes").out == "new\n"
+
+
+@pytest.mark.parametrize("incoming", ["ideas", "format", "segments/ideas"])
+def test_no_incoming_file_publishes_a_hub(ann: Terminal, ben: Terminal, incoming: str) -> None:
+    ann.run("init", "--folder", "hub")
+    ann.write("hub/private", "patients\n")
+    ben.write(f"hub/{incoming}", ann.read("hub/format"))
+    ben.run("commit", "-m", "ideas", "hub")
+    ann.run("sync", check=False)
+    update_worktree(Replica.open(ann.folder), hold=True)
+    ann.commit("tea", {"list": "tea\n"})
+    assert "patients" not in ann.run("log", "-p").out
