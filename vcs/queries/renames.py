@@ -6,9 +6,11 @@ renames are found: the list is still true without them.
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 
 from pyvcs.errors import PyvcsError
+from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.objects.store.tree_files import Difference
 from pyvcs.refs.operation_log import FileChanges
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
@@ -39,13 +41,20 @@ def uncommitted_renames(replica: Replica, changes: Collection[ChangedFile]) -> d
 
 def stored_renames(replica: Replica, changes: FileChanges) -> dict[bytes, bytes]:
     """Return the old paths by new path, for changes whose versions are in the store."""
-    deleted = {path: old for path, (old, new) in changes.items() if old and not new}
-    added = {path: new for path, (old, new) in changes.items() if new and not old}
+    differences = (Difference(path, before, after) for path, (before, after) in changes.items())
+    try:
+        return renames_among(replica.store, differences)
+    except (PyvcsError, OSError):
+        return {}
+
+
+def renames_among(objects: ObjectReader, changes: Iterable[Difference]) -> dict[bytes, bytes]:
+    """Return the old paths by new path. Unlike the others, this raises if it can't read a file."""
+    changes = list(changes)
+    deleted = {path: before for path, before, after in changes if before and not after}
+    added = {path: after for path, before, after in changes if after and not before}
     if not deleted or not added:
         return {}
     from pyvcs.merge.tree.renames.detect import detect_renames
 
-    try:
-        return detect_renames(replica.store, deleted, added)
-    except (PyvcsError, OSError):
-        return {}
+    return detect_renames(objects, deleted, added)
