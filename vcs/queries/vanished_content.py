@@ -1,4 +1,11 @@
-"""Measure how much content has vanished from the working tree, as after a crash or a wrong `rm`."""
+"""Measure how much content has vanished from the working tree, as after a crash or a wrong `rm`.
+
+Commands that run unattended stop at different losses, because they risk different things:
+
+- The hook `deploy` waits if any file has vanished, since a service may need just that one.
+- A watcher stops only if most files have, since people delete single files every day.
+  If it commits, renames don't count, and a person can confirm the loss.
+"""
 
 from __future__ import annotations
 
@@ -32,6 +39,14 @@ class VanishedContent:
     def is_most_bytes(self) -> bool:
         """Whether more than half of all bytes are gone."""
         return 2 * self.lost_bytes > self.total_bytes
+
+    @property
+    def sentence(self) -> str:
+        """The number of vanished files, as a message gives it."""
+        return (
+            f"{len(self.paths):,} of {self.total_files:,} files have vanished"
+            " or lost most of their content"
+        )
 
 
 def vanished_content(replica: Replica, changes: Iterable[ChangedFile]) -> VanishedContent:

@@ -33,8 +33,7 @@ def check_local_work(replica: Replica) -> list[str]:
     vanished = vanished_content(replica, current.changes)
     if vanished.is_most_files:
         raise Refused(
-            f"stopped, because {len(vanished.paths):,} of {vanished.total_files:,} files have"
-            " vanished or lost most of their content",
+            f"stopped, because {vanished.sentence}",
             hint="to get them back, connect their drive, or run `pyvcs restore .`",
         )
     warnings = []
