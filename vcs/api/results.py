@@ -164,8 +164,9 @@ def sync_warnings(report: SyncReport) -> Iterator[str]:
         yield f"somebody removed these commits from {removal.name}: {commits}"
     for old_name, new_name in report.renamed.items():
         yield f"your private branch {old_name} is now {new_name}, because a shared one has its name"
-    if report.following.blocking.paths:
-        yield f"your files were not updated, {report.following.blocking.explanation}"
+    behind = report.following.behind
+    if behind and not behind.stop:  # The notes explain a stop.
+        yield behind.explain("your files were not updated")
     if merged_edits := report.following.merged_edits:
         conflicted = {conflict.path for conflict in report.conflicts}
         for path in sorted(conflicted.intersection(merged_edits)):
