@@ -8,6 +8,7 @@ import shutil
 from pyvcs.replica import Replica
 from pyvcs.worktree.held_files import WorktreeBase, base_differences, new_sizes
 from pyvcs.worktree.obstacles import Obstacle, find_obstacles
+from pyvcs.worktree.path_text import in_quotes, some_of
 
 
 def held_files(replica: Replica) -> dict[bytes, str]:
@@ -19,3 +20,9 @@ def held_files(replica: Replica) -> dict[bytes, str]:
         if size > shutil.disk_usage(os.fsdecode(replica.worktree.root)).free:
             obstacles.setdefault(path, Obstacle.NO_SPACE)
     return {path: obstacles.get(path, Obstacle.OTHER).value for path in sorted(cache.held)}
+
+
+def held_warning(replica: Replica) -> str:
+    """Return a line that names the held files, with their reasons. There must be some."""
+    names = [f"{in_quotes(path)} ({reason})" for path, reason in held_files(replica).items()]
+    return f"not updated yet: {some_of(names)}"

@@ -86,7 +86,9 @@ def test_a_held_file_is_reported_in_each_round(admin: Terminal, host: Terminal) 
     host.write(".pyvcs/exclude", "local\n")
     host.write("local", "ours\n")
     for _ in range(2):
-        assert "not updated yet: local" in mail(host, "--pull")
+        report = mail(host, "--pull")
+        assert "not updated yet: 'local'" in report
+        assert report.count("not updated yet") == 1
     assert loaded(host) == []
     (host.folder / "local").unlink()
     assert once(host, "--pull") == SILENT
