@@ -60,7 +60,8 @@ def _drop_hint(replica: Replica, remote: str, branch: str) -> str:
     heads = () if state is None else state.branches.get(branch, ())
     if not heads or not all(map(replica.store.has, heads)):
         return f"you can drop them once {remote} has a new commit on that branch"
-    # Our own tip also merges the unsent commits, so theirs may not be stored yet.
+    # The command works only if their tip is stored, and ours also merges the unsent commits.
+    # One of their heads won't do: `switch -C` refuses to drop the others, which are shared.
     tip = heads[0] if len(heads) == 1 else publish_merge(replica, heads)
     hint = f"`pyvcs switch -C {quote(branch)} {tip.short()}` drops them"
     # The commit of a hotfix also takes the host's own files, such as its key.
