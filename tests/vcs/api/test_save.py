@@ -15,6 +15,7 @@ from pyvcs.errors import (
     InvalidDocument,
     InvalidValue,
     Locked,
+    NotFound,
     Refused,
     RevisionUnknown,
     WouldConflict,
@@ -98,6 +99,18 @@ def test_a_refused_conflict_changes_nothing_and_has_both_values(repository: Repo
     assert (conflict.base, conflict.ours, conflict.theirs) == (1, 2, ABSENT)
     other = Repository.in_memory()
     assert (other.sync(repository).pulled, other.lookup()) == (2, tip)
+
+
+def test_resolving_a_refused_conflict_says_how_to_store_it(repository: Repository) -> None:
+    seen = repository.lookup("main")
+    edit(repository, seen, {"low": 3, "high": 8})
+    with pytest.raises(WouldConflict) as refused:
+        edit(repository, seen, {"low": 2, "step": 1}, on_conflict="raise")
+    with pytest.raises(NotFound, match='on_conflict="store"'):
+        repository.resolve(refused.value.conflicts[0], value=2, author=ADA)
+    edit(repository, seen, {"low": 2, "step": 1}, on_conflict="store")
+    repository.resolve(repository.conflicts()[0], value=2, author=ADA)
+    assert repository.read_json("a.json") == {"low": 2, "high": 8, "step": 1}
 
 
 def test_an_old_conflict_refuses_nothing_even_if_it_moves(repository: Repository) -> None:
