@@ -7,7 +7,7 @@ from contextlib import suppress
 from pyvcs.errors import LocationTaken, NotARepository, Usage
 from pyvcs.objects.arguments import FilePath
 from pyvcs.replica import Replica
-from pyvcs.state.location import is_bucket
+from pyvcs.state.remote import Bucket, parse_remote
 
 
 def find_replica(path: FilePath, *, search: bool = True, repair_format: bool = False) -> Replica:
@@ -16,13 +16,14 @@ def find_replica(path: FilePath, *, search: bool = True, repair_format: bool = F
     The options are those of `Replica.open`. Raises NotARepository, UnsupportedFormat if a newer
     pyvcs wrote the repository, and Usage for the URL of a server.
     """
-    if isinstance(path, str) and is_bucket(path):
+    remote = parse_remote(path) if isinstance(path, str) else None
+    if isinstance(remote, Bucket):
         from pyvcs.sync.bucket_repository import open_bucket  # slow to import
 
-        return open_bucket(path)
+        return open_bucket(remote)
     if isinstance(path, str) and "://" in path:
         raise Usage(
-            f"{path} is on another machine",
+            f"{remote} is on another machine",
             hint="copy it with `pyvcs clone`, then sync",
             python="copy it with `Repository.clone`, then sync",
         )
@@ -38,7 +39,7 @@ def open_or_create(path: FilePath, *, branch: str, bare: bool) -> Replica:
     try:
         return find_replica(path, search=False)
     except NotARepository:
-        if isinstance(path, str) and is_bucket(path):
+        if isinstance(path, str) and isinstance(parse_remote(path), Bucket):
             raise
     try:
         return Replica.init(path, branch=branch, bare=bare)

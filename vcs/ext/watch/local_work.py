@@ -7,7 +7,7 @@ from shlex import quote
 from pyvcs.errors import Refused
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.operations.heads import publish_merge
-from pyvcs.operations.remotes import address_of
+from pyvcs.operations.remotes import find_remote
 from pyvcs.operations.status import status
 from pyvcs.queries.diff import diff_commits
 from pyvcs.queries.vanished_content import vanished_content
@@ -56,7 +56,7 @@ def check_local_work(replica: Replica) -> list[str]:
 
 def _drop_hint(replica: Replica, remote: str, branch: str) -> str:
     """Say how to move a branch back to what a remote had, and which files that deletes."""
-    state = RemoteState.load(replica.backend, address_of(replica, remote))
+    state = RemoteState.load(replica.backend, find_remote(replica, remote).state_key)
     heads = () if state is None else state.branches.get(branch, ())
     if not heads or not all(map(replica.store.has, heads)):
         return f"you can drop them once {remote} has a new commit on that branch"

@@ -7,8 +7,8 @@ from tempfile import TemporaryDirectory
 from pyvcs.errors import NotARepository
 from pyvcs.objects.progress import Progress, quiet
 from pyvcs.operations.fsck import CheckReport, FsckFinding
-from pyvcs.operations.remotes import address_of, is_storage
 from pyvcs.replica import Replica
+from pyvcs.state.remote import Remote
 from pyvcs.sync.storage.connect import open_files_for
 from pyvcs.sync.storage.exchange import segment_notes
 from pyvcs.sync.storage.files import nothing_there
@@ -16,20 +16,19 @@ from pyvcs.sync.storage.remote import StorageRemote
 
 
 def check_storage(
-    replica: Replica | None, remote: str, *, progress: Progress = quiet
+    replica: Replica | None, remote: Remote, *, progress: Progress = quiet
 ) -> CheckReport:
     """Read a plain folder or a bucket into a temporary repository, and report what is damaged.
 
     A pull can't tell, because it never reads commits that it already has. `replica` only supplies
-    the names of remotes, and keys. Raises NotARepository, and Refused for a wrong key.
+    the keys. Raises NotARepository, and Refused for a wrong key.
     """
-    address = remote if replica is None else address_of(replica, remote)
-    if not is_storage(address):
+    if not remote.is_storage_now():
         raise NotARepository(
-            f"{address} is neither a plain folder nor a bucket",
+            f"{remote} is neither a plain folder nor a bucket",
             hint="to check a repository, run `pyvcs fsck` in it",
         )
-    files = open_files_for(replica, address)
+    files = open_files_for(replica, remote)
     if not files.check_format():
         raise nothing_there(files.name)
     with TemporaryDirectory(prefix="pyvcs-") as folder:

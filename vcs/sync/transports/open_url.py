@@ -6,31 +6,34 @@ from contextlib import AbstractContextManager
 from shlex import quote
 
 from pyvcs.errors import InvalidConfig, Usage
-from pyvcs.operations.remotes import remotes, ssh_url
+from pyvcs.operations.remotes import check_no_secret, remote_urls, remotes
 from pyvcs.replica import Replica
+from pyvcs.state.remote import Http, Remote, Ssh
 from pyvcs.sync.peers import PeerStore
 from pyvcs.sync.transports.base import SILENT_SECONDS, Transport
 from pyvcs.sync.transports.pipe import PipeTransport, SshUrl
 
 GROUP_SECRET_KEY = "gossip.token"
 _MAX_TIMEOUT_SECONDS = 24 * 60 * 60.0
-_HTTP = ("http://", "https://")
 
 
 def open_transport(
-    replica: Replica, url: str, *, token: str | None = None
+    replica: Replica, remote: Remote, *, token: str | None = None
 ) -> AbstractContextManager[Transport]:
     """Return a context with the transport to a URL. A server receives the token of `token_for`."""
-    if full_url := ssh_url(url):
+    url = remote.address
+    if isinstance(remote, Ssh):
+        check_no_secret(url)
         pyvcs = _remote_setting(replica, url, "pyvcs") or "pyvcs"
-        command = SshUrl.parse(full_url).command(replica.environ, pyvcs)
+        command = SshUrl.parse(remote.url).command(replica.environ, pyvcs)
         seconds = _timeout_seconds(replica)
         hint = _missing_pyvcs_hint(replica, url)
         return PipeTransport(command, url, environ=replica.environ, seconds=seconds, exit_hint=hint)
-    if is_http(url):
+    if isinstance(remote, Http):
         from pyvcs.sync.transports.http import HttpTransport
 
-        return HttpTransport(url, token_for(replica, url, token), seconds=_timeout_seconds(replica))
+        token = token_for(replica, remote, token)
+        return HttpTransport(url, token, seconds=_timeout_seconds(replica))
     raise Usage(
         f"{url.partition('://')[0]}:// is not a protocol that pyvcs supports",
         hint="use https://HOST[:PORT]/, ssh://[USER@]HOST[:PORT]/PATH, s3://BUCKET/PREFIX, gs://,"
@@ -40,7 +43,7 @@ def open_transport(
 
 def _missing_pyvcs_hint(replica: Replica, url: str) -> str:
     """Return how to set the path of pyvcs for an address behind ssh."""
-    name = next((remote.name for remote in remotes(replica) if remote.url == url), None)
+    name = next((remote.name for remote in remotes(replica) if remote.address == url), None)
     if name is None:
         how = f"`pyvcs remote add NAME {quote(url)}` and `pyvcs config remote.NAME.pyvcs PATH`"
     else:
@@ -63,12 +66,13 @@ def _timeout_seconds(replica: Replica) -> float:
     return min(seconds, _MAX_TIMEOUT_SECONDS)
 
 
-def token_for(replica: Replica, url: str, given: str | None) -> str | None:
+def token_for(replica: Replica, remote: Remote, given: str | None) -> str | None:
     """Return the token for the server at a URL.
 
     This is the token of the remote with exactly this URL, else the given one, else the secret of
     the group if the URL is one of our peers.
     """
+    url = remote.address
     return _remote_setting(replica, url, "token") or given or _group_secret(replica, url)
 
 
@@ -76,7 +80,7 @@ def _remote_setting(replica: Replica, url: str, field: str) -> str | None:
     """Return remote.NAME.FIELD for exactly this URL, so that no other server gets a token."""
     for remote in remotes(replica):
         value = replica.config.get(f"remote.{remote.name}.{field}")
-        if remote.url == url and value is not None:
+        if remote.address == url and value is not None:
             return str(value)
     return None
 
@@ -86,10 +90,5 @@ def _group_secret(replica: Replica, url: str) -> str | None:
     secret = replica.config.get(GROUP_SECRET_KEY)
     if secret is None:
         return None
-    known = PeerStore(replica.backend).addresses() | {remote.url for remote in remotes(replica)}
+    known = PeerStore(replica.backend).addresses() | set(remote_urls(replica).values())
     return str(secret) if url in known else None
-
-
-def is_http(remote: str) -> bool:
-    """Return whether a remote is an HTTP server."""
-    return remote.startswith(_HTTP)

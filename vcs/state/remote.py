@@ -1,0 +1,161 @@
+"""Remote: the other side of a sync, with a class for each kind of address.
+
+`parse_remote` tells the kinds apart by their text alone. So a folder that is named like a URL never
+stands in for it, even if a commit has brought that folder. Parsing never fails, because `status`
+must work with a mistyped address in the settings; the code that connects checks the details.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from dataclasses import dataclass
+
+from pyvcs.errors import Usage
+from pyvcs.objects.arguments import FilePath, path_bytes
+from pyvcs.state.location import is_plain_folder
+
+# Every command loads this module, and few need these patterns. So `re` compiles them on first use.
+_HOST_AND_PATH = r"""(?isx)
+    (?!(?:https?|ssh|file):)               # a mistyped URL names no host
+    (?P<host>
+        (?:[^/\\:]+@)? \[[^/\]]+\]         # an IPv6 address
+        | [^/\\:]{2,}                      # a single letter is a drive of Windows
+    )
+    :(?!//)
+    (?![0-9]+(?:/|$))                      # a number is more likely the port of a server
+    (?P<path>.*)"""
+_LOGIN = r"""(?x)
+    (?<=://) [^/:?\[]*                     # a user or a token
+    (?: :(?![0-9]+/) .* )?                 # a password, which may contain slashes, but no port
+    @"""
+
+
+@dataclass(frozen=True, repr=False)
+class Remote:
+    """A path or URL to sync with. `name` is its name in the settings, or "" if you gave an address.
+
+    A URL in `address` stays exactly as it was written, because tokens and local state are looked up
+    by that text. For a message, use `str(remote)`, which leaves out secrets.
+    """
+
+    address: str
+    name: str = ""
+
+    def __str__(self) -> str:
+        url, _, query = re.sub(_LOGIN, "", self.address).partition("?")
+        # Endpoints tell buckets apart. We know no other option, so it may be a credential.
+        endpoints = [option for option in query.split("&") if option.startswith("endpoint=")]
+        return f"{url}?{'&'.join(endpoints)}" if endpoints else url
+
+    def __repr__(self) -> str:
+        return f"{type(self).__name__}({str(self)!r})"
+
+    @property
+    def name_or_address(self) -> str:
+        """The text that names this remote on a command line."""
+        return self.name or self.address
+
+    @property
+    def state_key(self) -> str:
+        """The key of its `RemoteState`."""
+        return self.absolute().address
+
+    def absolute(self) -> Remote:
+        """Return this remote with an address that doesn't depend on the current folder."""
+        return self
+
+    def is_storage_now(self) -> bool:
+        """Return whether this is a bucket or a plain folder, where no program responds."""
+        return False
+
+
+class LocalPath(Remote):
+    """A path on this machine, which leads to a repository, a plain folder, or nothing.
+
+    The value doesn't say which: a drive can come and go, and a host can replace its folder.
+    """
+
+    def __str__(self) -> str:
+        return self.address
+
+    def absolute(self) -> LocalPath:
+        """Return this remote with an absolute path."""
+        return LocalPath(os.path.abspath(self.address), self.name)
+
+    def is_storage_now(self) -> bool:
+        """Look at the disk, and return whether a plain folder is there."""
+        return is_plain_folder(self.address)
+
+
+class Bucket(Remote):
+    """A prefix in object storage: `s3://`, `gs://` or `az://`."""
+
+    def is_storage_now(self) -> bool:
+        """Return True, without a request."""
+        return True
+
+
+class Http(Remote):
+    """A server: `http://` or `https://`."""
+
+
+class Ssh(Remote):
+    """A repository behind ssh: `ssh://...` or `[USER@]HOST:PATH`."""
+
+    def __str__(self) -> str:
+        return re.sub(r"^(ssh://[^/:]*):[^/]*@", r"\1@", self.address)  # The user is no secret.
+
+    @property
+    def url(self) -> str:
+        """The address as `ssh://...`. As in git, a relative path starts at the home folder there.
+
+        >>> Ssh("ada@host:notes").url, Ssh("host:/srv/notes").url
+        ('ssh://ada@host/~/notes', 'ssh://host/srv/notes')
+        """
+        match = re.fullmatch(_HOST_AND_PATH, self.address)
+        if match is None:
+            return self.address
+        path = match["path"]
+        if path in ("", "~", "~/"):
+            path = "."
+        if not path.startswith("/"):
+            path = "/~/" + path.removeprefix("~/")
+        return f"ssh://{match['host']}{path}"
+
+
+class UnsupportedUrl(Remote):
+    """A URL of any other protocol."""
+
+
+def parse_remote(address: str, name: str = "") -> Remote:
+    """Return the remote at an address. As in git, a slash before the first colon makes it a path.
+
+    >>> parse_remote("host:notes"), parse_remote("./host:notes"), parse_remote("https://a:b@host/")
+    (Ssh('host:notes'), LocalPath('./host:notes'), Http('https://host/'))
+    """
+    scheme, colon, rest = address.partition(":")
+    if not colon:
+        return LocalPath(address, name)
+    if scheme.lower() in ("s3", "gs", "az"):
+        # This includes typos like `S3:/bucket`, so that nobody syncs with a folder of that name.
+        return Bucket(address, name)
+    if scheme.isalnum() and rest.startswith("//"):
+        kinds: dict[str, type[Remote]] = {"http": Http, "https": Http, "ssh": Ssh}
+        return kinds.get(scheme, UnsupportedUrl)(address, name)
+    if re.fullmatch(_HOST_AND_PATH, address):
+        return Ssh(address, name)
+    return LocalPath(address, name)
+
+
+def check_not_address(path: FilePath) -> None:
+    """Raise Usage if the path for a new repository is a URL: that would become a folder `s3:`."""
+    text = os.fsdecode(path_bytes("path", path))
+    if isinstance(parse_remote(text), Bucket):
+        hint = "`pyvcs init --folder ADDRESS` creates a repository in a bucket"
+    elif "://" in text:
+        hint = "create the repository in a folder, then sync it with the address"
+    else:
+        return
+    scheme = text.partition(":")[0]  # The rest may contain a password.
+    raise Usage(f"{scheme}://... is an address, not a path on this machine", hint=hint)
