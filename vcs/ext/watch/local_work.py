@@ -6,13 +6,15 @@ from shlex import quote
 
 from pyvcs.errors import Refused
 from pyvcs.merge.conflicts.names import parse_conflict_name
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.tree_files import commit_differences
 from pyvcs.operations.heads import publish_merge
 from pyvcs.operations.remotes import find_remote
 from pyvcs.operations.status import status
-from pyvcs.queries.diff import diff_commits
 from pyvcs.queries.vanished_content import vanished_content
 from pyvcs.replica import Replica
 from pyvcs.state.remote_state import RemoteState
+from pyvcs.worktree.ignore import committed_ignore
 from pyvcs.worktree.path_text import path_text, some_of
 
 
@@ -55,7 +57,7 @@ def check_local_work(replica: Replica) -> list[str]:
 
 
 def _drop_hint(replica: Replica, remote: str, branch: str) -> str:
-    """Say how to move a branch back to what a remote had, and which files that deletes."""
+    """Say how to move a branch back to what a remote had, without deleting our own files."""
     state = RemoteState.load(replica.backend, find_remote(replica, remote).state_key)
     heads = () if state is None else state.branches.get(branch, ())
     if not heads or not all(map(replica.store.has, heads)):
@@ -63,9 +65,34 @@ def _drop_hint(replica: Replica, remote: str, branch: str) -> str:
     # The command works only if their tip is stored, and ours also merges the unsent commits.
     # One of their heads won't do: `switch -C` refuses to drop the others, which are shared.
     tip = heads[0] if len(heads) == 1 else publish_merge(replica, heads)
-    hint = f"`pyvcs switch -C {quote(branch)} {tip.short()}` drops them"
-    # The commit of a hotfix also takes the host's own files, such as its key.
-    diffs = diff_commits(replica, replica.refs.position.commit, tip)
-    if deleted := [path_text(diff.path) for diff in diffs if diff.after is None]:
-        return f"{hint}, and deletes {some_of(deleted)}, so first copy what this machine needs"
-    return hint
+    if own := [path_text(path) for path in _own_files_at_risk(replica, tip)]:
+        return (
+            f"dropping them would delete {some_of(own)}. List what this machine needs in"
+            " .pyvcsignore upstream, and delete the rest here; the next round then says how to"
+            " drop the commits"
+        )
+    return f"`pyvcs switch -C {quote(branch)} {tip.short()}` drops them"
+
+
+def _own_files_at_risk(replica: Replica, tip: Oid) -> list[bytes]:
+    """Return the files that unsent commits added, and that a checkout of `tip` would delete.
+
+    A plain commit of a hotfix also takes the host's own files, such as its key.
+    """
+    store = replica.store
+    current = replica.refs.position.commit
+    if current is None:
+        return []
+    added: set[bytes] = set()
+    for oid in replica.history.missing(wants=[current], haves=[tip]):
+        parents = store.commit(oid).parents
+        if len(parents) <= 1:
+            changes = commit_differences(store, next(iter(parents), None), oid)
+            added.update(path for path, before, _ in changes if before is None)
+    removed = {path for path, _, after in commit_differences(store, current, tip) if after is None}
+    ignore = committed_ignore(store, tip)
+    return [
+        path
+        for path in sorted(added & removed)
+        if replica.worktree.look(path) and not ignore.is_ignored(path, is_dir=False)
+    ]

@@ -117,11 +117,19 @@ def test_the_hint_drops_a_committed_hotfix(admin: Terminal, host: Terminal) -> N
     assert loaded(host)[-1] == "2"
 
 
-def test_the_hint_names_the_files_that_it_deletes(host: Terminal) -> None:
-    host.commit("hotfix", {"shop": "3\n"})
-    assert "deletes" not in mail(host, "--pull")
-    host.commit("another hotfix", {"shop": "4\n", "tls.crt": "only here\n"})
-    assert "and deletes tls.crt, so first copy" in mail(host, "--pull")
+def test_no_hint_deletes_a_key_that_a_hotfix_took_along(admin: Terminal, host: Terminal) -> None:
+    host.commit("hotfix", {"shop": "3\n", "tls.key": "secret\n", "shop.old": "1\n"})
+    admin.type_line("rm blog")
+    admin.commit("second", {"shop": "2\n"})
+    report = mail(host, "--pull")
+    assert "would delete shop.old, tls.key. List" in report
+    assert "pyvcs switch" not in report
+    admin.commit("ignore keys", {".pyvcsignore": "*.key\n"})
+    host.type_line("rm shop.old")
+    [hint] = re.findall("`(pyvcs switch .*?)`", mail(host, "--pull"))
+    host.type_line(hint)
+    assert once(host, "--pull") == SILENT
+    assert (host.read("shop"), host.read("tls.key")) == ("2\n", "secret\n")
 
 
 def test_no_hint_writes_markers_into_a_hotfix(admin: Terminal, host: Terminal) -> None:
