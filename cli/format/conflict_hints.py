@@ -4,16 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
+from pyvcs.conflicts.open_conflicts import command_to_resolve
 from pyvcs.conflicts.our_side import our_sides
 from pyvcs.conflicts.removed_markers import edited_conflicts, keeps_old_side, last_marked
+from pyvcs.conflicts.stop import RESOLVE_UPSTREAM
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.replica import Replica
+from pyvcs.state.watcher import read_watcher
 from pyvcs.worktree.marked_files import file_has_markers
 
 _MERGE = "run `pyvcs merge` to get markers, edit until they are gone, and commit"
 _EDIT = "edit the file until its markers are gone, and commit"
 _COMMIT = "the markers are gone, so `pyvcs commit` resolves it"
 _CONFIRM = "only your old side is left; on a terminal, `pyvcs commit` asks whether to resolve it"
+# A watcher commits your edit before you can, and its commits resolve nothing.
+_EDIT_AND_RUN = "edit the file until it has what you want of each side, then run"
 
 
 def conflict_hints(
@@ -25,7 +30,13 @@ def conflict_hints(
     """
     if not conflicts or not replica.has_worktree:
         return list(then)
+    watcher = read_watcher(replica.backend, replica.directory)
+    if watcher.only_pulls:
+        return [f"hint: {RESOLVE_UPSTREAM}", *then]
     take_side = f"take one with {_command_to_take_a_side(replica, conflicts)}"
+    if watcher.is_committing:
+        other_way = f"hint: or see all sides with `pyvcs conflicts`, and {take_side}"
+        return [f"hint: {_EDIT_AND_RUN} `pyvcs resolve FILE`", *(then or [other_way])]
     edit = _how_to_edit(replica, conflicts)
     if edit is None:
         return [f"hint: `pyvcs conflicts` shows all sides; {take_side}, and commit", *then]
@@ -34,10 +45,40 @@ def conflict_hints(
     return [f"hint: {edit}", f"hint: or see all sides with `pyvcs conflicts`, and {take_side}"]
 
 
+def hint_for_markers(replica: Replica) -> str:
+    """Return what to do with the markers that a command has just written."""
+    watcher = read_watcher(replica.backend, replica.directory)
+    if watcher.only_pulls:
+        return RESOLVE_UPSTREAM
+    last_step = "run `pyvcs resolve FILE`" if watcher.is_committing else "commit"
+    return f"edit the file until they are gone, and {last_step}"
+
+
+def hint_for_resolution(replica: Replica) -> str:
+    """Return what follows once a conflict is resolved in the working tree."""
+    watcher = read_watcher(replica.backend, replica.directory)
+    if watcher.only_pulls:
+        return "`pyvcs watch --once --pull` tells you if this machine still differs from upstream"
+    return "the watcher commits it" if watcher.is_committing else "`pyvcs commit` records it"
+
+
 def next_steps(replica: Replica, conflicts: Collection[OpenConflict]) -> dict[OpenConflict, str]:
-    """Return what is left of "merge, edit, commit", for the conflicts that this way resolves."""
+    """Return the next step for those conflicts that have a better one than taking a side."""
     if not conflicts or not replica.has_worktree:
         return {}
+    watcher = read_watcher(replica.backend, replica.directory)
+    if watcher.only_pulls:
+        return dict.fromkeys(conflicts, RESOLVE_UPSTREAM)
+    steps = _steps_in_editor(replica, conflicts)
+    if watcher.is_committing:
+        steps = {each: f"{_EDIT_AND_RUN} `{command_to_resolve(each.path)}`" for each in steps}
+    return steps
+
+
+def _steps_in_editor(
+    replica: Replica, conflicts: Collection[OpenConflict]
+) -> dict[OpenConflict, str]:
+    """Return what is left of "merge, edit, commit", for the conflicts that this way resolves."""
     paths = {conflict.path for conflict in conflicts}
     edited = edited_conflicts(replica, paths)
     doubtful = keeps_old_side(replica, edited)

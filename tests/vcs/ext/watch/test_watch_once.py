@@ -302,3 +302,35 @@ def test_a_folder_joins_by_a_path_that_leads_out_of_a_repository(admin: Terminal
     (admin.folder.parent / "new").mkdir()
     admin.run("-C", "../new", "watch", "--once", "--pull", str(admin.folder))
     assert admin.read("../new/shop") == admin.read("shop")
+
+
+def advice(host: Terminal) -> str:
+    """Return all that the commands say which people try after a report."""
+    commands = ("status", "conflicts", "resolve shop --theirs")
+    results = [host.run(*command.split(), check=False) for command in commands]
+    return "".join(done.out + done.err for done in results)
+
+
+@pytest.mark.parametrize("command", ["diff", "commit -m hotfix shop", "merge"])
+@pytest.mark.parametrize("changed_upstream", ["shop", "blog"])
+def test_a_host_that_pulls_is_not_told_to_merge_commit_or_send(
+    admin: Terminal, host: Terminal, command: str, changed_upstream: str
+) -> None:
+    host.write("tls.key", "secret\n")
+    host.write("shop", "3\n")
+    admin.commit("second", {changed_upstream: "2\n"})
+    mail(host, "--pull")
+    said = host.run(*command.split(), check=False).err + advice(host)
+    assert "upstream" in said
+    assert not re.search("pyvcs (merge|commit|sync)|and commit", said)
+
+
+def test_a_shared_conflict_is_left_to_upstream_while_a_host_only_pulls(
+    admin: Terminal, host: Terminal
+) -> None:
+    commit_side_by_side(admin, ours={"shop": "2\n"}, theirs={"shop": "3\n"})
+    mail(host, "--pull")
+    assert "pyvcs merge" not in advice(host)
+    assert "upstream" in advice(host)
+    mail(host)
+    assert "upstream" not in advice(host)
