@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from pyvcs.conflicts.open_conflicts import command_to_resolve
+from pyvcs.conflicts.open_conflicts import command_to_resolve, path_argument
 from pyvcs.conflicts.our_side import our_sides
 from pyvcs.conflicts.removed_markers import edited_conflicts, keeps_old_side, last_marked
+from pyvcs.conflicts.returned_files import returned_files
 from pyvcs.conflicts.stop import RESOLVE_UPSTREAM
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.replica import Replica
@@ -33,6 +34,9 @@ def conflict_hints(
     watcher = read_watcher(replica.backend, replica.directory)
     if watcher.only_pulls:
         return [f"hint: {RESOLVE_UPSTREAM}", *then]
+    returned = untrack_steps(replica)
+    if all(conflict.path in returned for conflict in conflicts):
+        return [*untrack_hints(replica), *then]
     take_side = f"take one with {_command_to_take_a_side(replica, conflicts)}"
     if watcher.is_committing:
         other_way = f"hint: or see all sides with `pyvcs conflicts`, and {take_side}"
@@ -43,6 +47,24 @@ def conflict_hints(
     if then:
         return [f"hint: {edit}; `pyvcs conflicts` shows other ways", *then]
     return [f"hint: {edit}", f"hint: or see all sides with `pyvcs conflicts`, and {take_side}"]
+
+
+def untrack_hints(replica: Replica) -> list[str]:
+    """Return the hint for ignored files that came back from another machine, if there are any."""
+    paths = untrack_steps(replica).keys()
+    return [f"hint: {_how_to_untrack(paths)}"] if paths else []
+
+
+def untrack_steps(replica: Replica) -> dict[bytes, str]:
+    """Return the next step for each ignored file that came back from another machine."""
+    if read_watcher(replica.backend, replica.directory).only_pulls:
+        return {}
+    return {path: _how_to_untrack([path]) for path in returned_files(replica)}
+
+
+def _how_to_untrack(paths: Collection[bytes]) -> str:
+    command = f"pyvcs rm --cached {' '.join(map(path_argument, paths))}"
+    return f"to stop syncing what you ignore, run `{command}`; each machine keeps its own copy"
 
 
 def hint_for_markers(replica: Replica) -> str:

@@ -334,3 +334,40 @@ def test_a_shared_conflict_is_left_to_upstream_while_a_host_only_pulls(
     assert "upstream" in advice(host)
     mail(host)
     assert "upstream" not in advice(host)
+
+
+@pytest.mark.parametrize("who", ["offline", "held", "behind"])
+@pytest.mark.parametrize("rule", ["/editor/", "*.json"])
+def test_one_command_ends_the_conflict_of_a_file_that_should_not_sync(
+    admin: Terminal, host: Terminal, who: str, rule: str
+) -> None:
+    state = "editor/open tabs.json"
+    admin.commit("state", {state: "0"})
+    admin.run("remote", "add", "origin", "../host")
+    once(host)
+    host.commit("offline", {state: "1"})
+    admin.commit("ignore", {".pyvcsignore": rule})
+    admin.run("rm", "-r", "--cached", "editor")
+    admin.write(state, "2")
+    [hint] = re.findall("`(pyvcs rm .*?)`", mail(host))
+    if who != "behind":
+        assert hint in mail(admin)
+    machine = host if who == "offline" else admin
+    assert hint in machine.run("status").out
+    assert hint in machine.run("conflicts", check=False).out
+    machine.type_line(hint)
+    machine.run("undo")
+    assert hint in machine.run("status").out
+    machine.type_line(hint)
+    for each in (machine, host, admin):
+        assert once(each) == SILENT
+        assert os.listdir(each.folder / "editor") == ["open tabs.json"]
+    assert (host.read(state), admin.read(state)) == ("1", "2")
+
+
+def test_only_a_round_that_sends_an_ignored_file_reports_it(host: Terminal) -> None:
+    host.write(".pyvcsignore", "shop\n")
+    assert once(host) == SILENT
+    host.write("shop", "2\n")
+    assert "ignored files still sync" in mail(host)
+    assert once(host) == SILENT

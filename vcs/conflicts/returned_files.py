@@ -1,0 +1,33 @@
+"""Find ignored files that came back after `rm --cached`.
+
+A machine that was offline still commits them. Its edit then conflicts with the removal, and on the
+other machines their own copy is in the way. Another `rm --cached` ends both.
+"""
+
+from __future__ import annotations
+
+from pyvcs.conflicts.open_conflicts import conflicts_without_pointers
+from pyvcs.merge.conflicts.names import subject_of
+from pyvcs.merge.result import ConflictKind
+from pyvcs.objects.store.tree_files import file_at
+from pyvcs.replica import Replica
+from pyvcs.worktree.ignore import committed_ignore
+
+
+def returned_files(replica: Replica) -> list[bytes]:
+    """Return the files that the tip has but ignores, if they are held or one side deleted them."""
+    store = replica.store
+    tip = replica.refs.current_tip
+    if tip is None or not replica.has_worktree:
+        return []
+    paths = {subject_of(path) for path in replica.refs.held}
+    for conflict in conflicts_without_pointers(replica, tip):
+        if conflict.kind is ConflictKind.MODIFY_DELETE:
+            paths.add(conflict.path)
+    ignore = committed_ignore(store, tip)
+    tree = store.commit(tip).tree
+    return [
+        path
+        for path in sorted(paths)
+        if ignore.is_ignored(path, is_dir=False) and file_at(store, tree, path)
+    ]
