@@ -70,6 +70,30 @@ def test_a_version_stays_whose_replacement_arrived_late(ann: Terminal, tmp_path:
     assert erased_films(ann) == [0, 1]
 
 
+def test_a_version_that_a_concurrent_commit_keeps_is_named(ann: Terminal, tmp_path: Path) -> None:
+    ann.run("clone", ".", "../ben")
+    ann.at(tmp_path / "ben").commit("offline", {"note": "1"})
+    ann.commit("replace", {"film": FILMS[3]})
+    ann.run("sync", "../ben")
+    assert "until the next commit" in ann.run(*ERASE).err
+    assert erased_films(ann) == [0, 1]
+    ann.commit("next", {"note": "2"})
+    ann.run(*ERASE)
+    assert erased_films(ann) == [0, 1, 2]
+
+
+def test_a_version_that_a_fast_clock_keeps_is_named(ann: Terminal, tmp_path: Path) -> None:
+    ann.run("clone", ".", "../ben")
+    ann.write("../ben/note", "1")
+    with Replica.open(tmp_path / "ben") as replica:
+        let_a_minute_pass(replica)
+        commit_worktree(replica, "early")
+    ann.run("sync", "../ben")
+    ann.commit("replace", {"film": FILMS[3]})
+    assert "from a clock that is ahead" in ann.run(*ERASE).err
+    assert erased_films(ann) == [0, 1]
+
+
 def test_only_the_named_paths_count(ann: Terminal) -> None:
     assert "Nothing to erase" in ann.run(*ERASE, "text").out
     assert ann.run(*ERASE, "typo", check=False).code == 4
