@@ -8,7 +8,6 @@ from pyvcs.conflicts.open_conflicts import command_to_resolve, path_argument
 from pyvcs.conflicts.our_side import our_sides
 from pyvcs.conflicts.removed_markers import edited_conflicts, keeps_old_side, last_marked
 from pyvcs.conflicts.returned_files import returned_files
-from pyvcs.conflicts.stop import RESOLVE_UPSTREAM
 from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.replica import Replica
 from pyvcs.state.watcher import read_watcher
@@ -20,6 +19,10 @@ _COMMIT = "the markers are gone, so `pyvcs commit` resolves it"
 _CONFIRM = "only your old side is left; on a terminal, `pyvcs commit` asks whether to resolve it"
 # A watcher commits your edit before you can, and its commits resolve nothing.
 _EDIT_AND_RUN = "edit the file until it has what you want of each side, then run"
+_RESOLVE_UPSTREAM = (
+    "this machine only pulls, so commit the right version upstream;"
+    " then run `pyvcs watch --once --pull` here, which says how to drop any local work"
+)
 
 
 def conflict_hints(
@@ -33,7 +36,7 @@ def conflict_hints(
         return list(then)
     watcher = read_watcher(replica.backend, replica.directory)
     if watcher.only_pulls:
-        return [f"hint: {RESOLVE_UPSTREAM}", *then]
+        return [f"hint: {_RESOLVE_UPSTREAM}", *then]
     returned = untrack_steps(replica)
     if all(conflict.path in returned for conflict in conflicts):
         return [*untrack_hints(replica), *then]
@@ -67,11 +70,18 @@ def _how_to_untrack(paths: Collection[bytes]) -> str:
     return f"to stop syncing what you ignore, run `{command}`; each machine keeps its own copy"
 
 
+def hint_for_waiting(replica: Replica) -> str:
+    """Return the next step for a conflict that is in no file yet."""
+    if read_watcher(replica.backend, replica.directory).only_pulls:
+        return _RESOLVE_UPSTREAM
+    return "`pyvcs merge` brings it into your files"
+
+
 def hint_for_markers(replica: Replica) -> str:
     """Return what to do with the markers that a command has just written."""
     watcher = read_watcher(replica.backend, replica.directory)
     if watcher.only_pulls:
-        return RESOLVE_UPSTREAM
+        return _RESOLVE_UPSTREAM
     last_step = "run `pyvcs resolve FILE`" if watcher.is_committing else "commit"
     return f"edit the file until they are gone, and {last_step}"
 
@@ -90,7 +100,7 @@ def next_steps(replica: Replica, conflicts: Collection[OpenConflict]) -> dict[Op
         return {}
     watcher = read_watcher(replica.backend, replica.directory)
     if watcher.only_pulls:
-        return dict.fromkeys(conflicts, RESOLVE_UPSTREAM)
+        return dict.fromkeys(conflicts, _RESOLVE_UPSTREAM)
     steps = _steps_in_editor(replica, conflicts)
     if watcher.is_committing:
         steps = {each: f"{_EDIT_AND_RUN} `{command_to_resolve(each.path)}`" for each in steps}

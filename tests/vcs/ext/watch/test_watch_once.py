@@ -306,8 +306,7 @@ def test_a_folder_joins_by_a_path_that_leads_out_of_a_repository(admin: Terminal
 
 def advice(host: Terminal) -> str:
     """Return all that the commands say which people try after a report."""
-    commands = ("status", "conflicts", "resolve shop --theirs")
-    results = [host.run(*command.split(), check=False) for command in commands]
+    results = [host.run(command, check=False) for command in ("status", "conflicts")]
     return "".join(done.out + done.err for done in results)
 
 
