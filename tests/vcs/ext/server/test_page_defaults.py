@@ -246,3 +246,53 @@ def test_an_erased_version_is_not_offered_for_restoring(replica: Replica, visit:
     writer.go("#/tree/key?rev=main~1")
     assert "This version was erased." in writer.page.locator("main .card").inner_text()
     expect(writer.page.get_by_role("button", name="Restore")).to_have_count(0)
+
+
+LARGE = "1234567890123456789"
+
+
+def is_saved(replica: Replica, text: str) -> bool:
+    return read_file(replica, "main", "a.json").decode() == text
+
+
+@pytest.mark.parametrize("number", [LARGE, "1.10", "1e3"])
+def test_the_page_keeps_the_digits_of_a_number(replica: Replica, visit: Visit, number: str) -> None:
+    text = f'{{"a": {number}, "b": {number}}}'
+    commit_changes(replica, "start", {"a.json": text.encode()})
+    writer = visit(ALL_RIGHTS)
+    writer.go("#/edit/a.json")
+    writer.sees("/a", number)
+    writer.field("/a").fill(f"-{number}")
+    wait_until(lambda: is_saved(replica, f'{{"a": -{number}, "b": {number}}}'), "the edit")
+    writer.page.get_by_title("Who set this?").first.click()
+    expect(writer.page.locator("#side pre")).to_have_text([f"-{number}", number])
+    writer.page.get_by_text("Set again").last.click()
+    wait_until(lambda: is_saved(replica, text), "the old value")
+    writer.go("#/commit/main")
+    expect(writer.page.locator(".values ins")).to_have_text(number)
+
+
+def test_a_side_keeps_the_digits_of_its_numbers(replica: Replica, visit: Visit) -> None:
+    ours = f'{{"a": [{LARGE}, 1.10]}}'
+    disagree(replica, "a.json", base=b'{"a": 1}', ours=ours.encode(), theirs=b'{"a": 2}')
+    writer = visit(ALL_RIGHTS)
+    for view in ("conflicts", "edit"):
+        writer.go(f"#/{view}/a.json")
+        expect(side_with(writer, LARGE)).to_contain_text("1.10")
+    side_with(writer, LARGE).get_by_role("button").click()
+    expect(writer.page.locator("#files .warn")).to_have_count(0)
+    assert is_saved(replica, ours)
+
+
+def test_an_app_writes_back_the_numbers_that_it_read(replica: Replica, visit: Visit) -> None:
+    text = f'{{"card": {{"id": {LARGE}, "pi": 3.14159265358979323846, "n": 7}}, "price": 1.10}}'
+    commit_changes(replica, "start", {"a.json": text.encode()})
+    app = """async token => {
+      const {LiveDocument} = await import('./live.js');
+      const doc = await LiveDocument.open('a.json', {token});
+      doc.set('/card', {...doc.value.card, n: 8});
+      await doc.close();
+      return [JSON.stringify(doc.value.card.id), doc.value.price];
+    }"""
+    assert visit(READ_ONLY).page.evaluate(app, new_token(replica)) == [LARGE, 1.1]
+    assert is_saved(replica, text.replace('"n": 7', '"n": 8'))

@@ -1,7 +1,7 @@
 // A JSON value as a form. `update` changes only what is different, and `keepCaret` lets the caret
 // follow its text.
 
-import {difference, join, newId} from './live.js';
+import {difference, join, newId, parseJson} from './live.js';
 
 export function element(tag, properties = {}, ...children) {
   const {dataset, ...rest} = properties;
@@ -65,26 +65,28 @@ export function keepCaret(parent, change, show) {
   );
 }
 
-// Whether a JSON value has a number that JavaScript may have rounded, such as a 64-bit id.
-export const hasLargeNumber = value =>
-  value instanceof Object
-    ? Object.values(value).some(hasLargeNumber)
-    : typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER;
-
-// Return why a field can't save a value, or '' if it can.
-function refusal(value) {
-  if (Number.isNaN(value)) return 'Enter a number, such as 4.5';
-  return hasLargeNumber(value) ? 'This number is too large for a form. Enter it under Text' : '';
+// Return the JSON number for a typed text, with all its digits; undefined if it is none.
+// People also type "+1", "01", ".5" and "1.", which JSON doesn't allow.
+function number(text) {
+  const match = text.trim().match(/^(?:\+|(-))?(?=\.?\d)0*(\d*)(?:(\.\d+)|\.)?(e[+-]?\d+)?$/i);
+  if (!match) return undefined;
+  const [, sign = '', whole, fraction = '', exponent = ''] = match;
+  return parseJson(`${sign}${whole || '0'}${fraction}${exponent}`);
 }
 
-const number = text => (text.trim() === '' ? NaN : Number(text));
 // Whether a field shows a number in other digits, such as "1." on the way to "1.5", or what may
 // become a number, such as "-". A refused text stays while its field has the focus.
 const isTyped = (field, value) => {
   const typed = number(field.value);
-  return typed === value || (refusal(typed) !== '' && field === document.activeElement);
+  if (typed === undefined) return field === document.activeElement;
+  return JSON.stringify(typed) === JSON.stringify(value);
 };
-const kindOf = value => (Array.isArray(value) ? 'list' : value === null ? 'null' : typeof value);
+
+function kindOf(value) {
+  if (JSON.isRawJSON(value)) return 'number';
+  if (Array.isArray(value)) return 'list';
+  return value === null ? 'null' : typeof value;
+}
 
 let fieldCount = 0;
 
@@ -104,7 +106,7 @@ export class Form {
     else if (kind === 'list') this.members(shown, [...value.entries()], pointer, notes);
     else if (kind === 'boolean') shown.checked = value;
     else if (kind === 'string') setText(shown, value);
-    else if (kind === 'number' && !isTyped(shown, value)) setText(shown, String(value));
+    else if (kind === 'number' && !isTyped(shown, value)) setText(shown, JSON.stringify(value));
     return shown;
   }
 
@@ -136,7 +138,7 @@ export class Form {
       field,
       text => {
         const value = read(text);
-        field.setCustomValidity(refusal(value));
+        field.setCustomValidity(value === undefined ? 'Enter a number, such as 4.5' : '');
         if (field.reportValidity())
           this.actions.edit({op: 'replace', path: field.dataset.pointer, value});
       },
@@ -235,6 +237,6 @@ function blank(like, key) {
     return Object.fromEntries(
       Object.entries(like).map(([name, value]) => [name, blank(value, name)]),
     );
-  if (typeof like === 'number') return key === 'id' ? Date.now() : 0;
+  if (kindOf(like) === 'number') return key === 'id' ? Date.now() : 0;
   return typeof like === 'boolean' ? false : key === 'id' ? newId() : '';
 }
