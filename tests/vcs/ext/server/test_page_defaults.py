@@ -296,3 +296,24 @@ def test_an_app_writes_back_the_numbers_that_it_read(replica: Replica, visit: Vi
     }"""
     assert visit(READ_ONLY).page.evaluate(app, new_token(replica)) == [LARGE, 1.1]
     assert is_saved(replica, text.replace('"n": 7', '"n": 8'))
+
+
+def test_a_text_that_is_no_number_leaves_the_old_number(replica: Replica, visit: Visit) -> None:
+    commit_changes(replica, "start", {"a.json": b'{"price": 3.20, "name": "Soup"}'})
+    writer = visit(ALL_RIGHTS)
+    writer.go("#/edit/a.json")
+    writer.field("/price").fill("4")
+    wait_until(lambda: is_saved(replica, '{"price": 4, "name": "Soup"}'), "the first digit")
+    writer.page.keyboard.type(",50")
+    writer.field("/name").fill("Stew")
+    wait_until(lambda: is_saved(replica, '{"price": 3.20, "name": "Stew"}'), "the old price")
+    writer.sees("/price", "4,50")
+    expect(writer.page.locator(".refusal")).to_contain_text("it stays 3.20")
+    writer.field("/price").fill("")
+    writer.page.keyboard.type("4.50")
+    wait_until(lambda: is_saved(replica, '{"price": 4.50, "name": "Stew"}'), "the new price")
+    expect(writer.page.locator(".refusal")).to_have_count(0)
+    commit_changes(replica, "dearer", {"a.json": b'{"price": 6, "name": "Stew"}'})
+    writer.sees("/price", "6")
+    writer.page.keyboard.type("x")
+    expect(writer.page.locator(".refusal")).to_contain_text("it stays 6")

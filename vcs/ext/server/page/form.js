@@ -74,13 +74,35 @@ function number(text) {
   return parseJson(`${sign}${whole || '0'}${fraction}${exponent}`);
 }
 
-// Whether a field shows a number in other digits, such as "1." on the way to "1.5", or what may
-// become a number, such as "-". A refused text stays while its field has the focus.
-const isTyped = (field, value) => {
-  const typed = number(field.value);
-  if (typed === undefined) return field === document.activeElement;
-  return JSON.stringify(typed) === JSON.stringify(value);
-};
+// Show a number, unless typing in this field has set it. Then the text stays, such as "1." on the
+// way to "1.5".
+function setNumber(field, value) {
+  const text = JSON.stringify(value);
+  if (text === JSON.stringify(field.number)) return;
+  field.number = value;
+  field.beforeTyping = value;
+  setText(field, text);
+  setRefusal(field, '');
+}
+
+// Return the number that a field saves for a text. If the text is no number, that is the one from
+// before the typing: on the way to "4,50", the field has saved 4.
+function typedNumber(field, text) {
+  const typed = number(text);
+  field.number = typed ?? field.beforeTyping;
+  const refusal = `Enter a number, such as 4.5. Until then, it stays ${JSON.stringify(field.number)}.`;
+  setRefusal(field, typed === undefined ? refusal : '');
+  return field.number;
+}
+
+// Say below a field why its text is not saved. An empty message removes the note.
+function setRefusal(field, message) {
+  field.setCustomValidity(message);
+  field.refusal?.remove();
+  if (!message) return;
+  field.refusal = element('span', {className: 'refusal', role: 'alert'}, message);
+  field.parentNode.append(field.refusal);
+}
 
 function kindOf(value) {
   if (JSON.isRawJSON(value)) return 'number';
@@ -106,7 +128,7 @@ export class Form {
     else if (kind === 'list') this.members(shown, [...value.entries()], pointer, notes);
     else if (kind === 'boolean') shown.checked = value;
     else if (kind === 'string') setText(shown, value);
-    else if (kind === 'number' && !isTyped(shown, value)) setText(shown, JSON.stringify(value));
+    else if (kind === 'number') setNumber(shown, value);
     return shown;
   }
 
@@ -123,7 +145,11 @@ export class Form {
     return this.field('textarea', {rows: 1}, text => text);
   }
   number() {
-    return this.field('input', {inputMode: 'decimal'}, number);
+    const field = this.field('input', {inputMode: 'decimal'}, text => typedNumber(field, text));
+    field.addEventListener('focus', () => {
+      field.beforeTyping = field.number;
+    });
+    return field;
   }
   boolean() {
     const box = element('input', {type: 'checkbox', disabled: !this.editable});
@@ -136,12 +162,7 @@ export class Form {
     const field = element(tag, {...properties, disabled: !this.editable, spellcheck: false});
     onTyping(
       field,
-      text => {
-        const value = read(text);
-        field.setCustomValidity(value === undefined ? 'Enter a number, such as 4.5' : '');
-        if (field.reportValidity())
-          this.actions.edit({op: 'replace', path: field.dataset.pointer, value});
-      },
+      text => this.actions.edit({op: 'replace', path: field.dataset.pointer, value: read(text)}),
       this.actions.hold,
     );
     field.addEventListener('focus', () => this.actions.at(field.dataset.pointer));
@@ -202,6 +223,7 @@ export class Form {
     const isDeep = value instanceof Object;
     if (old !== shown) {
       // else it stays where it is: a moved field would lose the caret
+      old?.refusal?.remove();
       old?.remove();
       if (isDeep) tools.after(shown);
       else tools.before(shown);
