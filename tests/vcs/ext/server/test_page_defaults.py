@@ -10,6 +10,7 @@ from typing import Any, TypeAlias
 import pytest
 from playwright import sync_api
 
+from pyvcs.objects.commit import Identity
 from pyvcs.operations.commit_changes import commit_changes
 from pyvcs.operations.erase.erase import erase
 from pyvcs.operations.undo import undo
@@ -69,7 +70,7 @@ def test_a_file_opens_for_reading_and_editing_is_a_choice(replica: Replica, visi
         person.page.keyboard.press("Space")
         expect(person.page.locator("textarea")).to_have_count(0)
     reader.go("#/edit/a.py")
-    expect(reader.page.locator(".tabs a")).to_have_text(["View", "History"])
+    expect(reader.page.locator(".tabs a")).to_have_text(["View", "Blame", "History"])
     expect(reader.page.locator(".source")).to_be_visible()
     follow(writer, "Edit")
     expect(writer.page.locator("main")).to_contain_text("What you type is committed to main.")
@@ -317,3 +318,22 @@ def test_a_text_that_is_no_number_leaves_the_old_number(replica: Replica, visit:
     writer.sees("/price", "6")
     writer.page.keyboard.type("x")
     expect(writer.page.locator(".refusal")).to_contain_text("it stays 6")
+
+
+@pytest.mark.parametrize(("path", "row"), [("a.yaml", "/price 4.50"), ("a.txt", "2 price: 4.50")])
+def test_the_page_of_a_file_leads_to_who_changed_what(
+    replica: Replica, visit: Visit, path: str, row: str
+) -> None:
+    ann, bob = Identity("Ann", ""), Identity("Bob", "")
+    first = commit_changes(replica, "start", {path: b"name: Soup\nprice: 3\n"}, author=ann)
+    commit_changes(replica, "dearer", {path: b"name: Soup\nprice: 4.50\n"}, author=bob)
+    reader = visit(READ_ONLY)
+    follow(reader, path)
+    follow(reader, "Blame")
+    expect(reader.page.locator(".blame .strong")).to_have_text(["Ann", "Bob"])
+    expect(reader.page.locator(".blame pre").last).to_have_text(row)
+    follow(reader, "dearer")
+    expect(reader.page.locator("main h1")).to_have_text("dearer")
+    reader.go(f"#/tree/{path}?rev={first}")
+    follow(reader, "Blame")
+    expect(reader.page.locator(".blame .strong")).to_have_text(["Ann", "Ann"])

@@ -15,30 +15,35 @@ import {
   session,
   size,
   span,
+  subject,
   tabs,
   title,
+  when,
 } from './common.js';
 import {element} from './form.js';
 import {request} from './live.js';
 
 const MAX_IMAGES = 50; // each takes a request; further ones in a Markdown file are links
+const PAGE_ROWS = 2000; // of a blame
 const NOT_SHOWN = {binary: 'A binary file', large: 'Too large to show', image: 'An image'};
 
 export const isText = ({kind}) => kind === 'text' || kind === 'markdown';
 
 // Return the links to the views of a file. You can edit it only in the current branch.
-export function fileTabs(current, path, rev, canEdit) {
+export function fileTabs(current, path, rev, {hasText}) {
+  const {branch} = session.status;
+  const canEdit = hasText && session.repository.editable && (rev || branch) === branch;
   return tabs(
     current,
     ['View', link('tree', path, {rev})],
     canEdit && ['Edit', link('edit', path)],
+    hasText && ['Blame', link('blame', path, {rev})],
     ['History', link('history', path, {rev})],
   );
 }
 
 export async function treeView(path, query) {
-  const {rev = '', skip} = query,
-    {branch} = session.status;
+  const {rev = '', skip} = query;
   const head = (...tools) =>
     title(
       path
@@ -58,7 +63,7 @@ export async function treeView(path, query) {
   } catch (error) {
     if (error.status !== 404) throw error;
     return [
-      head(fileTabs('View', path, rev)),
+      head(fileTabs('View', path, rev, {hasText: false})),
       element('p', {className: 'empty', role: 'alert'}, error.message),
     ];
   }
@@ -70,17 +75,45 @@ export async function treeView(path, query) {
   const canRestore =
     session.repository.editable && rev && found.rev !== session.status.rev && !found.erased;
   return [
-    head(
-      fileTabs(
-        'View',
-        path,
-        rev,
-        session.repository.editable && (rev || branch) === branch && isText(found),
-      ),
-    ),
+    head(fileTabs('View', path, rev, {hasText: isText(found)})),
     ...(canRestore ? restoreOffer(path, found.rev) : []),
     fileCard(found, path, rev),
   ];
+}
+
+// Show who last changed each value of a document, or each line of another text.
+export async function blameView(path, query) {
+  const {rev = ''} = query,
+    start = Number(query.skip ?? 0),
+    end = start + PAGE_ROWS;
+  const all = await ask(address('blame', path, {rev}));
+  const entries = all.filter(({pointer}) => pointer !== '' || all.length === 1); // its parts follow
+  return [
+    title(
+      breadcrumbs(path, rev),
+      revisionMenu('blame', path, rev),
+      fileTabs('Blame', path, rev, {hasText: true}),
+    ),
+    entries.length
+      ? element('div', {className: 'card blame'}, ...entries.slice(start, end).map(blameRow))
+      : empty('This file is empty.'),
+    pager('blame', path, query, end < entries.length ? end : null),
+  ];
+}
+
+function blameRow({pointer, line, value, ...commit}) {
+  const text = line ? value.trimEnd() : JSON.stringify(value);
+  return element(
+    'div',
+    {},
+    element('pre', {}, span('soft', line ?? pointer), '  ', text),
+    span(
+      'soft',
+      span('strong', commit.author),
+      ` ${when(commit.time)} `,
+      anchor(subject(commit), link('commit', commit.rev)),
+    ),
+  );
 }
 
 // Return the elements that let you commit a version of a file to the current branch.

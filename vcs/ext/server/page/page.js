@@ -15,7 +15,7 @@ import {
 } from './common.js';
 import {conflictsView} from './conflicts.js';
 import {closeDocument, documentView, isEditing, useToken} from './editor.js';
-import {isText, treeView} from './files.js';
+import {blameView, isText, treeView} from './files.js';
 import {element} from './form.js';
 import {branchesView, historyView} from './history.js';
 
@@ -30,6 +30,7 @@ const VIEWS = new Map(
     commit: {view: commitView, section: 'history'},
     tree: {view: treeView, section: 'tree'},
     file: {view: fileView},
+    blame: {view: blameView, section: 'tree'},
     edit: {view: editView},
     branches: {view: branchesView, section: 'branches'},
     compare: {view: compareView, section: 'branches'},
@@ -180,7 +181,7 @@ function reveal(path) {
 }
 
 function markFile() {
-  const hash = location.hash.split('?')[0].replace(/^#\/(tree|edit)\//, '#/file/');
+  const hash = location.hash.split('?')[0].replace(/^#\/(tree|edit|blame)\//, '#/file/');
   for (const each of $('files').querySelectorAll('a.entry'))
     each.ariaCurrent = each.hash === hash ? 'page' : null;
 }
