@@ -337,3 +337,14 @@ def test_the_page_of_a_file_leads_to_who_changed_what(
     reader.go(f"#/tree/{path}?rev={first}")
     follow(reader, "Blame")
     expect(reader.page.locator(".blame .strong")).to_have_text(["Ann", "Ann"])
+
+
+def test_a_deletion_does_not_drop_a_later_edit(replica: Replica, visit: Visit) -> None:
+    disagree(replica, "a.txt", base=b"dock\n", ours=b"pier\n", theirs=None)
+    commit_changes(replica, "later", {"a.txt": b"pier\nquay\n"})
+    writer = visit(ALL_RIGHTS)
+    for view in ("conflicts", "edit"):
+        writer.go(f"#/{view}/a.txt")
+        writer.page.get_by_role("button", name="Delete").click()
+        expect(writer.page.locator(".said.refused")).to_contain_text("has changed")
+    assert read_file(replica, "main", "a.txt") == b"pier\nquay\n"
