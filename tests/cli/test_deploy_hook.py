@@ -94,3 +94,16 @@ def test_it_waits_for_a_single_vanished_file(tmp_path: Path, accident: str) -> N
     host.run("restore", ".")
     host.run("sync")
     assert loaded(host) == ["1"]
+
+
+def test_dropping_a_hotfix_says_that_the_service_needs_a_reload(tmp_path: Path) -> None:
+    admin = new_admin(tmp_path)
+    host = new_host(admin)
+    host.run("sync")
+    assert host.run("restore", ".").err == ""
+    for machine in (admin, host):
+        machine.write("shop", "3\n")
+    assert admin.run("restore", ".").err == ""
+    assert "reload your service yourself" in host.run("restore", ".").err
+    host.run("sync")
+    assert loaded(host) == ["1"]
