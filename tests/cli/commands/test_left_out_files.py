@@ -73,6 +73,14 @@ def test_rm_cached_needs_a_committed_rule_and_keeps_every_copy(
     assert ben.run("cat", f"HEAD:{film}", check=False).code != 0
 
 
+def test_the_hint_of_rm_cached_for_a_folder_keeps_its_files(ann: Terminal) -> None:
+    ann.commit("ignore", {".gitignore": "videos/\n"})
+    command = ("rm", "--cached", "videos")
+    assert "hint: add `-r` " in ann.run(*command, check=False).err
+    ann.run(*command, "-r")
+    assert ann.read("videos/a [1].mp4") == "film\n"
+
+
 def test_status_lists_ignored_paths_with_their_rules(ben: Terminal) -> None:
     ben.commit("rules", {".gitignore": "out/\nvideos/\n", "out/a": "", "videos/new": ""})
     assert ben.run("status", "--ignored", "-s").out == "!! out/\n!! videos/new\n"
