@@ -184,3 +184,11 @@ def test_no_incoming_file_publishes_a_hub(ann: Terminal, ben: Terminal, incoming
     update_worktree(Replica.open(ann.folder), hold=True)
     ann.commit("tea", {"list": "tea\n"})
     assert "patients" not in ann.run("log", "-p").out
+
+
+def test_only_a_commit_that_was_made_advises_undo(ann: Terminal) -> None:
+    ann.write("tls.key", "secret\n")
+    refused = ann.run("commit", "--amend", "-m", "shared already", check=False)
+    assert refused.code != 0
+    assert "pyvcs undo" not in refused.err
+    assert "pyvcs undo" in ann.run("commit", "-m", "key").err
