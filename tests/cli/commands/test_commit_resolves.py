@@ -282,6 +282,18 @@ def test_without_a_terminal_you_learn_how_to_keep_your_side(you: Terminal) -> No
     assert (count_open(you), you.read("f")) == (0, TEXT % "garden")
 
 
+@pytest.mark.parametrize("command", ["stash", "rebase"])
+def test_a_stash_does_not_reopen_what_you_have_resolved(tmp_path: Path, command: str) -> None:
+    you = marked(tmp_path, command)
+    you.write("f", TEXT % "attic")
+    assert "`pyvcs resolve f`" in you.run("stash", check=False).err
+    you.run("resolve", "f")
+    you.run("stash")
+    you.run("stash", "pop")
+    you.run("commit", "-m", "attic")
+    assert (count_open(you), you.read("f")) == (0, TEXT % "attic")
+
+
 def test_a_stash_and_a_revert_call_an_automatic_merge_by_its_name(tmp_path: Path) -> None:
     you = apart(tmp_path)
     you.commit("other", {"f": TEXT % "open", "other": "text\n"})
