@@ -113,15 +113,21 @@ class Terminal:
         before, environ, keyboard = os.getcwd(), dict(os.environ), sys.stdin
         sys.stdin = io.TextIOWrapper(io.BytesIO(stdin.encode()), encoding="utf-8")
         os.chdir(self.folder)
-        os.environ.clear()
-        os.environ.update(self.environ)
+        _set_environ(self.environ)
         try:
             yield
         finally:
             sys.stdin = keyboard
             os.chdir(before)
-            os.environ.clear()
-            os.environ.update(environ)
+            _set_environ(environ)
+
+
+def _set_environ(wanted: Mapping[str, str]) -> None:
+    """Replace the environment. Only what differs is set, since tests run many thousand commands."""
+    current = dict(os.environ)
+    for name in current.keys() - wanted.keys():
+        del os.environ[name]
+    os.environ.update(wanted.items() - current.items())
 
 
 def plain_call(command: str) -> list[str] | None:
