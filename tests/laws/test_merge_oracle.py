@@ -55,6 +55,7 @@ def test_clean_merges_are_rarely_wrong_and_conflicts_are_no_way_out() -> None:
     assert total["right"] >= 0.7 * total["mergeable"], report
 
 
+@pytest.mark.slow
 @pytest.mark.git
 def test_lookalikes_mislead_git_more_often_than_a_strict_merge() -> None:
     """Git gets about 12 % of these merges wrong, pyvcs 6 %, and with `strict` hardly any."""

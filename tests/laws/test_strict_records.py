@@ -20,6 +20,7 @@ import yaml
 from pyvcs import Identity, Repository
 from pyvcs.merge import Merged, merge_file, merge_json
 from support.pins.pinned_writers import write_json, write_toml, write_yaml
+from support.sample_sizes import sample_sizes
 from support.seeds import seed_range
 
 Rule: TypeAlias = dict[str, Any]
@@ -107,8 +108,9 @@ MERGES: dict[str, Merge] = {
 @pytest.mark.parametrize(
     "rule", [{}, {"identity": "login"}, {"order": "free"}, {"content": "team"}], ids=str
 )
-def test_no_edit_reaches_another_record(way: str, rule: Rule) -> None:
-    for seed in seed_range(30):
+@sample_sizes("count", quick=5, full=30)
+def test_no_edit_reaches_another_record(way: str, rule: Rule, count: int) -> None:
+    for seed in seed_range(count):
         for result in MERGES[way](drawn_versions(Random(seed)), rule):
             for account in result.get("accounts") or []:
                 meant_for = {account[member].split()[0] for member in EDITED}

@@ -13,6 +13,7 @@ import pytest
 from small_histories.faults import KINDS
 from small_histories.shapes import SHAPES
 from small_histories.survey import Row, parse_options, survey
+from support.sample_sizes import sweep
 from support.seeds import SEED
 
 NEVER = {"crash", "lost", "closed", "undone", "swap"}
@@ -41,14 +42,7 @@ def checked_rows(command: str, *, forbidden: set[str]) -> list[Row]:
 
 @pytest.mark.parametrize(
     "shape",
-    [
-        "value",
-        "line",
-        "binary",
-        pytest.param("textfile", marks=pytest.mark.slow),
-        pytest.param("lines --core", marks=pytest.mark.slow),
-        pytest.param("records --core", marks=pytest.mark.slow),
-    ],
+    sweep(["line", "value", "binary", "textfile", "lines --core", "records --core"], quick=1),
 )
 def test_four_commits_lose_nothing_and_bring_nothing_back(shape: str) -> None:
     checked_rows(

@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs import Identity, Repository
+from support.sample_sizes import sweep
 from support.terminals.pseudo_terminal import on_a_terminal
 from support.terminals.terminal import Done, Terminal
 
@@ -64,13 +65,14 @@ def sync(you: Terminal, *options: str) -> Done:
     return you.run("sync", *options, check=False)
 
 
-@pytest.fixture(params=COMMANDS)
+@pytest.fixture(params=sweep(COMMANDS, quick=1))
 def you(tmp_path: Path, request: pytest.FixtureRequest) -> Terminal:
     return marked(tmp_path, request.param)
 
 
 # The last two are also the old buffers that get through, as docs/laws.md says.
 @pytest.mark.parametrize("room", ["both", "cellar", "gardens"])
+@pytest.mark.parametrize("you", COMMANDS, indirect=True)
 def test_a_commit_resolves_what_you_have_edited(you: Terminal, room: str) -> None:
     done = you.commit("decide", {"f": TEXT % room})
     assert "Resolved by your edit" in done.err
@@ -128,7 +130,7 @@ def test_markers_that_a_command_removed_are_no_decision(tmp_path: Path, lines: l
 
 
 @pytest.mark.parametrize("text", ['{"room": "both",,', '{"guests": 12}', '{"room": "garden"}'])
-@pytest.mark.parametrize("command", COMMANDS)
+@pytest.mark.parametrize("command", sweep(COMMANDS, quick=1))
 def test_a_document_needs_a_new_value(tmp_path: Path, command: str, text: str) -> None:
     you = marked(tmp_path, command, name="f.json", form=JSON)
     you.commit("more", {"f.json": text})
@@ -275,6 +277,7 @@ def test_resolve_says_how_to_get_the_waiting_conflict_of_an_edit(tmp_path: Path)
     assert "`pyvcs merge`" in you.run("resolve", "f", "--theirs", check=False).err
 
 
+@pytest.mark.parametrize("you", COMMANDS, indirect=True)
 def test_without_a_terminal_you_learn_how_to_keep_your_side(you: Terminal) -> None:
     you.write("f", TEXT % "garden")
     assert "`pyvcs resolve f`" in you.run("commit", "-m", "mine", check=False).err

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import given
 
 from pyvcs.errors import InvalidObject, ObjectMissing
 from pyvcs.objects.backends.memory import MemoryBackend
@@ -55,7 +55,6 @@ def test_what_is_put_is_read_back_and_the_rest_comes_from_below() -> None:
     assert not store.has(blob)
 
 
-@settings(max_examples=50)
 @given(objects)
 def test_an_object_of_another_kind_is_named_so_here_and_below(value: Object) -> None:
     store = ObjectStore(MemoryBackend())

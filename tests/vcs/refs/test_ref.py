@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import given
 from hypothesis import strategies as st
 
 from pyvcs.errors import Corrupt, StaleRefs, UnsupportedFormat, Usage
@@ -151,7 +151,6 @@ def test_refuses_names_that_git_refuses(name: str) -> None:
         check_ref_name(name)
 
 
-@settings(max_examples=50)
 @given(worlds(), st.integers(0, 9))
 def test_refs_come_back_from_their_bytes(refs: list[Ref], number: int) -> None:
     position = Position("main", OIDS[0])

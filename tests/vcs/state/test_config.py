@@ -9,7 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import given
 from hypothesis import strategies as st
 
 from pyvcs.errors import IdentityUnknown, InvalidConfig, NotFound, Usage
@@ -152,7 +152,6 @@ values = st.one_of(
 )
 
 
-@settings(max_examples=60)
 @given(st.dictionaries(st.tuples(names, names), values, max_size=4))
 def test_whatever_is_set_is_read_back(entries: dict[tuple[str, str], str | int | float]) -> None:
     with tempfile.TemporaryDirectory() as folder:

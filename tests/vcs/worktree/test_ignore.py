@@ -13,6 +13,7 @@ import pytest
 
 from pyvcs.merge.rules.gitignore_pattern import parse_line
 from pyvcs.worktree.ignore import Ignore
+from support.sample_sizes import sample_sizes
 
 Tree = dict[bytes, bool]
 """Paths, and whether each is a folder."""
@@ -226,10 +227,13 @@ def ask_git(root: Path, paths: list[bytes]) -> set[bytes]:
 @pytest.mark.git
 @pytest.mark.skipif(sys.platform != "linux", reason="names that are not UTF-8 need Linux")
 @pytest.mark.parametrize("alphabet", [ORDINARY, HOSTILE], ids=["ordinary", "hostile"])
-def test_decides_as_git_does_on_random_rules(alphabet: tuple[bytes, ...], tmp_path: Path) -> None:
+@sample_sizes("count", quick=40, full=150)
+def test_decides_as_git_does_on_random_rules(
+    alphabet: tuple[bytes, ...], tmp_path: Path, count: int
+) -> None:
     chance = random.Random(1)
     cases = []
-    for number in range(150):
+    for number in range(count):
         tree = draw_tree(chance)
         rules = draw_rules(chance, tree, alphabet)
         write_case(os.fsencode(tmp_path / str(number)), tree, rules)
