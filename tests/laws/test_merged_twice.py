@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs import Repository
+from support.sample_sizes import sweep
 from support.terminals.terminal import Terminal
 
 FORMATS = {"menu.txt": "%s\n", "menu.json": '{"dish": "%s"}\n'}
@@ -63,7 +64,9 @@ def test_two_merges_of_one_branch_converge_in_one_sync(tmp_path: Path) -> None:
 @pytest.mark.parametrize("name", FORMATS)
 @pytest.mark.parametrize(
     ("adas_side", "bens_side", "dish"),
-    [("--ours", None, "rice"), (None, "--theirs", "tea"), ("--ours", "--ours", "rice")],
+    sweep(
+        [("--ours", None, "rice"), (None, "--theirs", "tea"), ("--ours", "--ours", "rice")], quick=1
+    ),
 )
 def test_a_resolution_closes_the_conflict_of_both_merges(
     tmp_path: Path, name: str, adas_side: str | None, bens_side: str | None, dish: str

@@ -71,7 +71,7 @@ def you(tmp_path: Path, request: pytest.FixtureRequest) -> Terminal:
 
 
 # The last two are also the old buffers that get through, as docs/laws.md says.
-@pytest.mark.parametrize("room", ["both", "cellar", "gardens"])
+@pytest.mark.parametrize("room", sweep(["both", "cellar", "gardens"], quick=1))
 @pytest.mark.parametrize("you", COMMANDS, indirect=True)
 def test_a_commit_resolves_what_you_have_edited(you: Terminal, room: str) -> None:
     done = you.commit("decide", {"f": TEXT % room})

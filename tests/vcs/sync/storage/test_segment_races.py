@@ -111,7 +111,7 @@ def assert_built_on_lower_levels(storage: MemoryStorage) -> None:
     assert inventory.usable() == whole
 
 
-@pytest.mark.parametrize("seed", range(2))
+@pytest.mark.parametrize("seed", sweep(range(2), quick=1))
 def test_no_confirmed_commit_is_lost_when_writers_race_and_are_killed(seed: int) -> None:
     random.seed(seed)
     scheduler, seen = getcurrent(), Counter[str]()
