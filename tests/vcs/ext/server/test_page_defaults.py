@@ -299,6 +299,16 @@ def test_an_app_writes_back_the_numbers_that_it_read(replica: Replica, visit: Vi
     assert is_saved(replica, text.replace('"n": 7', '"n": 8'))
 
 
+def test_a_new_item_gets_only_what_you_type(replica: Replica, visit: Visit) -> None:
+    commit_changes(replica, "start", {"a.json": b'{"people": [{"id": "li"}], "fees": [3]}'})
+    writer = visit(ALL_RIGHTS)
+    writer.go("#/edit/a.json")
+    for index, (pointer, text) in enumerate([("/people/1/id", "sam"), ("/fees/1", "5")]):
+        writer.page.get_by_role("button", name="Add").nth(index).click()
+        writer.page.keyboard.type(text)
+        writer.sees(pointer, text)
+
+
 def test_a_text_that_is_no_number_leaves_the_old_number(replica: Replica, visit: Visit) -> None:
     commit_changes(replica, "start", {"a.json": b'{"price": 3.20, "name": "Soup"}'})
     writer = visit(ALL_RIGHTS)

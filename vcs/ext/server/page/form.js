@@ -246,7 +246,9 @@ export class Form {
       onclick: () => {
         const last = this.actions.value(list.dataset.pointer).at(-1);
         this.actions.edit({op: 'add', path: `${list.dataset.pointer}/-`, value: blank(last)});
-        list.querySelector(':scope > .member:nth-last-of-type(1) :is(input, textarea)')?.focus();
+        const field = list.querySelector(':scope > .member:last-of-type :is(input, textarea)');
+        field?.focus();
+        field?.select(); // so that typing replaces a generated id or a 0
       },
     });
   }
