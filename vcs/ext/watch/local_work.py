@@ -45,10 +45,10 @@ def check_local_work(replica: Replica) -> list[str]:
         warnings.append(
             "a local edit has a conflict; `pyvcs resolve . --theirs` takes the shared version"
         )
-    elif edited:
+    elif edited:  # A plain `diff` would also print new files, such as the host's key.
         warnings.append(
             f"edited here, and not sent: {some_of(edited)};"
-            " `pyvcs diff` shows the edits, and `pyvcs restore .` drops them"
+            " `pyvcs diff FILE` shows the edits, and `pyvcs restore .` drops them"
         )
     if current.remotes and all(remote.ahead for remote in current.remotes):
         hint = _drop_hint(replica, current.remotes[0].remote, current.branch)

@@ -107,6 +107,15 @@ def test_a_hotfix_is_reported_until_it_arrives(admin: Terminal, host: Terminal) 
     assert once(host, "--pull") == SILENT
 
 
+def test_the_hint_shows_a_hotfix_without_the_key_of_the_host(host: Terminal) -> None:
+    host.write("shop", "hotfix\n")
+    host.write("privkey.pem", "secret\n")
+    [hint] = re.findall("`pyvcs (diff.*?)`", mail(host, "--pull"))
+    shown = host.run(*hint.replace("FILE", "shop").split()).out
+    assert "+hotfix" in shown
+    assert "secret" not in shown
+
+
 def test_the_hint_drops_a_committed_hotfix(admin: Terminal, host: Terminal) -> None:
     host.commit("hotfix", {"shop": "3\n"})
     admin.commit("second", {"shop": "2\n"})
