@@ -51,6 +51,21 @@ def test_text_and_small_tagged_and_current_versions_stay(ann: Terminal) -> None:
     ann.run("fsck")
 
 
+def test_the_advised_order_takes_no_room_on_other_machines(ann: Terminal, tmp_path: Path) -> None:
+    ann.run("init", "--folder", "../stick")
+    ann.run("sync", "../stick")
+    ann.run("clone", "../stick", "../ben")
+    ben = ann.at(tmp_path / "ben")
+    assert "sync here and then on all other machines" in ann.run(*ERASE).err
+    ann.run("sync", "../stick")
+    ben.run("sync")
+    packs = set(ben.folder.rglob("*.pack"))
+    ann.run("sync", "--repack", "../stick")
+    ben.run("sync")
+    assert packs
+    assert set(ben.folder.rglob("*.pack")) == packs
+
+
 def test_age_counts_from_the_replacement(ann: Terminal) -> None:
     with Replica.open(ann.folder) as replica:
         time = let_a_minute_pass(replica)
