@@ -201,3 +201,11 @@ def test_a_save_that_refuses_conflicts_never_overwrites_what_it_has_not_read(
     with pytest.raises(Refused, match=r"'a\.json' exists.*`onto`"):
         repository.save({"b.json": [], "a.json": content}, "edit", on_conflict="raise", author=ADA)
     assert repository.lookup() == tip
+
+
+def test_only_one_of_two_equal_saves_creates_a_file(repository: Repository) -> None:
+    seat = {"seat.json": {"taken": True}}
+    first = repository.save(seat, "book", on_conflict="raise", author=ADA)
+    with pytest.raises(Refused, match="exists"):
+        repository.save(seat, "book", on_conflict="raise", author=ADA)
+    assert repository.save(seat, "book", onto=first, on_conflict="raise", author=ADA) == first
