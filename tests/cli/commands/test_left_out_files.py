@@ -192,3 +192,18 @@ def test_only_a_commit_that_was_made_advises_undo(ann: Terminal) -> None:
     assert refused.code != 0
     assert "pyvcs undo" not in refused.err
     assert "pyvcs undo" in ann.run("commit", "-m", "key").err
+
+
+def bring_back_an_untracked_file(ann: Terminal, ben: Terminal) -> None:
+    """Ben untracks `list` while Ann edits it. She syncs, so his files are behind."""
+    ben.commit("ignore", {".pyvcsignore": "list\n"})
+    ben.run("rm", "--cached", "list")
+    ann.commit("offline", {"list": "tea\n"})
+    ann.run("sync", check=False)
+
+
+def test_rm_cached_says_where_your_edits_are_after_its_update(ann: Terminal, ben: Terminal) -> None:
+    ann.commit("hers", {"git/ignore": "*.ann\n"})
+    bring_back_an_untracked_file(ann, ben)
+    ben.write("git/ignore", "*.ben\n")
+    assert "no longer in git/ignore" in ben.run("rm", "--cached", "list").err
