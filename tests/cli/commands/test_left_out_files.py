@@ -207,3 +207,11 @@ def test_rm_cached_says_where_your_edits_are_after_its_update(ann: Terminal, ben
     bring_back_an_untracked_file(ann, ben)
     ben.write("git/ignore", "*.ben\n")
     assert "no longer in git/ignore" in ben.run("rm", "--cached", "list").err
+
+
+def test_rm_cached_leaves_no_conflict_file_after_a_resolution(ann: Terminal, ben: Terminal) -> None:
+    bring_back_an_untracked_file(ann, ben)
+    ann.run("resolve", "--ours", "list")
+    ann.run("rm", "--cached", "list")
+    assert [path.name for path in ann.folder.glob("list*")] == ["list"]
+    assert ann.read("list") == "tea\n"
