@@ -356,5 +356,5 @@ def test_a_deletion_does_not_drop_a_later_edit(replica: Replica, visit: Visit) -
     for view in ("conflicts", "edit"):
         writer.go(f"#/{view}/a.txt")
         writer.page.get_by_role("button", name="Delete").click()
-        expect(writer.page.locator(".said.refused")).to_contain_text("has changed")
+        expect(writer.page.locator(".said.refused:visible")).to_contain_text("has changed")
     assert read_file(replica, "main", "a.txt") == b"pier\nquay\n"
