@@ -4,6 +4,7 @@
     log.py     `PeerLog` turns `SyncAttempt`s into log lines; `run_server` runs an `HttpServer`
     ui.py      runs a server with a secret link, and opens its page in a browser
 
+deployer.py runs the hook `deploy` after the rounds of a watcher.
 The work itself happens in vcs/ext/watch/ and vcs/ext/server/.
 
 Why isn't this code in those extensions? Programs use them, too, and a library must not take over a

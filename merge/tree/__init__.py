@@ -11,6 +11,7 @@ Three `TreeSide`s (side.py) become a `MergedTree`, in these steps:
 
 Each side of a hunk names its writer. latest_sides.py finds the writer of a value, and
 side_writers.py that of lines or a path. Both read older versions through file_history.py.
+value_history.py reads single values of these versions.
 
 Why not stop at a conflict, or write markers into the file? A merge runs during a sync, when there
 may be no person to ask, and programs go on reading the file. So the file shows one side, and a

@@ -12,7 +12,8 @@ The first three types belong to `pyvcs.merge`. messages.py turns a conflict into
 To resolve conflicts, `plan_resolutions` in resolutions.py applies `Resolutions` to `PlannedFiles`.
 The commands in operations/resolve/ then write or commit these files. local_markers.py puts markers
 into working files, and removed_markers.py finds those that you have edited away. stop.py and
-unfinished_merge.py tell a sync which conflicts wait for you.
+unfinished_merge.py tell a sync which conflicts wait for you. For hints, returned_files.py finds
+ignored files that came back, and left_behind.py new files in a folder that has moved.
 
 Why doesn't a conflict file say which side is ours? Every replica must compute the same merge
 commit, and "ours" differs between them. The file on the disk can't tell either, because after the

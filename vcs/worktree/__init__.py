@@ -1,7 +1,8 @@
 """The working tree: its files, their changes, and checkouts.
 
 For reading, start with changes.py. It compares a `Worktree` (files.py) with the `StatCache`, and
-reports each difference as a `ChangedFile`. ignore.py decides which new files count.
+reports each difference as a `ChangedFile`. ignore.py decides which new files count, also by git's
+rules (git_excludes.py). local_deletions.py holds back deletions that only this machine ignores.
 
 For writing, start with update.py. A command gets a plan from `replica.planner`, and passes it to
 `Transaction.commit`, as operations/follow.py does for a sync. An update takes these steps:
