@@ -1,4 +1,8 @@
-"""Tell the reader what to do about conflicts, and offer only the ways that are open to them."""
+"""Tell the reader what to do about conflicts, and offer only the ways that are open to them.
+
+The ways depend on who commits here: the reader, a watcher, or nobody on a host that only pulls.
+A function named `*_hints` returns whole lines. The others leave the prefix to their caller.
+"""
 
 from __future__ import annotations
 
@@ -113,7 +117,7 @@ def _steps_in_editor(
     """Return what is left of "merge, edit, commit", for the conflicts that this way resolves."""
     paths = {conflict.path for conflict in conflicts}
     edited = edited_conflicts(replica, paths)
-    doubtful = keeps_old_side(replica, edited)
+    only_our_side = keeps_old_side(replica, edited)
     finished = {(conflict.path, conflict.hunk.id) for conflict in edited}
     marked = {
         note.path: note.conflict_ids
@@ -124,7 +128,7 @@ def _steps_in_editor(
     steps = {}
     for conflict in conflicts:
         if (conflict.path, conflict.hunk.id) in finished:
-            steps[conflict] = _CONFIRM if conflict.path in doubtful else _COMMIT
+            steps[conflict] = _CONFIRM if conflict.path in only_our_side else _COMMIT
         elif conflict.hunk.id in marked.get(conflict.path, ()):
             steps[conflict] = _EDIT
         elif conflict.path in markable:

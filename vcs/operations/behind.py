@@ -1,7 +1,8 @@
 """Say why the working tree is behind its branch, and what to do about it.
 
-follow.py finds the reason. Nothing records it, because it can end without a command, as when you
-move a file away. A held file is another matter: it waits alone, while the working tree moves on.
+`why_behind` in follow.py finds the reason. Nothing records it, because it can end without a
+command, as when you move a file away. A held file (hold.py) is another matter: it alone keeps its
+old version, while the working tree moves on.
 """
 
 from __future__ import annotations
@@ -28,7 +29,8 @@ class BehindReason(Enum):
 class Behind:
     """Why the working tree is behind its branch, and the files to which this reason applies.
 
-    `private` are those of the `paths` that commits leave out, so a commit can't clear the way.
+    `private` are those of the `paths` that commits leave out, such as ignored files. You have to
+    move them, because a commit can't clear the way.
     """
 
     reason: BehindReason | StopReason

@@ -66,7 +66,7 @@ class Remote:
         return self
 
     def is_storage_now(self) -> bool:
-        """Return whether this is a bucket or a plain folder, where no program responds."""
+        """Return whether this is a bucket or a plain folder, so no pyvcs runs on the other side."""
         return False
 
 
