@@ -1,0 +1,160 @@
+"""A conflict in an unrelated record, or about the order elsewhere, takes no question away."""
+
+from __future__ import annotations
+
+import json
+import re
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+
+from pyvcs import Identity, Repository
+from pyvcs.merge import merge_file, merge_json
+from support.terminals.terminal import Terminal
+
+Versions = dict[str, list[Any]]
+
+ANN, BOB, CID = (Identity(name, f"{name}@example.org") for name in ("Ann", "Bob", "Cid"))
+
+
+def versions(base: list[Any], ours: list[Any], theirs: list[Any]) -> Versions:
+    return {"base": base, "ours": ours, "theirs": theirs}
+
+
+def bills(text: str) -> list[Any]:
+    return [{"who": who, "n": int(n), "paid": False} for who, n in map(tuple, text.split())]
+
+
+def note(text: str) -> Any:
+    return {"about": "rent", "room": "attic", "text": text}
+
+
+DOUBTS = {
+    "new or edited": versions(bills("b1 a0"), bills("b1"), bills("a1")),
+    "which twin": versions(bills("b1 a1 a1"), bills("b1 a1"), bills("a2 a1")),
+    "sides of two lengths": versions(bills("a0 b1"), [], bills("c2 d3 e4")),
+    "moved or edited": versions(bills("a0 b0"), bills("b0 a0"), bills("a1 b0")),
+}
+UNRELATED = {
+    "value": versions([note("0")], [note("1")], [note("2")]),
+    "order": versions([], [{"x": 1}], [{"y": 2}]),
+}
+UNDISPUTED = versions(
+    [{"wall": 0}, note("door") | {"room": "hall"}, {"fence": 0}],
+    [{"wall": 0}, note("gate") | {"room": "hall"}, {"fence": 0}],
+    [{"wall": 0}, note("door") | {"room": "hall"}, {"fence": 0}],
+)
+each_doubt = pytest.mark.parametrize("doubt", DOUBTS.values(), ids=list(DOUBTS))
+each_unrelated = pytest.mark.parametrize("unrelated", UNRELATED.values(), ids=list(UNRELATED))
+
+
+def joined(*parts: Versions) -> dict[str, Any]:
+    return {side: [item for part in parts for item in part[side]] for side in parts[0]}
+
+
+def taken_apart(side: Any, *parts: Versions) -> list[Any]:
+    """Return what you get if you merge each part by itself, and take one side."""
+    return [item for part in parts for item in merge_json(**joined(part)).take(side)]
+
+
+def kinds(*parts: Versions) -> list[str]:
+    return sorted(conflict.kind for conflict in merge_json(**joined(*parts)).conflicts)
+
+
+def files(path: str, *parts: Versions) -> dict[str, Any]:
+    write = yaml.safe_dump if path.endswith(".yaml") else json.dumps
+    return {side: write(items, indent=2).encode() for side, items in joined(*parts).items()}
+
+
+@each_doubt
+@each_unrelated
+def test_an_unrelated_conflict_takes_no_review_away(doubt: Versions, unrelated: Versions) -> None:
+    for parts in ((doubt, UNDISPUTED, unrelated), (unrelated, UNDISPUTED, doubt)):
+        assert kinds(*parts) == sorted(["review", *kinds(unrelated)])
+        for side in ("ours", "theirs"):
+            expected = taken_apart(side, *parts)
+            assert merge_json(**joined(*parts)).take(side) == expected
+            for path in ("a.json", "a.yaml"):
+                merged = merge_file(path=path, **files(path, *parts))
+                assert yaml.safe_load(merged.take(side)) == expected
+
+
+@each_doubt
+@each_unrelated
+@pytest.mark.parametrize("review_first", [False, True], ids=["review last", "review first"])
+def test_you_can_resolve_in_either_order(
+    doubt: Versions, unrelated: Versions, review_first: bool
+) -> None:
+    parts = doubt, UNDISPUTED, unrelated
+    contents = files("a.json", *parts)
+    for author, name in ((ANN, "ours"), (BOB, "theirs")):
+        repository = Repository.in_memory()
+        base = repository.save({"a.json": contents["base"]}, "base", author=CID)
+        repository.save({"a.json": contents["ours"]}, "edit", onto=base, author=ANN)
+        repository.save({"a.json": contents["theirs"]}, "edit", onto=base, author=BOB)
+        for is_review in (review_first, not review_first):
+            [conflict] = [c for c in repository.conflicts() if (c.kind == "review") == is_review]
+            [side] = [side for side in conflict.sides if side.author == author]
+            repository.resolve(conflict, side=side, author=CID)
+        assert not repository.conflicts()
+        assert json.loads(repository.read_bytes("a.json")) == taken_apart(name, *parts)
+
+
+@each_doubt
+def test_the_review_outlasts_the_markers_of_another_record(tmp_path: Path, doubt: Versions) -> None:
+    parts = doubt, UNDISPUTED, UNRELATED["value"]
+    contents = files("a.json", *parts)
+    terminal = Terminal.init(tmp_path)
+    terminal.commit("base", {"a.json": contents["base"]})
+    terminal.run("switch", "-c", "topic")
+    terminal.commit("theirs", {"a.json": contents["theirs"]})
+    terminal.run("switch", "main")
+    terminal.commit("ours", {"a.json": contents["ours"]})
+    terminal.run("merge", "topic", check=False)
+
+    terminal.write("a.json", re.sub(r"(?s)<{7}.*?={7}\n|>{7}.*?\n", "", terminal.read("a.json")))
+    terminal.run("commit", "-m", "take their lines", check=False)
+    with Repository.open(tmp_path) as repository:
+        assert [conflict.kind for conflict in repository.conflicts()] == ["review"]
+
+    terminal.run("resolve", "--theirs", "a.json")
+    assert json.loads(terminal.read("a.json")) == taken_apart("theirs", *parts)
+
+
+def test_one_review_covers_two_doubts() -> None:
+    rewritten = versions([{"p": 1}, {"q": 2}], [], [{"r": 3}])
+    parts = DOUBTS["moved or edited"], UNDISPUTED, rewritten
+    assert kinds(*parts) == ["review"]
+    for side in ("ours", "theirs"):
+        assert merge_json(**joined(*parts)).take(side) == taken_apart(side, *parts)
+
+
+@pytest.mark.parametrize(
+    ("ours", "theirs"),
+    [
+        ("b1 a5 c2", "a6 b1 c2"),
+        ("b1 c2 d3", "a6 b1 c2"),
+        ("b1 c2 a0", "b1 a0 c2 d3"),
+        ("b1 a0 c2 d3", "a0 b1 c2 e4"),
+    ],
+)
+def test_you_are_not_asked_twice_about_one_record(ours: str, theirs: str) -> None:
+    assert len(kinds(versions(bills("a0 b1 c2"), bills(ours), bills(theirs)))) == 1
+
+
+def test_two_new_lists_are_not_united_silently_beside_a_conflict() -> None:
+    ours = {"users": [{"id": "eve"}, {"id": "ann", "age": 1}]}
+    theirs = {"users": [{"id": "ann", "age": 2}]}
+    merged = merge_json(base={}, ours=ours, theirs=theirs)
+    assert (merged.take("ours"), merged.take("theirs")) == (ours, theirs)
+
+    del ours["users"][0]
+    assert len(merge_json(base={}, ours=ours, theirs=theirs).conflicts) == 1
+
+
+def test_no_review_swallows_your_choice_about_a_twin() -> None:
+    [b0, c0] = bills("b0 c0")
+    paid = b0 | {"paid": True}
+    assert kinds(versions([c0, b0, b0], [b0, paid], [c0, paid])) == ["value/delete"]
