@@ -319,21 +319,24 @@ def test_hints_follow_their_conflict_in_a_pipe(tmp_path: Path) -> None:
     assert done.stdout.index(b"Conflict:") < done.stdout.index(b"hint:")
 
 
-@pytest.mark.parametrize("command", ["status", "conflicts"])
 @pytest.mark.parametrize(("name", "form"), [("f", TEXT), ("f.json", JSON)], ids=["text", "json"])
-def test_the_advice_names_the_next_step(tmp_path: Path, command: str, name: str, form: str) -> None:
+def test_the_advice_names_the_next_step(tmp_path: Path, name: str, form: str) -> None:
     you = apart(tmp_path, name, form)
+
+    def advice() -> list[str]:
+        return [you.run(command, check=False).out for command in ("status", "conflicts")]
+
     you.commit("garden", {})
     sync(you)
-    assert "`pyvcs merge` to get markers" in you.run(command, check=False).out
+    assert all("`pyvcs merge` to get markers" in text for text in advice())
     you.run("merge", check=False)
-    assert "until its markers are gone, and commit" in you.run(command, check=False).out
+    assert all("until its markers are gone, and commit" in text for text in advice())
     you.write(name, form % "garden")
-    assert "`pyvcs commit` asks" in you.run(command, check=False).out
+    assert all("`pyvcs commit` asks" in text for text in advice())
     you.write(name, form % "both")
-    assert "`pyvcs commit` resolves it" in you.run(command, check=False).out
+    assert all("`pyvcs commit` resolves it" in text for text in advice())
     you.run("restore", name)
-    assert "`pyvcs commit` resolves it" not in you.run(command, check=False).out
+    assert all("`pyvcs commit` resolves it" not in text for text in advice())
 
 
 @pytest.mark.parametrize("incoming", [TEXT % "roof", "new\n" + TEXT % "open"])

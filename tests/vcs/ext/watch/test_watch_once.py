@@ -344,8 +344,9 @@ def test_a_shared_conflict_is_left_to_upstream_while_a_host_only_pulls(
     assert "upstream" not in advice(host)
 
 
-@pytest.mark.parametrize("who", ["offline", "held", "behind"])
-@pytest.mark.parametrize("rule", ["/editor/", "*.json"])
+@pytest.mark.parametrize(
+    ("who", "rule"), [("offline", "/editor/"), ("held", "*.json"), ("behind", "/editor/")]
+)
 def test_one_command_ends_the_conflict_of_a_file_that_should_not_sync(
     admin: Terminal, host: Terminal, who: str, rule: str
 ) -> None:

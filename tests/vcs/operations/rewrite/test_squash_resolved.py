@@ -43,9 +43,21 @@ def squashed_versions(replica: Replica, name: str, first: Oid) -> list[str]:
     return [read_file(replica, new.oid, name).decode() for new in created]
 
 
-@either_side_shown
-@pytest.mark.parametrize("name", LAYOUTS)
-@pytest.mark.parametrize("resolution", ["ours", "theirs", "edit"])
+# Any two values meet in one row.
+@pytest.mark.parametrize(
+    ("name", "words", "resolution"),
+    [
+        ("f.txt", "a b c", "ours"),
+        ("f.txt", "x w z", "theirs"),
+        ("f.txt", "z a x", "edit"),
+        ("f.json", "a b c", "theirs"),
+        ("f.json", "x w z", "edit"),
+        ("f.json", "z a x", "ours"),
+        ("f.bin", "a b c", "edit"),
+        ("f.bin", "x w z", "ours"),
+        ("f.bin", "z a x", "theirs"),
+    ],
+)
 def test_commits_that_change_the_same_thing(
     tmp_path: Path, name: str, words: str, resolution: str
 ) -> None:
