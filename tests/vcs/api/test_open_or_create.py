@@ -29,6 +29,7 @@ for line in sys.stdin:
 """
 
 
+@pytest.mark.slow
 def test_workers_that_start_at_once_share_one_repository(tmp_path: Path) -> None:
     names = ["a", "b", "c", "d"]
     with ExitStack() as stack:
