@@ -20,6 +20,7 @@ def stop_at_log(frame, event, argument):
         sys.exit()
 
 usual = gc.get_threshold()
+gc.disable()  # support/tracing.py says why
 sys.settrace(stop_at_log)
 try:
     main()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 import signal
 import sys
@@ -27,6 +28,7 @@ def kill_at(moment: int) -> None:
             if not moment:
                 os.kill(os.getpid(), signal.SIGKILL)
 
+    gc.disable()  # support/tracing.py says why
     sys.setprofile(watch)
 
 

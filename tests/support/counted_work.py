@@ -6,10 +6,11 @@ above what there is, and far below what the fault that it guards against would t
 
 from __future__ import annotations
 
-import sys
 from collections import Counter
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, SupportsIndex
+
+from support.tracing import tracing
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -40,12 +41,8 @@ def at_most_steps(most: int) -> Iterator[None]:
         name = str(frame.f_globals.get("__name__"))
         return within if name.partition(".")[0] == PRODUCT else None
 
-    before = sys.gettrace()
-    sys.settrace(at_call)
-    try:
+    with tracing(trace=at_call):
         yield
-    finally:
-        sys.settrace(before)
 
 
 @contextmanager
@@ -56,12 +53,8 @@ def counted_calls() -> Iterator[Counter[str]]:
     def count(frame: FrameType, event: str, _argument: object) -> None:
         calls[frame.f_code.co_name] += event == "call"
 
-    before = sys.getprofile()
-    sys.setprofile(count)
-    try:
+    with tracing(profile=count):
         yield calls
-    finally:
-        sys.setprofile(before)
 
 
 class Copied(bytes):

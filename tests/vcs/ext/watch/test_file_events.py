@@ -21,7 +21,7 @@ from support.waiting import wait_until
 pytestmark = pytest.mark.posix
 
 COUNTING_WATCHER = """
-import os, threading
+import gc, os, threading
 from pyvcs.cli.main import main
 from pyvcs.ext.watch import file_events, gossip
 from pyvcs.queries.worktree_scan import WorktreeScan
@@ -33,6 +33,7 @@ def count(frame, event, argument):
         os.write(1, LETTERS[frame.f_code])
 
 file_events.MAX_SCAN_AGE_MS *= 1000
+gc.disable()  # support/tracing.py says why
 threading.settrace(count)
 main()
 """
