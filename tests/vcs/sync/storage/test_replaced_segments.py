@@ -19,6 +19,7 @@ from pyvcs.sync.storage.segment import MAX_INLINE_BYTES
 from pyvcs.sync.transfer.merge_refs import check_refs
 from support.memory_storage import MemoryStorage
 from support.replication.storage_remotes import clone_of, sync_with
+from support.tracing import tracing
 
 
 @pytest.fixture
@@ -59,7 +60,7 @@ def flip_a_bit(storage: MemoryStorage, name: str) -> None:
 
 def work_of_sync(replica: Replica, storage: MemoryStorage) -> int:
     """Sync, and count the headers that were checked and the walks through the history."""
-    with cProfile.Profile() as profile:
+    with tracing(), cProfile.Profile() as profile:
         sync_with(replica, storage)
     counted = (check_refs.__code__, lacking.__code__)
     return sum(entry.callcount for entry in profile.getstats() if entry.code in counted)
