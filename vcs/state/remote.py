@@ -17,7 +17,7 @@ from pyvcs.state.location import is_plain_folder
 
 # Every command loads this module, and few need these patterns. So `re` compiles them on first use.
 _HOST_AND_PATH = r"""(?isx)
-    (?!(?:https?|ssh|file):)               # a mistyped URL names no host
+    (?!(?:https?|ssh|file):)               # a mistyped URL names no host, and stays a path
     (?P<host>
         (?:[^/\\:]+@)? \[[^/\]]+\]         # an IPv6 address
         | [^/\\:]{2,}                      # a single letter is a drive of Windows
@@ -28,6 +28,10 @@ _HOST_AND_PATH = r"""(?isx)
 _LOGIN = r"""(?x)
     (?<=://) [^/:?\[]*                     # a user or a token
     (?: :(?![0-9]+/) .* )?                 # a password, which may contain slashes, but no port
+    @"""
+_SSH_LOGIN = r"""(?x)
+    ^ (?P<start> ssh:// [^/:\[]* )         # the user is no secret
+    :(?![0-9]+/) .*                        # a password, as above
     @"""
 
 
@@ -99,12 +103,15 @@ class Bucket(Remote):
 class Http(Remote):
     """A server: `http://` or `https://`."""
 
+    def __str__(self) -> str:
+        return super().__str__().partition("#")[0]  # `pyvcs ui` puts its token there.
+
 
 class Ssh(Remote):
     """A repository behind ssh: `ssh://...` or `[USER@]HOST:PATH`."""
 
     def __str__(self) -> str:
-        return re.sub(r"^(ssh://[^/:]*):[^/]*@", r"\1@", self.address)  # The user is no secret.
+        return re.sub(_SSH_LOGIN, r"\g<start>@", self.address)
 
     @property
     def url(self) -> str:
@@ -140,7 +147,7 @@ def parse_remote(address: str, name: str = "") -> Remote:
     if scheme.lower() in ("s3", "gs", "az"):
         # This includes typos like `S3:/bucket`, so that nobody syncs with a folder of that name.
         return Bucket(address, name)
-    if scheme.isalnum() and rest.startswith("//"):
+    if re.fullmatch(r"[\w+.-]+", scheme) and rest.startswith("//"):
         kinds: dict[str, type[Remote]] = {"http": Http, "https": Http, "ssh": Ssh}
         return kinds.get(scheme, UnsupportedUrl)(address, name)
     if re.fullmatch(_HOST_AND_PATH, address):
