@@ -1,4 +1,4 @@
-"""Find ignored files that came back after `rm --cached`.
+"""Find ignored files that seem to have come back after `rm --cached`.
 
 A machine that was offline still commits them. Its edit then conflicts with the removal, and on the
 other machines their own copy is in the way. Another `rm --cached` ends both.
@@ -20,7 +20,7 @@ def returned_files(replica: Replica) -> list[bytes]:
     tip = replica.refs.current_tip
     if tip is None or not replica.has_worktree:
         return []
-    paths = {subject_of(path) for path in replica.refs.held}
+    paths = {subject_of(path) for path in replica.refs.held}  # Conflict files are held, too.
     for conflict in conflicts_without_pointers(replica, tip):
         if conflict.kind is ConflictKind.MODIFY_DELETE:
             paths.add(conflict.path)

@@ -1,8 +1,9 @@
 """Say why the working tree is behind its branch, and what to do about it.
 
-`why_behind` in follow.py finds the reason. Nothing records it, because it can end without a
-command, as when you move a file away. A held file (hold.py) is another matter: it alone keeps its
-old version, while the working tree moves on.
+`why_behind` in follow.py finds the reason; only an update that fails can tell that a file is in
+use. Nothing records the reason, because it can end without a command, as when you move a file away.
+A held file (hold.py) is another matter: it alone keeps its old version, while the working tree
+moves on.
 """
 
 from __future__ import annotations
@@ -49,6 +50,8 @@ class Behind:
 
     def explain(self, opening: str) -> str:
         """Complete a sentence about "your files" with the reason and the next step.
+
+        If there is a `stop`, this doesn't name its conflicts: `Stop.sentence` does.
 
         >>> Behind(BehindReason.NEEDS_MERGE).explain("your files are behind main")
         'your files are behind main; run `pyvcs merge` to update them'
