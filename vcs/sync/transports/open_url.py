@@ -5,8 +5,8 @@ from __future__ import annotations
 from contextlib import AbstractContextManager
 from shlex import quote
 
-from pyvcs.errors import InvalidConfig, Usage
-from pyvcs.operations.remotes import check_no_secret, remote_urls, remotes
+from pyvcs.errors import InvalidConfig
+from pyvcs.operations.remotes import check_no_secret, remote_urls, remotes, unsupported_protocol
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Http, Remote, Ssh
 from pyvcs.sync.peers import PeerStore
@@ -34,11 +34,7 @@ def open_transport(
 
         token = token_for(replica, remote, token)
         return HttpTransport(url, token, seconds=_timeout_seconds(replica))
-    raise Usage(
-        f"{url.partition('://')[0]}:// is not a protocol that pyvcs supports",
-        hint="use https://HOST[:PORT]/, ssh://[USER@]HOST[:PORT]/PATH, s3://BUCKET/PREFIX, gs://,"
-        " az://, or a path",
-    )
+    raise unsupported_protocol(remote)
 
 
 def _missing_pyvcs_hint(replica: Replica, url: str) -> str:
