@@ -215,3 +215,21 @@ def test_rm_cached_leaves_no_conflict_file_after_a_resolution(ann: Terminal, ben
     ann.run("rm", "--cached", "list")
     assert [path.name for path in ann.folder.glob("list*")] == ["list"]
     assert ann.read("list") == "tea\n"
+
+
+@pytest.mark.parametrize("content", ["%s\n", "\0%s"], ids=["text", "binary"])
+def test_rm_cached_sends_no_conflict_that_you_have_just_resolved(
+    ann: Terminal, ben: Terminal, content: str
+) -> None:
+    ben.commit("ignore", {".pyvcsignore": "list\n", "list": content % "soup"})
+    ann.commit("tea", {"list": content % "tea"})
+    ann.run("sync", check=False)
+    assert "resolve it first" in ann.run("rm", "--cached", "list", check=False).err
+    ann.run("resolve", "--ours", "list")
+    ann.run("rm", "--cached", "list")
+    assert ann.run("status", "--porcelain").out == ""
+    ann.run("sync")
+    ben.run("merge")
+    for person, own in ((ann, "tea"), (ben, "soup")):
+        assert [path.name for path in person.folder.glob("list*")] == ["list"]
+        assert person.read("list") == content % own
