@@ -26,13 +26,15 @@ _HOST_AND_PATH = r"""(?isx)
     (?![0-9]+(?:/|$))                      # a number is more likely the port of a server
     (?P<path>.*)"""
 _LOGIN = r"""(?x)
-    (?<=://) [^/:?\[]*                     # a user or a token
-    (?: :(?![0-9]+/) .* )?                 # a password, which may contain slashes, but no port
-    @"""
-_SSH_LOGIN = r"""(?x)
-    ^ (?P<start> ssh:// [^/:\[]* )         # the user is no secret
-    :(?![0-9]+/) .*                        # a password, as above
-    @"""
+    (?<=://) (?:
+        [^/:?\[]* :(?![0-9]+/) .*          # a password may contain slashes, but is no port or IPv6
+        | [^/?]*                           # any other login, such as a token
+    ) @"""
+_SSH_LOGIN = r"""(?x)                      # the same, but the user is no secret
+    ^ (?:
+        (ssh:// [^/:\[]*) :(?![0-9]+/) .*
+        | (ssh:// [^/:]*) :[^/]*
+    ) @"""
 
 
 @dataclass(frozen=True, repr=False)
@@ -111,7 +113,7 @@ class Ssh(Remote):
     """A repository behind ssh: `ssh://...` or `[USER@]HOST:PATH`."""
 
     def __str__(self) -> str:
-        return re.sub(_SSH_LOGIN, r"\g<start>@", self.address)
+        return re.sub(_SSH_LOGIN, r"\1\2@", self.address)
 
     @property
     def url(self) -> str:
