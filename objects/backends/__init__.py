@@ -2,6 +2,7 @@
 
     base.py           Backend, and BackendWriter for keys that are written once
     directory.py      DirectoryBackend: each key is a file
+    folder.py         opens, renames and removes files without following links
     memory.py         MemoryBackend, for tests and temporary data
     flush.py          makes writes survive a power failure
     file_lock.py      locks against other processes and threads

@@ -22,6 +22,9 @@ from typing import Protocol, TypeAlias
 
 View: TypeAlias = bytes | mmap
 
+MAX_KEY_LENGTH = 255
+"""This also ends a listing in a peer that has thousands of folders inside each other."""
+
 _LETTERS = frozenset("abcdefghijklmnopqrstuvwxyz0123456789._-")
 _RESERVED = (".", "tmp-", "lock-")
 
@@ -115,7 +118,7 @@ def is_key(text: str) -> bool:
     >>> is_key("objects/ab12.pack"), is_key("../refs"), is_key("tmp-1f")
     (True, False, False)
     """
-    return all(
+    return len(text) <= MAX_KEY_LENGTH and all(
         word and _LETTERS.issuperset(word) and not word.startswith(_RESERVED)
         for word in text.split("/")
     )

@@ -1,14 +1,13 @@
 """A backend in a directory: each key is a file.
 
 To survive crashes, new bytes are written to a file `tmp-…`, which has no key, and flushed to disk.
-Then the file gets its name by a link or a rename, which file systems do atomically, and the
+Then the file gets its name by a rename, which file systems do atomically, and the
 directory is flushed, too. If a process is killed, its `tmp-…` files stay behind, and `sweep`
 removes them.
 """
 
 from __future__ import annotations
 
-import errno
 import math
 import os
 import stat
@@ -16,18 +15,18 @@ from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from io import FileIO
 from mmap import ACCESS_READ, mmap
+from posixpath import basename, dirname, join
 from typing import IO
 
 from pyvcs.errors import NoLocks, ObjectMissing
 from pyvcs.objects.backends.base import BackendWriter, View, check_key, is_key
-from pyvcs.objects.backends.file_lock import locked, try_lock
-from pyvcs.objects.backends.files_in_use import CAN_MAP, retry_if_in_use, unless_in_use
+from pyvcs.objects.backends.file_lock import WAIT_SECONDS, locked, try_lock
+from pyvcs.objects.backends.files_in_use import CAN_MAP, unless_in_use
 from pyvcs.objects.backends.flush import flush_file, flush_folder, flush_paths
+from pyvcs.objects.backends.folder import Folder
 
 _ABSENT = (FileNotFoundError, IsADirectoryError, NotADirectoryError)
-_BINARY = getattr(os, "O_BINARY", 0)  # only Windows has a text mode
-_NEW_FILE = os.O_RDWR | os.O_CREAT | os.O_EXCL | _BINARY
-_OPEN_OR_NEW = os.O_RDWR | os.O_CREAT | _BINARY
+_NEW_FILE = os.O_RDWR | os.O_CREAT | os.O_EXCL
 
 
 class DirectoryBackend:
@@ -35,11 +34,13 @@ class DirectoryBackend:
 
     Processes and threads may share a directory. `durable=False` never flushes to disk: use it for
     tests, and for data that can be created again. If the system fails (disk full, no permission,
-    read-only disk), methods raise OSError, and no key changes.
+    read-only disk), methods raise OSError, and no key changes. If they meet a link, they raise
+    UnsafeFile. For the repository of a peer, pass a `ForeignFolder` as `root`.
     """
 
-    def __init__(self, root: str | os.PathLike[str], *, durable: bool = True) -> None:
-        self.root = os.fspath(root)
+    def __init__(self, root: str | os.PathLike[str] | Folder, *, durable: bool = True) -> None:
+        self.folder = root if isinstance(root, Folder) else Folder(root)
+        self.root = self.folder.root
         self.durable = durable
         self._had_root = os.path.isdir(self.root)
 
@@ -75,7 +76,7 @@ class DirectoryBackend:
     def size(self, key: str) -> int | None:
         """Return how many bytes are under `key`, or None."""
         try:
-            status = os.stat(self._path(key))
+            status = self.folder.status(check_key(key))
         except _ABSENT:
             return None
         return status.st_size if stat.S_ISREG(status.st_mode) else None
@@ -85,8 +86,8 @@ class DirectoryBackend:
         folder = prefix.rpartition("/")[0]
         if folder and not is_key(folder):
             return iter(())
-        found = self._files_below(os.path.join(self.root, folder), f"{folder}/" if folder else "")
-        return iter(sorted(key for key in found if key.startswith(prefix) and is_key(key)))
+        found = self._keys_below(folder)
+        return iter(sorted(key for key in found if key.startswith(prefix)))
 
     @contextmanager
     def writer(self) -> Iterator[BackendWriter]:
@@ -103,21 +104,20 @@ class DirectoryBackend:
         If several processes try this at the same time, exactly one succeeds. They lock a file
         `lock-…` next to the key, which is never removed.
         """
-        path = self._path(key)
-        with self._write_lock(path):
+        with self._write_lock(key):
             if self.read(key) != expected:
                 return False
             stream = _DirectoryWriter(self)
             try:
                 stream.write(new)
-                stream.replace(path)
+                stream.replace(key)
             finally:
                 stream.close()
             return True
 
     def extend(self, key: str, data: bytes, *, at: int) -> bool:
         """Append `data` if `key` has `at` bytes now, and return whether it had."""
-        with self._write_lock(self._path(key)):
+        with self._write_lock(key):
             has_size = (self.size(key) or 0) == at
             if has_size:
                 self.append(key, data, at=at, durable=False)
@@ -126,12 +126,14 @@ class DirectoryBackend:
     def append(self, key: str, *data: bytes, at: int, durable: bool = True) -> None:
         """Cut `key` to its first `at` bytes, and append `data`."""
         path = self._path(key)
-        is_new = at == 0 and not os.path.exists(path)
+        is_new = at == 0 and self.size(key) is None
         if is_new:
-            self._make_folder(os.path.dirname(path))
+            self._make_folder(dirname(key))
         try:
-            descriptor = os.open(path, _OPEN_OR_NEW if is_new else os.O_RDWR | _BINARY, 0o666)
+            descriptor = self.folder.open(key, os.O_RDWR | os.O_CREAT if is_new else os.O_RDWR)
         except FileNotFoundError:
+            if is_new:
+                raise  # The root has vanished.
             raise ValueError(f"{key} does not exist, so nothing can follow at {at}") from None
         with open(descriptor, "r+b", buffering=0) as file:
             size = os.fstat(descriptor).st_size
@@ -155,7 +157,7 @@ class DirectoryBackend:
         """Remove `key` if it exists."""
         path = self._path(key)
         with suppress(*_ABSENT):
-            retry_if_in_use(os.unlink, path)
+            self.folder.remove(key)
         with suppress(*_ABSENT):
             self.flush_folder(os.path.dirname(path))
 
@@ -165,38 +167,37 @@ class DirectoryBackend:
         Files that a process is still writing are locked, and stay. On a disk without locks, all do.
         """
         removed = 0
-        with suppress(*_ABSENT):
-            for name in os.listdir(self.root):
-                if name.startswith("tmp-"):
-                    with suppress(NoLocks), unless_in_use():
-                        if _remove_if_abandoned(os.path.join(self.root, name)):
+        with suppress(*_ABSENT), self.folder.scan("") as entries:
+            for entry in list(entries):
+                if entry.name.startswith("tmp-"):
+                    with suppress(NoLocks, FileNotFoundError), unless_in_use():
+                        if _remove_if_abandoned(self.folder, entry):
                             removed += 1
         return removed
 
     def new_file(self) -> tuple[str, int]:
-        """Create an empty file without a key; return its path and its locked descriptor."""
-        self._make_folder(self.root)
+        """Create an empty file without a key; return its name and its locked descriptor."""
+        self._make_folder("")
         while True:
-            path = os.path.join(self.root, f"tmp-{os.urandom(8).hex()}")
-            descriptor = os.open(path, _NEW_FILE, 0o666)
+            name = f"tmp-{os.urandom(8).hex()}"
+            descriptor = self.folder.open(name, _NEW_FILE)
             try:
                 # Until the file is locked, `sweep` may take it for abandoned, and remove it.
                 is_ours = try_lock(descriptor) and os.fstat(descriptor).st_nlink > 0
             except NoLocks:
                 is_ours = True  # Without locks, `sweep` leaves all files alone.
             if is_ours:
-                return path, descriptor
+                return name, descriptor
             os.close(descriptor)
 
     def publish_file(self, file: str, key: str) -> None:
         """Give a flushed file its key. If the key exists, its file may be damaged: replace it."""
         path = self._path(key)
-        folder = os.path.dirname(path)
-        self._make_folder(folder)
+        self._make_folder(dirname(key))
         # Windows can't replace an open file. Keys are named by their content, so that one may stay.
         with unless_in_use() if os.path.exists(path) else nullcontext():
-            retry_if_in_use(os.replace, file, path)
-        self.flush_folder(folder)
+            self.folder.replace(file, key)
+        self.flush_folder(os.path.dirname(path))
 
     def flush(self, descriptor: int) -> None:
         """Flush an open file to disk."""
@@ -215,40 +216,52 @@ class DirectoryBackend:
             flush_paths([*filter(os.path.getsize, paths), folder])  # lock files are empty
 
     def _open(self, key: str) -> FileIO:
-        return retry_if_in_use(FileIO, self._path(key))
+        return FileIO(self.folder.open(check_key(key)))
 
     def _path(self, key: str) -> str:
-        return os.path.join(self.root, check_key(key))
+        return self.folder.path(check_key(key))
 
-    def _write_lock(self, path: str) -> AbstractContextManager[int]:
-        """Lock the file at a path against other writers."""
-        folder, name = os.path.split(path)
+    def _write_lock(self, key: str) -> AbstractContextManager[int]:
+        """Lock a key against other writers. One in a foreign folder may never let go."""
+        folder = dirname(check_key(key))
         self._make_folder(folder)
-        return locked(os.path.join(folder, f"lock-{name}"), timeout=math.inf)
+        timeout = WAIT_SECONDS if self.folder.is_foreign else math.inf
+        return locked(self.folder, join(folder, f"lock-{basename(key)}"), timeout=timeout)
 
-    def _make_folder(self, folder: str) -> None:
-        if os.path.isdir(folder or os.curdir):
-            return
-        if self._had_root and not os.path.isdir(self.root):  # don't write into a mount point
-            raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), self.root)
-        above = os.path.dirname(folder)
-        self._make_folder(above)
-        with suppress(FileExistsError):
-            os.mkdir(folder)
-        self.flush_folder(above or os.curdir)
+    def _make_folder(self, name: str) -> None:
+        """Create a folder and those above it, unless they exist. "" is the root."""
+        if not name:
+            if not self._had_root:  # If it has vanished, don't write into a mount point.
+                self._make_root(self.root)
+        elif not os.path.isdir(self.folder.path(name)):
+            self._make_folder(dirname(name))
+            with suppress(FileExistsError):
+                self.folder.make_folder(name)
+            self.flush_folder(self.folder.path(dirname(name)))
 
-    def _files_below(self, folder: str, prefix: str) -> Iterator[str]:
+    def _make_root(self, path: str) -> None:
+        if not os.path.isdir(path):
+            above = os.path.dirname(path) or os.curdir
+            self._make_root(above)
+            with suppress(FileExistsError):
+                os.mkdir(path)
+            self.flush_folder(above)
+
+    def _keys_below(self, folder: str) -> Iterator[str]:
         try:
-            entries = list(os.scandir(folder))
-        except OSError as error:
-            if isinstance(error, _ABSENT) or os.path.isfile(folder):  # wine has its own error
-                return
-            raise
-        for entry in entries:
-            if entry.is_dir(follow_symlinks=False):
-                yield from self._files_below(entry.path, f"{prefix}{entry.name}/")
+            with self.folder.scan(folder) as entries:
+                found = {entry.name: entry.is_dir(follow_symlinks=False) for entry in entries}
+        except _ABSENT:
+            return
+        prefix = join(folder, "")
+        for name, is_folder in found.items():
+            key = prefix + name
+            if not is_key(key):
+                continue
+            if is_folder:
+                yield from self._keys_below(key)
             else:
-                yield prefix + entry.name
+                yield key
 
 
 class _DirectoryWriter:
@@ -256,7 +269,8 @@ class _DirectoryWriter:
 
     def __init__(self, backend: DirectoryBackend) -> None:
         self._backend = backend
-        self._path, descriptor = backend.new_file()
+        self._name, descriptor = backend.new_file()
+        self._path = backend.folder.path(self._name)
         self._file = open(descriptor, "r+b", buffering=1 << 16)  # noqa: SIM115 - closed by `close`
 
     def write(self, data: bytes | memoryview) -> int:
@@ -274,20 +288,20 @@ class _DirectoryWriter:
     def publish(self, key: str) -> None:
         check_key(key)
         self._finish()
-        self._backend.publish_file(self._path, key)
+        self._backend.publish_file(self._name, key)
 
-    def replace(self, path: str) -> None:
+    def replace(self, key: str) -> None:
         """Flush the stream, and replace a file by it atomically."""
         self._finish()
-        retry_if_in_use(os.replace, self._path, path)
-        self._backend.flush_folder(os.path.dirname(path))
+        self._backend.folder.replace(self._name, key)
+        self._backend.flush_folder(self._backend.folder.path(dirname(key)))
 
     def close(self) -> None:
         """Close the file, and remove it if it wasn't published."""
         with suppress(OSError):  # errors while writing don't matter any more
             self._file.close()
         with suppress(FileNotFoundError), unless_in_use():
-            retry_if_in_use(os.unlink, self._path)
+            self._backend.folder.remove(self._name)
 
     def _finish(self) -> None:
         try:
@@ -304,23 +318,22 @@ def _with_path(path: str, error: OSError) -> OSError:
     return error
 
 
-def _remove_if_abandoned(path: str) -> bool:
+def _remove_if_abandoned(folder: Folder, entry: os.DirEntry[str]) -> bool:
     """Remove a file unless a process is writing it; return whether it was removed.
 
     Checkouts leave symlinks and directories, too. They hold the same lock as `gc`.
     """
-    if os.path.islink(path):
-        os.unlink(path)
+    name = entry.name
+    if entry.is_dir(follow_symlinks=False):
+        folder.remove_folder(name)
         return True
-    if os.path.isdir(path):
-        from shutil import rmtree  # it loads three compression libraries
-
-        rmtree(path)
+    if not entry.is_file(follow_symlinks=False):
+        folder.remove(name)
         return True
-    with suppress(FileNotFoundError), open(path, "rb") as file:
+    with FileIO(folder.open(name)) as file:
         if try_lock(file.fileno()):
             _close_for_windows(file)
-            retry_if_in_use(os.unlink, path)
+            folder.remove(name)
             return True
     return False
 

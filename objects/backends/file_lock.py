@@ -16,6 +16,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 
 from pyvcs.errors import Locked, NoLocks
+from pyvcs.objects.backends.folder import Folder
 
 if sys.platform == "win32":
     import msvcrt
@@ -32,22 +33,26 @@ _UNSUPPORTED = (errno.ENOLCK, errno.ENOSYS, errno.ENOTSUP, errno.EOPNOTSUPP, err
 
 
 @contextmanager
-def locked(path: str, *, timeout: float) -> Iterator[int]:
+def locked(folder: Folder, name: str, *, timeout: float) -> Iterator[int]:
     """Hold the lock on a file, which is created if necessary, and yield its descriptor.
 
     Raises Locked after `timeout` seconds. The error quotes the file, where the holder may say who
     it is. A lock that may be stale gets no more than WAIT_SECONDS.
     """
     with ExitStack() as stack:
-        descriptor = os.open(path, os.O_RDWR | os.O_CREAT | getattr(os, "O_BINARY", 0), 0o666)
+        descriptor = folder.open(name, os.O_RDWR | os.O_CREAT)
         stack.callback(os.close, descriptor)
         try:
-            _wait(partial(try_lock, descriptor), path, timeout, "wait until it is done")
+            _wait(partial(try_lock, descriptor), descriptor, timeout, "wait until it is done")
         except NoLocks:
-            held = f"{path}.held"
-            advice = f"wait until it is done; if it was killed, remove the folder {held}"
-            _wait(partial(_try_create, held), path, min(timeout, WAIT_SECONDS), advice)
-            stack.callback(os.rmdir, held)
+            held = f"{name}.held"
+            advice = (
+                f"wait until it is done; if it was killed, remove the folder {folder.path(held)}"
+            )
+            _wait(
+                partial(_try_create, folder, held), descriptor, min(timeout, WAIT_SECONDS), advice
+            )
+            stack.callback(folder.remove_folder, held)
         yield descriptor
 
 
@@ -76,29 +81,30 @@ def try_lock(descriptor: int) -> bool:
     return True
 
 
-def _try_create(folder: str) -> bool:
+def _try_create(folder: Folder, name: str) -> bool:
     with suppress(FileExistsError):
-        os.mkdir(folder)
+        folder.make_folder(name)
         return True
     return False
 
 
-def _wait(attempt: Callable[[], bool], path: str, timeout: float, advice: str) -> None:
+def _wait(attempt: Callable[[], bool], descriptor: int, timeout: float, advice: str) -> None:
     end = time.monotonic() + timeout
     pause = _FIRST_PAUSE
     while not attempt():
         if time.monotonic() >= end:
             raise Locked(
-                f"the repository is in use by {_holder(path)}", hint=f"{advice}, and try again"
+                f"the repository is in use by {_holder(descriptor)}",
+                hint=f"{advice}, and try again",
             )
         time.sleep(pause)
         pause = min(2 * pause, _MAX_PAUSE)
 
 
-def _holder(path: str) -> str:
+def _holder(descriptor: int) -> str:
     """Return who holds the lock, according to the file."""
-    with suppress(OSError), open(path, encoding="utf-8", errors="replace") as file:
-        words = file.read(500).strip()
+    with suppress(OSError):
+        words = os.read(descriptor, 500).decode(errors="replace").strip()
         if words:
             return words
     return "another process"

@@ -50,7 +50,9 @@ def flush_paths(paths: Collection[bytes]) -> None:
 
 
 def _open(path: bytes) -> int:
-    return retry_if_in_use(os.open, path, os.O_RDWR if os.name == "nt" else os.O_RDONLY)
+    if sys.platform == "win32":
+        return retry_if_in_use(os.open, path, os.O_RDWR)
+    return os.open(path, os.O_RDONLY | os.O_NONBLOCK)  # Someone may have put a FIFO there.
 
 
 def _send_to_drive(path: bytes) -> None:

@@ -13,20 +13,21 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
 from pyvcs.objects.backends.file_lock import WAIT_SECONDS, locked
+from pyvcs.objects.backends.folder import Folder
 
 LOCK_FILE = "lock"
 
 
 @contextmanager
 def lock(
-    folder: str, *, command: str, timeout: float = WAIT_SECONDS, name: str = LOCK_FILE
+    folder: Folder, *, command: str, timeout: float = WAIT_SECONDS, name: str = LOCK_FILE
 ) -> Iterator[None]:
     """Hold the lock of the repository in `folder`, or the lock on its file `name`.
 
     Waits up to `timeout` seconds for another process, then raises Locked, which says who holds the
     lock, and since when. The lock is not re-entrant: taking it twice raises Locked.
     """
-    with locked(os.path.join(folder, name), timeout=timeout) as descriptor:
+    with locked(folder, name, timeout=timeout) as descriptor:
         _write(descriptor, f"process {os.getpid()} on {_host()}, {command}, since {_now()}\n")
         yield
         _write(descriptor, "")

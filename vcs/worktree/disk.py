@@ -19,10 +19,11 @@ from contextlib import contextmanager, suppress
 from enum import Flag, auto
 from unicodedata import is_normalized, normalize
 
+from pyvcs.objects.backends.folder import Folder
 from pyvcs.objects.tree import folded, without_ignorable
 from pyvcs.state.location import FORMAT_KEY
 
-KEY = b"disk"
+KEY = "disk"
 
 IMPOSSIBLE = (errno.ENAMETOOLONG, errno.EINVAL, errno.EILSEQ)
 """Errors for names that the file system doesn't support."""
@@ -90,7 +91,7 @@ def limits_of(folder: bytes) -> Limit:
     if had_symlinks and Limit.SYMLINKS in probed:
         probed |= Limit.LOST_SYMLINKS
     names = " ".join(str(limit.name).lower() for limit in recorded | probed)
-    with suppress(OSError), open(os.path.join(folder, KEY), "wb") as file:
+    with suppress(OSError), open(KEY, "wb", opener=Folder(folder).open) as file:
         file.write(f"{names}\n{identity}\n".encode())
     return recorded | probed
 
@@ -98,7 +99,7 @@ def limits_of(folder: bytes) -> Limit:
 def _read_record(folder: bytes) -> tuple[Limit, str]:
     """Return the recorded limits, and the identity of the disk; it is "" if there is no record."""
     try:
-        with open(os.path.join(folder, KEY), "rb") as file:
+        with open(KEY, "rb", opener=Folder(folder).open) as file:
             names, identity, _ = file.read().decode("ascii").split("\n")
         return Limit(sum({Limit[name.upper()].value for name in names.split()})), identity
     except (OSError, ValueError, KeyError):

@@ -29,10 +29,12 @@ def repository_excludes_path(root: bytes) -> bytes:
 
 def content_or_empty(path: str | bytes) -> bytes:
     """Return the content of a file. As in git, one that can't be read counts as empty."""
+    if not os.path.isfile(path):  # Opening a FIFO would wait for ever.
+        return b""
     try:
         with open(path, "rb") as file:
             return file.read()
-    except (OSError, ValueError):  # A damaged `.git` may name a path with NUL.
+    except OSError:
         return b""
 
 

@@ -152,12 +152,17 @@ def test_nothing_is_written_to_the_mount_point_of_an_unmounted_drive(tmp_path: P
 
 
 @pytest.mark.posix
-def test_a_directory_ignores_what_is_no_regular_file(tmp_path: Path) -> None:
+def test_a_directory_neither_lists_nor_opens_what_is_no_regular_file(tmp_path: Path) -> None:
     os.mkfifo(tmp_path / "pipe")
     (tmp_path / "endless").symlink_to("/dev/zero")
     storage = DirectoryStorage(tmp_path)
-    assert storage.list("") == storage.list("pipe") == {}
-    assert storage.get("pipe", limit=1) is storage.get("endless", limit=1) is None
+    assert storage.list("") == {}
+    with pytest.raises(Refused, match="pipe is a FIFO"):
+        storage.list("pipe")
+    with pytest.raises(Refused, match="pipe is a FIFO"):
+        storage.get("pipe", limit=1)
+    with pytest.raises(Refused, match="endless is a symlink"):
+        storage.get("endless", limit=1)
 
 
 @pytest.mark.posix
