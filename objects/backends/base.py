@@ -49,6 +49,9 @@ class BackendWriter(Protocol):
 class Backend(Protocol):
     """Bytes by key. All methods are idempotent, so callers may repeat them after a failure."""
 
+    is_foreign: bool
+    """Whether a peer may have written the bytes, so that they deserve no more trust than a sync."""
+
     def read(self, key: str) -> bytes | None:
         """Return all bytes of `key`, or None if it doesn't exist."""
 

@@ -41,6 +41,7 @@ class DirectoryBackend:
     def __init__(self, root: str | os.PathLike[str] | Folder, *, durable: bool = True) -> None:
         self.folder = root if isinstance(root, Folder) else Folder(root)
         self.root = self.folder.root
+        self.is_foreign = self.folder.is_foreign
         self.durable = durable
         self._had_root = os.path.isdir(self.root)
 
@@ -225,7 +226,7 @@ class DirectoryBackend:
         """Lock a key against other writers. One in a foreign folder may never let go."""
         folder = dirname(check_key(key))
         self._make_folder(folder)
-        timeout = WAIT_SECONDS if self.folder.is_foreign else math.inf
+        timeout = WAIT_SECONDS if self.is_foreign else math.inf
         return locked(self.folder, join(folder, f"lock-{basename(key)}"), timeout=timeout)
 
     def _make_folder(self, name: str) -> None:

@@ -1,8 +1,9 @@
-"""Cache files: a magic number, a checksum, and a value in the format of `marshal`.
+"""Cache files: a magic number, a checksum, and a body, which is mostly in the format of `marshal`.
 
 `marshal` is the fastest format, and every command reads such caches. It trusts its input, so the
-checksum is verified first. Damaged files, and those of other versions, count as missing. Anyone
-can compute a checksum, so a cache that we read in the repository of a peer needs another format.
+checksum is verified first. Damaged files, and those of other versions, count as missing. So do
+those in the repository of a peer, because anyone can compute a checksum. A cache that we need there
+has a body in a safe format.
 """
 
 from __future__ import annotations
@@ -12,6 +13,8 @@ from typing import Any
 
 from blake3 import blake3
 
+from pyvcs.objects.backends.base import Backend
+
 _HASH_BYTES = 32
 
 
@@ -20,20 +23,22 @@ def with_checksum(magic: bytes, value: Any) -> bytes:
     return body_with_checksum(magic, marshal.dumps(value))
 
 
-def body_with_checksum(magic: bytes, body: bytes) -> bytes:
-    """Return the bytes of a cache file that has a format of its own."""
-    return magic + blake3(body).digest() + body
-
-
-def checked(magic: bytes, content: bytes | None) -> Any:
-    """Return the value in a cache file, or None if the file can't be used."""
-    body = checked_body(magic, content)
+def read_cache(backend: Backend, key: str, magic: bytes) -> Any:
+    """Return the value that `with_checksum` has encoded, or None if the file can't be used."""
+    if backend.is_foreign:
+        return None
+    body = checked_body(magic, backend.read(key))
     if body is None:
         return None
     try:
         return marshal.loads(body)
     except (ValueError, EOFError, TypeError):
         return None  # written by another version of Python
+
+
+def body_with_checksum(magic: bytes, body: bytes) -> bytes:
+    """Return the bytes of a cache file that has a format of its own."""
+    return magic + blake3(body).digest() + body
 
 
 def checked_body(magic: bytes, content: bytes | None) -> memoryview | None:

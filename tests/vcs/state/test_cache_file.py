@@ -2,14 +2,32 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pyvcs.state.cache_file import checked, with_checksum
+from pyvcs.objects.backends.directory import DirectoryBackend
+from pyvcs.objects.backends.folder import ForeignFolder
+from pyvcs.objects.backends.memory import MemoryBackend
+from pyvcs.state.cache_file import read_cache, with_checksum
 
 MAGIC = b"pyvcsXX\x01"
 values = st.dictionaries(st.binary(max_size=4), st.binary(max_size=60), max_size=5)
+
+
+def checked(magic: bytes, content: bytes | None) -> object:
+    backend = MemoryBackend()
+    if content is not None:
+        backend.append("cache", content, at=0)
+    return read_cache(backend, "cache", magic)
+
+
+def test_the_cache_of_a_peer_is_never_loaded(tmp_path: Path) -> None:
+    (tmp_path / "cache").write_bytes(with_checksum(MAGIC, "value"))
+    assert read_cache(DirectoryBackend(tmp_path), "cache", MAGIC) == "value"
+    assert read_cache(DirectoryBackend(ForeignFolder(tmp_path, "")), "cache", MAGIC) is None
 
 
 @given(st.tuples(st.integers(), st.text(), values))
