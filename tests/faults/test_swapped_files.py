@@ -1,0 +1,42 @@
+"""No link or FIFO in a peer or a storage makes a command change or leak your files, or hang."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from support.project_files import ROOT
+from support.sample_sizes import sweep
+
+pytestmark = pytest.mark.posix
+
+COMMANDS_BY_KIND = {
+    "tree": ["sync", "clone", "repair-from", "own-merge"],
+    "bare": ["watch", "own-serve", "own-repair", "own-erase", "own-gc"],
+    "storage": ["watch", "clone", "repack", "check"],
+}
+SAMPLES = [("tree", "sync", 6), ("storage", "repack", 3)]
+ALL = [(kind, command, 1) for kind, commands in COMMANDS_BY_KIND.items() for command in commands]
+
+
+@pytest.mark.parametrize(("kind", "command", "step"), sweep(SAMPLES + ALL, quick=len(SAMPLES)))
+def test_nothing_outside_changes_leaks_or_hangs(
+    tmp_path: Path, kind: str, command: str, step: int
+) -> None:
+    done = subprocess.run(
+        [sys.executable, "-m", "support.replication.swapped_files", kind, command, str(step)],
+        cwd=tmp_path,
+        env={**os.environ, "PYTHONPATH": os.fspath(ROOT / "tests")},
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert done.returncode == 0, done.stderr
+    results = done.stdout.splitlines()
+    assert len(results) >= 10
+    assert [line for line in results if not line.startswith("ok ")] == []
