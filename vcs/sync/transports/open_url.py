@@ -6,10 +6,10 @@ from contextlib import AbstractContextManager
 from shlex import quote
 
 from pyvcs.errors import InvalidConfig
-from pyvcs.operations.remotes import check_no_secret, remote_urls, remotes, unsupported_protocol
+from pyvcs.operations.remotes import check_no_secret, remotes, unsupported_protocol
 from pyvcs.replica import Replica
 from pyvcs.state.remote import Http, Remote, Ssh
-from pyvcs.sync.peers import PeerStore
+from pyvcs.sync.allowed_peers import allowed_addresses
 from pyvcs.sync.transports.base import SILENT_SECONDS, Transport
 from pyvcs.sync.transports.pipe import PipeTransport, SshUrl
 
@@ -66,7 +66,7 @@ def token_for(replica: Replica, remote: Remote, given: str | None) -> str | None
     """Return the token for the server at a URL.
 
     This is the token of the remote with exactly this URL, else the given one, else the secret of
-    the group if the URL is one of our peers.
+    the group if the URL is one of `allowed_addresses`.
     """
     url = remote.address
     return _remote_setting(replica, url, "token") or given or _group_secret(replica, url)
@@ -82,9 +82,8 @@ def _remote_setting(replica: Replica, url: str, field: str) -> str | None:
 
 
 def _group_secret(replica: Replica, url: str) -> str | None:
-    """Return the setting `gossip.token` if the URL is a peer or a remote, else None."""
+    """Return the setting `gossip.token` if the URL is allowed, else None."""
     secret = replica.config.get(GROUP_SECRET_KEY)
     if secret is None:
         return None
-    known = PeerStore(replica.backend).addresses() | set(remote_urls(replica).values())
-    return str(secret) if url in known else None
+    return str(secret) if url in allowed_addresses(replica) else None

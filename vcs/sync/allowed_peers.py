@@ -1,0 +1,114 @@
+"""Decide which addresses pyvcs may contact by itself, and send the secret of the group to.
+
+Any peer can write anything into the shared list of peers, even an entry with our own stamp. So the
+list allows nothing. Only our settings and our local records do.
+"""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from fnmatch import fnmatchcase
+from ipaddress import IPv4Address
+from typing import Self
+from urllib.parse import urlsplit
+
+from pyvcs.errors import InvalidConfig
+from pyvcs.operations.remotes import remotes
+from pyvcs.replica import Replica
+from pyvcs.sync.peers import PeerStore
+
+LEARN_KEY = "gossip.learn"
+
+_PORTS = {"http": 80, "https": 443}
+_IP_PATTERN = re.compile(r"[0-9][0-9.*]*")
+_HOST_AND_PORT = re.compile(r"([\w.-]+|\[[0-9A-Fa-f:.]+\])(:[0-9]*)?")
+"""Parsers disagree about the host in anything else, such as `a[10.7.0.9].example.org`."""
+
+
+def allowed_addresses(replica: Replica) -> list[str]:
+    """Return the addresses that you added, and those in the list that match `gossip.learn`.
+
+    Raises InvalidConfig if that setting is invalid.
+    """
+    patterns = patterns_of(replica)
+    learned = {
+        address
+        for address in PeerStore(replica.backend).addresses()
+        if any(pattern.matches(address) for pattern in patterns)
+    }
+    return list(dict.fromkeys([*sorted(learned), *added_addresses(replica)]))
+
+
+def added_addresses(replica: Replica) -> list[str]:
+    """Return the addresses of the peers and the remotes that you added to this replica."""
+    of_remotes = [remote.address for remote in remotes(replica)]
+    if not replica.is_trusted:
+        return of_remotes  # These are from your own settings, but another user wrote the records.
+    store = PeerStore(replica.backend)
+    named = {address for address, record in store.records().items() if record.is_named}
+    return [*sorted(named & store.addresses()), *of_remotes]
+
+
+def patterns_of(replica: Replica) -> list[AddressPattern]:
+    """Return the patterns of `gossip.learn`: which peers to accept from other peers."""
+    return [AddressPattern.parse(word) for word in str(replica.config.get(LEARN_KEY) or "").split()]
+
+
+@dataclass(frozen=True, slots=True)
+class AddressPattern:
+    """A scheme, a host where `*` matches any characters, and a port, or None for any port.
+
+    A pattern of IP addresses, such as `10.7.*`, matches no name: anyone can get `10.7.example.org`.
+
+    >>> boats = AddressPattern.parse("https://*.boats.example")
+    >>> boats.matches("https://ada.boats.example/notes")
+    True
+    >>> boats.matches("https://evil.example/ada.boats.example")
+    False
+    """
+
+    scheme: str
+    host: str
+    port: int | None
+
+    @classmethod
+    def parse(cls, text: str) -> Self:
+        """Parse SCHEME://HOST[:PORT]; the port may be `*`. Raises InvalidConfig for other text."""
+        scheme, _, rest = text.partition("://")
+        host, _, port = rest.rstrip("/").partition(":")
+        if port == "*":
+            number = None
+        elif port:
+            number = _number(port)
+        else:
+            number = _PORTS.get(scheme)
+        is_valid_host = bool(host) and set(host).isdisjoint("/@?#[]")
+        is_valid_port = number != 0
+        if not (scheme in _PORTS and is_valid_host and is_valid_port):
+            raise InvalidConfig(
+                f"{text!r} is not a valid pattern for peer addresses",
+                hint="for example: pyvcs config gossip.learn 'https://*.example.org'",
+            )
+        return cls(scheme, host.lower(), number)
+
+    def matches(self, address: str) -> bool:
+        """Return whether an address matches. An invalid address never does."""
+        try:
+            url = urlsplit(address)
+            port = url.port or _PORTS.get(url.scheme)
+            if _IP_PATTERN.fullmatch(self.host):
+                IPv4Address(url.hostname or "")  # raises ValueError for a name
+        except ValueError:
+            return False
+        return (
+            url.scheme == self.scheme
+            and _HOST_AND_PORT.fullmatch(url.netloc) is not None
+            and fnmatchcase(url.hostname or "", self.host)
+            and self.port in (None, port)
+        )
+
+
+def _number(text: str) -> int:
+    """Return a port number, or 0 if the text is not a number."""
+    return int(text) if text.isascii() and text.isdigit() and len(text) < 6 else 0
