@@ -14,7 +14,8 @@ from pyvcs.cli.parser.parameters import git_defaults
 from pyvcs.cli.session import Session
 from pyvcs.cli.terminal.output import info, write, write_json
 from pyvcs.errors import Usage
-from pyvcs.state.config import KNOWN_KEYS, Config, Setting, user_config
+from pyvcs.state.address_secrets import without_secret
+from pyvcs.state.config import KNOWN_KEYS, Config, Setting, is_address_key, user_config
 
 _MAX_DIGITS = 18
 """TOML integers have 64 bits. Longer numbers are stored as strings."""
@@ -76,7 +77,8 @@ def _get(config: Config, key: str, as_json: bool) -> int:
     """Print one setting, and return the exit code."""
     if key.lower() in git_hints.SETTINGS:
         _note_unused(key)
-    value = config.get(key)
+    stored = config.get(key)
+    value = None if stored is None else _shown(key, stored)
     if as_json:
         write_json({"key": key, "value": value})
     elif value is not None:
@@ -102,12 +104,20 @@ def _instead_of(key: str) -> str:
 
 def _list(config: Config, as_json: bool) -> None:
     secrets = (".token", ".key")
-    settings = [(key, "***" if key.endswith(secrets) else value) for key, value in config.items()]
+    settings = [
+        (key, "***" if key.endswith(secrets) else _shown(key, value))
+        for key, value in config.items()
+    ]
     if as_json:
         write_json(dict(settings))
         return
     for key, value in settings:
         write(f"{key}={_text(value)}")
+
+
+def _shown(key: str, value: Setting) -> Setting:
+    """Return a value to print. An editor or an older pyvcs may have put a secret in an address."""
+    return without_secret(value) if is_address_key(key) and isinstance(value, str) else value
 
 
 def _parsed(text: str) -> Setting:

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 
 from pyvcs.errors import Usage
 from pyvcs.objects.arguments import FilePath, path_bytes
+from pyvcs.state.address_secrets import without_secret
 from pyvcs.state.location import is_plain_folder
 
 # Every command loads this module, and few need these patterns. So `re` compiles them on first use.
@@ -25,16 +26,6 @@ _HOST_AND_PATH = r"""(?isx)
     :(?!//)
     (?![0-9]+(?:/|$))                      # a number is more likely the port of a server
     (?P<path>.*)"""
-_LOGIN = r"""(?x)
-    (?<=://) (?:
-        [^/:?\[]* :(?![0-9]+/) .*          # a password may contain slashes, but is no port or IPv6
-        | [^/?]*                           # any other login, such as a token
-    ) @"""
-_SSH_LOGIN = r"""(?x)                      # the same, but the user is no secret
-    ^ (?:
-        (ssh:// [^/:\[]*) :(?![0-9]+/) .*
-        | (ssh:// [^/:]*) :[^/]*
-    ) @"""
 
 
 @dataclass(frozen=True, repr=False)
@@ -49,10 +40,7 @@ class Remote:
     name: str = ""
 
     def __str__(self) -> str:
-        url, _, query = re.sub(_LOGIN, "", self.address).partition("?")
-        # Endpoints tell buckets apart. We know no other option, so it may be a credential.
-        endpoints = [option for option in query.split("&") if option.startswith("endpoint=")]
-        return f"{url}?{'&'.join(endpoints)}" if endpoints else url
+        return without_secret(self.address)
 
     def __repr__(self) -> str:
         return f"{type(self).__name__}({str(self)!r})"
@@ -82,9 +70,6 @@ class LocalPath(Remote):
     The value doesn't say which: a drive can come and go, and a host can replace its folder.
     """
 
-    def __str__(self) -> str:
-        return self.address
-
     def absolute(self) -> LocalPath:
         """Return this remote with an absolute path."""
         return LocalPath(os.path.abspath(self.address), self.name)
@@ -105,15 +90,9 @@ class Bucket(Remote):
 class Http(Remote):
     """A server: `http://` or `https://`."""
 
-    def __str__(self) -> str:
-        return super().__str__().partition("#")[0]  # `pyvcs ui` puts its token there.
-
 
 class Ssh(Remote):
     """A repository behind ssh: `ssh://...` or `[USER@]HOST:PATH`."""
-
-    def __str__(self) -> str:
-        return re.sub(_SSH_LOGIN, r"\1\2@", self.address)
 
     @property
     def url(self) -> str:

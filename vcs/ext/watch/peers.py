@@ -5,8 +5,10 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 
 from pyvcs.replica import Replica
+from pyvcs.state.address_secrets import has_secret, without_secret
 from pyvcs.sync import peers as stored_peers
 from pyvcs.sync.peers import PeerRecord, PeerStore, commits_behind
+from pyvcs.sync.protocol.peer_list import Peer
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,7 +40,10 @@ def list_peers(replica: Replica) -> list[PeerStatus]:
     for address, record in records.items():
         behind = commits_behind(replica, address)
         records[address] = record if behind is None else replace(record, behind=behind)
-    return [
-        PeerStatus(peer.address, peer.name, records.get(peer.address, PeerRecord()))
-        for peer in peers
-    ]
+    return [_status(peer, records.get(peer.address, PeerRecord())) for peer in peers]
+
+
+def _status(peer: Peer, record: PeerRecord) -> PeerStatus:
+    if record.error and has_secret(peer.address):  # The errors of pyvcs 0.5.0 repeat the address.
+        record = replace(record, error="its address seems to contain a secret")
+    return PeerStatus(without_secret(peer.address), peer.name, record)

@@ -6,8 +6,9 @@ from contextlib import AbstractContextManager
 from shlex import quote
 
 from pyvcs.errors import InvalidConfig
-from pyvcs.operations.remotes import check_no_secret, remotes, unsupported_protocol
+from pyvcs.operations.remotes import remotes
 from pyvcs.replica import Replica
+from pyvcs.state.address_secrets import unsupported_protocol
 from pyvcs.state.remote import Http, Remote, Ssh
 from pyvcs.sync.allowed_peers import allowed_addresses
 from pyvcs.sync.transports.base import SILENT_SECONDS, Transport
@@ -23,7 +24,6 @@ def open_transport(
     """Return a context with the transport to a URL. A server receives the token of `token_for`."""
     url = remote.address
     if isinstance(remote, Ssh):
-        check_no_secret(url)
         pyvcs = _remote_setting(replica, url, "pyvcs") or "pyvcs"
         command = SshUrl.parse(remote.url).command(replica.environ, pyvcs)
         seconds = _timeout_seconds(replica)
@@ -34,7 +34,7 @@ def open_transport(
 
         token = token_for(replica, remote, token)
         return HttpTransport(url, token, seconds=_timeout_seconds(replica))
-    raise unsupported_protocol(remote)
+    raise unsupported_protocol(url)
 
 
 def _missing_pyvcs_hint(replica: Replica, url: str) -> str:
