@@ -1,0 +1,52 @@
+"""What others put into a folder neither starts a program nor misleads an import or an export."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from pyvcs.errors import GitFailed
+from pyvcs.ext.git.exchange import import_history
+from pyvcs.replica import Replica
+from support.generators.git_histories import GitHistory
+from support.terminals.terminal import Terminal
+
+pytestmark = [pytest.mark.git, pytest.mark.posix]
+
+
+def project(folder: Path, content: bytes = b"1\n") -> GitHistory:
+    git = GitHistory(folder)
+    git.commit({"f": content})
+    return git
+
+
+@pytest.mark.parametrize("suffix", ["", ".git"])
+@pytest.mark.parametrize("url", ["https://example.invalid/app", "git@example.invalid:app"])
+def test_no_folder_stands_in_for_a_url(tmp_path: Path, url: str, suffix: str) -> None:
+    person = Terminal(tmp_path / "me")
+    project(person.folder / (url + suffix), b"planted")
+    real = project(tmp_path / "real", b"real")
+    person.environ["GIT_CONFIG_PARAMETERS"] = f"'url.{real.folder}.insteadOf={url}'"
+    person.run("git", "import", url, "new")
+    assert person.read("new/f") == "real"
+
+
+def test_a_folder_with_a_colon_is_named_as_a_path(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    project(tmp_path / "host:app")
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("GIT_SSH_COMMAND", "false")
+    with pytest.raises(GitFailed) as caught:
+        import_history(Replica.in_memory(), "host:app")
+    assert "./host:app" in caught.value.hint
+    assert import_history(Replica.in_memory(), Path("host:app")).commits == 1
+    Terminal(tmp_path).run("git", "import", "./host:app", "new")
+
+
+def test_the_ssh_command_finds_its_files_in_the_current_folder(tmp_path: Path) -> None:
+    git, person = project(tmp_path / "git"), Terminal(tmp_path)
+    person.write("connect", 'exec sh -c "$2"')
+    person.environ.update(GIT_SSH_COMMAND="sh connect", GIT_SSH_VARIANT="simple")
+    person.run("git", "import", f"host:{git.folder}", "new")
