@@ -50,3 +50,27 @@ def test_the_ssh_command_finds_its_files_in_the_current_folder(tmp_path: Path) -
     person.write("connect", 'exec sh -c "$2"')
     person.environ.update(GIT_SSH_COMMAND="sh connect", GIT_SSH_VARIANT="simple")
     person.run("git", "import", f"host:{git.folder}", "new")
+
+
+def object_file(git: GitHistory, name: str) -> Path:
+    sha = git.git("rev-parse", name)
+    return git.folder / ".git" / "objects" / sha[:2] / sha[2:]
+
+
+@pytest.mark.parametrize("url", [".", "ssh://host/app"])
+@pytest.mark.parametrize(
+    "setting",
+    ["remote.o.promisor true", "remote.o.partialCloneFilter tree:0", "extensions.partialClone o"],
+)
+def test_an_import_runs_no_fetch_command_of_a_folder(
+    tmp_path: Path, url: str, setting: str
+) -> None:
+    git = project(tmp_path / "git")
+    object_file(git, "HEAD:f").unlink()
+    git.git("config", *setting.split())
+    git.git("config", "remote.o.url", url)
+    for key in ("remote.o.uploadpack", "core.sshCommand"):
+        git.git("config", key, f"touch {tmp_path}/ran #")
+    refused = Terminal(tmp_path).run("git", "import", "git", "new", check=False)
+    assert not (tmp_path / "ran").exists()
+    assert "safe.directory" in refused.err
