@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
+from hashlib import sha1
 from typing import TypeAlias
 
 from pyvcs.errors import InvalidObject
@@ -24,6 +25,7 @@ GITLINK = b"160000"
 _FIXED_ENTRY_BYTES = 22  # a space, a NUL and the hash
 _MAX_SECONDS = 1 << 61
 
+_SHA = re.compile(rb"[0-9a-fA-F]{40}")
 _ENTRY = re.compile(rb"([0-7]+) ([^\0]+)\0(.{20})", re.DOTALL)
 _PIECE = re.compile(rb"(?>[0-7]++ [^\0]++\0.{20}){1,%d}+" % PIECE_ENTRIES, re.DOTALL)
 _PERSON = re.compile(rb"(.*?) ?<(.*?)> ?(-?[0-9]{1,19})(?: ([+-][0-9]+))?", re.DOTALL)
@@ -48,18 +50,47 @@ class GitCommit:
 
     @property
     def tree(self) -> Sha:
-        """The hash of its tree; "" if it has none."""
-        return (self.first(b"tree") or b"").decode()
+        """The hash of its tree. Raises InvalidObject if it is missing or malformed."""
+        return read_sha(self.first(b"tree"))
 
     @property
     def parents(self) -> list[Sha]:
-        """The hashes of its parents."""
-        return [value.decode() for key, value in self.headers if key == b"parent"]
+        """The hashes of its parents. Raises InvalidObject if one is malformed."""
+        return [read_sha(value) for key, value in self.headers if key == b"parent"]
 
     @property
     def encoding(self) -> str:
         """The encoding in its header, by default UTF-8."""
         return (self.first(b"encoding") or b"utf-8").decode("ascii", "replace")
+
+
+class ObjectHash:
+    """Computes the hash of a git object from its pieces. Its size must be known."""
+
+    def __init__(self, kind: str, size: int) -> None:
+        self._digest = sha1(b"%s %d\0" % (kind.encode(), size), usedforsecurity=False)
+
+    def update(self, piece: bytes) -> None:
+        """Add the next bytes of the content."""
+        self._digest.update(piece)
+
+    def sha(self) -> Sha:
+        """Return the hash of the content so far."""
+        return self._digest.hexdigest()
+
+
+def read_sha(value: bytes | None) -> Sha:
+    """Return the hash in a header. Raises InvalidObject for anything else.
+
+    Git would take other text for a revision, and look up `:file` in its index.
+    """
+    if value is None or not _SHA.fullmatch(value):
+        shown = (value or b"")[:80].decode("ascii", "replace")
+        raise InvalidObject(
+            f"a git commit or tag refers to {shown!r}, which is not a hash",
+            hint="run `git fsck` there",
+        )
+    return value.decode().lower()
 
 
 def read_tree(body: bytes) -> list[Row]:

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import zlib
 from collections.abc import Iterable
-from hashlib import file_digest, sha1
+from hashlib import file_digest
 from io import BufferedRandom
 from struct import pack
 
-from pyvcs.ext.git.git_objects import Sha
+from pyvcs.ext.git.git_objects import ObjectHash, Sha
 
 _KINDS = {"commit": 1, "tree": 2, "blob": 3, "tag": 4}
 _LEVEL = 1  # git compresses everything again
@@ -45,14 +45,14 @@ class PackStream:
 
     def add_stream(self, kind: str, size: int, content: Iterable[bytes], name: bytes = b"") -> Sha:
         """Add an object of `size` bytes that need not fit in memory, and return its hash."""
-        digest = sha1(b"%s %d\0" % (kind.encode(), size), usedforsecurity=False)
+        digest = ObjectHash(kind, size)
         compressor = zlib.compressobj(_LEVEL)
         self.file.write(_object_header(_KINDS[kind], size))
         for piece in content:
             digest.update(piece)
             self.file.write(compressor.compress(piece))
         self.file.write(compressor.flush())
-        sha = digest.hexdigest()
+        sha = digest.sha()
         self._lines.append(b"%s %s\n" % (sha.encode(), name[-_NAME_BYTES:].replace(b"\n", b"")))
         return sha
 

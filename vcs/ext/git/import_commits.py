@@ -24,6 +24,7 @@ from pyvcs.ext.git.git_objects import (
     message_of,
     read_commit,
     read_person,
+    read_sha,
 )
 from pyvcs.ext.git.git_trees import TreeImport, TreePair
 from pyvcs.ext.git.run_git import GitReader, GitRepository
@@ -149,7 +150,7 @@ class CommitImport:
         """Import one commit. Its parents are imported already."""
         raw = self.git.read(sha, "commit")
         git = read_commit(raw)
-        if not git.tree:
+        if not git.first(b"tree"):
             raise InvalidObject(f"the commit {sha} has no tree", hint="run `git fsck` there")
         parents = [self.known[parent] for parent in git.parents]
         before = self._tree_before(git, parents)
@@ -212,7 +213,7 @@ class CommitImport:
         if kind != "tag":
             raise InvalidObject(f"it is a {kind}")
         git = read_commit(raw)
-        target_sha = (git.first(b"object") or b"").decode()
+        target_sha = read_sha(git.first(b"object"))
         target, target_kind = self.tag(target_sha)
         tagger, tagged = read_person(git.first(b"tagger"), git.encoding)
         name = message_of(git.first(b"tag") or b"?", "utf-8").replace("\n", " ").replace("\0", "")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shutil
 from pathlib import Path
 
 import pytest
@@ -74,3 +75,21 @@ def test_an_import_runs_no_fetch_command_of_a_folder(
     refused = Terminal(tmp_path).run("git", "import", "git", "new", check=False)
     assert not (tmp_path / "ran").exists()
     assert "safe.directory" in refused.err
+
+
+@pytest.mark.parametrize("parent", [b":f", b"\xff"])
+def test_an_import_asks_git_only_for_hashes(tmp_path: Path, parent: bytes) -> None:
+    git = project(tmp_path / "git")
+    tree = git.git("rev-parse", "HEAD^{tree}")
+    # Git ignores a parent after the committer.
+    git.branch("main", git.raw_commit(tree, [], headers=b"parent %s\n" % parent))
+    refused = Terminal(tmp_path).run("git", "import", "git", "new", check=False)
+    assert "not a hash" in refused.err
+
+
+@pytest.mark.parametrize("content", [b"evil", b""])
+def test_an_object_under_another_hash_is_not_imported(tmp_path: Path, content: bytes) -> None:
+    git = project(tmp_path / "git")
+    shutil.move(object_file(git, git.put("blob", content)), object_file(git, "HEAD:f"))
+    refused = Terminal(tmp_path).run("git", "import", "git", "new", check=False)
+    assert "doesn't match its hash" in refused.err
