@@ -93,3 +93,35 @@ def test_an_object_under_another_hash_is_not_imported(tmp_path: Path, content: b
     shutil.move(object_file(git, git.put("blob", content)), object_file(git, "HEAD:f"))
     refused = Terminal(tmp_path).run("git", "import", "git", "new", check=False)
     assert "doesn't match its hash" in refused.err
+
+
+def author(folder: Path) -> Terminal:
+    person = Terminal.init(folder)
+    person.commit("one", {"f": "1"})
+    return person
+
+
+@pytest.mark.parametrize("has_commits", [True, False])
+def test_an_export_overwrites_no_ignored_file(tmp_path: Path, has_commits: bool) -> None:
+    git, person = GitHistory(tmp_path / "git"), author(tmp_path / "me")
+    if has_commits:
+        person.run("git", "export", "../git")
+    (git.folder / ".git/info/exclude").write_text("local")
+    (git.folder / "local").write_text("mine")
+    person.commit("two", {"local": "theirs"})
+    refused = person.run("git", "export", "../git", check=False)
+    assert (git.folder / "local").read_text() == "mine"
+    assert "in the way: local" in refused.err
+    (git.folder / "local").unlink()
+    person.run("git", "export", "../git")
+    assert git.git("status", "--porcelain", "--branch") == "## main"
+
+
+def test_an_export_overwrites_no_file_of_a_repository_beside_git(tmp_path: Path) -> None:
+    upstream, person = project(tmp_path / "upstream"), Terminal(tmp_path)
+    upstream.git("clone", "--quiet", ".", "../git")
+    author(tmp_path / "git").write("f", "1\n")
+    upstream.commit({".pyvcs/refs": b"gone"})
+    person.run("git", "import", "upstream", "me")
+    person.run("-C", "me", "git", "export", "../git", check=False)
+    assert (tmp_path / "git/.pyvcs/refs").read_bytes() != b"gone"
