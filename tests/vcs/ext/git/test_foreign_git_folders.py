@@ -125,3 +125,59 @@ def test_an_export_overwrites_no_file_of_a_repository_beside_git(tmp_path: Path)
     person.run("git", "import", "upstream", "me")
     person.run("-C", "me", "git", "export", "../git", check=False)
     assert (tmp_path / "git/.pyvcs/refs").read_bytes() != b"gone"
+
+
+@pytest.mark.parametrize(
+    ("planted", "target"),
+    [
+        ("me/mirror", "mirror"),
+        ("me/mirror", "mirror/hooks"),
+        ("me/mirror", "../link"),
+        ("me/mirror", "../gitfile"),
+        ("me", "."),
+        ("other/mirror", "../other/mirror"),
+    ],
+)
+def test_an_export_runs_no_hook_that_a_commit_can_bring(
+    tmp_path: Path, planted: str, target: str
+) -> None:
+    person = author(tmp_path / "me")
+    GitHistory(tmp_path / "other").git("init", "--quiet", "--bare", f"../{planted}")
+    hook = tmp_path / planted / "hooks/reference-transaction"
+    hook.write_text(f"#!/bin/sh\ntouch {tmp_path}/ran\n")
+    hook.chmod(0o755)
+    (tmp_path / "link").symlink_to(planted)
+    person.write("../gitfile/.git", f"gitdir: ../{planted}")
+    refused = person.run("git", "export", target, check=False)
+    assert not (tmp_path / "ran").exists()
+    assert "safe.directory" in refused.err
+
+
+@pytest.mark.parametrize("target", ["link", "link/", "link/new", "../own-link"])
+def test_a_link_from_a_commit_does_not_redirect_an_export(tmp_path: Path, target: str) -> None:
+    person, public = author(tmp_path / "me"), tmp_path / "public"
+    public.mkdir()
+    (person.folder / "link").symlink_to(public)
+    (tmp_path / "own-link").symlink_to("me/link")
+    assert "symlink" in person.run("git", "export", target, check=False).err
+    assert not list(public.iterdir())
+
+
+def test_a_refused_export_creates_nothing_and_its_hint_works(tmp_path: Path) -> None:
+    person = author(tmp_path / "me")
+    refused = person.run("git", "export", "mirror", check=False)
+    assert not (person.folder / "mirror").exists()
+    person.type_line(refused.err.split("`")[-2])
+    person.run("git", "export", "mirror")
+
+
+def test_an_export_reaches_the_usual_layouts_of_git(tmp_path: Path) -> None:
+    person = author(tmp_path / "me")
+    clone = GitHistory(person.folder / "clone")
+    person.run("git", "export", "clone")
+    clone.git("worktree", "add", "--quiet", "../second")
+    clone.git("clone", "--quiet", "--bare", ".", "../../trees/.bare")
+    person.write("../trees/.git", "gitdir: .bare")
+    (tmp_path / "link").symlink_to(clone.folder)
+    for target in ("clone/.git", "second", "../trees", "../link"):
+        person.run("git", "export", target)
