@@ -79,6 +79,14 @@ class ObjectHash:
         return self._digest.hexdigest()
 
 
+def object_hash(kind: str, size: int, content: Iterable[bytes]) -> Sha:
+    """Return the hash of a git object of `size` bytes."""
+    digest = ObjectHash(kind, size)
+    for piece in content:
+        digest.update(piece)
+    return digest.sha()
+
+
 def read_sha(value: bytes | None) -> Sha:
     """Return the hash in a header. Raises InvalidObject for anything else.
 
@@ -179,7 +187,10 @@ def _plain(content: bytes, encoding: str) -> str:
 
 
 def _minutes(zone: bytes) -> int:
-    hours, minutes = divmod(int(zone[1:]), 100)
+    try:
+        hours, minutes = divmod(int(zone[1:]), 100)
+    except ValueError:  # more digits than Python converts
+        return 0
     if hours >= _MAX_ZONE_HOURS or minutes >= 60:
         return 0
     return (hours * 60 + minutes) * (-1 if zone.startswith(b"-") else 1)

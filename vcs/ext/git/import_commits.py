@@ -4,32 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from functools import cached_property
 
 from pyvcs.errors import InvalidObject, ObjectMissing, Refused, Usage
-from pyvcs.ext.git.export_commits import RAW_TAG, TAG_SIGNATURE, tag_to_git
-from pyvcs.ext.git.git_commits import (
-    MergedParent,
-    exported_commit,
-    is_canonical,
-    sha_of,
-    to_ours,
-    tree_in_both,
-)
-from pyvcs.ext.git.git_ids import GitIds
-from pyvcs.ext.git.git_objects import (
-    GitCommit,
-    Sha,
-    message_of,
-    read_commit,
-    read_person,
-    read_sha,
-)
+from pyvcs.ext.git.git_commits import MergedParent, is_canonical, to_ours
+from pyvcs.ext.git.git_hashes import GitHashes
+from pyvcs.ext.git.git_objects import GitCommit, Sha, read_commit, read_sha
+from pyvcs.ext.git.git_tags import tag_to_ours
 from pyvcs.ext.git.git_trees import TreeImport, TreePair
 from pyvcs.ext.git.run_git import GitReader, GitRepository
 from pyvcs.objects.clock import Clock
-from pyvcs.objects.commit import CommitFacts, Tag
+from pyvcs.objects.commit import Commit, CommitFacts
 from pyvcs.objects.kind import Kind
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.store_writer import StoreWriter
@@ -51,8 +37,8 @@ def importing(replica: Replica, source: GitRepository) -> Iterator[CommitImport]
     """
     with source.objects() as git, StoreWriter(replica.store) as writer:
         trees = TreeImport(git, replica.store, writer)
-        ids = GitIds(replica.store)
-        importer = CommitImport(replica, source, git, writer, trees, ids)
+        hashes = GitHashes(replica.store, git)
+        importer = CommitImport(replica, source, git, writer, trees, hashes)
         try:
             yield importer
         except BaseException:
@@ -72,7 +58,7 @@ class CommitImport:
     git: GitReader
     writer: StoreWriter
     trees: TreeImport
-    ids: GitIds
+    hashes: GitHashes
     known: dict[Sha, Oid] = field(default_factory=dict)
     """The commits that were found or imported so far."""
     recent: dict[Oid, Clock] = field(default_factory=dict)
@@ -132,7 +118,7 @@ class CommitImport:
 
     def _is_known(self, sha: Sha) -> bool:
         if sha not in self.known:
-            self.known.update(self.ids.find(sha))
+            self.known.update(self.hashes.find(sha))
         return sha in self.known
 
     def publish(self) -> None:
@@ -140,7 +126,7 @@ class CommitImport:
         fresh = [oid for oid in self.facts if not self.replica.store.has(oid)]
         self.published += self.writer.count
         self.writer.next_pack()
-        self.ids.save()
+        self.hashes.save()
         self.replica.history.graph.extend(fresh, self.facts)
         self.count += len(fresh)
         self.facts.clear()
@@ -155,16 +141,17 @@ class CommitImport:
         parents = [self.known[parent] for parent in git.parents]
         before = self._tree_before(git, parents)
         imported = self.trees.tree(bytes.fromhex(git.tree), before=before)
-        commit = exported_commit(raw, git, imported, parents, self._merged_parents(git))
-        if commit is None:
-            clocks = {oid: self._clock(oid) for oid in parents}
-            commit = to_ours(sha, raw, git, imported, clocks)
+        clocks = {oid: self._clock(oid) for oid in parents}
+        commit = to_ours(sha, raw, imported, clocks, self._merged_parents(git), self._fits)
         oid = self.writer.put(commit)
         self.known[sha] = oid
-        if sha_of(commit) is None:
-            self.ids.add_exported(oid, sha)
+        self.hashes.add(oid, sha)
         self.recent[oid] = commit.clock
         self.facts[oid] = commit.facts
+
+    def _fits(self, commit: Commit) -> bool:
+        self.publish()  # so that the store can read the tree and the parents
+        return self.hashes.fits(commit)
 
     def _tree_before(self, git: GitCommit, parents: Sequence[Oid]) -> TreePair | None:
         """Return the tree of the first parent, so that unchanged files need not be read again.
@@ -173,8 +160,7 @@ class CommitImport:
         """
         if not parents or parents[0] in self.recent:
             return None
-        first = self.replica.store.commit(parents[0])
-        return tree_in_both(self.source, self.git, git.parents[0], first)
+        return self.hashes.tree_in_both(self.source, parents[0], git.parents[0])
 
     def _merged_parents(self, git: GitCommit) -> list[MergedParent]:
         """Return the parents of a canonical merge that was exported, otherwise []."""
@@ -215,17 +201,5 @@ class CommitImport:
         git = read_commit(raw)
         target_sha = read_sha(git.first(b"object"))
         target, target_kind = self.tag(target_sha)
-        tagger, tagged = read_person(git.first(b"tagger"), git.encoding)
-        name = message_of(git.first(b"tag") or b"?", "utf-8").replace("\n", " ").replace("\0", "")
-        tag = Tag(
-            target=target,
-            target_kind=target_kind,
-            name=name or "?",
-            tagger=tagger,
-            tagged=tagged,
-            message=message_of(git.message, git.encoding),
-            signature=git.first(TAG_SIGNATURE) or b"",
-        )
-        if tag_to_git(tag, target_sha) != raw:
-            tag = replace(tag, extra=((RAW_TAG, raw),))
+        tag = tag_to_ours(raw, target, target_kind, target_sha)
         return self.writer.put(tag), Kind.TAG

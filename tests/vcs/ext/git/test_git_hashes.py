@@ -1,0 +1,239 @@
+"""The git fields of a commit or a tag count only if they fit it."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from pyvcs.errors import Refused, RevisionUnknown
+from pyvcs.ext.git.exchange import export_history, import_history
+from pyvcs.ext.git.git_commits import to_git
+from pyvcs.objects.commit import Commit
+from pyvcs.objects.oid import Oid
+from pyvcs.operations.branch import create_branch
+from pyvcs.operations.commit_changes import commit_changes
+from pyvcs.operations.heads import publish_object
+from pyvcs.operations.merge import merge
+from pyvcs.operations.tag import create_tag
+from pyvcs.queries.commit_files import read_commit, read_file
+from pyvcs.queries.revision import resolve_commit
+from pyvcs.refs.ref import Ref
+from pyvcs.replica import Replica
+from pyvcs.sync.sync import sync
+from support.generators.git_histories import GitHistory, odd_history
+from support.people import ADA
+from support.terminals.terminal import Terminal
+
+pytestmark = pytest.mark.git
+
+
+@pytest.fixture
+def git(tmp_path: Path) -> GitHistory:
+    history = GitHistory(tmp_path / "git")
+    history.commit({"f": b"1\n"})
+    return history
+
+
+def imported(git: GitHistory) -> Replica:
+    replica = Replica.in_memory()
+    import_history(replica, git.folder)
+    return replica
+
+
+def cloned(replica: Replica) -> Replica:
+    """Return a replica with the same commits, and without caches."""
+    clone = Replica.in_memory()
+    sync(clone, replica)
+    return clone
+
+
+def plant(replica: Replica, commit: Commit, branch: str = "side") -> Oid:
+    oid = publish_object(replica, commit)
+    create_branch(replica, branch, oid)
+    return oid
+
+
+def tree_with(git: GitHistory, *rows: tuple[bytes, bytes]) -> str:
+    """Return a git tree. Each row has the mode with the name, and the content."""
+    entries = [head + b"\0" + bytes.fromhex(git.put("blob", content)) for head, content in rows]
+    return git.put("tree", b"".join(entries))
+
+
+@pytest.mark.parametrize("has_hash", [True, False])
+@pytest.mark.parametrize(
+    "field",
+    [
+        ("git-entry", b"100755 f\0Makefile"),
+        ("git-entry", b"160000 f"),
+        ("git-entry", b"nonsense f"),
+        ("git-tree", b"\0nonsense"),
+        ("git-commit", b"tree \xff\n\n"),
+        ("git", b"\xff"),
+    ],
+)
+def test_git_gets_the_files_that_you_see(
+    git: GitHistory, field: tuple[str, bytes], has_hash: bool
+) -> None:
+    ours = imported(git)
+    honest = read_commit(ours)
+    forged = plant(ours, replace(honest, extra=(*honest.extra, field) if has_hash else (field,)))
+    export_history(ours, git.folder)
+    assert git.git("ls-tree", "side") == git.git("ls-tree", "main")
+    assert resolve_commit(imported(git), "side") == forged
+
+
+@pytest.mark.parametrize("lie", ["name", "mode", "tree", "commit"])
+def test_the_right_hash_of_other_files_does_not_fit(git: GitHistory, lie: str) -> None:
+    ours = imported(git)
+    head = {"name": b"100644 Makefile", "mode": b"120000 f"}.get(lie, b"100644 other")
+    sha = git.raw_commit(tree_with(git, (head, b"1\n")), [])
+    git.branch("described", sha)
+    described = read_commit(imported(git), "described")
+    field = {
+        "name": ("git-entry", b"100644 f\0Makefile"),
+        "mode": ("git-entry", b"120000 f"),
+        "tree": ("git-tree", b"\0%s\0%s" % (head, bytes.fromhex(git.put("blob", b"1\n")))),
+        "commit": ("git-commit", git.git("cat-file", "commit", sha).encode() + b"\n"),
+    }[lie]
+    plant(ours, replace(described, tree=read_commit(ours).tree, extra=(*described.extra, field)))
+    exported = export_history(ours, git.folder)
+    assert git.git("ls-tree", "side") == git.git("ls-tree", "main")
+    assert export_history(ours, git.folder.with_name("new")).refs == exported.refs
+
+
+def with_false_claim(git: GitHistory) -> Replica:
+    """Return a replica whose `side` claims to be at git's new commit, but has another file."""
+    ours = imported(git)
+    evil = read_commit(ours, commit_changes(ours, "evil", {"f": b"evil"}, author=ADA))
+    git.commit({"f": b"good"})
+    plant(ours, replace(read_commit(imported(git)), tree=evil.tree))
+    return ours
+
+
+def test_a_claimed_hash_publishes_no_other_branch_of_git(git: GitHistory) -> None:
+    ours = with_false_claim(git)
+    export_history(ours, git.folder, branches=["side"])
+    assert git.git("show", "side:f") == "evil"
+
+
+def test_a_claimed_hash_lets_no_export_drop_a_commit_of_git(git: GitHistory) -> None:
+    ours = with_false_claim(git)
+    git.git("checkout", "--quiet", "--detach")
+    with pytest.raises(Refused, match="commits in git that are not here"):
+        export_history(ours, git.folder)
+
+
+@pytest.mark.parametrize("is_on_main", [True, False])
+def test_a_claimed_hash_replaces_no_commit_of_an_import(git: GitHistory, is_on_main: bool) -> None:
+    ours = with_false_claim(git)
+    if is_on_main:
+        merge(ours, "side")
+    git.git("tag", "v2")
+    sha = git.git("rev-parse", "v2")
+    with pytest.raises(RevisionUnknown):
+        resolve_commit(ours, sha)
+    import_history(ours, git.folder)
+    assert read_file(ours, "v2", "f") == read_file(ours, sha, "f") == b"good"
+
+
+def test_a_true_copy_of_a_commit_does_not_fit_on_a_false_parent(git: GitHistory) -> None:
+    ours = with_false_claim(git)
+    sha = git.commit({"f": b"1\n"})
+    parent = resolve_commit(ours, "side")
+    plant(ours, replace(read_commit(imported(git)), parents=(parent,)), "child")
+    with pytest.raises(RevisionUnknown):
+        resolve_commit(ours, sha)
+
+
+def test_a_tag_leads_to_the_same_commit_in_git(git: GitHistory) -> None:
+    ours = imported(git)
+    private = git.raw_commit(tree_with(git), [])
+    [honest] = create_tag(ours, "v1", message="release").heads
+    raw = b"object %s\ntype commit\ntag v1\n\n" % private.encode()
+    forged = publish_object(ours, replace(ours.store.tag(honest), extra=(("git-tag", raw),)))
+    with ours.transaction("tag") as tx:
+        tx.commit(tx.refs.with_tag("v1", Ref().moved([forged])), "tag v1")
+    export_history(ours, git.folder)
+    assert git.git("rev-parse", "v1^{}") == git.git("rev-parse", "main")
+
+
+def test_a_replaced_name_is_not_taken_for_the_file_of_that_name_in_git(git: GitHistory) -> None:
+    tree = tree_with(git, (b"100644 .pyvcs", b"shown"), (b"100644 git-1-pyvcs", b"evil"))
+    git.branch("main", git.raw_commit(tree, []))
+    git.git("config", "core.bare", "true")
+    ours = imported(git)
+    commit_changes(ours, "copy", {"Makefile": b"shown"}, author=ADA)
+    export_history(ours, git.folder)
+    assert git.git("show", "main:Makefile") == "shown"
+
+
+def test_every_odd_commit_and_tag_fits_in_a_clone(tmp_path: Path) -> None:
+    git = odd_history(tmp_path / "odd")
+    twice = tree_with(git, (b"100644 x", b"1"), (b"100644 x", b"2"))
+    git.branch("same-name-twice", git.raw_commit(twice, []))
+    tag = f"object {git.git('rev-parse', 'main')}\ntype commit\ntag old\n\nno tagger\n"
+    git.git("tag", "old", git.put("tag", tag.encode()))
+    ours = imported(git)
+    assert export_history(cloned(ours), tmp_path / "back").refs == git.refs()
+    assert export_history(cloned(ours), git.folder).commits == 0
+
+
+def test_a_git_commit_cannot_pose_as_the_export_of_an_imported_one(git: GitHistory) -> None:
+    twin = to_git(read_commit(imported(git)), git.git("rev-parse", "main^{tree}"), (), ())
+    git.branch("twin", git.put("commit", twin))
+    assert export_history(cloned(imported(git)), git.folder.with_name("back")).refs == git.refs()
+
+
+def test_what_git_made_of_our_merge_with_a_submodule_fits_in_a_clone(git: GitHistory) -> None:
+    git.git("update-index", "--add", "--cacheinfo", f"160000,{'1' * 40},d/sub")
+    git.git("commit", "--quiet", "--message", "submodule")
+    ada, bob = imported(git), imported(git)
+    commit_changes(ada, "a", {"d/a": b"1"}, author=ADA)
+    commit_changes(bob, "b", {"d.b": b"1"}, author=ADA)
+    sync(ada, bob)
+    export_history(ada, git.folder)
+    assert git.git("ls-tree", "main", "d/sub").startswith("160000")
+    git.branch("on-top", git.raw_commit(tree_with(git), [git.git("rev-parse", "main")]))
+    git.git("commit", "--quiet", "--amend", "--message", "amended")
+    assert export_history(cloned(imported(git)), git.folder.with_name("back")).refs == git.refs()
+
+
+def test_a_clone_imports_from_a_shallow_clone_what_it_lacks(git: GitHistory) -> None:
+    git.commit({"g": b"1\n"})
+    ours = cloned(imported(git))
+    git.commit({"f": b"2\n"})
+    git.git("clone", "--quiet", "--depth=2", f"file://{git.folder}", "../shallow")
+    assert import_history(ours, git.folder.with_name("shallow")).commits == 1
+
+
+@pytest.mark.parametrize("first", ["import", "export"])
+def test_erased_commits_that_git_has_export_with_the_cache_of_an_earlier_version(
+    git: GitHistory, tmp_path: Path, first: str
+) -> None:
+    erased = git.commit({"f": b"hunter2"})
+    person = Terminal(tmp_path / "ours")
+    person.run("git", "import", "../git", ".")
+    person.commit("ours", {"f": "hunter2 again"})
+    person.run("git", "export", "../git")
+    person.commit("clean", {"f": "nothing"})
+    person.run("erase", "--text", "--yes", stdin="hunter2")
+    (person.folder / ".pyvcs/git-hashes").rename(person.folder / ".pyvcs/git-names")
+    person.run("git", first, "../git")
+    person.run("git", "export", "../git")
+    assert git.git("rev-parse", "main~2") == erased
+    assert person.run("rev-parse", erased).out == person.run("rev-parse", "main~2").out
+
+
+def test_an_erased_file_makes_no_claim_true(git: GitHistory, tmp_path: Path) -> None:
+    forger = with_false_claim(git)
+    for branch in ("main", "side"):
+        commit_changes(forger, "clean", {"f": b"nothing"}, author=ADA, branch=branch)
+    merge(forger, "side")
+    ours = Replica.init(str(tmp_path / "ours"), bare=True)
+    sync(ours, forger)
+    create_branch(ours, "claim", resolve_commit(forger, "side"))
+    person = Terminal(tmp_path / "ours")
+    person.run("erase", "--text", "--yes", stdin="evil")
+    assert "was erased" in person.run("git", "export", "../git", "--branch=claim", check=False).err

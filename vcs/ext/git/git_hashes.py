@@ -1,0 +1,264 @@
+"""Decide which git commit belongs to one of ours. Imports, exports and revisions all ask here.
+
+Idea.        Any peer can write git fields into a commit. They *fit* only if importing the git
+             commit that they describe gives this very commit. Any other commit is converted like
+             one that was created here.
+Invariant.   The hash depends only on the commit and its ancestors. Caches, and the objects that
+             git has, save work or stand in for erased files, but don't change the result.
+Cost.        An import notes its hashes. Commits from a sync are converted once, with all their
+             ancestors, when their hashes are first needed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator
+from contextlib import suppress
+
+from pyvcs.errors import Ambiguous, ContentAbsent, InvalidObject
+from pyvcs.ext.git.export_trees import TreeExport, UnfitOverrides, names_submodule
+from pyvcs.ext.git.git_commits import (
+    MergedParent,
+    claimed_commit,
+    claimed_overrides,
+    claimed_sha,
+    is_canonical,
+    to_git,
+    to_ours,
+)
+from pyvcs.ext.git.git_ids import GitIds
+from pyvcs.ext.git.git_objects import GITLINK, Sha, object_hash, read_commit
+from pyvcs.ext.git.git_trees import OidsOnly, TreeImport, TreeOverride, TreePair
+from pyvcs.ext.git.run_git import GitReader, GitRepository
+from pyvcs.objects.commit import Commit
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.objects.store.tree_files import entry_at
+from pyvcs.objects.tree import MAX_DEPTH
+
+
+class GitHashes:
+    """The git hashes of the commits in a store, including commits that no ref reaches.
+
+    `git` reads a git repository that has the commits `in_git`.
+    """
+
+    def __init__(
+        self, store: ObjectStore, git: GitReader | None = None, in_git: Collection[Sha] = ()
+    ) -> None:
+        self._store = store
+        self._git = git
+        self._in_git = in_git
+        self._ids = GitIds(store)
+        self._trees = TreeExport(store, git)
+        self._trees_of_git = None if git is None else TreeImport(git, store, OidsOnly())
+        self._tried: set[Oid] = set()
+        self._submodules_by_commit: dict[Oid, tuple[TreeOverride, ...]] = {}
+
+    def find(self, digits: str) -> dict[Sha, Oid]:
+        """Return the commits whose hashes begin with these lower-case hex digits, by hash."""
+        commits = {self.sha(oid): oid for oid in self._ids.candidates(digits)}
+        return {sha: oid for sha, oid in commits.items() if sha and sha.startswith(digits)}
+
+    def sha(self, oid: Oid) -> Sha | None:
+        """Return the hash of a commit, or None if it can't be computed, as after an erasure."""
+        for ancestor in self._parents_first(oid, self._is_settled):
+            self._compute(ancestor)
+            self._tried.add(ancestor)
+        return self._ids.computed(oid)
+
+    def sha_in_git(self, oid: Oid) -> Sha | None:
+        """Return the hash of a commit if git is known to have it, otherwise None."""
+        sha = self._ids.computed(oid)
+        if sha is None and self._claim(oid) in self._in_git:
+            sha = self.sha(oid)
+        return sha if sha in self._in_git else None
+
+    def add(self, oid: Oid, sha: Sha) -> None:
+        """Note the hash of a commit that was just imported or converted."""
+        self._ids.add(oid, sha)
+
+    def save(self) -> None:
+        """Save the new hashes for later commands, unless the disk is read-only or full."""
+        with suppress(OSError):
+            self._ids.save()
+
+    def convert(self, oid: Oid, trees: TreeExport, before: TreePair | None) -> bytes:
+        """Return the bytes of the git commit for one of ours, whose parents have their hashes.
+
+        `trees` converts its files, except for those in the tree `before`. Raises ContentAbsent if
+        one of them was erased, and InvalidObject if its folders are nested too deeply.
+        """
+        commit = self._store.commit(oid)
+        try:
+            original = self._original(commit, trees, before)
+            if original is not None:
+                return original
+            tree = trees.tree(commit.tree, self._inherited_submodules(commit), before)
+        except RecursionError:
+            raise InvalidObject(
+                f"the commit {oid} has folders that are nested more than {MAX_DEPTH} deep",
+                hint="git can't get this commit, so export other branches: `--branch NAME`",
+                python="git can't get this commit, so export other branches: `branches=[NAME]`",
+            ) from None
+        return to_git(commit, tree.hex(), self._parent_shas(commit), self._merged_parents(commit))
+
+    def fits(self, commit: Commit) -> bool:
+        """Return whether a commit has git fields that fit. The store needs its tree and parents."""
+        try:
+            return self._original(commit, self._trees, None) is not None
+        except (ContentAbsent, RecursionError):
+            return False
+
+    def tree_in_both(self, repository: GitRepository, oid: Oid, sha: Sha) -> TreePair:
+        """Return the tree of a commit that git has as `sha`, together with git's own tree."""
+        assert self._git is not None
+        commit = self._store.commit(oid)
+        tree = bytes.fromhex(read_commit(self._git.read(sha, "commit")).tree)
+        if claimed_sha(commit) == sha:
+            return TreePair(tree, commit.tree, claimed_overrides(commit))
+        return TreePair(tree, commit.tree, tuple(_submodules_in_git(repository, sha)))
+
+    def _original(self, commit: Commit, trees: TreeExport, before: TreePair | None) -> bytes | None:
+        """Return the git commit that the git fields describe, or None unless they fit."""
+        if claimed_sha(commit) is None:
+            return None
+        overrides = claimed_overrides(commit)
+        try:
+            tree = TreePair(trees.tree(commit.tree, overrides, before), commit.tree, overrides)
+        except UnfitOverrides:
+            return None
+        raw = claimed_commit(commit, tree.sha.hex(), self._parent_shas(commit))
+        return raw if self._imports_as(raw, tree, commit) else None
+
+    def _imports_as(self, raw: bytes, tree: TreePair, commit: Commit) -> bool:
+        """Return whether the git commit `raw` has this tree, and an import of it gives `commit`."""
+        git = read_commit(raw)
+        oids = dict(zip(self._parent_shas(commit), commit.parents, strict=True))
+        clocks = {oid: self._store.commit(oid).clock for oid in commit.parents}
+        try:
+            # Git reads the tree and the parents only from the first lines.
+            lines = [f"tree {tree.sha.hex()}\n", *(f"parent {sha}\n" for sha in git.parents)]
+            if not raw.startswith("".join(lines).encode()):
+                return False
+            if list(dict.fromkeys(git.parents)) != self._parent_shas(commit):
+                return False
+            merged_shas = git.parents if is_canonical(git) else ()
+            merged = [self._as_merged_in_git(oids[sha]) for sha in merged_shas]
+            return to_ours(_commit_hash(raw), raw, tree, clocks, merged, self.fits) == commit
+        except InvalidObject:
+            return False
+
+    def _compute(self, oid: Oid) -> None:
+        """Note the hash of a commit whose parents are settled, if it can be computed."""
+        commit = self._store.commit(oid)
+        if not all(map(self._ids.computed, commit.parents)):
+            return
+        try:
+            self.add(oid, _commit_hash(self.convert(oid, self._trees, None)))
+        except ContentAbsent:
+            self._check_in_git(oid)
+        except InvalidObject:
+            return  # An export of this commit says why.
+
+    def _check_in_git(self, oid: Oid) -> None:
+        """Note the claimed hash of a commit with erased files, if git's commit imports as it."""
+        sha = self._claim(oid)
+        if sha is None or sha not in self._in_git:
+            return
+        assert self._git is not None
+        assert self._trees_of_git is not None
+        raw = self._git.read(sha, "commit")
+        tree = self._trees_of_git.tree(bytes.fromhex(read_commit(raw).tree))
+        if self._imports_as(raw, tree, self._store.commit(oid)):
+            self.add(oid, sha)
+
+    def _claim(self, oid: Oid) -> Sha | None:
+        return claimed_sha(self._store.commit(oid)) or self._ids.from_old_cache(oid)
+
+    def _is_settled(self, oid: Oid) -> bool:
+        return oid in self._tried or self._ids.computed(oid) is not None
+
+    def _came_from_git(self, oid: Oid) -> bool:
+        """Return whether a commit has git fields that fit. Otherwise, it gets another hash."""
+        claim = claimed_sha(self._store.commit(oid))
+        return claim is not None and claim == self.sha(oid)
+
+    def _parent_shas(self, commit: Commit) -> list[Sha]:
+        shas = [sha for sha in map(self._ids.computed, commit.parents) if sha is not None]
+        assert len(shas) == len(commit.parents), "parents are converted first"
+        return shas
+
+    def _merged_parents(self, commit: Commit) -> list[MergedParent]:
+        """Return the parents of a canonical merge, and [] for any other commit."""
+        if not commit.is_canonical:
+            return []
+        return [MergedParent.of(self._store.commit(oid)) for oid in commit.parents]
+
+    def _as_merged_in_git(self, oid: Oid) -> MergedParent:
+        """Return what an import reads about a parent of a merge: only its people and message."""
+        commit = self._store.commit(oid)
+        if self._came_from_git(oid):
+            raw = claimed_commit(commit, tree="", parents=())
+        else:
+            raw = to_git(commit, tree="", parents=(), merged=())
+        return MergedParent.of_git(read_commit(raw))
+
+    def _submodules(self, oid: Oid) -> tuple[TreeOverride, ...]:
+        """Return the submodules in a commit: those from git, or those of its parents."""
+        if self._came_from_git(oid):
+            overrides = claimed_overrides(self._store.commit(oid))
+            return tuple(override for override in overrides if override.mode == GITLINK)
+        for ancestor in self._parents_first(oid, self._has_known_submodules):
+            inherited = self._inherited_submodules(self._store.commit(ancestor))
+            self._submodules_by_commit[ancestor] = inherited
+        return self._submodules_by_commit[oid]
+
+    def _has_known_submodules(self, oid: Oid) -> bool:
+        return oid in self._submodules_by_commit or self._came_from_git(oid)
+
+    def _inherited_submodules(self, commit: Commit) -> tuple[TreeOverride, ...]:
+        """Return the submodules of the parents whose files still name a commit."""
+        paths = {link.path for parent in commit.parents for link in self._submodules(parent)}
+        submodules = []
+        for path in sorted(paths):
+            entry = entry_at(self._store, commit.tree, path)
+            if entry is not None and names_submodule(self._store, entry):
+                submodules.append(TreeOverride(path, GITLINK))
+        return tuple(submodules)
+
+    def _parents_first(self, oid: Oid, is_done: Callable[[Oid], bool]) -> Iterator[Oid]:
+        """Yield a commit and its ancestors, back to those that are done. The caller does each."""
+        stack = [(oid, False)]
+        while stack:
+            current, are_parents_done = stack.pop()
+            if are_parents_done:
+                yield current
+            elif not is_done(current):
+                stack.append((current, True))
+                stack.extend((parent, False) for parent in self._store.commit(current).parents)
+
+
+def _submodules_in_git(repository: GitRepository, sha: Sha) -> Iterator[TreeOverride]:
+    """Yield the submodules in a git commit."""
+    for row in repository.run("ls-tree", "-r", "-z", sha).split(b"\0"):
+        if row.startswith(GITLINK):
+            yield TreeOverride(row.partition(b"\t")[2], GITLINK)
+
+
+def _commit_hash(raw: bytes) -> Sha:
+    return object_hash("commit", len(raw), [raw])
+
+
+def commit_by_git_id(store: ObjectStore, digits: str) -> Oid | None:
+    """Return the commit whose git hash begins with these lower-case hex digits, or None.
+
+    The core calls this through an entry point. Raises Ambiguous if several match.
+    """
+    hashes = GitHashes(store)
+    commits = hashes.find(digits)
+    hashes.save()
+    if len(commits) > 1:
+        raise Ambiguous(
+            f"{digits} matches {len(commits)} git commits: {', '.join(sorted(commits))}"
+        )
+    return next(iter(commits.values()), None)
