@@ -34,8 +34,10 @@ def exporting(
     try:
         with TemporaryFile(dir=target.folder) as file, target.objects() as git:
             pack = PackStream(file)
-            hashes = GitHashes(replica.store, git, in_git)
-            yield CommitExport(replica, target, pack, TreeExport(replica.store, git, pack), hashes)
+            hashes = GitHashes(replica.store, git)
+            yield CommitExport(
+                replica, target, pack, TreeExport(replica.store, git, pack), hashes, in_git
+            )
             if pack.count:
                 pack.finish()
                 target.add_pack(pack, replica.progress)
@@ -54,13 +56,14 @@ class CommitExport:
     pack: PackStream
     trees: TreeExport
     hashes: GitHashes
+    in_git: Collection[Sha]
     shas: dict[Oid, Sha] = field(default_factory=dict)
     new: set[Oid] = field(default_factory=set)
     """Commits that git did not have."""
 
     def commit(self, oid: Oid) -> None:
         """Export a commit, unless git has it. Its parents must be exported already."""
-        sha = self.hashes.sha_in_git(oid)
+        sha = self.hashes.sha_among(oid, self.in_git)
         if sha is None:
             raw = self.hashes.convert(oid, self.trees, self._tree_before(oid))
             sha = self.pack.add("commit", raw)

@@ -14,7 +14,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
 
-from pyvcs.errors import Ambiguous, ContentAbsent, InvalidObject
+from pyvcs.errors import Ambiguous, ContentAbsent, InvalidObject, ObjectMissing
 from pyvcs.ext.git.export_trees import TreeExport, UnfitOverrides, names_submodule
 from pyvcs.ext.git.git_commits import (
     MergedParent,
@@ -26,7 +26,7 @@ from pyvcs.ext.git.git_commits import (
     to_ours,
 )
 from pyvcs.ext.git.git_ids import GitIds
-from pyvcs.ext.git.git_objects import GITLINK, Sha, object_hash, read_commit
+from pyvcs.ext.git.git_objects import GITLINK, Sha, object_hash, read_commit, read_sha
 from pyvcs.ext.git.git_trees import OidsOnly, TreeImport, TreeOverride, TreePair
 from pyvcs.ext.git.run_git import GitReader, GitRepository
 from pyvcs.objects.commit import Commit
@@ -39,15 +39,12 @@ from pyvcs.objects.tree import MAX_DEPTH
 class GitHashes:
     """The git hashes of the commits in a store, including commits that no ref reaches.
 
-    `git` reads a git repository that has the commits `in_git`.
+    `git` reads a git repository, which can confirm the hash of a commit with erased files.
     """
 
-    def __init__(
-        self, store: ObjectStore, git: GitReader | None = None, in_git: Collection[Sha] = ()
-    ) -> None:
+    def __init__(self, store: ObjectStore, git: GitReader | None = None) -> None:
         self._store = store
         self._git = git
-        self._in_git = in_git
         self._ids = GitIds(store)
         self._trees = TreeExport(store, git)
         self._trees_of_git = None if git is None else TreeImport(git, store, OidsOnly())
@@ -66,12 +63,12 @@ class GitHashes:
             self._tried.add(ancestor)
         return self._ids.computed(oid)
 
-    def sha_in_git(self, oid: Oid) -> Sha | None:
-        """Return the hash of a commit if git is known to have it, otherwise None."""
+    def sha_among(self, oid: Oid, in_git: Collection[Sha]) -> Sha | None:
+        """Return the hash of a commit if it is known to be one of these, otherwise None."""
         sha = self._ids.computed(oid)
-        if sha is None and self._claim(oid) in self._in_git:
+        if sha is None and self._claim(oid) in in_git:
             sha = self.sha(oid)
-        return sha if sha in self._in_git else None
+        return sha if sha in in_git else None
 
     def add(self, oid: Oid, sha: Sha) -> None:
         """Note the hash of a commit that was just imported or converted."""
@@ -162,12 +159,14 @@ class GitHashes:
 
     def _check_in_git(self, oid: Oid) -> None:
         """Note the claimed hash of a commit with erased files, if git's commit imports as it."""
-        sha = self._claim(oid)
-        if sha is None or sha not in self._in_git:
+        claim = self._claim(oid)
+        if claim is None or self._git is None or self._trees_of_git is None:
             return
-        assert self._git is not None
-        assert self._trees_of_git is not None
-        raw = self._git.read(sha, "commit")
+        try:
+            sha = read_sha(claim.encode())
+            raw = self._git.read(sha, "commit")
+        except (InvalidObject, ObjectMissing):
+            return  # Git has no such commit.
         tree = self._trees_of_git.tree(bytes.fromhex(read_commit(raw).tree))
         if self._imports_as(raw, tree, self._store.commit(oid)):
             self.add(oid, sha)

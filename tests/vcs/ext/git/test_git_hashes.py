@@ -24,6 +24,7 @@ from pyvcs.replica import Replica
 from pyvcs.sync.sync import sync
 from support.generators.git_histories import GitHistory, odd_history
 from support.people import ADA
+from support.stored_bytes import files_with
 from support.terminals.terminal import Terminal
 
 pytestmark = pytest.mark.git
@@ -237,3 +238,16 @@ def test_an_erased_file_makes_no_claim_true(git: GitHistory, tmp_path: Path) -> 
     person = Terminal(tmp_path / "ours")
     person.run("erase", "--text", "--yes", stdin="evil")
     assert "was erased" in person.run("git", "export", "../git", "--branch=claim", check=False).err
+
+
+def test_checking_a_hash_brings_no_erased_bytes_back_to_a_clone(
+    git: GitHistory, tmp_path: Path
+) -> None:
+    git.commit({"f": b"hunter2"})
+    git.commit({"f": b"nothing"})
+    person = Terminal(tmp_path / "ours")
+    person.run("git", "import", "../git", ".")
+    person.run("erase", "--text", "--yes", stdin="hunter2")
+    person.run("clone", ".", "../clone")
+    person.run("-C", "../clone", "git", "import", "../git")
+    assert not files_with(tmp_path / "clone", b"hunter2")
