@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator
 
 from pyvcs.errors import Refused
-from pyvcs.state.trust import is_top, upwards
+from pyvcs.state.trust import REPOSITORY_FOLDERS, is_top, upwards
 
 
 def links_on_the_way(path: str, *, start: str) -> list[str]:
@@ -37,18 +38,23 @@ def check_output_path(path: str, *, start: str) -> None:
     A peer could commit `release.tar` as a link to `../.bash_aliases`.
     """
     for link in links_on_the_way(path, start=start):
-        if _is_in_project(link):
+        if any(projects_around(os.path.dirname(link))):
             raise Refused(
                 f"{path} was not written: the symlink {link} could come from a commit",
                 hint=f"choose another path; if you do want {os.path.realpath(path)!r}, name that",
             )
 
 
-def _is_in_project(link: str) -> bool:
-    """Return whether a link is in a working tree that doesn't contain your home folder.
+def projects_around(folder: str) -> Iterator[str]:
+    """Yield the tops of the working trees whose commits can write into a folder, innermost first.
 
-    If your home is a working tree, its commits can change your `.bashrc` without any link.
+    One that contains your home folder doesn't count: its commits can change your `.bashrc` anyway.
     """
-    home = os.path.realpath(os.path.expanduser(b"~"))
-    folders = set(upwards(os.fsencode(os.path.dirname(link))))
-    return any(map(is_top, folders.difference(upwards(home))))
+    home_and_above = set(upwards(os.path.realpath(os.path.expanduser(b"~"))))
+    for above in upwards(os.path.realpath(os.fsencode(folder))):
+        if above in home_and_above:
+            return
+        if os.path.basename(above) in REPOSITORY_FOLDERS:
+            return  # No commit reaches into `.git`.
+        if is_top(above):
+            yield os.fsdecode(above)

@@ -181,3 +181,12 @@ def test_an_export_reaches_the_usual_layouts_of_git(tmp_path: Path) -> None:
     (tmp_path / "link").symlink_to(clone.folder)
     for target in ("clone/.git", "second", "../trees", "../link"):
         person.run("git", "export", target)
+
+
+def test_an_export_reaches_your_home_even_if_git_keeps_your_dotfiles(tmp_path: Path) -> None:
+    home, person = GitHistory(tmp_path / "home"), author(tmp_path / "home/me")
+    person.environ["HOME"] = str(home.folder)
+    (home.folder / "mirrors").symlink_to(tmp_path)
+    for target in ("../me.git", "../mirrors/me.git"):
+        person.run("git", "export", target)
+        assert home.git("-C", "me", "--git-dir", target, "show", "main:f") == "1"
