@@ -31,9 +31,11 @@ from pyvcs.ext.git.git_trees import OidsOnly, TreeImport, TreeOverride, TreePair
 from pyvcs.ext.git.run_git import GitReader, GitRepository
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
+from pyvcs.objects.progress import Progress, quiet
 from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.tree_files import entry_at
 from pyvcs.objects.tree import MAX_DEPTH
+from pyvcs.replica import Replica
 
 
 class GitHashes:
@@ -42,9 +44,12 @@ class GitHashes:
     `git` reads a git repository, which can confirm the hash of a commit with erased files.
     """
 
-    def __init__(self, store: ObjectStore, git: GitReader | None = None) -> None:
+    def __init__(
+        self, store: ObjectStore, git: GitReader | None = None, *, progress: Progress = quiet
+    ) -> None:
         self._store = store
         self._git = git
+        self._progress = progress
         self._ids = GitIds(store)
         self._trees = TreeExport(store, git)
         self._trees_of_git = None if git is None else TreeImport(git, store, OidsOnly())
@@ -61,6 +66,7 @@ class GitHashes:
         for ancestor in self._parents_first(oid, self._is_settled):
             self._compute(ancestor)
             self._tried.add(ancestor)
+            self._progress("checking git ids", len(self._tried), None)
         return self._ids.computed(oid)
 
     def sha_among(self, oid: Oid, in_git: Collection[Sha]) -> Sha | None:
@@ -248,12 +254,12 @@ def _commit_hash(raw: bytes) -> Sha:
     return object_hash("commit", len(raw), [raw])
 
 
-def commit_by_git_id(store: ObjectStore, digits: str) -> Oid | None:
+def commit_by_git_id(replica: Replica, digits: str) -> Oid | None:
     """Return the commit whose git hash begins with these lower-case hex digits, or None.
 
     The core calls this through an entry point. Raises Ambiguous if several match.
     """
-    hashes = GitHashes(store)
+    hashes = GitHashes(replica.store, progress=replica.progress)
     commits = hashes.find(digits)
     hashes.save()
     if len(commits) > 1:

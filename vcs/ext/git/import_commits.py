@@ -37,7 +37,7 @@ def importing(replica: Replica, source: GitRepository) -> Iterator[CommitImport]
     """
     with source.objects() as git, StoreWriter(replica.store) as writer:
         trees = TreeImport(git, replica.store, writer)
-        hashes = GitHashes(replica.store, git)
+        hashes = GitHashes(replica.store, git, progress=replica.progress)
         importer = CommitImport(replica, source, git, writer, trees, hashes)
         try:
             yield importer

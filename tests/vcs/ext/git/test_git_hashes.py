@@ -251,3 +251,12 @@ def test_checking_a_hash_brings_no_erased_bytes_back_to_a_clone(
     person.run("clone", ".", "../clone")
     person.run("-C", "../clone", "git", "import", "../git")
     assert not files_with(tmp_path / "clone", b"hunter2")
+
+
+def test_a_clone_shows_progress_while_it_checks_the_history_once(git: GitHistory) -> None:
+    sha = git.commit({"f": b"2\n"})
+    ours = cloned(imported(git))
+    steps = []
+    ours.progress = lambda step, done, _total: steps.append((step, done))
+    assert resolve_commit(ours, sha) == resolve_commit(ours, sha[:12])
+    assert steps == [("checking git ids", 1), ("checking git ids", 2)]
