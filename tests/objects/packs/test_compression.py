@@ -57,3 +57,8 @@ except MemoryError:
 def test_other_bytes_are_refused() -> None:
     with pytest.raises(Corrupt, match="cannot be decompressed"):
         decompressed(b"no frame", 3)
+
+
+def test_a_frame_that_is_longer_than_declared_is_refused() -> None:
+    with pytest.raises(Corrupt):
+        decompressed(compressed(bytes(1_000_000)), 10)
