@@ -9,8 +9,10 @@ from pathlib import Path
 import pytest
 
 from pyvcs import Repository
-from pyvcs.cli.exit_codes import REFUSED
+from pyvcs.cli.exit_codes import CORRUPT, REFUSED
 from pyvcs.errors import Refused
+from pyvcs.refs.ref_codec import encode_refs
+from pyvcs.replica import Replica
 from support.terminals.terminal import Done, Terminal
 
 
@@ -144,3 +146,21 @@ def test_the_library_uses_only_the_history_of_another_user(mine: Terminal, peer:
             ours.sync(theirs)
         assert theirs.read_bytes("b", at="main") == b"3"
     assert not (peer.folder / "b").exists()
+
+
+@pytest.mark.extension
+@pytest.mark.parametrize("forged", ["format", "refs"])
+def test_a_forged_file_keeps_no_watcher_from_its_other_remotes(
+    mine: Terminal, peer: Terminal, forged: str
+) -> None:
+    mine.run("init", "--bare", "../backup")
+    mine.run("remote", "add", "second", "../backup")
+    refs = Replica.open(peer.folder).refs
+    forgeries = {
+        "format": b"pyvcs repository, format " + b"9" * 5000,
+        "refs": encode_refs(refs.with_tag("\ud800", refs.branch("main"))),
+    }
+    peer.write(f".pyvcs/{forged}", forgeries[forged])
+    assert mine.run("sync", "origin", check=False).code == CORRUPT
+    mine.run_process("watch", "--once", check=False)
+    assert mine.run("-C", "../backup", "cat", "main:b").out == "3"
