@@ -144,6 +144,7 @@ def test_the_library_uses_only_the_history_of_another_user(mine: Terminal, peer:
             theirs.status()
         with Repository.open(mine.folder) as ours:
             ours.sync(theirs)
+            theirs.sync(ours)
         assert theirs.read_bytes("b", at="main") == b"3"
     assert not (peer.folder / "b").exists()
 
