@@ -13,6 +13,7 @@ from pyvcs.cli.exit_codes import CORRUPT, REFUSED
 from pyvcs.errors import Refused
 from pyvcs.refs.ref_codec import encode_refs
 from pyvcs.replica import Replica
+from pyvcs.state.trust import safe_directories
 from support.terminals.terminal import Done, Terminal
 
 
@@ -165,3 +166,14 @@ def test_a_forged_file_keeps_no_watcher_from_its_other_remotes(
     assert mine.run("sync", "origin", check=False).code == CORRUPT
     mine.run_process("watch", "--once", check=False)
     assert mine.run("-C", "../backup", "cat", "main:b").out == "3"
+
+
+@pytest.mark.posix
+def test_a_comma_in_a_path_adds_no_other_entry_to_the_setting(
+    mine: Terminal, peer: Terminal
+) -> None:
+    peer.write(".pyvcs/replaced-files", "")
+    peer.folder.rename(peer.folder.with_name("stick, *"))
+    follow_hint(mine, mine.run("sync", "../stick, *", check=False))
+    assert len(safe_directories(mine.environ)) == 1
+    mine.run("sync", "../stick, *")
