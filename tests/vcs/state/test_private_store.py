@@ -57,7 +57,7 @@ def run_unprivileged(terminal: Terminal, words: str) -> Done:
 def test_an_account_that_is_locked_out_hears_of_chmod(outer: Terminal, words: str) -> None:
     done = run_unprivileged(outer, words)
     assert done.code != 0
-    assert f"chmod g+rx {outer.folder}/inner/.pyvcs" in done.out + done.err
+    assert f"chmod g+rwx {outer.folder}/inner/.pyvcs" in done.out + done.err
 
 
 def test_a_closed_repository_still_keeps_its_files_out_of_the_one_above(outer: Terminal) -> None:
