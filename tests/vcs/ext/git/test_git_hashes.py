@@ -10,6 +10,7 @@ import pytest
 from pyvcs.errors import Refused, RevisionUnknown
 from pyvcs.ext.git.exchange import export_history, import_history
 from pyvcs.ext.git.git_commits import to_git
+from pyvcs.ext.git.git_ids import GitIds
 from pyvcs.objects.commit import Commit
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import create_branch
@@ -20,7 +21,8 @@ from pyvcs.operations.tag import create_tag
 from pyvcs.queries.commit_files import read_commit, read_file
 from pyvcs.queries.revision import resolve_commit
 from pyvcs.refs.ref import Ref
-from pyvcs.replica import Replica
+from pyvcs.replica import ForeignReplica, Replica
+from pyvcs.state.location import RepositoryLocation
 from pyvcs.sync.sync import sync
 from support.generators.git_histories import GitHistory, odd_history
 from support.people import ADA
@@ -260,3 +262,13 @@ def test_a_clone_shows_progress_while_it_checks_the_history_once(git: GitHistory
     ours.progress = lambda step, done, _total: steps.append((step, done))
     assert resolve_commit(ours, sha) == resolve_commit(ours, sha[:12])
     assert steps == [("checking git ids", 1), ("checking git ids", 2)]
+
+
+def test_the_cache_of_a_foreign_repository_makes_no_claim_true(tmp_path: Path) -> None:
+    theirs = Replica.init(tmp_path, bare=True)
+    commit_changes(theirs, "evil", {"f": b"evil"}, author=ADA)
+    ids = GitIds(theirs.store)
+    ids.add(resolve_commit(theirs, "main"), "a" * 40)
+    ids.save()
+    with pytest.raises(RevisionUnknown):
+        resolve_commit(ForeignReplica(RepositoryLocation.at(tmp_path), ""), "a" * 40)
