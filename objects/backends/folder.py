@@ -50,12 +50,15 @@ class Folder:
 
         For a file object, call `open(name, "rb", opener=folder.open)`.
         """
+        harmless_flags = (flags | _FILE_FLAGS) & ~os.O_TRUNC
         with self._locate(name) as (last, parent):
             with suppress(FileNotFoundError):
                 self._check_kind(name, _lstat(last, parent))
-            descriptor = retry_if_in_use(os.open, last, flags | _FILE_FLAGS, 0o666, dir_fd=parent)
+            descriptor = retry_if_in_use(os.open, last, harmless_flags, 0o666, dir_fd=parent)
         try:
             self._check_opened(name, os.fstat(descriptor), flags)
+            if flags & os.O_TRUNC:
+                os.ftruncate(descriptor, 0)
         except BaseException:
             os.close(descriptor)
             raise

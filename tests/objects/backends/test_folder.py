@@ -111,3 +111,13 @@ def test_a_foreign_hard_link_is_only_read_and_only_if_all_may(folder: Folder) ->
     with pytest.raises(UnsafeFile, match="hard link"):
         folder.open("hard")
     os.close(Folder(folder.root).open("hard", os.O_RDWR))  # as after a backup with `cp -al`
+
+
+def test_a_refused_file_is_not_emptied_first(folder: Folder) -> None:
+    hard = Path(folder.path("hard"))
+    hard.hardlink_to(folder.path("d/file"))
+    with pytest.raises(UnsafeFile):
+        folder.open("hard", os.O_WRONLY | os.O_TRUNC)
+    assert hard.read_text() == "precious"
+    os.close(Folder(folder.root).open("hard", os.O_WRONLY | os.O_TRUNC))
+    assert hard.read_text() == ""
