@@ -1,12 +1,12 @@
 """Folder: reach the files below a folder, without following a link out of it.
 
 Others may be able to write to a repository or a storage. If they make its `lock` a symlink to your
-notes, locking must not empty them; and if `partial` leads to your packs, a sync must not send them.
+notes, locking must not empty them; and if a folder leads to your packs, a sync must not send them.
 
 Idea.        Open each folder on the way with O_NOFOLLOW, and name the next one relative to it. So
              it does no harm if a link replaces a name after it was checked.
 Invariant.   Only regular files are read or written. Opening a FIFO does not wait.
-Cost.        One `lstat` and one `open` for each word of a name.
+Cost.        One `lstat` and one `open` for each component of a name.
 Not handled. Windows has neither O_NOFOLLOW nor `dir_fd`, so there is only the check before.
 Source.      git's CVE-2022-39253, and CVE-2024-32021, which was a race against such a check.
 """
@@ -32,8 +32,9 @@ _NAME_SURROGATE = 0x20000000  # Windows sets it for junctions, but not for files
 class Folder:
     """The files below `root`, by relative names such as "objects/ab12.pack", without `..`.
 
-    All methods raise UnsafeFile if a symlink, a FIFO or a device is in their way, and otherwise
-    OSError. Both have the full path. `root` itself may be a symlink, because you have chosen it.
+    A method raises UnsafeFile if it would have to follow a symlink, or open a FIFO or a device. It
+    can still list, replace and remove these. Other failures raise OSError. Both errors have the
+    full path. `root` itself may be a symlink, because you have chosen it.
     """
 
     is_foreign = False
@@ -105,7 +106,7 @@ class Folder:
 
     @contextmanager
     def _locate(self, name: str) -> Iterator[tuple[str, int | None]]:
-        """Yield `path` and `dir_fd` for a function of `os`. Only the last word may be a link."""
+        """Yield `path` and `dir_fd` for a function of `os`. The last component is unchecked."""
         *folders, last = name.split("/")
         parent = None  # Until a folder is open, and always on Windows, we use full paths.
         try:
@@ -115,7 +116,7 @@ class Folder:
                 path = self.path(folder) if parent is None else word
                 above, parent = parent, self._open_folder(folder, path, parent)
                 _close(above)
-            yield self.path(name) if parent is None else last, parent
+            yield (self.path(name) if parent is None else last), parent
         except OSError as error:
             error.filename = self.path(name)
             raise

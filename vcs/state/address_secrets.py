@@ -1,7 +1,8 @@
 """Find the parts of an address that may be a secret, so that pyvcs neither stores nor prints them.
 
-In a URL, these are the login, the query and the fragment. A mistyped URL parses as a path, or as
-HOST:PATH, where `@`, `?` and `#` are ordinary characters. So there, only the usual slips count.
+In a URL, these are the login, the fragment, and the query except for `endpoint=`. In `ssh://`, it
+is only the password. A mistyped URL parses as a path, or as HOST:PATH, where `@`, `?` and `#` are
+ordinary characters. So there, only the usual slips count.
 """
 
 from __future__ import annotations
@@ -28,7 +29,7 @@ _LOGIN = r"""(?sx)
         [^/:?\[]* :(?![0-9]+/) .*          # a password may contain slashes, but is no port or IPv6
         | [^/?]*                           # any other login, such as a token
     ) @"""
-_SSH_LOGIN = r"""(?sx)                     # the same, but the user is no secret
+_SSH_LOGIN = r"""(?sx)                     # the same two forms; each group keeps the user
     ^ (?:
         ([^/:\[]*) :(?![0-9]+/) .*
         | ([^/:]*) :[^/]*

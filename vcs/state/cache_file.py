@@ -3,7 +3,7 @@
 `marshal` is the fastest format, and every command reads such caches. It trusts its input, so the
 checksum is verified first. Damaged files, and those of other versions, count as missing. So do
 those in the repository of a peer, because anyone can compute a checksum. A cache that we need there
-has a body in a safe format.
+uses a safe format of its own, with `body_with_checksum`.
 """
 
 from __future__ import annotations

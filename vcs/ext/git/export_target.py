@@ -1,7 +1,7 @@
 """Open the git repository that an export writes to.
 
 Git runs the hooks of that repository, and the programs in its settings. So no commit may be able to
-change these, unless `safe.directory` lists it, or to lead the export to another repository.
+change these, unless `safe.directory` lists it. Nor may a commit redirect the export with a link.
 """
 
 from __future__ import annotations
@@ -28,7 +28,8 @@ def open_target(path: str, *, start: str) -> GitRepository:
     common = os.fsdecode(target.run("rev-parse", "--git-common-dir").removesuffix(b"\n"))
     common = os.path.realpath(os.path.join(target.folder, common))
     _check_git_folder(common)
-    if not os.path.realpath(target.folder).startswith(common + os.sep):
+    is_inside_common = os.path.realpath(target.folder).startswith(common + os.sep)
+    if not is_inside_common:  # Then its file `commondir`, which names that folder, may be anywhere.
         _check_git_folder(target.folder)
     return target
 

@@ -106,7 +106,10 @@ class GitHashes:
         return to_git(commit, tree.hex(), self._parent_shas(commit), self._merged_parents(commit))
 
     def fits(self, commit: Commit) -> bool:
-        """Return whether a commit has git fields that fit. The store needs its tree and parents."""
+        """Return whether a commit has git fields that fit.
+
+        The store must have its tree, and its parents must have their hashes.
+        """
         try:
             return self._original(commit, self._trees, None) is not None
         except (ContentAbsent, RecursionError):
@@ -181,10 +184,11 @@ class GitHashes:
         return claimed_sha(self._store.commit(oid)) or self._ids.from_old_cache(oid)
 
     def _is_settled(self, oid: Oid) -> bool:
+        """Return whether a commit has its hash, or we have failed to compute it."""
         return oid in self._tried or self._ids.computed(oid) is not None
 
     def _came_from_git(self, oid: Oid) -> bool:
-        """Return whether a commit has git fields that fit. Otherwise, it gets another hash."""
+        """Return whether a commit has git fields that fit."""
         claim = claimed_sha(self._store.commit(oid))
         return claim is not None and claim == self.sha(oid)
 
