@@ -35,9 +35,7 @@ def exporting(
         with TemporaryFile(dir=target.folder) as file, target.objects() as git:
             pack = PackStream(file)
             hashes = GitHashes(replica.store, git)
-            yield CommitExport(
-                replica, target, pack, TreeExport(replica.store, git, pack), hashes, in_git
-            )
+            yield CommitExport(replica, pack, TreeExport(replica.store, git, pack), hashes, in_git)
             if pack.count:
                 pack.finish()
                 target.add_pack(pack, replica.progress)
@@ -52,7 +50,6 @@ class CommitExport:
     """One export: the git hashes of exported commits and tags so far, and the pack."""
 
     replica: Replica
-    target: GitRepository
     pack: PackStream
     trees: TreeExport
     hashes: GitHashes
@@ -63,20 +60,27 @@ class CommitExport:
 
     def commit(self, oid: Oid) -> None:
         """Export a commit, unless git has it. Its parents must be exported already."""
-        sha = self.hashes.sha_among(oid, self.in_git)
-        if sha is None:
-            raw = self.hashes.convert(oid, self.trees, self._tree_before(oid))
-            sha = self.pack.add("commit", raw)
-            self.hashes.add(oid, sha)
-            self.new.add(oid)
-        self.shas[oid] = sha
+        try:
+            self.shas[oid] = self.hashes.sha_among(oid, self.in_git) or self._write_commit(oid)
+        except ContentAbsent:
+            sha = self.hashes.sha(oid)  # Another replica may have exported it before the erasure.
+            if sha is None or sha not in self.in_git:
+                raise
+            self.shas[oid] = sha
+
+    def _write_commit(self, oid: Oid) -> Sha:
+        """Add a commit to the pack, after its new trees and files, and return its hash."""
+        sha = self.pack.add("commit", self.hashes.convert(oid, self.trees, self._tree_before(oid)))
+        self.hashes.add(oid, sha)
+        self.new.add(oid)
+        return sha
 
     def _tree_before(self, oid: Oid) -> TreePair | None:
         """Return the tree of the first parent, unless this export writes it."""
         parents = self.replica.store.commit(oid).parents
         if not parents or parents[0] in self.new:
             return None
-        return self.hashes.tree_in_both(self.target, parents[0], self.shas[parents[0]])
+        return self.hashes.tree_in_both(parents[0], self.shas[parents[0]])
 
     def refs(self, refs: Mapping[str, Oid]) -> dict[str, Sha]:
         """Export the commits and tags that refs point to; return their hashes by the same names.

@@ -13,15 +13,18 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
+from functools import cached_property
 
 from pyvcs.errors import Ambiguous, ContentAbsent, InvalidObject, ObjectMissing
 from pyvcs.ext.git.export_trees import TreeExport, UnfitOverrides, names_submodule
 from pyvcs.ext.git.git_commits import (
+    HEADER,
     MergedParent,
     claimed_commit,
     claimed_overrides,
     claimed_sha,
     is_canonical,
+    our_header,
     to_git,
     to_ours,
 )
@@ -115,14 +118,14 @@ class GitHashes:
         except (ContentAbsent, RecursionError):
             return False
 
-    def tree_in_both(self, repository: GitRepository, oid: Oid, sha: Sha) -> TreePair:
+    def tree_in_both(self, oid: Oid, sha: Sha) -> TreePair:
         """Return the tree of a commit that git has as `sha`, together with git's own tree."""
         assert self._git is not None
         commit = self._store.commit(oid)
         tree = bytes.fromhex(read_commit(self._git.read(sha, "commit")).tree)
         if claimed_sha(commit) == sha:
             return TreePair(tree, commit.tree, claimed_overrides(commit))
-        return TreePair(tree, commit.tree, tuple(_submodules_in_git(repository, sha)))
+        return TreePair(tree, commit.tree, tuple(_submodules_in_git(self._git.repository, sha)))
 
     def _original(self, commit: Commit, trees: TreeExport, before: TreePair | None) -> bytes | None:
         """Return the git commit that the git fields describe, or None unless they fit."""
@@ -167,18 +170,32 @@ class GitHashes:
             return  # An export of this commit says why.
 
     def _check_in_git(self, oid: Oid) -> None:
-        """Note the claimed hash of a commit with erased files, if git's commit imports as it."""
-        claim = self._claim(oid)
-        if claim is None or self._git is None or self._trees_of_git is None:
+        """Note the hash of a commit with erased files, if git has a commit that imports as it."""
+        if self._git is None or self._trees_of_git is None:
             return
-        try:
-            sha = read_sha(claim.encode())
-            raw = self._git.read(sha, "commit")
-        except (InvalidObject, ObjectMissing):
-            return  # Git has no such commit.
-        tree = self._trees_of_git.tree(bytes.fromhex(read_commit(raw).tree))
-        if self._imports_as(raw, tree, self._store.commit(oid)):
-            self.add(oid, sha)
+        commit = self._store.commit(oid)
+        claim = self._claim(oid)
+        for candidate in [claim] if claim else self._exports_in_git.get(our_header(commit), []):
+            try:
+                sha = read_sha(candidate.encode())
+                raw = self._git.read(sha, "commit")
+            except (InvalidObject, ObjectMissing):
+                continue  # Git has no such commit.
+            tree = self._trees_of_git.tree(bytes.fromhex(read_commit(raw).tree))
+            if self._imports_as(raw, tree, commit):
+                self.add(oid, sha)
+                return
+
+    @cached_property
+    def _exports_in_git(self) -> dict[bytes, list[Sha]]:
+        """The commits in git that have our header, by its value. This reads all of them."""
+        assert self._git is not None
+        exports: dict[bytes, list[Sha]] = {}
+        for sha in self._git.repository.commits((), "--all"):
+            header = read_commit(self._git.read(sha, "commit")).first(HEADER)
+            if header is not None:
+                exports.setdefault(header, []).append(sha)
+        return exports
 
     def _claim(self, oid: Oid) -> Sha | None:
         return claimed_sha(self._store.commit(oid)) or self._ids.from_old_cache(oid)

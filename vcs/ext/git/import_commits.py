@@ -160,7 +160,7 @@ class CommitImport:
         """
         if not parents or parents[0] in self.recent:
             return None
-        return self.hashes.tree_in_both(self.source, parents[0], git.parents[0])
+        return self.hashes.tree_in_both(parents[0], git.parents[0])
 
     def _merged_parents(self, git: GitCommit) -> list[MergedParent]:
         """Return the parents of a canonical merge that was exported, otherwise []."""

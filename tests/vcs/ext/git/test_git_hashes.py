@@ -272,3 +272,21 @@ def test_the_cache_of_a_foreign_repository_makes_no_claim_true(tmp_path: Path) -
     ids.save()
     with pytest.raises(RevisionUnknown):
         resolve_commit(ForeignReplica(RepositoryLocation.at(tmp_path), ""), "a" * 40)
+
+
+@pytest.mark.parametrize("command", ["import", "export"])
+def test_git_confirms_an_erased_commit_that_was_exported_to_it(
+    git: GitHistory, tmp_path: Path, command: str
+) -> None:
+    person = Terminal(tmp_path / "ours")
+    person.run("git", "import", "../git", ".")
+    person.commit("secret", {"f": "hunter2"})
+    person.commit("clean", {"f": "nothing"})
+    person.run("git", "export", "../git")
+    tip = git.commit({"g": b"1"})
+    person.run("git", "import", "../git")
+    person.run("erase", "--text", "--yes", stdin="hunter2")
+    person.run("clone", ".", "../clone")
+    person.run("-C", "../clone", "git", command, "../git")
+    assert not files_with(tmp_path / "clone", b"hunter2")
+    assert git.git("rev-parse", "main") == tip
