@@ -290,3 +290,18 @@ def test_git_confirms_an_erased_commit_that_was_exported_to_it(
     person.run("-C", "../clone", "git", command, "../git")
     assert not files_with(tmp_path / "clone", b"hunter2")
     assert git.git("rev-parse", "main") == tip
+
+
+def test_a_copy_of_an_exported_commit_with_an_odd_tree_is_another_commit(git: GitHistory) -> None:
+    ours = imported(git)
+    commit_changes(ours, "release", {"f": b"2"}, author=ADA)
+    create_tag(ours, "v1")
+    export_history(ours, git.folder)
+    twin = to_git(
+        read_commit(ours), tree_with(git, (b"644 f", b"2")), [git.git("rev-parse", "main~")], ()
+    )
+    git.branch("twin", git.put("commit", twin))
+    before = git.refs()
+    import_history(ours, git.folder)
+    export_history(ours, git.folder)
+    assert git.refs() == before
