@@ -28,7 +28,7 @@ _MAX_SECONDS = 1 << 61
 _SHA = re.compile(rb"[0-9a-fA-F]{40}")
 _ENTRY = re.compile(rb"([0-7]+) ([^\0]+)\0(.{20})", re.DOTALL)
 _PIECE = re.compile(rb"(?>[0-7]++ [^\0]++\0.{20}){1,%d}+" % PIECE_ENTRIES, re.DOTALL)
-_PERSON = re.compile(rb"(.*?) ?<(.*?)> ?(-?[0-9]{1,19})(?: ([+-][0-9]+))?", re.DOTALL)
+_PERSON = re.compile(rb"([^<]*?) ?<(.*?)> ?(-?[0-9]{1,19})(?: ([+-][0-9]+))?", re.DOTALL)
 _NOT_IN_NAMES = re.compile("[<>\n\0]")
 _MAX_ZONE_HOURS = 24
 

@@ -305,3 +305,12 @@ def test_a_copy_of_an_exported_commit_with_an_odd_tree_is_another_commit(git: Gi
     import_history(ours, git.folder)
     export_history(ours, git.folder)
     assert git.refs() == before
+
+
+def test_an_author_of_many_brackets_stalls_nothing(git: GitHistory) -> None:
+    """With backtracking, this would take hours."""
+    ours = imported(git)
+    honest = read_commit(ours)
+    raw = f"tree {git.git('rev-parse', 'main^{tree}')}\nauthor {'<>' * 300_000}\n\n"
+    plant(ours, replace(honest, extra=(*honest.extra, ("git-commit", raw.encode()))))
+    assert export_history(ours, git.folder).commits == 1
