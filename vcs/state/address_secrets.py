@@ -1,8 +1,8 @@
 """Find the parts of an address that may be a secret, so that pyvcs neither stores nor prints them.
 
 In a URL, these are the login, the fragment, and the query except for `endpoint=`. In `ssh://`, it
-is only the password. A mistyped URL parses as a path, or as HOST:PATH, where `@`, `?` and `#` are
-ordinary characters. So there, only the usual slips count.
+is the password, or a token. A mistyped URL parses as a path, or as HOST:PATH, where `@`, `?` and
+`#` are ordinary characters. So there, only the usual slips count.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ _SERVER_WITHOUT_SCHEME = r"""(?ix)
         | (?: [\w.-]+\.[a-z]{2,} | [0-9]+(?:\.[0-9]+){3} | localhost | \[.+\] ) (?:[:/?\#]|$)
     )"""
 _LOGIN = r"""(?sx)
-    (?: ^ | (?<=://) ) (?:
+    (?: ^ | (?<=://) | (?<=endpoint=) (?!\w+://) ) (?:
         [^/:?\[]* :(?![0-9]+/) .*          # a password may contain slashes, but is no port or IPv6
         | [^/?]*                           # any other login, such as a token
     ) @"""
@@ -55,7 +55,7 @@ def without_secret(address: str) -> str:
     scheme = "" if match is None else match[0]
     rest = address.removeprefix(scheme)
     if scheme.startswith("ssh:"):
-        return scheme + re.sub(_SSH_LOGIN, r"\1\2@", rest)
+        return scheme + re.sub(_SSH_LOGIN, r"\1\2@", re.sub(_OPTIONS_AFTER_PATH, "", rest))
     without_fragment = re.sub(_LOGIN, "", rest).partition("#")[0]
     location, _, query = without_fragment.partition("?")
     url = scheme + location
