@@ -33,6 +33,12 @@ def lock(
         _write(descriptor, "")
 
 
+def is_lock_file(folder: Folder) -> bool:
+    """Return whether the file `lock` is empty or names a holder, as those of pyvcs do."""
+    with open(LOCK_FILE, "rb", opener=folder.open) as file:
+        return file.read(len(b"process ")) in (b"", b"process ")
+
+
 def _write(descriptor: int, text: str) -> None:
     with suppress(OSError):  # this text is only informative, so a full disk doesn't matter
         os.ftruncate(descriptor, 0)
