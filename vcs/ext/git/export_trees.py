@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping, Sequence
 
-from pyvcs.errors import InvalidObject
+from pyvcs.errors import UnfitOverrides
 from pyvcs.ext.git.git_objects import Row, Sha, object_hash, rank
 from pyvcs.ext.git.git_pack import PackStream
 from pyvcs.ext.git.git_trees import (
@@ -31,10 +31,6 @@ from pyvcs.objects.tree import TreeEntry
 from pyvcs.worktree.path_text import in_quotes
 
 _OCTAL = re.compile(rb"[0-7]+")
-
-
-class UnfitOverrides(InvalidObject):
-    """No import would have recorded these overrides for this tree."""
 
 
 class TreeExport:

@@ -15,8 +15,8 @@ from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
 from functools import cached_property
 
-from pyvcs.errors import Ambiguous, ContentAbsent, InvalidObject, ObjectMissing
-from pyvcs.ext.git.export_trees import TreeExport, UnfitOverrides, names_submodule
+from pyvcs.errors import Ambiguous, ContentAbsent, InvalidObject, ObjectMissing, UnfitOverrides
+from pyvcs.ext.git.export_trees import TreeExport, names_submodule
 from pyvcs.ext.git.git_commits import (
     HEADER,
     MergedParent,
