@@ -18,5 +18,6 @@ and the writer copies text from the versions. Copied text can mean something els
 surroundings, so the result is parsed again and compared with the merged value.
 
 Why not merge by lines alone? Edits of neighbouring keys would conflict, and a key that both sides
-add on different lines would be there twice. A merge by lines is used if its value passes a check.
+add on different lines would be there twice. A merge by lines is used if its value passes a check,
+but it never settles a conflict in JSON.
 """

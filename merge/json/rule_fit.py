@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from pyvcs.merge.json.equality import ValueKeys, equal_values
+from pyvcs.merge.json.equality import ValueKeys
 from pyvcs.merge.json.lists.match_items import field_ids
 from pyvcs.merge.json.lists.name_items import item_texts
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, members_of
@@ -87,21 +87,6 @@ def _misfit_of_items(rule: ValueRule, items: list[Json]) -> str:
     elif rule.content and not has_texts:
         return f"a record has no text in {rule.content[0]!r}"
     return ""
-
-
-def changes_ruled_value(rules: FileRules, path: Path, base: Json, side: SideValue) -> bool:
-    """Return whether a side changed a value with a declared rule, at a path or below it."""
-    if not rules.has_declared_rules or equal_values(base, side):
-        return False
-    if required_rule(rules, path, base).is_declared:
-        return True
-    if not isinstance(base, (dict, list)) or not isinstance(side, (dict, list)):
-        return False
-    changed = dict(members_of(side))
-    return any(
-        changes_ruled_value(rules, (*path, step), member, changed.get(step, ABSENT))
-        for step, member in members_of(base)
-    )
 
 
 def counts_in(rules: FileRules, path: Path, value: SideValue) -> dict[Path, Json]:

@@ -40,8 +40,11 @@ class _Destination(NamedTuple):
     theirs: SideValue = ABSENT
 
 
-def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -> None:
-    """Add conflicts for those clean changes of a finished merge that contradict each other."""
+def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -> bool:
+    """Add conflicts for those clean changes of a finished merge that contradict each other.
+
+    Returns whether there are any.
+    """
     versions = (base, ours, theirs)
     removed = _by_name(merge, merge.changes.removed_from_base)
     by_ours = _by_name(merge, merge.changes.changed_by_ours)
@@ -51,7 +54,7 @@ def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -
     added_by_both = (by_ours.keys() & by_theirs.keys()) - removed.keys()
     clashing_ids = _next_free_ids(added_by_both, versions, merge.keys)
     if not moved and not clashing_ids:
-        return
+        return False
 
     counts = [_count_names(version, merge.keys) for version in versions]
     # Say /ketch and /yawl are equal. Both sides delete /ketch, and one adds an equal /sloop. That
@@ -65,12 +68,12 @@ def report_doubled(merge: ValueMerge, *, base: Json, ours: Json, theirs: Json) -
     for name in contested:
         base_value: SideValue = removed[name].value if name in removed else ABSENT
         for path, our_value, their_value in _destinations(by_ours.get(name), by_theirs.get(name)):
-            merge.forbids_line_merge = True
             if join_pointer(path) not in reported:
                 merge.add_conflict(
                     ConflictKind.VALUE_DELETE, path, base_value, our_value, their_value
                 )
             base_value = ABSENT  # Base had the value once, so only the first conflict offers it.
+    return any(name in by_ours or name in by_theirs for name in contested)
 
 
 def _destinations(ours: ValueAt | None, theirs: ValueAt | None) -> list[_Destination]:

@@ -120,5 +120,5 @@ def test_a_rule_covers_a_scattered_toml_table(text: str, rule: Any) -> None:
 
 def test_lines_bypass_no_rule_below_a_renamed_key() -> None:
     base = json.dumps({"room 10": {"size": OBJECT, "door": {"width": 1}}}, indent=2)
-    assert merge_text("a.json", base, {"/*/door": {"whole": True}}).is_clean
-    assert not merge_text("a.json", base, {"/*/size": {"whole": True}}).is_clean
+    assert merge_text("a.yaml", base, {}).is_clean
+    assert not merge_text("a.yaml", base, {"/*/size": {"whole": True}}).is_clean

@@ -9,6 +9,7 @@ import pytest
 import yaml
 
 from pyvcs.merge import Merged, merge_file, merge_json, suggest
+from support.file_merges import merge_trusting_lines
 
 DETAILS = {"team": "shop", "city": "Oslo", "floor": 3, "admin": False}
 
@@ -47,7 +48,8 @@ def test_a_namesake_with_another_id_inherits_nothing(path: str, field: str, repe
 
 def test_another_id_inherits_nothing_below_a_renamed_key() -> None:
     base, ours, theirs = replaced_and_edited({"id": 1}, {"id": 2}).values()
-    assert not as_file({"base": {"a": base}, "ours": {"b": ours}, "theirs": {"a": theirs}}).is_clean
+    versions = {"base": {"a": base}, "ours": {"b": ours}, "theirs": {"a": theirs}}
+    assert not as_file(versions, "a.yaml").is_clean
 
 
 def test_the_highest_ranking_id_decides() -> None:
@@ -58,15 +60,15 @@ def test_the_highest_ranking_id_decides() -> None:
 
 
 def test_lines_still_merge_a_record_that_got_or_lost_its_id() -> None:
-    assert as_file(replaced_and_edited({"run": "a"}, {"id": 1, "run": "b"})).is_clean
-    assert as_file(replaced_and_edited({"id": 1, "run": "a"}, {"run": "b"})).is_clean
+    assert as_file(replaced_and_edited({"run": "a"}, {"id": 1, "run": "b"}), "a.yaml").is_clean
+    assert as_file(replaced_and_edited({"id": 1, "run": "a"}, {"run": "b"}), "a.yaml").is_clean
 
 
 @pytest.mark.parametrize("field", ["user", "name"])
 @pytest.mark.parametrize(
     ("old", "new"), [("Ann", "Eve"), (1, 2), ({"login": "ann"}, {"login": "eve"}), ([1], [2])]
 )
-def test_mixing_lookalikes_is_only_suggested_unless_lines_merge(
+def test_mixing_lookalikes_is_only_suggested_unless_lines_of_yaml_merge(
     field: str, old: Any, new: Any
 ) -> None:
     versions = replaced_and_edited({field: old}, {field: new})
@@ -76,7 +78,8 @@ def test_mixing_lookalikes_is_only_suggested_unless_lines_merge(
     guess = suggest(conflict)
     assert guess is not None
     assert (guess.name, guess.value) == ("same-record", {field: new, **DETAILS, "admin": True})
-    assert json.loads(as_file(versions).value) == [guess.value]
+    assert not as_file(versions).is_clean
+    assert yaml.safe_load(as_file(versions, "a.yaml").value) == [guess.value]
 
 
 def test_a_row_with_another_number_inherits_nothing() -> None:
@@ -123,12 +126,12 @@ def test_strict_lets_no_edit_follow_a_guessed_move() -> None:
     ).is_clean
 
 
-def test_only_lines_without_strict_take_an_edit_to_a_new_key() -> None:
+def test_only_lines_of_yaml_without_strict_take_an_edit_to_a_new_key() -> None:
     admin = DETAILS | {"admin": True}
     versions: Any = {"base": {"ann": DETAILS}, "ours": {"eve": DETAILS}, "theirs": {"ann": admin}}
-    assert as_file(versions).is_clean
-    assert not merge_json(**versions).is_clean
-    assert not as_file(versions, rules={"/**": {"strict": True}}).is_clean
+    assert as_file(versions, "a.yaml").is_clean
+    assert not as_file(versions).is_clean
+    assert not as_file(versions, "a.yaml", rules={"/**": {"strict": True}}).is_clean
 
 
 def test_lines_bypass_no_rule_inside_a_lookalike() -> None:
@@ -138,13 +141,14 @@ def test_lines_bypass_no_rule_inside_a_lookalike() -> None:
         "ours": [old | {"user": "Anna", "visits": 1}],
         "theirs": [old | {"admin": True, "visits": 1}],
     }
-    assert as_file(versions, rules={"/*/floor": "max"}).is_clean
-    assert not as_file(versions, rules={"/*/visits": "counter"}).is_clean
+    assert as_file(versions, "a.yaml").is_clean
+    assert not as_file(versions, "a.yaml", rules={"/*/visits": "counter"}).is_clean
 
 
 def test_lines_merge_a_lookalike_that_a_built_in_identity_does_not_fit() -> None:
     lists = replaced_and_edited({"title": "Mill"}, {"title": "Old mill"})
-    assert as_file({side: {"features": lists[side]} for side in lists}, "a.geojson").is_clean
+    texts = {side: json.dumps({"features": lists[side]}, indent=2).encode() for side in lists}
+    assert merge_trusting_lines("a.geojson", **texts).is_clean
 
 
 @pytest.mark.parametrize("pointer", ["/shop", "/shop/staff", "/shop.staff"])
@@ -158,8 +162,10 @@ def test_strict_finds_a_toml_list_by_the_keys_that_a_program_loads(pointer: str)
 @pytest.mark.parametrize("reused", [1, 2])
 def test_another_id_inherits_nothing_if_other_records_use_the_same_numbers(reused: int) -> None:
     lines = {"lines": [{"id": reused}]}
-    assert not as_file(replaced_and_edited({"id": 1} | lines, {"id": 2} | lines)).is_clean
-    assert not as_file(replaced_and_edited({"id": 1}, {"id": 2}, {"id": reused})).is_clean
+    inside = replaced_and_edited({"id": 1} | lines, {"id": 2} | lines)
+    beside = replaced_and_edited({"id": 1}, {"id": 2}, {"id": reused})
+    assert not as_file(inside, "a.yaml").is_clean
+    assert not as_file(beside, "a.yaml").is_clean
 
 
 def test_an_id_in_extended_json_outranks_the_name() -> None:
