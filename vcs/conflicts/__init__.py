@@ -7,7 +7,7 @@
     public      pyvcs.Conflict    with plain values (api/conflicts.py)
 
 The first three types belong to `pyvcs.merge`. messages.py turns a conflict into a sentence, and its
-`conflict_json` has the fields for `--json`.
+`conflict_json` has the fields for `--json`. line_suggestion.py repeats a merge of JSON by lines.
 
 To resolve conflicts, `plan_resolutions` in resolutions.py applies `Resolutions` to `PlannedFiles`.
 The commands in operations/resolve/ then write or commit these files. local_markers.py puts markers

@@ -1,0 +1,93 @@
+"""Suggest the merge by lines for the stored conflicts of a JSON document.
+
+Idea.        A conflict file has only values, and no lines. So repeat the merge of the two commits
+             that wrote its sides. The step from that merge to the one by lines is an edit like any
+             other, so merge it into the file, which may have changed since.
+Invariant.   There is only a suggestion if the repeated merge has exactly the open conflicts.
+Not handled. An uncommitted edit, a stash, a third head, and a file that was renamed.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import replace
+
+from pyvcs.merge.conflicts.conflict_file import ConflictFile
+from pyvcs.merge.conflicts.value_hunks import encode_value
+from pyvcs.merge.driver import merge_versions
+from pyvcs.merge.file_format import JSON_FORMATS, format_of
+from pyvcs.merge.json.value_conflict import ValueConflicts
+from pyvcs.merge.result import ConflictKind, Suggestion
+from pyvcs.merge.rules.rules import rules_for_path
+from pyvcs.merge.suggestions.suggest_lines import suggest_lines
+from pyvcs.merge.tree.side import rules_in
+from pyvcs.merge.versions import Versions
+from pyvcs.objects.store.tree_files import content_at
+from pyvcs.queries.side_commits import commits_of_side
+from pyvcs.replica import Replica
+
+
+def line_suggestion(
+    replica: Replica, path: bytes, file: ConflictFile, content: bytes | None
+) -> Suggestion | None:
+    """Return the one suggestion for all hunks of a conflict file, or None.
+
+    `content` is the working file without markers. The value of the suggestion replaces it.
+    """
+    store = replica.store
+    commit = replica.refs.position.commit
+    is_json = (file.format or format_of(path, content)) in JSON_FORMATS
+    if not is_json or commit is None or content is None:
+        return None
+    versions = _versions_of_writers(replica, path, file)
+    if versions is None:
+        return None
+    base, ours, theirs = versions
+    rules = rules_for_path(rules_in(store, store.commit(commit).tree), path)
+    suggestion = suggest_lines(path, rules, base=base, ours=ours, theirs=theirs)
+    if suggestion is None:
+        return None
+    repeated = merge_versions(path, base=base, ours=ours, theirs=theirs, rules=rules)
+    if not _are_stored_in(file, repeated.value_conflicts):
+        return None
+    with_later_edits = merge_versions(
+        path, base=repeated.content, ours=content, theirs=suggestion.value, rules=rules
+    )
+    if not with_later_edits.is_clean:
+        return None
+    return replace(suggestion, value=with_later_edits.content)
+
+
+def _versions_of_writers(
+    replica: Replica, path: bytes, file: ConflictFile
+) -> Versions[bytes] | None:
+    """Return the file in the two latest commits that wrote a side, and in their merge base."""
+    sides = {side for hunk in file.hunks for side in hunk.sides}
+    writers = {commit for side in sides for commit in commits_of_side(replica, side)}
+    heads = replica.history.heads(writers)
+    if len(heads) != 2:
+        return None
+    bases = replica.history.merge_bases(heads[:1], heads[1:])
+    if len(bases) != 1:
+        return None
+    trees = (replica.store.commit(commit).tree for commit in (*bases, *heads))
+    base, ours, theirs = (content_at(replica.store, tree, path) for tree in trees)
+    if base is None or ours is None or theirs is None:
+        return None
+    return Versions(base=base, ours=ours, theirs=theirs)
+
+
+def _are_stored_in(file: ConflictFile, conflicts: ValueConflicts) -> bool:
+    """Return whether a conflict file has these conflicts, and no others.
+
+    The sides of a stored order are addresses instead of values, so orders are only counted.
+    """
+    found = Counter(
+        ConflictKind.ORDER if conflict.is_order else frozenset(map(encode_value, conflict.sides))
+        for conflict in conflicts
+    )
+    stored = Counter(
+        ConflictKind.ORDER if hunk.kind is ConflictKind.ORDER else frozenset(hunk.contents)
+        for hunk in file.hunks
+    )
+    return found == stored
