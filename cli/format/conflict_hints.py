@@ -19,6 +19,7 @@ from pyvcs.worktree.marked_files import file_has_markers
 
 _MERGE = "run `pyvcs merge` to get markers, edit until they are gone, and commit"
 _EDIT = "edit the file until its markers are gone, and commit"
+_ACCEPT = "or accept what pyvcs suggests with `pyvcs resolve --suggested`"
 _COMMIT = "the markers are gone, so `pyvcs commit` resolves it"
 _CONFIRM = "only your old side is left; on a terminal, `pyvcs commit` asks whether to resolve it"
 # A watcher commits your edit before you can, and its commits resolve nothing.
@@ -32,9 +33,9 @@ _RESOLVE_UPSTREAM = (
 def conflict_hints(
     replica: Replica, conflicts: Collection[OpenConflict], *, then: Sequence[str] = ()
 ) -> list[str]:
-    """Return one or two lines of hints for conflicts in the working tree, the shortest way first.
+    """Return the hints for conflicts in the working tree: one or two ways, and any suggestion.
 
-    `then` has the command's own hints, such as how to continue. They replace the second line.
+    `then` has the command's own hints, such as how to continue. They replace the second way.
     """
     if not conflicts or not replica.has_worktree:
         return list(then)
@@ -45,15 +46,24 @@ def conflict_hints(
     if all(conflict.path in returned for conflict in conflicts):
         return [*untrack_hints(replica), *then]
     take_side = f"take one with {_command_to_take_a_side(replica, conflicts)}"
+    other_way = f"hint: or see all sides with `pyvcs conflicts`, and {take_side}"
     if watcher.is_committing:
-        other_way = f"hint: or see all sides with `pyvcs conflicts`, and {take_side}"
-        return [f"hint: {_EDIT_AND_RUN} `pyvcs resolve FILE`", *(then or [other_way])]
-    edit = _how_to_edit(replica, conflicts)
-    if edit is None:
-        return [f"hint: `pyvcs conflicts` shows all sides; {take_side}, and commit", *then]
-    if then:
-        return [f"hint: {edit}; `pyvcs conflicts` shows other ways", *then]
-    return [f"hint: {edit}", f"hint: or see all sides with `pyvcs conflicts`, and {take_side}"]
+        way = f"{_EDIT_AND_RUN} `pyvcs resolve FILE`"
+        then = then or [other_way]
+    elif (edit := _how_to_edit(replica, conflicts)) is None:
+        way = f"`pyvcs conflicts` shows all sides; {take_side}, and commit"
+    elif then:
+        way = f"{edit}; `pyvcs conflicts` shows other ways"
+    else:
+        way = edit
+        then = [other_way]
+    return [f"hint: {way}", *_suggestion_hints(replica, conflicts), *then]
+
+
+def _suggestion_hints(replica: Replica, conflicts: Collection[OpenConflict]) -> list[str]:
+    from pyvcs.conflicts.describe import has_suggestion  # This import loads the merge engine.
+
+    return [f"hint: {_ACCEPT}"] if has_suggestion(replica, conflicts) else []
 
 
 def untrack_hints(replica: Replica) -> list[str]:
