@@ -184,3 +184,21 @@ def test_a_record_with_a_new_name_and_more_changes_shows_once() -> None:
     guess = suggest(conflict)
     assert guess is not None
     assert (guess.name, guess.value) == ("same-record", new | DETAILS | {"admin": True})
+
+
+@pytest.mark.parametrize("others", [[], [{"note": "has no id"}], ["a plain value"]])
+@pytest.mark.parametrize("field", ["id", "uuid"])
+def test_a_new_id_is_no_edit_of_a_record_that_both_removed(field: str, others: list[Any]) -> None:
+    done, new = {field: "f3", "job": "scan"}, {field: "c5", "job": "print"}
+    merged = merge_json(base=[*others, done], ours=others, theirs=[*others, new])
+    assert (merged.is_clean, merged.value) == (True, [*others, new])
+
+
+def test_two_workers_can_replace_the_job_of_a_queue() -> None:
+    base, ours, theirs = ([{"id": name}] for name in "sab")
+    merged = merge_json(base=base, ours=ours, theirs=theirs, rules={"": "appended"})
+    assert (merged.is_clean, merged.value) == (True, ours + theirs)
+
+
+def test_a_new_id_may_be_an_edit_of_a_record_without_one() -> None:
+    assert not merge_json(base=[{"job": "scan"}], ours=[], theirs=[{"id": 1, "do": "x"}]).is_clean
