@@ -1,0 +1,66 @@
+"""JSON files with different ids are different records, however similar they are."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from pyvcs import Repository
+from support.terminals.terminal import Terminal
+
+CHECKLIST = dict.fromkeys(["roof", "walls", "wiring", "boiler", "alarm", "exits"], "not checked")
+
+
+def inspection(**members: Any) -> dict[str, Any]:
+    return {"site": "Quay Road", "notes": "", "checklist": CHECKLIST} | members
+
+
+def receives_the_note(old: dict[str, Any], new_path: str, new_files: dict[str, Any]) -> bool:
+    """Return whether a note for a file reaches `new_path`, if a save replaces it with others."""
+    store = Repository.in_memory()
+    seen = store.save({"open/a.json": old}, "first")
+    store.save({"open/a.json": None, **new_files}, "import")
+    store.save({"open/a.json": old | {"notes": "gas leak"}}, "note", onto=seen)
+    return bool(store.read_json(new_path)["notes"])
+
+
+@pytest.mark.parametrize("new_path", ["open/b.json", "done/a.json"])
+@pytest.mark.parametrize(
+    ("old_id", "new_id", "is_rename"),
+    [
+        ({"id": "a7"}, {"id": "b2"}, False),
+        ({"uuid": 1}, {"uuid": 2}, False),
+        ({"_id": {"$oid": "a7"}}, {"_id": {"$oid": "b2"}}, False),
+        ({"id": "a7"}, {"id": "a7"}, True),
+        ({"id": "a7", "uuid": 1}, {"id": "a7", "uuid": 2}, True),
+        ({}, {"id": "b2"}, True),
+        ({"name": "a7"}, {"name": "b2"}, True),
+    ],
+)
+def test_an_edit_follows_a_similar_file_unless_it_has_another_id(
+    new_path: str, old_id: dict[str, Any], new_id: dict[str, Any], is_rename: bool
+) -> None:
+    new = inspection(site="Mill Lane", **new_id)
+    assert receives_the_note(inspection(**old_id), new_path, {new_path: new}) == is_rename
+
+
+def test_a_more_similar_file_with_another_id_does_not_hide_a_rename() -> None:
+    new_files = {"b.json": inspection(id="b2"), "c.json": inspection(id="a7", site="Mill Lane")}
+    assert receives_the_note(inspection(id="a7"), "c.json", new_files)
+
+
+@pytest.mark.parametrize(("new_id", "is_rename"), [("a7", True), ("b2", False)])
+def test_log_and_blame_follow_a_file_only_if_it_keeps_its_id(
+    tmp_path: Path, new_id: str, is_rename: bool
+) -> None:
+    terminal = Terminal.init(tmp_path / "here")
+    terminal.commit("first", {"a.json": json.dumps(inspection(id="a7"), indent=1)})
+    first = terminal.run("rev-parse", "HEAD").out[:7]
+    terminal.run("mv", "a.json", "b.json")
+    new = inspection(id=new_id, site="Mill Lane")
+    terminal.commit("second", {"b.json": json.dumps(new, indent=1)})
+    assert (first in terminal.run("log", "b.json").out) == is_rename
+    assert (first in terminal.run("blame", "b.json").out) == is_rename
