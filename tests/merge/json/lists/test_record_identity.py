@@ -202,3 +202,13 @@ def test_two_workers_can_replace_the_job_of_a_queue() -> None:
 
 def test_a_new_id_may_be_an_edit_of_a_record_without_one() -> None:
     assert not merge_json(base=[{"job": "scan"}], ours=[], theirs=[{"id": 1, "do": "x"}]).is_clean
+
+
+def test_the_order_of_keys_does_not_decide_whether_large_records_match() -> None:
+    old = {"lines": list(range(1200)), "paid": False}
+    new = {"notes": list(range(1200))}
+    verdicts = {
+        merge_json(base=[old], ours=[ours], theirs=[old | {"paid": True}]).is_clean
+        for ours in (old | new, new | old)
+    }
+    assert len(verdicts) == 1
