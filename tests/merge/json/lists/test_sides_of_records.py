@@ -42,3 +42,35 @@ def test_records_with_a_declared_identity_are_never_renamed() -> None:
     rules = {"": {"identity": "name"}}
     merged = merge_json(base=[WEB, DB], ours=[FRONT, DB], theirs=[SITE, DB], rules=rules)
     assert merged.take("ours") == [FRONT, SITE, DB]
+
+
+@pytest.mark.xfail(raises=AssertionError, strict=True, reason="too little of it is left to match")
+def test_a_small_record_without_an_identity_is_there_once() -> None:
+    milk = {"text": "milk", "done": False}
+    merged = merge_json(
+        base=[milk],
+        ours=[milk | {"done": True}, {"text": "eggs", "done": False}],
+        theirs=[milk | {"done": True, "litres": 2}, {"text": "jam", "done": False}],
+    )
+    assert [task["text"] for task in merged.take("ours")].count("milk") == 1
+
+
+@pytest.mark.xfail(raises=AssertionError, strict=True, reason="the names look renumbered")
+def test_a_side_keeps_a_new_record_if_a_value_went_to_another_name() -> None:
+    def settings(**values: int) -> list[dict[str, Any]]:
+        return [{"name": name, "value": value} for name, value in values.items()]
+
+    merged = merge_json(
+        base=settings(WORKERS=4, THREADS=8),
+        ours=settings(WORKERS=2, THREADS=4),
+        theirs=settings(WORKERS=6, THREADS=8, PORT=80),
+    )
+    assert merged.take("ours") == settings(WORKERS=2, THREADS=4, PORT=80)
+
+
+@pytest.mark.xfail(raises=AssertionError, strict=True, reason="the cell looks like a moved id")
+def test_a_row_keeps_a_cell_that_a_deleted_row_had_too() -> None:
+    merged = merge_json(
+        base=[[1, 2], [3, 4], [5, 6]], ours=[[3, 4], [5, 2]], theirs=[[3, 4], [5, 6], [7, 8]]
+    )
+    assert [len(row) for row in merged.take("theirs")] == [2, 2, 2]
