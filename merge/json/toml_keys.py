@@ -1,38 +1,79 @@
 """Translate the names in a TOML document into the keys that `tomllib` loads.
 
 The value of a document follows its text, so `[a.b]` is one member with the name `a.b`. People who
-write rules think of the table `b` inside the table `a`.
+write rules think of the table `b` inside the table `a`. But `["a.b"]` has that name, too, and is a
+single key. So the keys of a name depend on how the file spells it in that table.
 """
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-from typing import Any
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field, replace
+from typing import Any, NamedTuple, TypeAlias
+
+Keys: TypeAlias = tuple[str, ...]
+
+
+class MemberKeys(NamedTuple):
+    """The `keys` in the name of a member, and those that lead to the `table` that has it."""
+
+    table: Keys
+    keys: Keys
 
 
 @dataclass(frozen=True, slots=True)
 class TomlKeys:
-    """The keys of one file. Names have no quotes, so `with_dots` lists the keys not to split."""
+    """The keys of one file, as seen from one `table` of it: by default, from its top.
 
-    with_dots: frozenset[str] = frozenset()
+    `splits` has the keys of names by their table and name. Any other name is split at each dot.
+    """
 
-    def split(self, name: str) -> tuple[str, ...]:
-        """Return the keys in the name of a member.
+    splits: Mapping[tuple[Keys, str], Keys] = field(default_factory=dict, hash=False)
+    table: Keys = ()
 
-        >>> TomlKeys(frozenset({"a.org"})).split("hosts.a.org.port")
-        ('hosts', 'a.org', 'port')
+    @classmethod
+    def of(cls, members: Iterable[MemberKeys]) -> TomlKeys:
+        """Return the keys of a file whose versions have these members.
+
+        If versions or items of a list spell a name both with and without quotes, it is split.
         """
-        keys = []
-        rest = f"{name}."
-        while rest:
-            quoted = (key for key in self.with_dots if rest.startswith(f"{key}."))
-            key = max(quoted, key=len, default=rest.partition(".")[0])
-            keys.append(key)
-            rest = rest.removeprefix(f"{key}.")
-        return tuple(keys)
+        found = set(members)
+        # Each key is also a name by itself, so that a path of keys is not split again.
+        found |= {
+            MemberKeys((*table, *keys[:depth]), (key,))
+            for table, keys in found
+            for depth, key in enumerate(keys)
+            if "." in key
+        }
+        longest_last = sorted(found, key=lambda member: (len(member.keys), member))
+        return cls({(_without_indices(at), ".".join(keys)): keys for at, keys in longest_last})
+
+    def inside(self, path: Iterable[str | int]) -> TomlKeys:
+        """Return the keys as seen from the value that some names and indices lead to."""
+        return replace(self, table=_without_indices((*self.table, *self.split_path(path))))
+
+    def split(self, name: str) -> Keys:
+        """Return the keys in the name of a member of this table.
+
+        >>> keys = TomlKeys.of([MemberKeys(table=("hosts",), keys=("a.org", "port"))])
+        >>> keys.inside(["hosts"]).split("a.org.port"), keys.split("a.org.port")
+        (('a.org', 'port'), ('a', 'org', 'port'))
+        """
+        return self.split_path([name])
+
+    def split_path(self, path: Iterable[str | int]) -> Keys:
+        """Return the keys and indices in a path of names and indices that starts at this table."""
+        keys: Keys = ()
+        for name in map(str, path):
+            if "." in name:
+                table = _without_indices((*self.table, *keys))
+                keys += self.splits.get((table, name), tuple(name.split(".")))
+            else:
+                keys += (name,)
+        return keys
 
     def nested(self, value: Any) -> Any:
-        """Return a copy of a value in which each key has its own table.
+        """Return a copy of this table's value in which each key has its own table.
 
         >>> TomlKeys().nested({"a.b": {"n": 1}, "a": {"m": 2}})
         {'a': {'m': 2, 'b': {'n': 1}}}
@@ -48,5 +89,12 @@ class TomlKeys:
             for key in parents:
                 inner = table.setdefault(key, {})
                 table = inner if isinstance(inner, dict) else {}
-            table[last] = self.nested(value[name])
+            member = value[name]
+            is_container = isinstance(member, (dict, list))
+            table[last] = self.inside([name]).nested(member) if is_container else member
         return root
+
+
+def _without_indices(keys: Keys) -> Keys:
+    """Leave out the steps that may be indices, because an item has another one in each version."""
+    return tuple(key for key in keys if not (key.isascii() and key.isdecimal()))

@@ -103,11 +103,34 @@ def test_a_document_that_falls_back_to_lines_needs_a_review() -> None:
         ("a = {b.n = 50}\n", "/**/n"),
         ('[a."b.org"]\r\nn = 50\r\n', "/a/b.org/n"),
         ("[[a.b]]\nid = 1\n[a.b.c.d]\nn = 50\n", "/a/b/*/c/d/n"),
+        ('[hosts]\n"a.b" = 1\n[a.b]\nn = 50\n', "/a/b/n"),
+        ('"a.b" = 1\n[a.b.c]\nn = 50\n', "/a/b/c/n"),
+        ('["a.b".c]\nn = 1\n[a.b]\nn = 50\n', "/a/b/n"),
+        ('["a.b"]\nn = 1\n[a.b."x.y"]\nn = 50\n', "/a/b/x.y/n"),
+        ('x = {"a.b" = 1}\ny = {a.b = 50}\n', "/y/a/b"),
+        ('[["s.t"]]\nid = 1\n["s.t".c."d.e"]\nn = 50\n', "/s.t/*/c/d.e/n"),
+        ('[[s]]\nid = 1\n"a.b" = 1\n[[s]]\nid = 2\na.b = 50\n', "/s/1/a/b"),
     ],
 )
 def test_a_rule_finds_a_toml_value_by_its_loaded_keys(text: str, pointer: str) -> None:
     merged = merge_text("a.toml", text, {pointer: "counter"})
     assert (merged.value.decode(), merged.warnings) == (text.replace("50", "52"), ())
+
+
+def test_a_rule_for_nested_tables_leaves_a_quoted_key_alone() -> None:
+    text = '[x."a.b"]\nn = 50\n[y.a.b]\nn = 50\n'
+    merged = merge_text("a.toml", text, {"/*/a/b/n": "counter"})
+    assert tomllib.loads(merged.value.decode()) == {
+        "x": {"a.b": {"n": 51}},
+        "y": {"a": {"b": {"n": 52}}},
+    }
+
+
+@pytest.mark.parametrize("header", ["", "[x]\n", "[[x]]\nid = 1\n"])
+def test_a_rule_covers_a_scattered_table_with_a_quoted_key(header: str) -> None:
+    text = f'{header}"a.org".b = 10\n\n"a.org".c = 20\n'
+    merged = merge_text("a.toml", text, {"/**/a.org": {"whole": True}})
+    assert (merged.is_clean, merged.warnings) == (False, ())
 
 
 @pytest.mark.parametrize("text", ["a.b = 10\n\na.c = 20\n", "[a]\nb = 10\n[a.c]\nn = 20\n"])
