@@ -8,11 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from pyvcs.merge.json.equality import ValueKeys
+from pyvcs.merge.json.equality import ValueKeys, equal_values
 from pyvcs.merge.json.lists.match_items import field_ids
 from pyvcs.merge.json.lists.name_items import item_texts
 from pyvcs.merge.json.value import ABSENT, Json, SideValue, members_of
 from pyvcs.merge.json.value_rules import NO_RULE, FileRules, Path, ValueRule
+from pyvcs.merge.result import ConflictKind
 
 
 def required_rule(rules: FileRules, path: Path, value: Json) -> ValueRule:
@@ -100,3 +101,23 @@ def counts_in(rules: FileRules, path: Path, value: SideValue) -> dict[Path, Json
         for step, member in members_of(value):
             counts |= counts_in(rules, (*path, step), member)
     return counts
+
+
+def has_increments(rules: FileRules, path: Path, base: SideValue, side: SideValue) -> bool:
+    """Return whether a side changed a counter in the value at a path. A new counter starts at 0."""
+    before = counts_in(rules, path, base)
+    after = counts_in(rules, path, side)
+    return not all(equal_values(before.get(at, 0), count) for at, count in after.items())
+
+
+def has_rival_increments(
+    rules: FileRules, path: Path, kind: ConflictKind, base: SideValue, sides: Sequence[SideValue]
+) -> bool:
+    """Return whether several sides of a conflict changed counters, so that these may add up.
+
+    The counters need not have the same path, because a side may have shifted the items of a list.
+    """
+    if kind is ConflictKind.ORDER:
+        return False  # Its sides are positions, and its items are merged already.
+    counting_sides = [side for side in sides if has_increments(rules, path, base, side)]
+    return len(counting_sides) > 1
