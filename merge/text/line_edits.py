@@ -27,6 +27,8 @@ LINE = re.compile(r"[^\n]*\n|[^\n]+")
 CHECKBOX = re.compile(r"^([-*+>0-9.) \t]*+)\[[^\]0-9]\](?![^ \t\r\n])")
 """The start of a task, such as `- [x]` or `1. [ ]`. The group is what comes before the box."""
 _EMPTY_ITEM = re.compile(r"[ \t]*+[-*+]? ?(?:\[ \])?[ \t\r\n]*+")
+_HEADING = re.compile(r"#{1,6}(?=[ \t])")
+_HEADING_LEVELS = 6
 
 MergeStrings: TypeAlias = Callable[[str, str, str], str | None]
 """Takes base, ours and theirs. Returns the merged text, or None for a conflict."""
@@ -128,6 +130,25 @@ def without_tick(line: str) -> str:
     return CHECKBOX.sub(r"\1[ ]", line)
 
 
+def has_text(line: str) -> bool:
+    """Return False for a blank line, and for the empty item that an editor adds after Enter."""
+    return not _EMPTY_ITEM.fullmatch(line)
+
+
+def depth_of(line: str) -> int:
+    """Return the indentation of a line, or a negative number for a heading.
+
+    A line is under the nearest line above it that has a lower depth.
+
+    >>> [depth_of(line) for line in ("# Trip", "## Bags", "- [ ] pack", "  - socks")]
+    [-6, -5, 0, 2]
+    """
+    if heading := _HEADING.match(line):
+        return len(heading[0]) - _HEADING_LEVELS - 1
+    indentation = line.removesuffix(line.lstrip(" \t"))
+    return len(indentation.expandtabs(4))
+
+
 @dataclass(slots=True)
 class _Group:
     """Sorted edits that overlap, and the range of the base that they cover."""
@@ -204,8 +225,7 @@ def _end_last_line(text: str, newline: str) -> str:
 
 
 def _lines_with_text(text: str) -> list[str]:
-    """Leave out blank lines, and the empty items that an editor adds when you press Enter."""
-    return [line for line in LINE.findall(text) if not _EMPTY_ITEM.fullmatch(line)]
+    return [line for line in LINE.findall(text) if has_text(line)]
 
 
 class InsertedPart(NamedTuple):
@@ -224,7 +244,7 @@ class InsertedPart(NamedTuple):
 def align_insertions(ours: str, theirs: str) -> Iterator[InsertedPart]:
     """Split two insertions after each run of shared lines. The last part has the rest, if any."""
     # The sides are sorted, so that swapping them gives the same result.
-    first, second = map(LINE.findall, sorted([ours, theirs]))
+    first, second = map(LINE.findall, sorted([ours, theirs], key=_insertion_order))
     first_done = second_done = 0
     for first_start, second_start, length in matched_runs(first, second):
         shared = "".join(first[first_start : first_start + length])
@@ -236,3 +256,13 @@ def align_insertions(ours: str, theirs: str) -> Iterator[InsertedPart]:
         first_done = first_start + length
         second_done = second_start + length
     yield InsertedPart("".join(first[first_done:]), "".join(second[second_done:]), "")
+
+
+def _insertion_order(text: str) -> tuple[int, int, bool, str]:
+    """Return a sort key. What continues a section, an item or a paragraph comes before a new one.
+
+    Otherwise, your new task would be under the heading that I added at the same position.
+    """
+    depths = [depth_of(line) for line in _lines_with_text(text)] or [0]
+    begins_paragraph = text.startswith(("\n", "\r\n"))
+    return -min(depths), -depths[0], begins_paragraph, text

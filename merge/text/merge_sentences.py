@@ -7,7 +7,7 @@ Cost.        A few diffs of the lines in conflict.
 Result.      The same text if ours and theirs are swapped.
 Not handled. Sentences that depend on each other. A line break ends a sentence, and so does an
              abbreviation before a capital, as in `Dr. Lee`. A key that the sides add at different
-             positions is there twice, as in git.
+             positions is there twice, as in git. Headings and sub-items are left to outline.py.
 """
 
 from __future__ import annotations

@@ -6,19 +6,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pyvcs.merge.json.value_rules import Driver, FileRules
-from support.file_merges import merge_file
-
-
-def merge(*notes: str, driver: Driver = "sentences", newline: str = "\n") -> str | None:
-    """Merge base, ours and theirs, and check that it doesn't matter which side is ours."""
-    base, *sides = (note.replace("/", newline).encode() for note in notes)
-    merges = [
-        merge_file("a.md", base=base, ours=ours, theirs=theirs, rules=FileRules(driver=driver))
-        for ours, theirs in (sides, sides[::-1])
-    ]
-    [content] = {merged.content if merged.is_clean else None for merged in merges}
-    return None if content is None else content.decode().replace(newline, "/")
+from pyvcs.merge.json.value_rules import Driver
+from support.file_merges import merge_note
 
 
 @pytest.mark.parametrize("newline", ["\n", "\r\n"])
@@ -39,7 +28,7 @@ def merge(*notes: str, driver: Driver = "sentences", newline: str = "\n") -> str
 )
 def test_edits_of_different_sentences_merge(notes: tuple[str, ...], end: str, newline: str) -> None:
     *versions, expected = (note + end for note in notes)
-    assert merge(*versions, newline=newline) == expected
+    assert merge_note(*versions, newline=newline) == expected
 
 
 @pytest.mark.parametrize(
@@ -59,7 +48,7 @@ def test_edits_of_different_sentences_merge(notes: tuple[str, ...], end: str, ne
     ],
 )
 def test_two_changes_of_one_sentence_conflict(notes: tuple[str, ...]) -> None:
-    assert merge(*notes) is None
+    assert merge_note(*notes) is None
 
 
 @pytest.mark.parametrize("base", ["", "# Monday/"])
@@ -78,16 +67,16 @@ def test_two_changes_of_one_sentence_conflict(notes: tuple[str, ...]) -> None:
     ],
 )
 def test_two_versions_of_a_new_line_conflict(base: str, ours: str, theirs: str) -> None:
-    assert merge(base, f"# Monday/{ours}/", f"# Monday/{theirs}/") is None
+    assert merge_note(base, f"# Monday/{ours}/", f"# Monday/{theirs}/") is None
 
 
 def test_entries_that_share_a_line_are_not_mixed() -> None:
-    assert merge("Log/", "Log/# Mon/- gym/- read/", "Log/# Tue/- gym/- cook/") is None
+    assert merge_note("Log/", "Log/# Mon/- gym/- read/", "Log/# Tue/- gym/- cook/") is None
 
 
 def test_a_tick_with_a_remark_does_not_reach_another_task() -> None:
     notes = "- [ ] buy milk/", "- [x] buy milk today/", "- [ ] sell milk/"
-    assert merge(*notes, driver="words") is None
+    assert merge_note(*notes, driver="words") is None
 
 
 @pytest.mark.parametrize("driver", ["sentences", "words"])
@@ -102,7 +91,7 @@ def test_a_tick_with_a_remark_does_not_reach_another_task() -> None:
 def test_a_new_task_fits_between_changed_ones(
     driver: Driver, ours: str, theirs: str, expected: str
 ) -> None:
-    assert merge("[ ] a/[ ] b/", ours, theirs, driver=driver) == expected
+    assert merge_note("[ ] a/[ ] b/", ours, theirs, driver=driver) == expected
 
 
 EDITS = ("- [ ] task {0}/", "- [x] task {0}/", "", "- [ ] task {0}/- [ ] new {0}/")
@@ -118,7 +107,7 @@ def test_edits_of_different_tasks_merge(driver: Driver, edits: list[tuple[str, b
         ours += new if is_ours else old
         theirs += old if is_ours else new
         expected += new
-    assert merge(base, ours, theirs, driver=driver) == expected
+    assert merge_note(base, ours, theirs, driver=driver) == expected
 
 
 @given(st.lists(st.sampled_from(["A. ", "B.", "c ", "/", "/- [ ] "]), max_size=10), st.data())
@@ -129,5 +118,5 @@ def test_no_insertion_is_lost_or_repeated(pieces: list[str], data: st.DataObject
         ending = data.draw(st.sampled_from(["", ". ", "/"]))
         return "".join([*pieces[:start], word, ending, *pieces[end:]])
 
-    merged = merge("".join(pieces), edit("X"), edit("Y"))
+    merged = merge_note("".join(pieces), edit("X"), edit("Y"))
     assert merged is None or merged.count("X") == merged.count("Y") == 1

@@ -1,0 +1,163 @@
+"""A line of a note stays under its headings and items. In the examples, a slash ends a line."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import count
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from pyvcs.merge.json.value_rules import Driver, FileRules
+from support.file_merges import merge_file, merge_note, text_with_side
+
+both_drivers = pytest.mark.parametrize("driver", ["sentences", "words"])
+
+
+@both_drivers
+@pytest.mark.parametrize("newline", ["\n", "\r\n"])
+@pytest.mark.parametrize(
+    ("first", "second"),
+    [
+        ("- eggs/", "/## Work/- report/"),
+        ("- eggs/", "# Work/"),
+        ("### Fruit/- figs/", "## Work/"),
+        ("\t- low fat/", "- eggs/"),
+        ("- eggs/## Zoo/", "## Work/"),
+        ("and eggs/", "/A new paragraph/"),
+    ],
+)
+def test_what_continues_a_part_comes_before_a_new_part(
+    driver: Driver, newline: str, first: str, second: str
+) -> None:
+    base = "## Shop/- milk/"
+    merged = merge_note(base, base + first, base + second, driver=driver, newline=newline)
+    assert merged == base + first + second
+
+
+@both_drivers
+@pytest.mark.parametrize(
+    "notes",
+    [
+        pytest.param(("- a/- b/", "- a/", "- a/- b/  - c/"), id="deleted item"),
+        pytest.param(("- a/- b/- c/", "- a/- c/", "- a/- b/  - c/"), id="indented"),
+        pytest.param(("# A/a/# B/b/", "# A/a/", "# A/a/# B/b/c/"), id="deleted section"),
+        pytest.param(("# A/# B/b/", "# A/b/", "# A/# B/b/c/"), id="deleted heading"),
+        pytest.param(("# A/a/b/", "# A/a/# B/b/", "# A/a/b/c/"), id="new heading"),
+        pytest.param(("# A/a/# B/b/", "# B/b/# A/a/", "# A/a/x/# B/b/y/"), id="moved section"),
+        pytest.param(("a/", "# A/a/b/", "# B/a/"), id="two titles"),
+        pytest.param(("# A/", "# A/b/# B/", "# A/c/# C/"), id="neither order"),
+        pytest.param(("\ufeff# A/a/b/", "\ufeff# A/a/# B/b/", "\ufeff# A/a/b/c/"), id="BOM"),
+        pytest.param(
+            ("# Next/## Fixed/- a/", "# Next/# 1.0/## Fixed/- a/", "# Next/## Fixed/- a/- b/"),
+            id="outer heading",
+        ),
+        pytest.param(
+            ("# Mon/gym/# Tue/tea/", "# Mon/gym/tea/", "# Mon/gym/# Tue/tea/gym/"),
+            id="repeated line",
+        ),
+    ],
+)
+def test_a_line_that_would_get_another_parent_is_a_conflict(
+    driver: Driver, notes: tuple[str, str, str]
+) -> None:
+    assert merge_note(*notes, driver=driver) is None
+
+
+@both_drivers
+@pytest.mark.parametrize(
+    "notes",
+    [
+        pytest.param(("# A/a/", "# B/a/", "# A/a/b/", "# B/a/b/"), id="renamed heading"),
+        pytest.param(("# A/a/", "# B/a/", "# A/b/a/", "# B/b/a/"), id="new first line"),
+        pytest.param(("# A/a/", "## A/a/", "# A/a/b/", "## A/a/b/"), id="other level"),
+        pytest.param(("a/", "# A/a/", "a/b/", "# A/a/b/"), id="new title"),
+        pytest.param(("[ ] a/", "[x] a/", "[ ] a/  b/", "[x] a/  b/"), id="ticked task"),
+        pytest.param(("- a/  b/", "- x/  b/", "- a/  y/", "- x/  y/"), id="both edited"),
+        pytest.param(
+            ("# A/a/b/c/", "# A/a/# B/b/c/", "# A/a/b/x/", "# A/a/# B/b/x/"), id="edited line"
+        ),
+        pytest.param(
+            ("A. B./  a/", "X. B./  a/", "A. Y./  a/  b/", "X. Y./  a/  b/"), id="blended item"
+        ),
+        pytest.param(
+            ("# A/a/", "# A/```/# sh/```/a/", "# A/a/b/", "# A/```/# sh/```/a/b/"), id="code"
+        ),
+        pytest.param(
+            ("# A/a/b/", "# A/a/# B/b/", "# A/a/b/  c/", "# A/a/# B/b/  c/"), id="item moved"
+        ),
+        pytest.param(("# A/a/", "# A/#tag/a/", "# A/a/b/", "# A/#tag/a/b/"), id="tag"),
+    ],
+)
+def test_edits_that_leave_each_line_under_its_parent_merge(
+    driver: Driver, notes: tuple[str, str, str, str]
+) -> None:
+    *versions, expected = notes
+    assert merge_note(*versions, driver=driver) == expected
+
+
+def test_only_words_take_a_changed_item_without_sub_items_for_the_same_one() -> None:
+    notes = "- buy milk/", "- book flight/", "- buy milk/  - low fat/"
+    assert merge_note(*notes) is None
+    assert merge_note(*notes, driver="words") == "- book flight/  - low fat/"
+
+
+def test_the_conflict_reaches_from_the_heading_to_the_line_and_no_further() -> None:
+    base, ours, theirs = (
+        note.replace("/", "\n").encode()
+        for note in ("a/b/# B/c/# C/d/", "x/b/c/# C/d/", "a/b/# B/c/new/# C/y/")
+    )
+    rules = FileRules(driver="sentences")
+    merged = merge_file("a.md", base=base, ours=ours, theirs=theirs, rules=rules)
+    assert text_with_side(merged, "ours") == b"x\nb\nc\n# C\ny\n"
+    assert text_with_side(merged, "theirs") == b"x\nb\n# B\nc\nnew\n# C\ny\n"
+
+
+PREFIXES = ("# ", "## ", "- [ ] ", "  - ", "    - ")
+"""The beginnings of lines, from the outermost to the innermost."""
+
+
+def parents_by_line(lines: list[str]) -> dict[str, list[str]]:
+    """Return the items that each line is under, or else its headings, by searching upwards."""
+
+    def level(line: str) -> int:
+        return PREFIXES.index(line.rstrip("0123456789"))
+
+    filled = [line for line in lines if line]
+    found = {}
+    for index, line in enumerate(filled):
+        chain = [line]
+        for above in reversed(filled[:index]):
+            if level(above) < level(chain[-1]):
+                chain.append(above)
+        found[line] = [parent for parent in chain[1:] if "#" not in parent] or chain[1:]
+    return found
+
+
+def new_lines(data: st.DataObject, numbers: Iterator[int], max_size: int) -> list[str]:
+    prefixes = data.draw(st.lists(st.sampled_from([*PREFIXES, ""]), max_size=max_size))
+    return [prefix and f"{prefix}{next(numbers)}" for prefix in prefixes]
+
+
+@both_drivers
+@given(data=st.data())
+def test_a_new_line_is_under_the_parents_that_its_writer_gave_it(
+    driver: Driver, data: st.DataObject
+) -> None:
+    """Ours only adds lines, and theirs adds or deletes some, so no line is reworded."""
+    numbers = count(100)
+    base = ["# 1", *new_lines(data, numbers, max_size=8)]
+    ours, theirs = [*base], [*base]
+    deletes = data.draw(st.booleans())
+    for side in (ours, theirs, ours, theirs):
+        at = data.draw(st.integers(1, len(side)))
+        if side is theirs and deletes:
+            del side[at : at + data.draw(st.integers(1, 3))]
+        else:
+            side[at:at] = new_lines(data, numbers, max_size=3)
+    merged = merge_note(*("/".join([*lines, ""]) for lines in (base, ours, theirs)), driver=driver)
+    if merged is not None:
+        parents = parents_by_line(merged.split("/"))
+        for line, written in (parents_by_line(ours) | parents_by_line(theirs)).items():
+            assert line in base or parents[line] == written
