@@ -1,4 +1,4 @@
-"""Read INI files, Java properties and environment files as values with their positions.
+r"""Read INI files, Java properties and environment files as values with their positions.
 
 The value has one member for each key above the sections, and one for each section::
 
@@ -9,6 +9,9 @@ The value has one member for each key above the sections, and one for each secti
 All values are strings. A value continues on the next line if that is indented more than its key, or
 if there is a backslash at the end. Comments and blank lines inside it belong to it. Quoted text of
 several lines, such as a key in an environment file, is invalid: its lines look like other keys.
+
+A key of Java properties may contain `\:` and `\=`. These files have no sections. In a section, a
+backslash escapes nothing, so a key can be a folder of Windows, such as `logs\`.
 """
 
 from __future__ import annotations
@@ -25,11 +28,13 @@ from pyvcs.merge.json.value import Json
 
 _BLANK = re.compile(r"(?:[ \t]*(?:[#;!][^\n]*)?\n)*(?:[ \t]*[#;!][^\n]*\Z|[ \t]+\Z)?")
 _HEADER = re.compile(r"(\[[^\]\n]+\])[^\n]*")
-_PAIR = re.compile(
-    r"([ \t]*)(?P<key>[^\s=:\[][^=:\n]*)[=:][ \t]*+(?!(?:\"[^\"\n]*|'[^'\n]*)(?:\n|\Z))"
-    r"(?P<value>(?:[^\n]*\\\n)*[^\n]*(?:\n(?>[ \t]*(?:[#;][^\n]*)?\n)*+\1[ \t]+[^\s#;][^\n]*)*)",
-    re.ASCII,
+_SIGN_AND_VALUE = (
+    r"[=:][ \t]*+(?!(?:\"[^\"\n]*|'[^'\n]*)(?:\n|\Z))(?P<value>(?:[^\n]*\\\n)*[^\n]*"
+    r"(?:\n(?>[ \t]*(?:[#;][^\n]*)?\n)*+\1[ \t]+[^ \t\n\r\f\v#;][^\n]*)*)"
 )
+_INDENTATION = r"([ \t]*)(?![ \t\n\r\f\v=:\[])"
+_PAIR_AT_TOP = re.compile(_INDENTATION + r"(?P<key>(?>\\.|[^=:\n])++)" + _SIGN_AND_VALUE)
+_PAIR_IN_SECTION = re.compile(_INDENTATION + r"(?P<key>[^=:\n]++)" + _SIGN_AND_VALUE)
 _COMMENT = re.compile(r"(?m)^[ \t]*[#;!][^\n]*")
 
 
@@ -37,10 +42,10 @@ def read_ini(text: str) -> Node:
     """Parse a text. Raises InvalidDocument for invalid lines."""
     top: list[tuple[str, Member]] = []
     shapes: dict[Shape, Shape] = {}
-    position = _read_pairs(text, 0, top)
+    position = _read_pairs(text, 0, _PAIR_AT_TOP, top)
     while header := _HEADER.match(text, position):
         section: list[tuple[str, Member]] = []
-        position = _read_pairs(text, header.end(), section)
+        position = _read_pairs(text, header.end(), _PAIR_IN_SECTION, section)
         node = table(text, numbered(_with_first_spellings(section)), header.end(), shapes)
         top.append((header[1], Member(header.start(), header.end(), node, node.end)))
     return table(text, numbered(top), 0, shapes)
@@ -53,11 +58,13 @@ def _with_first_spellings(section: list[tuple[str, Member]]) -> Iterator[tuple[s
         yield spellings.setdefault(_lower(key.encode()), key), member
 
 
-def _read_pairs(text: str, start: int, members: list[tuple[str, Member]]) -> int:
+def _read_pairs(
+    text: str, start: int, pattern: re.Pattern[str], members: list[tuple[str, Member]]
+) -> int:
     """Read the keys up to the next section, and return the start of that section."""
     position = _skip_blank_lines(text, start)
     while position < len(text) and not _HEADER.match(text, position):
-        pair = _PAIR.match(text, position)
+        pair = pattern.match(text, position)
         if pair is None:
             line_number = text.count("\n", 0, position) + 1
             raise InvalidDocument(f"line {line_number} is not a key with a value")
