@@ -39,10 +39,18 @@ class Edit:
 
 @dataclass(frozen=True)
 class Shape(ABC):
-    """A file with its `first` content."""
+    """A file with its `first` content, and the `driver` that a rule gives it, if any."""
 
     path: bytes
     first: bytes
+    driver: str | None = None
+
+    def first_files(self) -> Files:
+        """Return the files of the root commit."""
+        if self.driver is None:
+            return {self.path: self.first}
+        rules = f'version = 1\n[[file]]\npath = "{self.path.decode()}"\ndriver = "{self.driver}"\n'
+        return {self.path: self.first, b".pyvcs.toml": rules.encode()}
 
     @abstractmethod
     def edits(self, content: bytes, token: str, *, core: bool) -> Iterator[Edit]:
@@ -141,6 +149,32 @@ class Prose(Shape):
             yield Edit(f"delete {old}", _with_lines(content, above + below), is_deletion=True)
 
 
+class Sentences(Shape):
+    """Two sentences in one line, which merge if people change different ones."""
+
+    def edits(self, content: bytes, token: str, *, core: bool) -> Iterator[Edit]:
+        [line] = _lines_in(content)
+        first, *rest = line.split(" ")
+        yield Edit(f"first {token}", _with_lines(content, [" ".join([f"{token}.", *rest])]))
+        yield Edit(f"rest {token}", _with_lines(content, [f"{first} {token}."]))
+        if not core:
+            yield Edit(f"append {token}", _with_lines(content, [f"{line} {token}."]))
+
+
+class Outline(Shape):
+    """Headings, items and sub-items, so that a conflict can span lines that nobody changed."""
+
+    def edits(self, content: bytes, token: str, *, core: bool) -> Iterator[Edit]:
+        lines = _lines_in(content)
+        above, last = lines[:-1], lines[-1:]
+        yield Edit(f"item {token}", _with_lines(content, [*lines, f"- {token}"]))
+        yield Edit(f"heading {token}", _with_lines(content, [*above, f"# {token}", *last]))
+        if not core:
+            yield Edit(f"sub-item {token}", _with_lines(content, [*lines, f"  - {token}"]))
+            if lines:
+                yield Edit("delete last", _with_lines(content, above), is_deletion=True)
+
+
 class Records(Shape):
     """Two members of a record, and its deletion, so that conflicts nest."""
 
@@ -194,7 +228,7 @@ def _text(*lines: str) -> bytes:
 
 def _lines_in(content: bytes) -> list[str]:
     """Return the lines between "top" and "end"."""
-    return content.decode().partition("end\n")[0].split()[1:]
+    return content.decode().partition("end\n")[0].splitlines()[1:]
 
 
 def _with_lines(content: bytes, lines: Sequence[str]) -> bytes:
@@ -213,11 +247,15 @@ NARROW_SHAPES: dict[str, Shape] = {
     "lines": Lines(b"t.txt", _text("T500", "T501")),
     "notes": Notes(b"t.txt", _text("T500")),
     "records": Records(b"d.json", _document(cards=_CARDS)),
+    "sentences": Sentences(b"n.md", _text("T500. T501."), driver="sentences"),
+    "diary": Notes(b"n.md", _text("T500"), driver="sentences"),
+    "outline": Outline(b"n.md", _text("# T500", "- T501", "- T502"), driver="sentences"),
 }
 """The shapes with so few edits that all their histories can be tried."""
 
 SHAPES: dict[str, Shape] = {
     **NARROW_SHAPES,
     "prose": Prose(b"t.txt", _text("T500", "T501", "T502", "T503")),
+    "essay": Prose(b"n.md", _text("T500", "T501", "T502", "T503"), driver="sentences"),
     "nested": Nested(b"d.json", _document(v=_NESTED)),
 }

@@ -42,7 +42,13 @@ def checked_rows(command: str, *, forbidden: set[str]) -> list[Row]:
 
 @pytest.mark.parametrize(
     "shape",
-    sweep(["line", "value", "binary", "textfile", "lines --core", "records --core"], quick=1),
+    sweep(
+        [
+            *("line", "value", "binary", "textfile", "lines --core", "records --core"),
+            *("sentences --core", "diary", "outline --core"),
+        ],
+        quick=1,
+    ),
 )
 def test_four_commits_lose_nothing_and_bring_nothing_back(shape: str) -> None:
     checked_rows(
@@ -55,7 +61,7 @@ def test_a_few_runs_of_machines_lose_nothing() -> None:
 
 
 def test_a_few_dense_histories_lose_nothing() -> None:
-    checked_rows(f"dense 3 --seed {SEED} --shapes line,records,jsonfile", forbidden=NEVER)
+    checked_rows(f"dense 3 --seed {SEED} --shapes line,records,jsonfile,outline", forbidden=NEVER)
 
 
 @exhaustive
@@ -77,6 +83,7 @@ def test_five_commits_lose_nothing_and_rarely_overrule_a_resolution() -> None:
 @pytest.mark.parametrize(
     "command",
     [
+        f"all 5 --core --variants 1 --seed {VARIANT} --shapes sentences,diary,outline",
         f"all 6 --core --variants 1 --seed {VARIANT} --shapes line",
         (
             f"machines 150 --seed {SEED} --commits 20 --ways 2hub,2folder,3hub,3folder"
