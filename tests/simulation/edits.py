@@ -55,7 +55,9 @@ class Editor:
             self._edit_tree(value)
 
     def line(self) -> str:
-        return f"line {self.token()}\n"
+        """Return a new line. In a note, some are headings or sub-items."""
+        prefix = self._random.choice(["", "", "", "# ", "  "])
+        return f"{prefix}line {self.token()}\n"
 
     def _edited_text(self, text: str) -> str:
         how = self._random.random()
