@@ -10,6 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pyvcs.merge.json.value_rules import Driver, FileRules
+from pyvcs.merge.suggestions.suggest_text import suggest_text
 from support.file_merges import merge_file, merge_note, text_with_side
 
 both_drivers = pytest.mark.parametrize("driver", ["sentences", "words"])
@@ -112,6 +113,10 @@ def test_the_conflict_reaches_from_the_heading_to_the_line_and_no_further() -> N
     merged = merge_file("a.md", base=base, ours=ours, theirs=theirs, rules=rules)
     assert text_with_side(merged, "ours") == b"x\nb\nc\n# C\ny\n"
     assert text_with_side(merged, "theirs") == b"x\nb\n# B\nc\nnew\n# C\ny\n"
+
+
+def test_the_merge_that_misplaces_a_line_is_not_suggested() -> None:
+    assert suggest_text(b"a.md", base=b"# A\na\n", ours=b"a\n", theirs=b"# A\na\nb\n") is None
 
 
 PREFIXES = ("# ", "## ", "- [ ] ", "  - ", "    - ")
