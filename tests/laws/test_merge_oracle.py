@@ -14,6 +14,7 @@ import pytest
 from support.generators.edited_documents import FAMILIES
 from support.generators.merge_oracle import judge
 from support.generators.true_merges import Contradiction, Node, fits, true_merge
+from support.generators.true_sides import is_good_side
 from support.seeds import SEED
 
 
@@ -36,6 +37,7 @@ def test_a_small_sample_is_symmetric_and_more_often_right_than_git() -> None:
     assert total["asymmetric"] == 0, report
     assert total["right"] > total["git right"], report
     assert total["wrong"] <= 0.05 * total["merges"], report
+    assert total["bad side"] <= 0.3 * total["conflict"], report
 
 
 @pytest.mark.git
@@ -52,6 +54,7 @@ def test_clean_merges_are_rarely_wrong_and_conflicts_are_no_way_out() -> None:
     assert total["wrong"] <= 0.007 * total["merges"], report  # about 0.2 %, and 0.9 % for git
     assert total["only git right in a file"] <= 0.02 * total["git right"], report
     assert total["only git right"] <= 0.06 * total["git right"], report
+    assert total["bad side"] <= 0.1 * total["conflict"], report  # about 5 %, and 15 % for git
     assert total["right"] >= 0.7 * total["mergeable"], report
 
 
@@ -76,3 +79,30 @@ def test_the_true_merge_follows_identities_and_leaves_open_what_no_side_decided(
     theirs[0].value = "c"
     with pytest.raises(Contradiction):
         true_merge(base=base, ours=ours, theirs=theirs)
+
+
+@pytest.mark.parametrize(
+    ("todo", "done", "is_good"),
+    [
+        pytest.param([["A", 1], ["b", 2]], [], True, id="ours"),
+        pytest.param([["A", 1], ["new", 4]], [["b", 2]], True, id="with their other changes"),
+        pytest.param([["A", 1], ["b", 2]], [["b", 2]], False, id="twice"),
+        pytest.param([["A", 1], ["other", 1], ["b", 2]], [], False, id="two versions"),
+        pytest.param([["A", 1]], [], False, id="lost"),
+        pytest.param([["A", 1], ["b", 2], ["new"]], [], False, id="cut"),
+        pytest.param([["other", 1], ["b", 2]], [], False, id="without our edit"),
+        pytest.param([["A", 1], ["b", 2], ["c", 3]], [], False, id="without our deletion"),
+    ],
+)
+def test_a_good_side_has_its_own_changes_and_each_shared_record_once(
+    todo: list[object], done: list[object], is_good: bool
+) -> None:
+    base = Node({"todo": [["a", 1], ["b", 2], ["c", 3]], "done": []})
+    ours, theirs = base.copy(), base.copy()
+    ours["todo"][0][0].value = "A"
+    ours["todo"].value.pop()
+    theirs["todo"][0][0].value = "other"
+    theirs["done"].value.append(theirs["todo"].value.pop(1))
+    theirs["todo"].value.append(Node(["new", 4]))
+    result = {"todo": todo, "done": done}
+    assert is_good_side(result, base=base, taken=ours, other=theirs) == is_good

@@ -59,14 +59,25 @@ class Items:
     before: frozenset[tuple[int, int]]
 
 
-class _Located(NamedTuple):
+class Located(NamedTuple):
+    """A node, the identity of its parent, and its key if that is an object."""
+
     node: Node
     parent: Hashable
     key: str | None
 
+    @property
+    def position(self) -> tuple[Hashable, str | None]:
+        return self.parent, self.key
 
-def _walk(node: Node, parent: Hashable = None, key: str | None = None) -> Iterator[_Located]:
-    yield _Located(node, parent, key)
+
+def by_identity(root: Node) -> dict[Hashable, Located]:
+    """Return all nodes of a version."""
+    return {each.node.identity: each for each in _walk(root)}
+
+
+def _walk(node: Node, parent: Hashable = None, key: str | None = None) -> Iterator[Located]:
+    yield Located(node, parent, key)
     if isinstance(node.value, dict):
         for name, member in node.value.items():
             yield from _walk(member, node.identity, name)
@@ -87,7 +98,7 @@ def true_merge(*, base: Node, ours: Node, theirs: Node) -> Any:
     Raises Contradiction if the sides gave one value two contents or two parents, or if one side
     deleted what the other one changed.
     """
-    versions = [{each.node.identity: each for each in _walk(root)} for root in (base, ours, theirs)]
+    versions = [by_identity(root) for root in (base, ours, theirs)]
     children: dict[Hashable, list[tuple[str | None, Hashable]]] = defaultdict(list)
     for identity in versions[1] | versions[2]:
         if position := _position(*(version.get(identity) for version in versions)):
@@ -111,15 +122,15 @@ def true_merge(*, base: Node, ours: Node, theirs: Node) -> Any:
 
 
 def _position(
-    base: _Located | None, ours: _Located | None, theirs: _Located | None
+    base: Located | None, ours: Located | None, theirs: Located | None
 ) -> tuple[Hashable, str | None] | None:
     """Return the parent and the key of a value in the merge, or None if it is deleted."""
     if ours and theirs:
-        return _three_way(base and base[1:], ours[1:], theirs[1:])
+        return _three_way(base and base.position, ours.position, theirs.position)
     [kept] = filter(None, (ours, theirs))
     if base is None:
-        return kept[1:]
-    if kept[1:] != base[1:] or kept.node.plain() != base.node.plain():
+        return kept.position
+    if kept.position != base.position or kept.node.plain() != base.node.plain():
         raise Contradiction
     return None
 
