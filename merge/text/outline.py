@@ -86,7 +86,8 @@ def _independent_groups(
     """Split the chunks after each stable one at whose end both sides have the same parents."""
     start = 0
     for index, chunk in enumerate(chunks):
-        has_stable_text = chunk.kind is ChunkKind.STABLE and ours[index]
+        # One side can have no lines in a stable chunk, if it has put a block of code around them.
+        has_stable_text = chunk.kind is ChunkKind.STABLE and ours[index] and theirs[index]
         if has_stable_text and ours[index][-1] == theirs[index][-1]:
             yield slice(start, index + 1)
             start = index + 1

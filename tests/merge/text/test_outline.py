@@ -98,6 +98,23 @@ def test_edits_that_leave_each_line_under_its_parent_merge(
     assert merge_note(*versions, driver=driver) == expected
 
 
+@both_drivers
+def test_one_side_may_put_unchanged_lines_into_a_block_of_code(driver: Driver) -> None:
+    merged = merge_note("# A/a/b/c/d/", "# A/```/a/b/```/c/d/", "# A/a/b/c/d/e/", driver=driver)
+    assert merged == "# A/```/a/b/```/c/d/e/"
+
+
+any_note = st.lists(st.sampled_from(["# A", "## B", "- a", "  - b", "c", "", "```"]), max_size=8)
+
+
+@both_drivers
+@given(notes=st.lists(any_note, min_size=3, max_size=3))
+def test_any_notes_merge_alike_whichever_side_is_ours(
+    driver: Driver, notes: list[list[str]]
+) -> None:
+    merge_note(*("/".join(note) for note in notes), driver=driver)  # It compares both ways.
+
+
 def test_only_words_take_a_changed_item_without_sub_items_for_the_same_one() -> None:
     notes = "- buy milk/", "- book flight/", "- buy milk/  - low fat/"
     assert merge_note(*notes) is None
