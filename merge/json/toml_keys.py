@@ -25,7 +25,7 @@ class MemberKeys(NamedTuple):
 class TomlKeys:
     """The keys of one file, as seen from one `table` of it: by default, from its top.
 
-    `splits` has the keys of names by their table and name. Any other name is split at each dot.
+    `splits` maps a table and a dotted name in it to the keys. Any other name splits at each dot.
     """
 
     splits: Mapping[tuple[Keys, str], Keys] = field(default_factory=dict, hash=False)
@@ -38,7 +38,7 @@ class TomlKeys:
         If versions or items of a list spell a name both with and without quotes, it is split.
         """
         found = set(members)
-        # Each key is also a name by itself, so that a path of keys is not split again.
+        # Register each quoted key by itself, too, so that `split_path` doesn't split it again.
         found |= {
             MemberKeys((*table, *keys[:depth]), (key,))
             for table, keys in found

@@ -25,8 +25,9 @@ def half_deleted_tables(
     ours: Mapping[str, Json],
     theirs: Mapping[str, Json],
 ) -> Iterator[tuple[str, ...]]:
-    """Yield the names of the members that make up each such table of an object.
+    """Yield each table of an object that one side deleted, and the other side changed.
 
+    Each is a tuple with the names of the members that make it up.
     A table that is a single member is left out, because that member has a conflict itself.
 
     >>> base, theirs = {"a": {"n": 1}}, {"a": {"n": 1}, "a.b": {"m": 2}}
@@ -38,10 +39,10 @@ def half_deleted_tables(
     for deleter, editor in ((ours, theirs), (theirs, ours)):
         if not _has_lost_a_part(toml_keys, base=base, side=deleter):
             continue  # Most merges end here, which saves reading all tables.
-        old_tables, left, edited = (_tables(toml_keys, each) for each in (base, deleter, editor))
-        # If a table was only renamed, a merge by lines can still take an edit to the new name.
-        may_have_renamed = bool(left.keys() - old_tables.keys())
-        for keys in sorted((old_tables.keys() & edited.keys()) - left.keys()):
+        old_tables, kept, edited = (_tables(toml_keys, each) for each in (base, deleter, editor))
+        # Any new table may be the deleted one, renamed. Then lines can still take an edit there.
+        may_have_renamed = bool(kept.keys() - old_tables.keys())
+        for keys in sorted((old_tables.keys() & edited.keys()) - kept.keys()):
             old, new = old_tables[keys], edited[keys]
             has_new_part = bool(new.keys() - old.keys())
             has_edited_part = any(

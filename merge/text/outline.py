@@ -43,7 +43,7 @@ _Outline: TypeAlias = list[list[_Line]]
 
 
 def keep_lines_under_parents(
-    chunks: Sequence[Chunk[bytes]], resolved: Sequence[Chunk[bytes]], *, trusts_edits: bool
+    chunks: Sequence[Chunk[bytes]], resolved: Sequence[Chunk[bytes]], *, edited_parent_is_same: bool
 ) -> Iterator[Chunk[bytes]]:
     """Yield the resolved chunks, but a conflict where they put a line under another parent.
 
@@ -51,7 +51,7 @@ def keep_lines_under_parents(
 
     A heading or item with a new text is still the same parent if it has kept a line under it.
     Otherwise it may be another one, as when `- book flight` replaces `- buy milk`. With
-    `trusts_edits`, it counts as the same one then, too.
+    `edited_parent_is_same`, it counts as the same one then, too.
     """
     ours = _outline(chunk.ours for chunk in chunks)
     theirs = _outline(chunk.theirs for chunk in chunks)
@@ -61,12 +61,17 @@ def keep_lines_under_parents(
         return
     base = _outline(chunk.base for chunk in chunks)
     results = [_outline(lines) for lines in _results(resolved)]
-    old_texts = _find_old_texts(base, [ours, theirs], results, trusts_edits=trusts_edits)
+    old_texts = _find_old_texts(
+        base, [ours, theirs], results, edited_parent_is_same=edited_parent_is_same
+    )
     ours, theirs, *results = map(old_texts.restore, (ours, theirs, *results))
     for group in _independent_groups(chunks, ours=ours, theirs=theirs):
-        old = _count(base[group])
-        placed = (_count(ours[group]) - old) | (_count(theirs[group]) - old)
-        if any(_misplaces(_count(result[group]), old=old, placed=placed) for result in results):
+        old = _count_by_parents(base[group])
+        placed = (_count_by_parents(ours[group]) - old) | (_count_by_parents(theirs[group]) - old)
+        if any(
+            _misplaces(_count_by_parents(result[group]), old=old, placed=placed)
+            for result in results
+        ):
             yield from _as_one_conflict(chunks[group])
         else:
             yield from resolved[group]
@@ -99,8 +104,8 @@ def _has_edits_of_both(chunks: Sequence[Chunk[bytes]]) -> bool:
     return ChunkKind.CONFLICT in kinds or {ChunkKind.OURS, ChunkKind.THEIRS} <= kinds
 
 
-def _count(outline: _Outline) -> Counter[_Line]:
-    """Count the lines by their parents. A sub-item follows its item to any heading."""
+def _count_by_parents(outline: _Outline) -> Counter[_Line]:
+    """Count the lines. Ignore the headings of a sub-item, so that it can move with its item."""
     counts: Counter[_Line] = Counter()
     for path, text in chain.from_iterable(outline):
         items = tuple(parent for parent in path if depth_of(parent) >= 0)
@@ -109,7 +114,7 @@ def _count(outline: _Outline) -> Counter[_Line]:
 
 
 def _misplaces(result: Counter[_Line], *, old: Counter[_Line], placed: Counter[_Line]) -> bool:
-    """Return whether a line that a side has placed is missing there, and is somewhere else."""
+    """Return whether a line that a side added or moved ends up under another parent."""
     missing = placed - (result - old)
     texts = Counter(line.text for line in result.elements())
     return any(texts[line.text] > result[line] for line in missing)
@@ -192,7 +197,11 @@ class _OldTexts:
 
 
 def _find_old_texts(
-    base: _Outline, sides: Sequence[_Outline], results: Sequence[_Outline], *, trusts_edits: bool
+    base: _Outline,
+    sides: Sequence[_Outline],
+    results: Sequence[_Outline],
+    *,
+    edited_parent_is_same: bool,
 ) -> _OldTexts:
     """Find the line of the base that each new text stands for, if there is one.
 
@@ -210,7 +219,7 @@ def _find_old_texts(
         rewordings = diff.rewordings(may_add_title=_TOP not in parents.values())
         reworded = {text: old_text for text, old_text in rewordings if text not in known}
         lines |= edits
-        if trusts_edits:
+        if edited_parent_is_same:
             parents |= edits
         parents |= reworded
         known.update(line.text for line in new)
@@ -236,9 +245,10 @@ class _Diff:
             new_done = new_start + length
 
     def rewordings(self, *, may_add_title: bool) -> Iterator[tuple[str, str]]:
-        """Yield the new and the old text of each parent that is gone, but has left a line.
+        """Yield the new and the old text of each parent whose text is gone, but not its children.
 
-        The first such line tells its new text. So a new title stands for the top of the note.
+        The parent of its first remaining child has the new text. A new title above old lines
+        counts as a rewording of `_TOP`.
         """
         successors: dict[str, str] = {}
         for old_start, new_start, length in self._runs:

@@ -8,7 +8,8 @@
 
 The first three types belong to `pyvcs.merge`. messages.py turns a conflict into a sentence, and its
 `conflict_json` has the fields for `--json`. line_suggestion.py repeats a merge of JSON by lines.
-counters.py finds the conflicts in which a suggestion could lose an increment.
+counters.py finds the conflicts in which a suggestion could lose an increment, by the rules that
+file_rules.py reads.
 
 To resolve conflicts, `plan_resolutions` in resolutions.py applies `Resolutions` to `PlannedFiles`.
 The commands in operations/resolve/ then write or commit these files. local_markers.py puts markers

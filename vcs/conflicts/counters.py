@@ -1,33 +1,17 @@
 """Find the stored conflicts in which several sides changed counters. They get no suggestion.
 
-A merge knows this of its own conflicts (`FileConflict.has_increments`). A conflict file doesn't
-store it, so it has to come from the rules of a commit.
+A merge knows this of its own conflicts (`FileConflict.has_rival_increments`). A conflict file
+doesn't store it, so it has to come from the rules of a commit.
 """
 
 from __future__ import annotations
 
 from pyvcs.merge.conflicts.conflict import ConflictForm, OpenConflict
 from pyvcs.merge.conflicts.value_hunks import decode_value
-from pyvcs.merge.documents.document import Document
-from pyvcs.merge.documents.merge_document import with_toml_keys
 from pyvcs.merge.driver import is_document_with_counters
 from pyvcs.merge.json.pointer import split_pointer
 from pyvcs.merge.json.rule_fit import has_rival_increments
-from pyvcs.merge.json.value_rules import NO_RULES, FileRules
-from pyvcs.merge.rules.rules import rules_for_path
-from pyvcs.merge.tree.side import rules_in
-from pyvcs.objects.oid import Oid
-from pyvcs.replica import Replica
-
-
-def rules_of_file(
-    replica: Replica, commit: Oid | None, path: bytes, document: Document | None = None
-) -> FileRules:
-    """Return the rules that a commit has for a file. In TOML, they need its parsed `document`."""
-    if commit is None:
-        return NO_RULES
-    rules = rules_for_path(rules_in(replica.store, replica.store.commit(commit).tree), path)
-    return rules if document is None else with_toml_keys(rules, [document])
+from pyvcs.merge.json.value_rules import FileRules
 
 
 def may_add_up(conflict: OpenConflict, rules: FileRules) -> bool:

@@ -12,15 +12,14 @@ from __future__ import annotations
 from collections import Counter
 from dataclasses import replace
 
+from pyvcs.conflicts.file_rules import rules_of_file
 from pyvcs.merge.conflicts.conflict_file import ConflictFile
 from pyvcs.merge.conflicts.value_hunks import encode_value
 from pyvcs.merge.driver import merge_versions
 from pyvcs.merge.file_format import JSON_FORMATS, format_of
 from pyvcs.merge.json.value_conflict import ValueConflicts
 from pyvcs.merge.result import ConflictKind, Suggestion
-from pyvcs.merge.rules.rules import rules_for_path
 from pyvcs.merge.suggestions.suggest_lines import suggest_lines
-from pyvcs.merge.tree.side import rules_in
 from pyvcs.merge.versions import Versions
 from pyvcs.objects.store.tree_files import content_at
 from pyvcs.queries.side_commits import commits_of_side
@@ -34,7 +33,6 @@ def line_suggestion(
 
     `content` is the working file without markers. The value of the suggestion replaces it.
     """
-    store = replica.store
     commit = replica.refs.position.commit
     is_json = (file.format or format_of(path, content)) in JSON_FORMATS
     if not is_json or commit is None or content is None:
@@ -43,7 +41,7 @@ def line_suggestion(
     if versions is None:
         return None
     base, ours, theirs = versions
-    rules = rules_for_path(rules_in(store, store.commit(commit).tree), path)
+    rules = rules_of_file(replica, commit, path)
     suggestion = suggest_lines(path, rules, base=base, ours=ours, theirs=theirs)
     if suggestion is None:
         return None

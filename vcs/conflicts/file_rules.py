@@ -1,0 +1,21 @@
+"""Find the merge rules for a file in conflict. Suggestions for a stored conflict need them."""
+
+from __future__ import annotations
+
+from pyvcs.merge.documents.document import Document
+from pyvcs.merge.documents.merge_document import with_toml_keys
+from pyvcs.merge.json.value_rules import NO_RULES, FileRules
+from pyvcs.merge.rules.rules import rules_for_path
+from pyvcs.merge.tree.side import rules_in
+from pyvcs.objects.oid import Oid
+from pyvcs.replica import Replica
+
+
+def rules_of_file(
+    replica: Replica, commit: Oid | None, path: bytes, document: Document | None = None
+) -> FileRules:
+    """Return the rules that a commit has for a file. In TOML, they need its parsed `document`."""
+    if commit is None:
+        return NO_RULES
+    rules = rules_for_path(rules_in(replica.store, replica.store.commit(commit).tree), path)
+    return rules if document is None else with_toml_keys(rules, [document])
