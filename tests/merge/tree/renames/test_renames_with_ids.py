@@ -47,6 +47,25 @@ def test_an_edit_follows_a_similar_file_unless_it_has_another_id(
     assert receives_the_note(inspection(**old_id), new_path, {new_path: new}) == is_rename
 
 
+@pytest.mark.parametrize(("new_id", "is_rename"), [("a7", True), ("b2", False)])
+@pytest.mark.parametrize(
+    ("new_path", "reading"), [("A.json", 1.5), ("b.json", float("nan"))], ids=["case", "NaN"]
+)
+def test_the_id_also_decides_for_odd_names_and_values(
+    new_path: str, reading: float, new_id: str, is_rename: bool
+) -> None:
+    def content(**members: Any) -> bytes:
+        return json.dumps(inspection(reading=reading, **members), indent=1).encode()
+
+    store = Repository.in_memory()
+    seen = store.save({"a.json": content(id="a7")}, "first")
+    store.save({"a.json": None, new_path: content(id=new_id, site="Mill Lane")}, "import")
+    store.save({"a.json": content(id="a7", notes="gas leak")}, "note", onto=seen)
+    documents = [store.read_bytes(path) for path in store.files() if path.endswith(".json")]
+    [with_note] = [document for document in documents if b"gas leak" in document]
+    assert (b"Mill Lane" in with_note) == is_rename
+
+
 def test_a_more_similar_file_with_another_id_does_not_hide_a_rename() -> None:
     new_files = {"b.json": inspection(id="b2"), "c.json": inspection(id="a7", site="Mill Lane")}
     assert receives_the_note(inspection(id="a7"), "c.json", new_files)
