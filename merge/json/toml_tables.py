@@ -40,16 +40,17 @@ def half_deleted_tables(
         if not _has_lost_a_part(toml_keys, base=base, side=deleter):
             continue  # Most merges end here, which saves reading all tables.
         old_tables, kept, edited = (_tables(toml_keys, each) for each in (base, deleter, editor))
-        # Any new table may be the deleted one, renamed. Then lines can still take an edit there.
-        may_have_renamed = bool(kept.keys() - old_tables.keys())
+        added = [part for keys in kept.keys() - old_tables.keys() for part in kept[keys].values()]
         for keys in sorted((old_tables.keys() & edited.keys()) - kept.keys()):
             old, new = old_tables[keys], edited[keys]
             has_new_part = bool(new.keys() - old.keys())
             has_edited_part = any(
                 not equal_values(old[name], new[name]) for name in old.keys() & new.keys()
             )
+            # If the table was only renamed, a merge by lines can still take an edit there.
+            was_renamed = any(equal_values(part, other) for part in old.values() for other in added)
             names = sorted(old.keys() | new.keys())
-            if len(names) > 1 and (has_new_part or (has_edited_part and not may_have_renamed)):
+            if len(names) > 1 and (has_new_part or (has_edited_part and not was_renamed)):
                 yield tuple(names)
 
 

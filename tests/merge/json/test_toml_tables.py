@@ -37,6 +37,14 @@ def test_each_side_of_the_conflict_has_all_of_the_table_or_nothing(
     assert tomllib.loads(merged.take("theirs").decode()) == tomllib.loads(theirs)
 
 
+def test_an_unrelated_new_table_does_not_make_a_deletion_a_rename() -> None:
+    base, theirs = b"[a]\nn = 1\n[a.b]\nm = 1\n", b"[a]\nn = 1\n[a.b]\nm = 2\n"
+    merged = merge_file("a.toml", base=base, ours=b"[z]\nq = 1\n", theirs=theirs)
+    assert tomllib.loads(merged.take("ours").decode()) == {"z": {"q": 1}}
+    whole_table = {"n": 1, "b": {"m": 2}}
+    assert tomllib.loads(merged.take("theirs").decode()) == {"a": whole_table, "z": {"q": 1}}
+
+
 @pytest.mark.parametrize(
     "texts",
     [
