@@ -1,45 +1,55 @@
-"""Keep each line of a note under its headings and items, for the drivers `sentences` and `words`.
+"""Keep each line of a note under its heading or item, for the drivers `sentences` and `words`.
 
 Idea.        Two edits can change each other's meaning without touching: you add a task to a
-             section, and I delete its heading. So give each line a path, which names the headings
-             and items above it. An unchanged line that has the same path on both sides separates
-             the edits above it from those below. If the edits between two such lines merge so that
-             a line gets another path than a side gave it, they all become one conflict.
+             section, and I delete its heading. So match the lines of each side with those of the
+             result. If a side added or moved a line, its parent there must match its parent in the
+             result. Equal texts are not enough, because notes repeat their lines. If the parents
+             differ, the edits around the line become one conflict.
 Invariant.   Every other chunk stays as it is.
-Cost.        A diff of the base with each side and with the result.
+Cost.        A diff of each side with the base and with the result.
 Result.      The same chunks if ours and theirs are swapped, except that their sides swap.
-Not handled. Headings that are underlined. A line that both sides moved can be there twice.
+Not handled. Headings that are underlined or indented, and lists in quotes. A line that both sides
+             moved can be there twice.
 """
 
 from __future__ import annotations
 
 import re
-from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
-from itertools import chain
+from collections import defaultdict
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from itertools import pairwise
+from operator import attrgetter
 from typing import NamedTuple, TypeAlias
 
 from pyvcs.merge.result import Chunk, ChunkKind
 from pyvcs.merge.sequence.matching import matched_runs
 from pyvcs.merge.text.line_edits import BLANKS, depth_of, has_text, without_tick
 
-_TOP = ""
-"""Stands for the note itself, which all lines are under."""
+_TOP = -1
+"""Stands for the note itself, which is the parent of the outermost lines."""
 
 _FENCE = re.compile(r"`{3,}+(?!.*`)|~{3,}")
 """Opens a block of code. With further backticks in its line, it would be inline code."""
 
 
 class _Line(NamedTuple):
-    """A line without its indentation and its tick. The `path` begins with the outermost parent."""
+    """A line of one version of a note."""
 
-    path: tuple[str, ...]
+    chunk: int
+    written: str
+    """The line without its line ending."""
     text: str
+    """The line without its indentation, its tick, and the `#` of a heading."""
+    depth: int
+    parents: tuple[int, ...]
+    """The indices of the lines that it is under, from the nearest one to `_TOP`."""
 
 
-_Outline: TypeAlias = list[list[_Line]]
-"""The lines of one version, chunk by chunk. Blank lines are left out."""
+_Outline: TypeAlias = Sequence[_Line]
+"""The lines of one version. Blank lines are left out."""
+
+_Matching: TypeAlias = dict[int, int]
+"""For the index of a line in one version, the index of the same line in another one."""
 
 
 def keep_lines_under_parents(
@@ -53,28 +63,22 @@ def keep_lines_under_parents(
     Otherwise it may be another one, as when `- book flight` replaces `- buy milk`. With
     `edited_parent_is_same`, it counts as the same one then, too.
     """
-    ours = _outline(chunk.ours for chunk in chunks)
-    theirs = _outline(chunk.theirs for chunk in chunks)
-    groups = _independent_groups(chunks, ours=ours, theirs=theirs)
-    if not any(_has_edits_of_both(chunks[group]) for group in groups):
-        yield from resolved  # Most merges end here, which saves the diffs.
+    if not _has_edits_of_both(chunks):
+        yield from resolved
         return
     base = _outline(chunk.base for chunk in chunks)
-    results = [_outline(lines) for lines in _results(resolved)]
-    old_texts = _find_old_texts(
-        base, [ours, theirs], results, edited_parent_is_same=edited_parent_is_same
-    )
-    ours, theirs, *results = map(old_texts.restore, (ours, theirs, *results))
+    ours = _Side(base, _outline(chunk.ours for chunk in chunks))
+    theirs = _Side(base, _outline(chunk.theirs for chunk in chunks))
+    misplaced: set[int] = set()
+    for result in map(_outline, _results(resolved)):
+        for side, other in ((ours, theirs), (theirs, ours)):
+            placement = _Placement(side, other, result, edited_parent_is_same=edited_parent_is_same)
+            misplaced.update(line.chunk for line in placement.misplaced_lines())
     for group in _independent_groups(chunks, ours=ours, theirs=theirs):
-        old = _count_by_parents(base[group])
-        placed = (_count_by_parents(ours[group]) - old) | (_count_by_parents(theirs[group]) - old)
-        if any(
-            _misplaces(_count_by_parents(result[group]), old=old, placed=placed)
-            for result in results
-        ):
-            yield from _as_one_conflict(chunks[group])
-        else:
+        if misplaced.isdisjoint(range(group.start, group.stop)):
             yield from resolved[group]
+        else:
+            yield from _as_one_conflict(chunks[group])
 
 
 def _results(chunks: Sequence[Chunk[bytes]]) -> set[tuple[tuple[bytes, ...], ...]]:
@@ -86,14 +90,13 @@ def _results(chunks: Sequence[Chunk[bytes]]) -> set[tuple[tuple[bytes, ...], ...
 
 
 def _independent_groups(
-    chunks: Sequence[Chunk[bytes]], *, ours: _Outline, theirs: _Outline
+    chunks: Sequence[Chunk[bytes]], *, ours: _Side, theirs: _Side
 ) -> Iterator[slice]:
     """Split the chunks after each stable one at whose end both sides have the same parents."""
+    our_ends, their_ends = ours.paths_at_chunk_ends(), theirs.paths_at_chunk_ends()
     start = 0
-    for index, chunk in enumerate(chunks):
-        # One side can have no lines in a stable chunk, if it has put a block of code around them.
-        has_stable_text = chunk.kind is ChunkKind.STABLE and ours[index] and theirs[index]
-        if has_stable_text and ours[index][-1] == theirs[index][-1]:
+    for index, path in our_ends.items():
+        if chunks[index].kind is ChunkKind.STABLE and path == their_ends.get(index):
             yield slice(start, index + 1)
             start = index + 1
     yield slice(start, len(chunks))
@@ -102,22 +105,6 @@ def _independent_groups(
 def _has_edits_of_both(chunks: Sequence[Chunk[bytes]]) -> bool:
     kinds = {chunk.kind for chunk in chunks}
     return ChunkKind.CONFLICT in kinds or {ChunkKind.OURS, ChunkKind.THEIRS} <= kinds
-
-
-def _count_by_parents(outline: _Outline) -> Counter[_Line]:
-    """Count the lines. Ignore the headings of a sub-item, so that it can move with its item."""
-    counts: Counter[_Line] = Counter()
-    for path, text in chain.from_iterable(outline):
-        items = tuple(parent for parent in path if depth_of(parent) >= 0)
-        counts[_Line(items or path, text)] += 1
-    return counts
-
-
-def _misplaces(result: Counter[_Line], *, old: Counter[_Line], placed: Counter[_Line]) -> bool:
-    """Return whether a line that a side added or moved ends up under another parent."""
-    missing = placed - (result - old)
-    texts = Counter(line.text for line in result.elements())
-    return any(texts[line.text] > result[line] for line in missing)
 
 
 def _as_one_conflict(chunks: Sequence[Chunk[bytes]]) -> Iterator[Chunk[bytes]]:
@@ -136,135 +123,166 @@ def _as_one_conflict(chunks: Sequence[Chunk[bytes]]) -> Iterator[Chunk[bytes]]:
     yield from chunks[changed[-1] + 1 :]
 
 
+# -- comparing parents -------------------------------------------------------------------------
+
+
+class _Side:
+    """The lines of ours or theirs, and which lines of the base they are."""
+
+    def __init__(self, base: _Outline, lines: _Outline) -> None:
+        self.lines = lines
+        self.in_base = _match(lines, base)
+        self._base = base
+        self.kept_parents = set(self._find_kept_parents())
+        """The lines of the base that still have one of their unchanged lines under them."""
+
+    def has_placed(self, index: int) -> bool:
+        """Return whether this side added a line, or gave it another parent."""
+        if index not in self.in_base:
+            return True
+        old_parent = self._base[self.in_base[index]].parents[0]
+        return self.in_base.get(self.lines[index].parents[0]) != old_parent
+
+    def paths_at_chunk_ends(self) -> dict[int, list[Hashable]]:
+        """Return the last line of each chunk with its parents, to compare with the other side."""
+        last_lines = {line.chunk: index for index, line in enumerate(self.lines)}
+        return {
+            chunk: [
+                (self.in_base.get(index, self.lines[index].text), self.lines[index].depth)
+                for index in (last, *self.lines[last].parents[:-1])
+            ]
+            for chunk, last in last_lines.items()
+        }
+
+    def _find_kept_parents(self) -> Iterator[int]:
+        for index, line in enumerate(self.lines):
+            if index in self.in_base and line.text == self._base[self.in_base[index]].text:
+                for child, parent in pairwise((index, *line.parents)):
+                    if self.has_placed(child):
+                        break
+                    yield self.in_base[parent]
+
+
+class _Placement:
+    """Where a result has the lines of one side."""
+
+    def __init__(
+        self, side: _Side, other: _Side, result: _Outline, *, edited_parent_is_same: bool
+    ) -> None:
+        self._side = side
+        self._other = other
+        self._result = result
+        self._edited_parent_is_same = edited_parent_is_same
+        self._in_result = _match(side.lines, result)
+        begins_with_heading = bool(result) and result[0].depth < 0
+        self._has_new_title = begins_with_heading and 0 not in self._in_result.values()
+
+    def misplaced_lines(self) -> Iterator[_Line]:
+        """Yield the lines that the side added or moved, and that ended up somewhere else."""
+        for index, line in enumerate(self._side.lines):
+            is_checked = index in self._in_result and self._side.has_placed(index)
+            if is_checked and not (self._keeps_parent(index) and self._may_follow_parent(line)):
+                yield line
+
+    def _keeps_parent(self, index: int) -> bool:
+        written = self._side.lines[index].parents[0]
+        merged = self._result[self._in_result[index]].parents[0]
+        if written == _TOP:
+            return merged == _TOP or (merged == 0 and self._has_new_title)
+        if self._in_result.get(written) != merged:
+            return False
+        is_edited = self._side.lines[written].text != self._result[merged].text
+        return not is_edited or self._edited_parent_is_same or self._is_kept_by_other(written)
+
+    def _may_follow_parent(self, line: _Line) -> bool:
+        """Return whether the outer parents of a line are the same, or were only split.
+
+        If one has lost all its lines, as `# Unreleased` does to `# 1.0`, the new line may be meant
+        for either. The headings of a sub-item don't count, so that it can move with its item.
+        """
+        lines = self._side.lines
+        items = [parent for parent in line.parents[:-1] if lines[parent].depth >= 0]
+        return all(
+            self._keeps_parent(inner) or self._is_kept_by_other(outer)
+            for inner, outer in pairwise(items or line.parents)
+        )
+
+    def _is_kept_by_other(self, parent: int) -> bool:
+        return self._side.in_base.get(parent) in self._other.kept_parents
+
+
+# -- matching the lines of two versions --------------------------------------------------------
+
+
+def _match(old: _Outline, new: _Outline) -> _Matching:
+    """Match the equal lines of each chunk, then ticked or indented lines, and then edited ones."""
+    matching = {_TOP: _TOP}
+    keys: list[Callable[[_Line], Hashable]] = [attrgetter("chunk", "written"), attrgetter("text")]
+    for key in keys:
+        for old_gap, new_gap in _gaps(matching, old, new):
+            runs = matched_runs([key(old[i]) for i in old_gap], [key(new[i]) for i in new_gap])
+            for old_start, new_start, length in runs:
+                matching |= {old_gap[old_start + i]: new_gap[new_start + i] for i in range(length)}
+    return matching | dict(_edited_lines(_gaps(matching, old, new), old, new))
+
+
+def _gaps(matching: _Matching, old: _Outline, new: _Outline) -> list[tuple[range, range]]:
+    """Return the indices of the old and the new lines between each two matches."""
+    matches = [*sorted(matching.items()), (len(old), len(new))]
+    gaps = (
+        (range(old_before + 1, old_after), range(new_before + 1, new_after))
+        for (old_before, new_before), (old_after, new_after) in pairwise(matches)
+    )
+    return [gap for gap in gaps if any(gap)]
+
+
+def _edited_lines(
+    gaps: Sequence[tuple[range, range]], old: _Outline, new: _Outline
+) -> Iterator[tuple[int, int]]:
+    """Pair the lines of a gap that have the same depth, if there are as many old as new ones.
+
+    If two headings replace one, either may be its new text. A line that moved is no edit.
+    """
+    removed = {old[index].text for old_gap, _ in gaps for index in old_gap}
+    added = {new[index].text for _, new_gap in gaps for index in new_gap}
+    for old_gap, new_gap in gaps:
+        old_depths = _by_depth(old, (index for index in old_gap if old[index].text not in added))
+        new_depths = _by_depth(new, (index for index in new_gap if new[index].text not in removed))
+        for depth, indices in old_depths.items():
+            if len(indices) == len(new_depths[depth]):
+                yield from zip(indices, new_depths[depth], strict=True)
+
+
+def _by_depth(lines: _Outline, indices: Iterable[int]) -> defaultdict[int, list[int]]:
+    depths = defaultdict(list)
+    for index in indices:
+        depths[lines[index].depth].append(index)
+    return depths
+
+
 # -- reading an outline ------------------------------------------------------------------------
 
 
 def _outline(chunks: Iterable[Sequence[bytes]]) -> _Outline:
-    """Return the lines of a version with their paths."""
-    reader = _OutlineReader()
-    return [list(reader.read(chunk)) for chunk in chunks]
-
-
-class _OutlineReader:
-    """Reads the lines of a note from the top, and remembers what the next one can be under."""
-
-    def __init__(self) -> None:
-        self._depths: list[int] = []
-        self._parents: list[str] = []
-        self._open_fence = ""
-
-    def read(self, lines: Iterable[bytes]) -> Iterator[_Line]:
-        """Yield the next lines with their paths. A block of code counts as its first line."""
-        for encoded in lines:
+    """Return the lines of a version. A block of code counts as its first line."""
+    lines: list[_Line] = []
+    parents: tuple[int, ...] = (_TOP,)
+    open_fence = ""
+    for chunk, encoded_lines in enumerate(chunks):
+        for encoded in encoded_lines:
             line = encoded.decode(errors="surrogateescape").removeprefix("\ufeff")
             text = without_tick(line).strip(BLANKS)
-            if self._open_fence:  # In a block of code, `# install` is no heading.
-                if text.startswith(self._open_fence):
-                    self._open_fence = ""
+            if open_fence:  # In a block of code, `# install` is no heading.
+                if text.startswith(open_fence):
+                    open_fence = ""
             elif has_text(line):
                 if fence := _FENCE.match(text):
-                    self._open_fence = fence[0]
-                yield self._place(text, depth_of(line))
-
-    def _place(self, text: str, depth: int) -> _Line:
-        while self._depths and self._depths[-1] >= depth:
-            self._depths.pop()
-            self._parents.pop()
-        path = tuple(self._parents)
-        self._depths.append(depth)
-        self._parents.append(text)
-        return _Line(path, text)
-
-
-# -- recognising lines whose text has changed --------------------------------------------------
-
-
-@dataclass(frozen=True, slots=True)
-class _OldTexts:
-    """The texts that the base has for reworded parents and for edited lines, by their new texts."""
-
-    parents: Mapping[str, str]
-    lines: Mapping[str, str]
-
-    def restore(self, outline: _Outline) -> _Outline:
-        """Return a version with the old texts, so that it differs only in what is new or moved."""
-        return [[self._restore_line(line) for line in chunk] for chunk in outline]
-
-    def _restore_line(self, line: _Line) -> _Line:
-        parents = (self.parents.get(parent, parent) for parent in line.path)
-        path = tuple(parent for parent in parents if parent != _TOP)
-        return _Line(path, self.lines.get(line.text, line.text))
-
-
-def _find_old_texts(
-    base: _Outline,
-    sides: Sequence[_Outline],
-    results: Sequence[_Outline],
-    *,
-    edited_parent_is_same: bool,
-) -> _OldTexts:
-    """Find the line of the base that each new text stands for, if there is one.
-
-    The first version that has a text decides. The results only add lines that both sides edited.
-    """
-    old = [*chain.from_iterable(base)]
-    known = {_TOP, *(line.text for line in old)}
-    parents: dict[str, str] = {}
-    lines: dict[str, str] = {}
-    for version in (*sorted(sides), *sorted(results)):  # sorted, so that the sides can swap
-        new = [*chain.from_iterable(version)]
-        diff = _Diff(old, new)
-        edits = {text: old_text for text, old_text in diff.edits() if text not in known}
-        # A second title would take the lines from the first one.
-        rewordings = diff.rewordings(may_add_title=_TOP not in parents.values())
-        reworded = {text: old_text for text, old_text in rewordings if text not in known}
-        lines |= edits
-        if edited_parent_is_same:
-            parents |= edits
-        parents |= reworded
-        known.update(line.text for line in new)
-    return _OldTexts(parents, lines)
-
-
-class _Diff:
-    """The lines of the base and of another version, matched by their texts."""
-
-    def __init__(self, old: Sequence[_Line], new: Sequence[_Line]) -> None:
-        self._old = old
-        self._new = new
-        self._runs = matched_runs([line.text for line in old], [line.text for line in new])
-
-    def edits(self) -> Iterator[tuple[str, str]]:
-        """Yield the new and the old text of each line that replaces one at the same level."""
-        old_done = new_done = 0
-        for old_start, new_start, length in (*self._runs, (len(self._old), len(self._new), 0)):
-            replaced = _texts_by_level(self._old[old_done:old_start])
-            for level, texts in _texts_by_level(self._new[new_done:new_start]).items():
-                yield from zip(texts, replaced[level], strict=False)
-            old_done = old_start + length
-            new_done = new_start + length
-
-    def rewordings(self, *, may_add_title: bool) -> Iterator[tuple[str, str]]:
-        """Yield the new and the old text of each parent whose text is gone, but not its children.
-
-        The parent of its first remaining child has the new text. A new title above old lines
-        counts as a rewording of `_TOP`.
-        """
-        successors: dict[str, str] = {}
-        for old_start, new_start, length in self._runs:
-            for offset in range(length):
-                old_path = (_TOP, *self._old[old_start + offset].path)
-                new_path = (_TOP, *self._new[new_start + offset].path)
-                for old, new in zip(reversed(old_path), reversed(new_path), strict=False):
-                    successors.setdefault(old, new)
-        gone = Counter(line.text for line in self._old) - Counter(line.text for line in self._new)
-        if may_add_title:
-            gone[_TOP] = 1
-        return ((new, old) for old, new in successors.items() if old in gone)
-
-
-def _texts_by_level(lines: Iterable[_Line]) -> defaultdict[int, list[str]]:
-    texts = defaultdict(list)
-    for line in lines:
-        texts[len(line.path)].append(line.text)
-    return texts
+                    open_fence = fence[0]
+                depth = depth_of(line)
+                if depth < 0:
+                    text = text.lstrip("#")
+                while parents[0] != _TOP and lines[parents[0]].depth >= depth:
+                    parents = parents[1:]
+                lines.append(_Line(chunk, line.rstrip("\r\n"), text, depth, parents))
+                parents = (len(lines) - 1, *parents)
+    return lines

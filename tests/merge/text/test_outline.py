@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from itertools import count
+from itertools import combinations, count
+from typing import NamedTuple
 
 import pytest
 from hypothesis import given
@@ -48,6 +49,7 @@ def test_what_continues_a_part_comes_before_a_new_part(
         pytest.param(("# A/a/b/", "# A/a/# B/b/", "# A/a/b/c/"), id="new heading"),
         pytest.param(("# A/a/# B/b/", "# B/b/# A/a/", "# A/a/x/# B/b/y/"), id="moved section"),
         pytest.param(("a/", "# A/a/b/", "# B/a/"), id="two titles"),
+        pytest.param(("  a/b/", "- x/  a/b/", "  a/  c/b/"), id="an item is no title"),
         pytest.param(("# A/", "# A/b/# B/", "# A/c/# C/"), id="neither order"),
         pytest.param(("\ufeff# A/a/b/", "\ufeff# A/a/# B/b/", "\ufeff# A/a/b/c/"), id="BOM"),
         pytest.param(
@@ -58,6 +60,38 @@ def test_what_continues_a_part_comes_before_a_new_part(
             ("# Mon/gym/# Tue/tea/", "# Mon/gym/tea/", "# Mon/gym/# Tue/tea/gym/"),
             id="repeated line",
         ),
+        pytest.param(
+            ("# Home/a/# Work/b/", "# House/a/b/", "# Home/a/# Work/b/c/"),
+            id="deleted heading below a renamed one",
+        ),
+        pytest.param(
+            ("- trip/  a/- work/  b/", "- trip (May)/  a/  b/", "- trip/  a/- work/  b/  c/"),
+            id="deleted item below a reworded one",
+        ),
+        pytest.param(
+            ("# Shop/tea/", "# Shop/tea/eggs/", "# Shopping/# Work/tea/"),
+            id="new heading below a renamed one",
+        ),
+        pytest.param(
+            ("# Shop//tea/", "# Shop//tea/eggs/", "# Shopping//# Work//tea/"),
+            id="the same with blank lines",
+        ),
+        pytest.param(
+            (
+                "# Mon/gym/# Tue/gym/# Wed/",
+                "# Mon/gym/# Wed/",
+                "# Mon/gym/# Tue/gym/  towel/# Wed/",
+            ),
+            id="repeated item",
+        ),
+        pytest.param(
+            ("- [x] gym/- [ ] gym/", "- [x] gym/", "- [x] gym/- [ ] gym/  - towel/"),
+            id="repeated task",
+        ),
+        pytest.param(
+            ("# A/a/b/# B/c/d/", "# B/a/b/# A/c/d/", "# A/a/x/b/# B/c/d/"), id="swapped headings"
+        ),
+        pytest.param(("## A/a/b/", "### A/a/b/", "## A/a/b/### B/"), id="lowered heading"),
     ],
 )
 def test_a_line_that_would_get_another_parent_is_a_conflict(
@@ -89,6 +123,13 @@ def test_a_line_that_would_get_another_parent_is_a_conflict(
             ("# A/a/b/", "# A/a/# B/b/", "# A/a/b/  c/", "# A/a/# B/b/  c/"), id="item moved"
         ),
         pytest.param(("# A/a/", "# A/#tag/a/", "# A/a/b/", "# A/#tag/a/b/"), id="tag"),
+        pytest.param(
+            ("# A/a/## C/c/", "# A/a/# B/## C/c/", "# A/a/## C/c/d/", "# A/a/# B/## C/c/d/"),
+            id="section moved",
+        ),
+        pytest.param(
+            ("# A/## B/b/", "# X/## Y/b/", "# A/## B/b/c/", "# X/## Y/b/c/"), id="two renamed"
+        ),
     ],
 )
 def test_edits_that_leave_each_line_under_its_parent_merge(
@@ -140,26 +181,56 @@ PREFIXES = ("# ", "## ", "- [ ] ", "  - ", "    - ")
 """The beginnings of lines, from the outermost to the innermost."""
 
 
-def parents_by_line(lines: list[str]) -> dict[str, list[str]]:
-    """Return the items that each line is under, or else its headings, by searching upwards."""
+class Line(NamedTuple):
+    """A line of a drawn note. The merge doesn't see the `number`, which tells equal lines apart."""
 
-    def level(line: str) -> int:
-        return PREFIXES.index(line.rstrip("0123456789"))
+    number: int
+    prefix: str
+    name: str
+    is_reworded: bool = False
 
-    filled = [line for line in lines if line]
-    found = {}
-    for index, line in enumerate(filled):
-        chain = [line]
-        for above in reversed(filled[:index]):
-            if level(above) < level(chain[-1]):
-                chain.append(above)
-        found[line] = [parent for parent in chain[1:] if "#" not in parent] or chain[1:]
-    return found
+    @property
+    def text(self) -> str:
+        return self.prefix and self.prefix + self.name + " reworded" * self.is_reworded
 
 
-def new_lines(data: st.DataObject, numbers: Iterator[int], max_size: int) -> list[str]:
+def parents_of(index: int, texts: list[str]) -> list[int]:
+    """Return the items that a line is under, or else its headings, by searching upwards."""
+
+    def level(at: int) -> int:
+        return max(n for n, prefix in enumerate(PREFIXES) if texts[at].startswith(prefix))
+
+    chain = [index]
+    for above in reversed(range(index)):
+        if texts[above] and level(above) < level(chain[-1]):
+            chain.append(above)
+    return [parent for parent in chain[1:] if "#" not in texts[parent]] or chain[1:]
+
+
+def new_lines(data: st.DataObject, numbers: Iterator[int], max_size: int) -> list[Line]:
     prefixes = data.draw(st.lists(st.sampled_from([*PREFIXES, ""]), max_size=max_size))
-    return [prefix and f"{prefix}{next(numbers)}" for prefix in prefixes]
+    return [Line(n, prefix, str(n)) for prefix, n in zip(prefixes, numbers, strict=False)]
+
+
+def edited(data: st.DataObject, base: list[Line], numbers: Iterator[int]) -> list[Line]:
+    """Reword lines, and add or delete some. To do both could look like another rewording."""
+    reworded = data.draw(st.sets(st.sampled_from(base), max_size=2))
+    side = [line._replace(is_reworded=line in reworded) for line in base]
+    deletes = data.draw(st.booleans())
+    for _ in range(2):
+        at = data.draw(st.integers(1, len(side)))
+        if deletes:
+            del side[at : at + data.draw(st.integers(0, 3))]
+        else:
+            side[at:at] = new_lines(data, numbers, max_size=3)
+    return side
+
+
+def is_ambiguous(base: list[Line], side: list[Line]) -> bool:
+    """Return whether the texts leave open which of several equal lines a side has kept."""
+    kept = [line.text for line in side if line in base and line.text]
+    readings = combinations([line.text for line in base if line.text], len(kept))
+    return sum(list(reading) == kept for reading in readings) > 1
 
 
 @both_drivers
@@ -167,19 +238,23 @@ def new_lines(data: st.DataObject, numbers: Iterator[int], max_size: int) -> lis
 def test_a_new_line_is_under_the_parents_that_its_writer_gave_it(
     driver: Driver, data: st.DataObject
 ) -> None:
-    """Ours only adds lines, and theirs adds or deletes some, so no line is reworded."""
     numbers = count(100)
-    base = ["# 1", *new_lines(data, numbers, max_size=8)]
-    ours, theirs = [*base], [*base]
-    deletes = data.draw(st.booleans())
-    for side in (ours, theirs, ours, theirs):
-        at = data.draw(st.integers(1, len(side)))
-        if side is theirs and deletes:
-            del side[at : at + data.draw(st.integers(1, 3))]
-        else:
-            side[at:at] = new_lines(data, numbers, max_size=3)
-    merged = merge_note(*("/".join([*lines, ""]) for lines in (base, ours, theirs)), driver=driver)
-    if merged is not None:
-        parents = parents_by_line(merged.split("/"))
-        for line, written in (parents_by_line(ours) | parents_by_line(theirs)).items():
-            assert line in base or parents[line] == written
+    base = [Line(0, "# ", "title")]
+    for line in new_lines(data, numbers, max_size=8):
+        base.append(line._replace(name=data.draw(st.sampled_from(["gym", line.name]))))
+    ours, theirs = edited(data, base, numbers), edited(data, base, numbers)
+    notes = ("".join(f"{line.text}/" for line in lines) for lines in (base, ours, theirs))
+    merged = merge_note(*notes, driver=driver)
+    if merged is None or is_ambiguous(base, ours) or is_ambiguous(base, theirs):
+        return
+    result = merged.replace(" reworded", "").split("/")
+    old = {line.number for line in base}
+    for side, other in ((ours, theirs), (theirs, ours)):
+        texts = [line.text.removesuffix(" reworded") for line in side]
+        deleted = old - {line.number for line in other}
+        for index, line in enumerate(side):
+            if line.text and line.number not in old:
+                written = parents_of(index, texts)
+                found = parents_of(result.index(line.text), result)
+                assert [result[at] for at in found[:1]] == [texts[at] for at in written[:1]]
+                assert deleted.isdisjoint(side[at].number for at in written)
