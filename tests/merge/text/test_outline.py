@@ -10,7 +10,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+import pyvcs.merge
 from pyvcs.merge.json.value_rules import Driver, FileRules
+from pyvcs.merge.suggestions.suggest_file import with_suggestions
 from pyvcs.merge.suggestions.suggest_text import suggest_text
 from support.file_merges import merge_file, merge_note, text_with_side
 
@@ -177,6 +179,35 @@ def test_the_merge_that_misplaces_a_line_is_not_suggested() -> None:
     assert suggest_text(b"a.md", base=b"# A\na\n", ours=b"a\n", theirs=b"# A\na\nb\n") is None
 
 
+WITH_OTHER_WORDS = {
+    "base": b"# A\na\n# B\nb\none two three\nc\n",
+    "ours": b"# A\na\nb\n1 two three\nc\n",
+    "theirs": b"# A\na\n# B\nb\none two 3\nc\nnew\n",
+}
+"""Ours deletes the heading of a new line, and the sides change different words of another line."""
+
+
+@pytest.mark.parametrize(("driver", "is_suggested"), [("sentences", False), ("auto", True)])
+def test_only_in_a_note_a_suggestion_has_to_keep_lines_under_their_parents(
+    driver: Driver, is_suggested: bool
+) -> None:
+    rules = FileRules(driver=driver)
+    merged = merge_file("a.md", rules=rules, **WITH_OTHER_WORDS)
+    [conflict] = with_suggestions(b"a.md", merged, rules, **WITH_OTHER_WORDS).conflicts
+    assert (conflict.suggestion is not None) == is_suggested
+
+
+def test_a_stored_conflict_gets_no_suggestion_that_misplaces_a_line() -> None:
+    """In the lines of the conflict alone, the new heading looks like a harmless title."""
+    repository = pyvcs.Repository.in_memory()
+    rules = b'version = 1\n[[file]]\npath = "*.md"\ndriver = "sentences"\n'
+    start = repository.save({".pyvcs.toml": rules, "a.md": b"# A\na\nb\none two three\nc\n"}, "a")
+    for side in (b"# A\na\n# B\nb\n1 two three\nc\n", b"# A\na\nb\none two 3\nc\nnew\n"):
+        repository.save({"a.md": side}, "edit", onto=start)
+    [conflict] = repository.conflicts()
+    assert pyvcs.merge.suggest(conflict) is None
+
+
 PREFIXES = ("# ", "## ", "- [ ] ", "  - ", "    - ")
 """The beginnings of lines, from the outermost to the innermost."""
 
@@ -239,9 +270,10 @@ def test_a_new_line_is_under_the_parents_that_its_writer_gave_it(
     driver: Driver, data: st.DataObject
 ) -> None:
     numbers = count(100)
-    base = [Line(0, "# ", "title")]
-    for line in new_lines(data, numbers, max_size=8):
-        base.append(line._replace(name=data.draw(st.sampled_from(["gym", line.name]))))
+    base = [Line(0, "# ", "title")] + [
+        line._replace(name=data.draw(st.sampled_from(["gym", line.name])))
+        for line in new_lines(data, numbers, max_size=8)
+    ]
     ours, theirs = edited(data, base, numbers), edited(data, base, numbers)
     notes = ("".join(f"{line.text}/" for line in lines) for lines in (base, ours, theirs))
     merged = merge_note(*notes, driver=driver)
