@@ -9,20 +9,22 @@ from pyvcs.objects.oid import Oid
 from pyvcs.objects.paths import is_within
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import changes
+from pyvcs.worktree.kept_ignored import KeptIgnored
 from pyvcs.worktree.path_text import in_quotes
 
 
 class WorktreeScan:
     """The files of the working tree, and their `changes` since the checked out commit, by path.
 
-    `named` are paths that a person wants to commit, even if they are kept ignored.
+    `taken_changes` says which of them a commit takes. For `named`, see `KeptIgnored`.
     """
 
     def __init__(self, replica: Replica, commit: Oid | None, named: Collection[bytes] = ()) -> None:
         self.store = replica.store
         self.worktree = replica.worktree
         self.cache = replica.stat_cache(commit)
-        self.changes = {change.path: change for change in changes(self.worktree, self.cache, named)}
+        self.kept = KeptIgnored(self.worktree, named)
+        self.changes = {each.path: each for each in changes(self.worktree, self.cache, self.kept)}
         self.cache.save(replica.backend)
 
     def is_edited(self, path: bytes) -> bool:

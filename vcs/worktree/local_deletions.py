@@ -13,49 +13,42 @@ from pyvcs.objects.paths import is_within, path_prefixes
 from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.files import Worktree
 from pyvcs.worktree.ignore import Ignore, worktree_ignore
-from pyvcs.worktree.path_text import path_text, some_of
+from pyvcs.worktree.kept_ignored import KeptIgnored
 
 
-def is_ignored_only_here(path: bytes, *, here: Ignore, shared: Ignore) -> bool:
-    """Return whether the rules of this machine ignore a file, but the committed ones don't."""
-    return here.is_ignored(path, is_dir=False) and not shared.is_ignored(path, is_dir=False)
+def is_ignored_only_here(path: bytes, kept: KeptIgnored, *, here: Ignore, shared: Ignore) -> bool:
+    """Return whether this machine ignores a deleted file, or did so, but no committed rule does."""
+    is_ignored = path in kept.record.deletions or here.is_ignored(path, is_dir=False)
+    return is_ignored and not shared.is_ignored(path, is_dir=False)
 
 
 def local_deletions(
-    worktree: Worktree,
-    shared: Ignore,
-    changes: Collection[ChangedFile],
-    named: Collection[bytes] = (),
+    worktree: Worktree, shared: Ignore, changes: Collection[ChangedFile], kept: KeptIgnored
 ) -> set[bytes]:
     """Return the paths of the changes that delete files which are ignored here, but not `shared`.
 
     That includes additions which take the place of such a file, or of a folder above it.
 
-    A person can delete them everywhere: `named` must have the file, or an ignored folder above it.
+    To delete them everywhere, a person names the file, or a folder above it. That folder must be
+    ignored, or be gone without other deletions: it may just have been renamed.
     """
     here = worktree_ignore(worktree)
-
-    def is_local(path: bytes) -> bool:
-        if not is_ignored_only_here(path, here=here, shared=shared):
-            return False
-        above = [name for name in named if is_within(path, name)]
-        return not any(name == path or here.is_ignored(name, is_dir=True) for name in above)
-
     deleted = {change.path for change in changes if change.found is None}
     # To delete only a conflict file is a resolution, which must be committed.
-    local = {path for path in deleted if subject_of(path) in deleted and is_local(subject_of(path))}
+    local = {
+        path
+        for path in deleted
+        if subject_of(path) in deleted
+        and is_ignored_only_here(subject_of(path), kept, here=here, shared=shared)
+    }
     if not local:
         return local
+    others = deleted - local
+    for name in filter(None, kept.named):
+        is_gone = worktree.is_free(name) and not any(is_within(path, name) for path in others)
+        if name in local or is_gone or here.is_ignored(name, is_dir=True):
+            local = {path for path in local if not is_within(subject_of(path), name)}
     # Whatever took their place would delete them, too, such as a symlink to another drive.
     occupied = {part for path in local for part in path_prefixes(path)}
     paths = [change.path for change in changes]
     return {path for path in paths if path in occupied or local.intersection(path_prefixes(path))}
-
-
-def local_deletions_warning(paths: Collection[bytes]) -> str:
-    """Return the warning that commits leave out these deletions."""
-    names = some_of([path_text(path) for path in sorted(paths)])
-    return (
-        f"not committed: the deletion of {names}, which only this machine ignores;"
-        " to delete on all machines, run `pyvcs commit -m delete PATH`"
-    )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shutil
 import subprocess
 from pathlib import Path
 
@@ -45,15 +46,46 @@ def test_an_incoming_global_excludes_file_uncovers_nothing(ann: Terminal, ben: T
     ann.environ["XDG_CONFIG_HOME"] = str(ann.folder)
     ann.write("tax.zip", "private")
     ben.commit("no rules", {"git/ignore": ""})
-    assert "tax.zip" in ann.run("sync").err
+    ann.run("sync")
+    assert "tax.zip (was ignored" in ann.run("status").out
     assert ann.run("status", "--short").out == ""
 
 
 def test_the_deletion_of_what_only_you_ignore_needs_to_be_named(ann: Terminal) -> None:
     ann.write(".pyvcs/exclude", "videos/\n")
     ann.run("rm", "-r", "videos")
-    assert "only this machine ignores" in ann.commit("tea", {"list": "tea\n"}).err
+    assert "only this machine ignored" in ann.commit("tea", {"list": "tea\n"}).err
     assert "1 file removed" in ann.run("commit", "-m", "delete", "videos").out
+
+
+def test_no_incoming_rule_releases_a_deletion(ann: Terminal, ben: Terminal) -> None:
+    ann.write(".pyvcs/exclude", "*.mp4\n")
+    shutil.rmtree(ann.folder / "videos")
+    ben.commit("keep this one", {".pyvcsignore": "!a*.mp4\n"})
+    ann.run("sync")
+    warning = ann.commit("tea", {"list": "tea\n"}).err
+    assert ann.run("cat", "main:videos/a [1].mp4").out == "film\n"
+    assert ann.type_line(warning.split("`")[1]).code == 0
+    assert ann.read("videos/a [1].mp4") == "film\n"
+
+
+def test_a_file_that_you_got_back_can_be_deleted_like_any_other(ann: Terminal) -> None:
+    ann.write(".pyvcs/exclude", "videos/\n")
+    shutil.rmtree(ann.folder / "videos")
+    ann.run("status")
+    ann.write(".pyvcs/exclude", "")
+    ann.run("restore", "videos")
+    ann.run("status")
+    shutil.rmtree(ann.folder / "videos")
+    assert "1 file removed" in ann.run("commit", "-m", "delete").out
+
+
+def test_naming_a_renamed_folder_releases_no_deletion(ann: Terminal) -> None:
+    ann.commit("more", {"videos/index": "one film\n", ".pyvcs/exclude": "*.mp4\n"})
+    (ann.folder / "videos/a [1].mp4").unlink()
+    (ann.folder / "videos").rename(ann.folder / "films")
+    ann.run("commit", "-m", "rename", "videos", "films")
+    assert ann.run("cat", "main:videos/a [1].mp4").out == "film\n"
 
 
 def test_rm_cached_needs_a_committed_rule_and_keeps_every_copy(
@@ -184,14 +216,6 @@ def test_no_incoming_file_publishes_a_hub(ann: Terminal, ben: Terminal, incoming
     update_worktree(Replica.open(ann.folder), hold=True)
     ann.commit("tea", {"list": "tea\n"})
     assert "patients" not in ann.run("log", "-p").out
-
-
-def test_only_a_commit_that_was_made_advises_undo(ann: Terminal) -> None:
-    ann.write("tls.key", "secret\n")
-    refused = ann.run("commit", "--amend", "-m", "shared already", check=False)
-    assert refused.code != 0
-    assert "pyvcs undo" not in refused.err
-    assert "pyvcs undo" in ann.run("commit", "-m", "key").err
 
 
 def bring_back_an_untracked_file(ann: Terminal, ben: Terminal) -> None:

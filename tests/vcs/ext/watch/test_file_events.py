@@ -124,7 +124,7 @@ def test_a_warning_ends_when_another_command_commits_the_file(here: Terminal) ->
     here.write("talk.key", "slides\n")
     with watching(here) as watcher:
         watcher.wait_until_idle()
-        assert "talk.key may contain" in here.run("status").out
+        assert "talk.key (may contain" in here.run("status").out
         here.run("commit", "-m", "add", "talk.key")
         watcher.wait_until_idle()
         assert "talk.key" not in here.run("status").out
@@ -137,7 +137,7 @@ def test_a_held_back_deletion_follows_its_ignore_rule(here: Terminal, *, by_peer
     (here.folder / "notes/a").unlink()
     with watching(here) as watcher:
         watcher.wait_until_idle()
-        watcher.wait_for_log("only this machine ignores")
+        watcher.wait_for_log("only this machine ignored")
         if by_peer:
             here.at(here.folder.parent / "there").commit("ignore", {".pyvcsignore": "/notes/a\n"})
         else:

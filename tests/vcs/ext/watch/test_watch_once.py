@@ -126,8 +126,19 @@ def test_the_hint_drops_a_committed_hotfix(admin: Terminal, host: Terminal) -> N
     assert loaded(host)[-1] == "2"
 
 
+def test_a_deletion_that_commits_skip_is_no_problem_for_a_host(
+    admin: Terminal, host: Terminal
+) -> None:
+    host.write(".pyvcs/exclude", "blog\nwiki\n")
+    host.type_line("rm blog wiki")
+    admin.commit("second", {"shop": "2\n"})
+    assert once(host, "--pull") == SILENT
+    assert loaded(host) == ["2"]
+
+
 def test_no_hint_deletes_a_key_that_a_hotfix_took_along(admin: Terminal, host: Terminal) -> None:
     host.commit("hotfix", {"shop": "3\n", "tls.key": "secret\n", "shop.old": "1\n"})
+    host.run("commit", "-m", "key", "tls.key")
     admin.type_line("rm blog")
     admin.commit("second", {"shop": "2\n"})
     report = mail(host, "--pull")

@@ -1,0 +1,263 @@
+"""What is left out stays out, whoever commits: each reason, against each caller."""
+
+from __future__ import annotations
+
+import json
+import os
+import shlex
+import shutil
+import sys
+from collections.abc import Callable
+from pathlib import Path
+from typing import NamedTuple, TypeAlias
+
+import pytest
+
+from pyvcs.worktree.skipped import SkipReason
+from pyvcs.worktree.unwanted_files import MAX_NEW_BYTES
+from support.terminals.terminal import Done, Terminal
+
+WATCH = "pyvcs watch --once --every 0.01"
+LIBRARY = """
+import pyvcs
+with pyvcs.Repository.open(".") as repository:
+    promised = repository.status().changed
+    repository.commit("all")
+    assert not repository.status().changed
+print(*promised)
+"""
+FILES = {
+    ".gitignore": "/work/pay.txt\n",
+    ".env.example": "HOST=localhost\nPORT=5432\nPASSWORD=\n",
+    "videos/a.mp4": "film\n",
+    "work/plan.txt": "plan\n",
+    "list": "milk\n",
+}
+
+
+@pytest.fixture
+def ann(tmp_path: Path) -> Terminal:
+    ann = Terminal.init(tmp_path / "ann")
+    ann.run("config", "user.name", "Ann")
+    ann.run("config", "user.email", "ann@example.org")
+    ann.commit("first", FILES)
+    ann.run("clone", ".", "../ben")
+    ann.run("remote", "add", "origin", os.fspath(tmp_path / "ben"))
+    return ann
+
+
+# -- the reasons: each function brings one about, and returns the path that must be skipped ------
+
+
+def a_new_key(ann: Terminal) -> str:
+    ann.write("host.bak", f"-----BEGIN OPENSSH PRIVATE KEY-----\n{'A' * 64}\n")
+    return "host.bak"
+
+
+def a_template_that_becomes_a_secret(ann: Terminal) -> str:
+    (ann.folder / ".env.example").rename(ann.folder / ".env")
+    return ".env"
+
+
+def the_old_name_of_that_template(ann: Terminal) -> str:
+    a_template_that_becomes_a_secret(ann)
+    return ".env.example"
+
+
+def a_sync_removes_the_rule(ann: Terminal) -> str:
+    ann.write("work/pay.txt", "salaries\n")
+    ann.at(ann.folder.parent / "ben").commit("no rules", {".gitignore": ""})
+    ann.run("sync")
+    return "work/pay.txt"
+
+
+def a_switch_removes_the_rule(ann: Terminal) -> str:
+    ann.run("switch", "-c", "topic")
+    ann.commit("a rule", {".gitignore": "*.log\n", "debug.log": "token\n"})
+    ann.run("switch", "main")
+    return "debug.log"
+
+
+def a_folder_gets_another_name(ann: Terminal) -> str:
+    ann.write("work/pay.txt", "salaries\n")
+    ann.run("status")
+    (ann.folder / "work").rename(ann.folder / "job")
+    return "job/pay.txt"
+
+
+def a_deletion_loses_its_rule(ann: Terminal) -> str:
+    ann.write(".pyvcs/exclude", "/videos/\n")
+    shutil.rmtree(ann.folder / "videos")
+    ann.run("status")
+    ann.write(".pyvcs/exclude", "")
+    return "videos/a.mp4"
+
+
+def the_watcher_finds_a_film(ann: Terminal) -> str:
+    ann.write("film.mp4", "")
+    os.truncate(ann.folder / "film.mp4", MAX_NEW_BYTES + 1)
+    ann.type_line(WATCH)
+    return "film.mp4"
+
+
+def a_database_is_open(ann: Terminal) -> str:
+    ann.write("orders.db", "SQLite format 3\0")
+    ann.write("orders.db-wal", "a transaction")
+    return "orders.db"
+
+
+def a_repository_inside(ann: Terminal) -> str:
+    ann.run("init", "diary")
+    ann.write("diary/monday", "rain\n")
+    return "diary"
+
+
+def a_hub_inside(ann: Terminal) -> str:
+    ann.run("init", "--bare", "hub")
+    return "hub"
+
+
+def a_folder_is_unreadable(ann: Terminal) -> str:
+    ann.write("videos/b.mp4", "another film\n")
+    (ann.folder / "videos").chmod(0)
+    return "videos"
+
+
+# -- the callers: each function returns the paths that it takes, and all that it says ------------
+
+
+class Outcome(NamedTuple):
+    taken: set[str]
+    said: str
+
+
+TypeLine: TypeAlias = Callable[[str], Done]
+
+
+def changed_since_tag(type_line: TypeLine, revision: str) -> set[str]:
+    files = json.loads(type_line(f"pyvcs diff --json before {revision}").out)
+    return {path for file in files for path in (file["path"], file["source"]) if path}
+
+
+def commit(type_line: TypeLine) -> Outcome:
+    done = type_line("pyvcs commit -m all --json")
+    for skipped in json.loads(done.out)["skipped"]:
+        assert skipped["reason"] in done.err
+    return Outcome(changed_since_tag(type_line, "main"), done.err)
+
+
+def watch(type_line: TypeLine) -> Outcome:
+    done = type_line(WATCH)
+    return Outcome(changed_since_tag(type_line, "main"), done.err)
+
+
+def stash(type_line: TypeLine) -> Outcome:
+    done = type_line("pyvcs stash")
+    return Outcome(changed_since_tag(type_line, "stash/1"), done.err)
+
+
+def status(type_line: TypeLine) -> Outcome:
+    shape = json.loads(type_line("pyvcs status --json").out)
+    said = type_line("pyvcs status").out
+    for skipped in shape["skipped"]:
+        assert skipped["reason"] in said
+    return Outcome({change["path"] for change in shape["changes"]}, said)
+
+
+def library(type_line: TypeLine) -> Outcome:
+    done = type_line(shlex.join([sys.executable, "-c", LIBRARY]))
+    taken = changed_since_tag(type_line, "main")
+    assert set(done.out.split()) == taken, done
+    return Outcome(taken, done.err)
+
+
+# -- the table -----------------------------------------------------------------------------------
+
+LINUX = pytest.mark.skipif(
+    sys.platform != "linux", reason="needs permissions, and setpriv for root"
+)
+NAMEABLE = [
+    pytest.param(a_new_key, SkipReason.SECRET),
+    pytest.param(a_template_that_becomes_a_secret, SkipReason.SECRET),
+    pytest.param(the_old_name_of_that_template, SkipReason.TIED),
+    pytest.param(a_sync_removes_the_rule, SkipReason.UNCOVERED),
+    pytest.param(a_switch_removes_the_rule, SkipReason.UNCOVERED),
+    pytest.param(a_folder_gets_another_name, SkipReason.UNCOVERED),
+    pytest.param(a_deletion_loses_its_rule, SkipReason.DELETION),
+    pytest.param(the_watcher_finds_a_film, SkipReason.LARGE, marks=pytest.mark.extension),
+    pytest.param(a_database_is_open, SkipReason.DATABASE),
+]
+REASONS = [
+    *NAMEABLE,
+    pytest.param(a_repository_inside, SkipReason.NESTED),
+    pytest.param(a_hub_inside, SkipReason.BARE),
+    pytest.param(a_folder_is_unreadable, SkipReason.UNREADABLE, marks=LINUX),
+]
+CALLERS = [
+    commit,
+    pytest.param(watch, marks=pytest.mark.extension),
+    stash,
+    status,
+    pytest.param(library, marks=pytest.mark.posix),
+]
+
+
+def test_the_table_has_every_reason() -> None:
+    assert {row.values[1] for row in REASONS} == set(SkipReason)
+
+
+@pytest.mark.parametrize("caller", CALLERS)
+@pytest.mark.parametrize(("arrange", "reason"), REASONS)
+def test_every_caller_skips_it_says_why_and_takes_the_rest(
+    ann: Terminal,
+    arrange: Callable[[Terminal], str],
+    reason: SkipReason,
+    caller: Callable[[TypeLine], Outcome],
+) -> None:
+    path = arrange(ann)
+    ann.run("tag", "before")
+    ann.write("list", "tea\n")
+    is_root = reason is SkipReason.UNREADABLE and os.geteuid() == 0
+    as_user = "setpriv --bounding-set=-dac_override,-dac_read_search " if is_root else ""
+    taken, said = caller(lambda line: ann.type_line(as_user + line))
+    if reason is SkipReason.UNREADABLE:
+        (ann.folder / path).chmod(0o755)  # so that pytest can remove it
+
+    assert taken - {"work/plan.txt", "job/plan.txt"} == {"list"}
+    [line] = [line for line in said.splitlines() if f"({reason.value})" in line]
+    assert path in line
+
+
+@pytest.mark.parametrize(("arrange", "reason"), NAMEABLE)
+def test_a_commit_takes_it_if_you_name_it_but_not_for_the_top_folder(
+    ann: Terminal, arrange: Callable[[Terminal], str], reason: SkipReason
+) -> None:
+    path = arrange(ann)
+    assert reason.value in ann.run("commit", "-m", "all", ".", check=False).err
+    ann.run("tag", "before")
+    if reason is SkipReason.LARGE:  # To store all of it would take too long.
+        assert path in ann.run("diff", "--name-only", path).out
+        return
+    ann.run("commit", "-m", "by name", path)
+    assert changed_since_tag(ann.type_line, "main") == {path}
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        "commit --amend -m again",
+        "commit -p -m some",
+        "commit -m folder work",
+        "rm --cached work/plan.txt",
+        "mv work job",
+        "rebase main",
+    ],
+)
+def test_no_other_way_to_a_commit_takes_a_secret(ann: Terminal, command: str) -> None:
+    ann.run("switch", "-c", "topic")
+    ann.commit("second", {".gitignore": "plan.txt\n"})
+    ann.write("work/.env", "PASSWORD=hunter2\n")
+    ann.write("work/plan.txt", "a better plan\n")
+    ann.run(*command.split(), stdin="y\n" * 9)
+    ann.run("commit", "-m", "the rest", check=False)
+    assert "hunter2" not in ann.run("log", "-p").out + ann.run("diff", "main").out

@@ -1,0 +1,128 @@
+"""A new secret is committed only if you name it, and no update makes it a tracked file."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from support.terminals.terminal import Terminal
+
+BODY = "A" * 64
+KEY = f"-----BEGIN OPENSSH PRIVATE KEY-----\n{BODY}\n"
+
+
+@pytest.fixture
+def ann(tmp_path: Path) -> Terminal:
+    ann = Terminal.init(tmp_path / "ann")
+    ann.commit("first", {"list": "milk\n"})
+    return ann
+
+
+def commit_by_name(person: Terminal, name: str, content: str) -> None:
+    person.write(name, content)
+    person.run("commit", "-m", "by name", name)
+
+
+@pytest.mark.parametrize(
+    ("name", "content"),
+    [
+        ("deep/.env.local", "A=1\n"),
+        ("ID_RSA", "in any format\n"),
+        ("host.bak", KEY),
+        ("old", f"-----BEGIN RSA PRIVATE KEY-----\r\nProc-Type: 4,ENCRYPTED\r\n\r\n{BODY}"),
+        ("account.json", f'{{"private_key": "-----BEGIN PRIVATE KEY-----\\n{BODY}\\n"}}'),
+        ("values.yaml", f"key: |\n  -----BEGIN EC PRIVATE KEY-----\n  {BODY}\n"),
+        ("keys.txt", f"# created today\nAGE-SECRET-KEY-1{BODY}\n"),
+        ("putty", "PuTTY-User-Key-File-3: ssh-ed25519\r\nEncryption: none\r\n"),
+        ("master.key", "0123abcd\n"),
+        ("begun.pem", "-----BEGIN PRIVATE KEY-----\n"),
+        ("not written yet.pem", ""),
+    ],
+)
+def test_a_secret_needs_to_be_named(ann: Terminal, name: str, content: str) -> None:
+    warning = ann.commit("second", {name: content, "list": "tea\n"}).err
+    assert f"not committed: {name} (may contain passwords" in warning
+    assert name not in warning.split("`")[1]  # Nobody can paste a command that publishes it.
+    done = ann.run("commit", "-m", "add", name)
+    assert "1 file added" in done.out
+    assert f"may publish passwords or private keys: {name}\n" in done.err
+    assert ann.commit("an edit", {name: content + "\n"}).err == ""
+
+
+@pytest.mark.parametrize(
+    ("name", "content"),
+    [
+        (".env.example", "A=\n"),
+        (".env/lib/x.py", "pass\n"),
+        ("id_rsa.pub", f"ssh-rsa {BODY}\n"),
+        ("Talk.key", "PK\3\4slides"),
+        ("fullchain.pem", f"-----BEGIN CERTIFICATE-----\n{BODY}\n"),
+        ("README", "-----BEGIN PRIVATE KEY-----\n...\n"),
+    ],
+)
+def test_other_files_are_no_secrets(ann: Terminal, name: str, content: str) -> None:
+    assert ann.commit("second", {name: content}).err == ""
+
+
+def test_what_no_commit_takes_is_no_change(ann: Terminal) -> None:
+    ann.write(".env", "A=1\n")
+    assert ann.run("status", "--porcelain").out == ann.run("diff").out == ""
+    assert ".env" in ann.run("diff", ".env").out
+
+
+def test_only_an_exception_of_this_machine_allows_secrets(ann: Terminal) -> None:
+    rules = {".gitignore": "!.env\n", ".pyvcs/exclude": "!/tests/**\n"}
+    ann.commit("second", {**rules, ".env": "A=1\n", "tests/keys/id_rsa": KEY})
+    assert ann.run("cat", "main:tests/keys/id_rsa").out == KEY
+    assert ann.run("cat", "main:.env", check=False).code != 0
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "content", "is_taken"),
+    [
+        ("old.key", "new.key", KEY, True),
+        (".env", "app/.env", "A=1\n", True),
+        (".env.defaults", ".env", "A=\n", False),
+        ("tls.key.example", "tls.key", "changeme\n", False),
+        (".keep", "tls.key", "", False),
+    ],
+)
+def test_a_committed_secret_may_move_but_no_template_becomes_one(
+    ann: Terminal, old: str, new: str, content: str, is_taken: bool
+) -> None:
+    commit_by_name(ann, old, content)
+    (ann.folder / old).unlink()
+    ann.commit("move", {new: content, "list": "tea\n"})
+    assert (ann.run("cat", f"main:{new}", check=False).code == 0) == is_taken
+
+
+def test_an_equal_incoming_secret_does_not_publish_your_later_edits(ann: Terminal) -> None:
+    ann.run("clone", ".", "../ben")
+    ben = ann.at(ann.folder.parent / "ben")
+    commit_by_name(ann, ".env", "PASSWORD=\n")
+    ben.write(".env", "PASSWORD=\n")
+    assert "in the way: .env" in ben.run("sync", check=False).err
+    assert "you don't track would be overwritten: '.env'" in ben.run("merge", check=False).err
+    ben.commit("second", {".env": "PASSWORD=hunter2\n", "list": "tea\n"})
+    assert "hunter2" not in ben.run("log", "-p").out
+
+
+@pytest.mark.parametrize(
+    "join", ["sync ../ann", pytest.param("watch ../ann --once", marks=pytest.mark.extension)]
+)
+def test_if_you_join_with_a_copy_an_equal_key_stops_nothing(ann: Terminal, join: str) -> None:
+    commit_by_name(ann, "tls.key", KEY)
+    ben = Terminal.init(ann.folder.parent / "ben")
+    ben.write("tls.key", KEY)
+    ben.run(*join.split())
+    assert ben.read("list") == "milk\n"
+    assert "the working tree is clean" in ben.run("status").out
+
+
+def test_if_you_join_with_another_key_it_is_neither_merged_nor_sent(ann: Terminal) -> None:
+    commit_by_name(ann, ".env", "HOST=a\n")
+    ben = Terminal.init(ann.folder.parent / "ben")
+    ben.write(".env", "HOST=a\nPASSWORD=hunter2\n")
+    assert "in the way: .env" in ben.run("sync", "../ann", check=False).err
+    assert ben.run("commit", "-m", "mine", check=False).code != 0

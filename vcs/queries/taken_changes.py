@@ -1,0 +1,117 @@
+"""Decide which changes a commit takes, and why it skips each other one.
+
+`commit`, `watch`, `stash`, `status`, `diff` and the library all ask `taken_changes`, so they agree.
+To add a guard, give it a `SkipReason`, and a line in that function.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from contextlib import suppress
+from typing import NamedTuple
+
+from pyvcs.merge.conflicts.names import subject_of
+from pyvcs.objects.paths import base_name, is_selected, path_prefixes
+from pyvcs.queries.renames import uncommitted_renames
+from pyvcs.queries.worktree_scan import WorktreeScan
+from pyvcs.replica import Replica
+from pyvcs.worktree.changes import ChangedFile
+from pyvcs.worktree.ignore import IGNORE_FILES, committed_ignore
+from pyvcs.worktree.local_deletions import local_deletions
+from pyvcs.worktree.obstacles import unfinished_database_files
+from pyvcs.worktree.skipped import Skipped, SkipReason
+from pyvcs.worktree.unwanted_files import large_additions, new_secrets
+
+
+class Selection(NamedTuple):
+    """The `changes` that a commit takes, sorted by path, and what it skips unless it's ignored."""
+
+    changes: list[ChangedFile]
+    skipped: Skipped
+
+
+def taken_changes(replica: Replica, scan: WorktreeScan, *, unattended: bool = False) -> Selection:
+    """Divide the changes of a scan, and remember what is left out.
+
+    The scan has skipped what is uncovered, unreadable, or another repository. No other reason
+    applies to the paths that it was given as named.
+
+    Only an `unattended` commit begins to skip what is large, or else a backup would omit data.
+    """
+    worktree, kept = scan.worktree, scan.kept
+    taken = dict(scan.changes)
+    skipped = dict(worktree.skipped)
+
+    def skip(reason: SkipReason, paths: Iterable[bytes]) -> None:
+        for path in paths:
+            if kept.named.isdisjoint((path, subject_of(path))):
+                skipped[path] = reason
+                del taken[path]
+
+    kept.deletions = _local_deletions(replica, scan, unattended=unattended)
+    skip(SkipReason.DELETION, kept.deletions)
+    candidates = list(taken.values())
+    for path, files in _large(replica, scan, candidates, unattended=unattended).items():
+        kept.large.add(path)
+        skipped[path] = SkipReason.LARGE
+        for file in files:
+            taken.pop(file, None)  # A large file may also be in a large folder.
+    skip(SkipReason.DATABASE, unfinished_database_files(worktree, taken.values()))
+    skip(SkipReason.SECRET, new_secrets(worktree, scan.cache, taken.values()))
+    if others := {change.path for change in candidates}.difference(taken):
+        skip(SkipReason.TIED, _tied_to(replica, candidates, others))
+
+    with suppress(OSError):  # `status` must work on a full or read-only disk.
+        kept.save()
+    return Selection(list(taken.values()), skipped)
+
+
+def _local_deletions(replica: Replica, scan: WorktreeScan, *, unattended: bool) -> set[bytes]:
+    """Return the changes that would delete on all machines what only this one ignores."""
+    changes = scan.changes.values()
+    if all(change.found is not None for change in changes):
+        return set()
+    # A rule in the same commit counts as shared. But a watcher may commit it after the deletion.
+    edited_rules = {
+        path: scan.worktree.read(path)
+        for path in scan.changes
+        if base_name(path) in IGNORE_FILES and is_selected(path, scan.kept.named) and not unattended
+    }
+    shared = committed_ignore(replica.store, scan.cache.commit, edited_rules)
+    return local_deletions(scan.worktree, shared, changes, scan.kept)
+
+
+def _large(
+    replica: Replica, scan: WorktreeScan, changes: list[ChangedFile], *, unattended: bool
+) -> dict[bytes, list[bytes]]:
+    """Return the `large_additions` to skip, without the files that are only renamed, or named."""
+    skipped_before, named = scan.kept.record.large, scan.kept.named
+    is_first = scan.cache.commit is None
+    if not (unattended or skipped_before) or not large_additions(changes, is_first=is_first):
+        return {}
+    renamed = uncommitted_renames(replica, changes)
+    new = [change for change in changes if change.path not in renamed]
+    large = {}
+    for path, files in large_additions(new, is_first=is_first).items():
+        unnamed = [file for file in files if named.isdisjoint(path_prefixes(file))]
+        if unnamed and (unattended or path in skipped_before):
+            large[path] = unnamed
+    return large
+
+
+def _tied_to(replica: Replica, changes: list[ChangedFile], skipped: set[bytes]) -> set[bytes]:
+    """Return the other changes that must wait for the `skipped` ones.
+
+    Half of a rename would delete the file everywhere, and half of a resolution would lose it.
+    """
+    renames = uncommitted_renames(replica, changes)
+    old_names = {old for new, old in renames.items() if new in skipped}
+    new_files = {change.path for change in changes if change.before is None}
+    conflict_files = set()
+    for change in changes:
+        subject = subject_of(change.path)
+        # A peer can name a conflict file after your own secret. You may still remove that one.
+        is_foreign = subject in new_files and change.path not in new_files
+        if (subject in skipped or subject in old_names) and not is_foreign:
+            conflict_files.add(change.path)
+    return (old_names | conflict_files) - skipped

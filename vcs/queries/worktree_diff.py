@@ -1,0 +1,55 @@
+"""Diff a revision and the working tree, as the next commit would record it: `pyvcs diff`."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator
+
+from pyvcs.objects.arguments import FilePath
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.paths import is_selected
+from pyvcs.queries.diff import FileDiff, diff_commits, diff_of_change, with_renames
+from pyvcs.queries.revision import Revision, resolve_commit
+from pyvcs.queries.taken_changes import taken_changes
+from pyvcs.queries.worktree_scan import WorktreeScan
+from pyvcs.replica import Replica
+from pyvcs.worktree.changes import changes
+from pyvcs.worktree.kept_ignored import KeptIgnored
+
+
+def diff(
+    replica: Replica,
+    old: Revision | None = None,
+    new: Revision | None = None,
+    *,
+    paths: Iterable[FilePath] = (),
+) -> list[FileDiff]:
+    """Return the files that differ between two revisions, at or below `paths`, sorted by path.
+
+    `old` is HEAD by default, and `new` the working tree. A renamed file is one entry. Raises
+    RevisionUnknown, and Refused if the working tree is needed but there is none.
+    """
+    selected = replica.paths(paths)
+    before = replica.refs.position.commit if old is None else resolve_commit(replica, old)
+    if new is None:
+        return with_renames(diff_worktree(replica, before, selected))
+    return with_renames(diff_commits(replica, before, resolve_commit(replica, new), selected))
+
+
+def diff_worktree(
+    replica: Replica, before: Oid | None, paths: Collection[bytes] = ()
+) -> Iterator[FileDiff]:
+    """Yield the files that differ between `before` and the working tree, like `diff_commits`.
+
+    This leaves out the changes that a commit of `paths` would leave out.
+    """
+    replica.recover_checkout()
+    current = replica.refs.position.commit
+    scan = WorktreeScan(replica, current, paths)
+    skipped = scan.changes.keys() - {change.path for change in taken_changes(replica, scan).changes}
+    changed = list(scan.changes.values())
+    if before != current:
+        kept = KeptIgnored(scan.worktree, paths)
+        changed = changes(replica.worktree, replica.stat_cache(before), kept)
+    for change in changed:
+        if is_selected(change.path, paths) and change.path not in skipped:
+            yield diff_of_change(replica, change)

@@ -1,0 +1,87 @@
+"""Why commits skip a path that no rule ignores, and how to say that to a person."""
+
+from __future__ import annotations
+
+import os
+import shlex
+from collections.abc import Mapping, Sequence
+from enum import Enum
+from typing import TypeAlias
+
+from pyvcs.worktree.path_text import from_here, path_text, some_of
+
+_MAX_NAMES = 5
+
+
+class SkipReason(Enum):
+    """Why commits skip a file or folder. The value is what messages and `--json` say."""
+
+    SECRET = "may contain passwords or private keys"
+    UNCOVERED = "was ignored until an update or a move"
+    LARGE = "larger than 100 MiB, or 1,000 new files"
+    DELETION = "deleted while only this machine ignored it"
+    DATABASE = "a database is committed once it is closed, without its journal"
+    TIED = "the old name or a conflict file of a skipped file"
+    NESTED = "a repository itself"
+    BARE = "a bare repository or a folder to sync through"
+    UNREADABLE = "Permission denied"
+
+
+Skipped: TypeAlias = Mapping[bytes, SkipReason]
+"""The files and folders that commits skip, each with its reason."""
+
+
+def skipped_warnings(skipped: Skipped) -> list[str]:
+    """Return a line for each reason, with some of its paths, and what to do.
+
+    >>> skipped_warnings({b"a": SkipReason.NESTED, b"b": SkipReason.NESTED})
+    ['not committed: a, b (a repository itself); list it in .gitignore to hide this']
+    """
+    return [
+        f"not committed: {_summary(reason, paths)}; {_advice(reason, paths)}"
+        for reason, paths in _by_reason(skipped).items()
+    ]
+
+
+def skipped_summaries(skipped: Skipped) -> list[str]:
+    """Return only the paths and the reason of each line, for callers that have other advice."""
+    return [_summary(reason, paths) for reason, paths in _by_reason(skipped).items()]
+
+
+def _by_reason(skipped: Skipped) -> dict[SkipReason, list[bytes]]:
+    groups: dict[SkipReason, list[bytes]] = {}
+    for path in sorted(skipped):
+        groups.setdefault(skipped[path], []).append(path)
+    return groups
+
+
+def _summary(reason: SkipReason, paths: Sequence[bytes]) -> str:
+    return f"{some_of([path_text(path) for path in paths], _MAX_NAMES)} ({reason.value})"
+
+
+def _advice(reason: SkipReason, paths: Sequence[bytes]) -> str:
+    match reason:
+        case SkipReason.SECRET | SkipReason.UNCOVERED | SkipReason.BARE:
+            # Without the names, so that nobody pastes a command that publishes a private file.
+            return "list it in .gitignore, or share it with `pyvcs commit -m add PATH`"
+        case SkipReason.LARGE:
+            names = _arguments(paths)
+            return f"list it in .gitignore, or share it with `pyvcs commit -m add {names}`"
+        case SkipReason.DELETION:
+            names = _arguments(paths)
+            return (
+                f"`pyvcs restore {names}` gets it back,"
+                f" and `pyvcs commit -m delete {names}` deletes it on all machines"
+            )
+        case SkipReason.TIED:
+            return "it waits for that file, unless you name it in `pyvcs commit PATH`"
+        case SkipReason.DATABASE | SkipReason.NESTED | SkipReason.UNREADABLE:
+            return "list it in .gitignore to hide this"
+
+
+def _arguments(paths: Sequence[bytes]) -> str:
+    """Return the paths as you type them in a shell, or PATH if they don't fit into a line."""
+    names = [os.fsdecode(from_here(path)) for path in paths]
+    if len(names) > _MAX_NAMES or not all(name.isprintable() for name in names):
+        return "PATH"
+    return shlex.join(f"./{name}" if name.startswith("-") else name for name in names)
