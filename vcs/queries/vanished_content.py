@@ -2,20 +2,22 @@
 
 Commands that run unattended stop at different losses, because they risk different things:
 
-- The hook `deploy` waits if any file has vanished, since a service may need just that one.
-- A watcher stops only if most files have, since people delete single files every day.
-  If it commits, renames don't count, and a person can confirm the loss.
+- The hook `deploy` waits if any file is missing from its path, since a service may need just that.
+- A watcher stops only if most files are lost, since people delete and rename files every day.
+
+All of them measure the changes that a commit would take.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
 from pyvcs.errors import PyvcsError
 from pyvcs.merge.conflicts.names import parse_conflict_name
 from pyvcs.merge.file_format import BINARY_PROBE, is_binary
 from pyvcs.objects.oid import Oid
+from pyvcs.queries.renames import uncommitted_renames
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import ChangedFile
 from pyvcs.worktree.files import WorktreeEntry
@@ -26,6 +28,8 @@ class VanishedContent:
     """The files that have lost most of their content, and the size of the whole commit."""
 
     paths: frozenset[bytes] = frozenset()
+    lost: frozenset[bytes] = frozenset()
+    """Those of the `paths` that were not just renamed."""
     lost_bytes: int = 0
     total_files: int = 0
     total_bytes: int = 0
@@ -33,7 +37,7 @@ class VanishedContent:
     @property
     def is_most_files(self) -> bool:
         """Whether these are several files, and more than half of all."""
-        return len(self.paths) > 1 and 2 * len(self.paths) > self.total_files
+        return len(self.lost) > 1 and 2 * len(self.lost) > self.total_files
 
     @property
     def is_most_bytes(self) -> bool:
@@ -44,12 +48,12 @@ class VanishedContent:
     def sentence(self) -> str:
         """The number of vanished files, as a message gives it."""
         return (
-            f"{len(self.paths):,} of {self.total_files:,} files have vanished"
+            f"{len(self.lost):,} of {self.total_files:,} files have vanished"
             " or lost most of their content"
         )
 
 
-def vanished_content(replica: Replica, changes: Iterable[ChangedFile]) -> VanishedContent:
+def vanished_content(replica: Replica, changes: Collection[ChangedFile]) -> VanishedContent:
     """Find the files that were deleted, cut to less than half, or overwritten with garbage."""
     lost: dict[bytes, int] = {}
     for change in changes:
@@ -65,7 +69,9 @@ def vanished_content(replica: Replica, changes: Iterable[ChangedFile]) -> Vanish
         return VanishedContent()
     committed = replica.stat_cache(replica.refs.position.commit)
     sizes = [_blob_size(replica, file.oid) for _, file in committed.items()]
-    return VanishedContent(frozenset(lost), sum(lost.values()), len(sizes), sum(sizes))
+    gone = frozenset(lost).difference(uncommitted_renames(replica, changes).values())
+    lost_bytes = sum(lost[path] for path in gone)
+    return VanishedContent(frozenset(lost), gone, lost_bytes, len(sizes), sum(sizes))
 
 
 def _blob_size(replica: Replica, blob: Oid) -> int:

@@ -136,6 +136,13 @@ def test_a_deletion_that_commits_skip_is_no_problem_for_a_host(
     assert loaded(host) == ["2"]
 
 
+def test_renamed_files_have_not_vanished_but_deploy_needs_their_paths(host: Terminal) -> None:
+    host.type_line("mv blog blog.old && mv wiki wiki.old")
+    report = mail(host, "--pull")
+    assert "stopped" not in report
+    assert "the hook deploy waits, because all or most of blog, wiki has vanished" in report
+
+
 def test_no_hint_deletes_a_key_that_a_hotfix_took_along(admin: Terminal, host: Terminal) -> None:
     host.commit("hotfix", {"shop": "3\n", "tls.key": "secret\n", "shop.old": "1\n"})
     host.run("commit", "-m", "key", "tls.key")
