@@ -114,9 +114,24 @@ TRAPS: dict[str, Callable[[Terminal], None]] = {
 @pytest.mark.parametrize("trap", TRAPS)
 def test_a_conflict_stays_open_without_a_decision(you: Terminal, trap: str) -> None:
     TRAPS[trap](you)
-    done = you.commit("more", {"other": "text\n"})
+    you.write("other", "text\n")
+    done = you.run("commit", "-m", "more", check=False)
+    assert done.code == (5 if trap.startswith("old buffer") else 0)
     assert "resolved" not in (done.out + done.err).lower()
     assert count_open(you) == 1
+
+
+def test_without_a_terminal_an_old_buffer_takes_back_no_merged_line(tmp_path: Path) -> None:
+    you = apart(tmp_path, "a b")
+    you.at(tmp_path / "origin").commit("cake", {"a b": TEXT % "cellar" + "cake\n"})
+    you.commit("garden", {})
+    you.run("sync", "--stop-on-conflict", check=False)
+    you.run("merge", check=False)
+    you.write("a b", TEXT % "garden")
+    refused = you.run("commit", "-m", "save", check=False)
+    assert refused.code == 5
+    assert you.type_line(refused.err.split("`")[1]).code == 0
+    assert you.read("a b").endswith("cake\n")
 
 
 @pytest.mark.parametrize("lines", [["switch --detach HEAD^1", "switch main"], ["undo", "sync"]])
@@ -133,7 +148,8 @@ def test_markers_that_a_command_removed_are_no_decision(tmp_path: Path, lines: l
 @pytest.mark.parametrize("command", sweep(COMMANDS, quick=1))
 def test_a_document_needs_a_new_value(tmp_path: Path, command: str, text: str) -> None:
     you = marked(tmp_path, command, name="f.json", form=JSON)
-    you.commit("more", {"f.json": text})
+    you.write("f.json", text)
+    you.run("commit", "-m", "more", check=False)
     assert count_open(you) == 1
 
 
@@ -211,7 +227,9 @@ def test_it_does_not_matter_which_side_the_merge_shows(
     you.run("switch", "main")
     you.commit("ours", {"f": f"top\n{ours}end\n"})
     you.run("merge", "topic", check=False)
-    you.commit("save", {"f": f"top\n{saved}end\n", "other": "text\n"})
+    you.write("f", f"top\n{saved}end\n")
+    you.write("other", "text\n")
+    you.run("commit", "-m", "save", check=False)
     assert count_open(you) == left
 
 
