@@ -121,6 +121,14 @@ def next_steps(replica: Replica, conflicts: Collection[OpenConflict]) -> dict[Op
     return steps
 
 
+def stops_commit(replica: Replica, conflicts: Collection[OpenConflict]) -> bool:
+    """Return whether a commit of all changes would stop at markers, or at a stale buffer."""
+    paths = {conflict.path for conflict in conflicts}
+    if any(file_has_markers(replica.worktree, path) for path in paths):
+        return True
+    return bool(keeps_old_side(replica, edited_conflicts(replica, paths)))
+
+
 def _steps_in_editor(
     replica: Replica, conflicts: Collection[OpenConflict]
 ) -> dict[OpenConflict, str]:

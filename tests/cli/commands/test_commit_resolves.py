@@ -70,6 +70,16 @@ def you(tmp_path: Path, request: pytest.FixtureRequest) -> Terminal:
     return marked(tmp_path, request.param)
 
 
+@pytest.mark.parametrize("room", [None, "garden", "both"], ids=["markers", "old buffer", "edited"])
+def test_status_advises_a_commit_only_if_it_works(you: Terminal, room: str | None) -> None:
+    you.write("other", "new\n")
+    if room is not None:
+        you.write("f", TEXT % room)
+    is_advised = "`pyvcs commit` records" in you.run("status").out
+    assert is_advised == (you.run("commit", "-m", "all", check=False).code == 0)
+    assert is_advised or you.run("commit", "-m", "only this", "other").code == 0
+
+
 # The last two are also the old buffers that get through, as docs/laws.md says.
 @pytest.mark.parametrize("room", sweep(["both", "cellar", "gardens"], quick=1))
 @pytest.mark.parametrize("you", COMMANDS, indirect=True)
