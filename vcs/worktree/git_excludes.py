@@ -7,11 +7,13 @@ starting it would slow down every `status`, so we ask only if the settings may n
 from __future__ import annotations
 
 import os
+import re
 
 from pyvcs.state.config import git_settings
 
 _KEY = "core.excludesfile"
 _SETTINGS_VARIABLES = ("GIT_CONFIG_COUNT", "GIT_CONFIG_PARAMETERS", "GIT_DIR")
+_INCLUDED_PATH = re.compile(rb'(?i)\bpath[ \t]*=[ \t]*"?([^"#;\n\0]+)')
 
 
 def global_excludes_path(root: bytes) -> bytes:
@@ -25,6 +27,30 @@ def global_excludes_path(root: bytes) -> bytes:
 def repository_excludes_path(root: bytes) -> bytes:
     """Return the path of `info/exclude` for a git repository in `root`. It may not exist."""
     return os.fsencode(os.path.join(_git_folder(os.fsdecode(root)), "info", "exclude"))
+
+
+def settings_paths(root: bytes) -> set[bytes]:
+    """Return the real paths of all files whose settings may name the excludes file of `root`.
+
+    They may not exist. That includes the files that they include, under whichever condition.
+    """
+    found: set[bytes] = set()
+    pending = [os.fsencode(path) for path in _config_files(os.fsdecode(root))]
+    while pending:
+        path = pending.pop()
+        if os.path.realpath(path) not in found:
+            found.add(os.path.realpath(path))
+            pending += _included_paths(path)
+    return found
+
+
+def _included_paths(path: bytes) -> list[bytes]:
+    """Return the files that a file of settings includes. git only tells of those that exist."""
+    config = content_or_empty(path)
+    if b"[include" not in config.lower():
+        return []
+    names = (os.path.expanduser(name.strip()) for name in _INCLUDED_PATH.findall(config))
+    return [os.path.join(os.path.dirname(path), name) for name in names]
 
 
 def content_or_empty(path: str | bytes) -> bytes:

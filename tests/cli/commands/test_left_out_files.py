@@ -51,6 +51,22 @@ def test_an_incoming_global_excludes_file_uncovers_nothing(ann: Terminal, ben: T
     assert ann.run("status", "--short").out == ""
 
 
+@pytest.mark.git
+@pytest.mark.parametrize("is_included", [False, True])
+def test_an_incoming_setting_of_git_uncovers_nothing(
+    ann: Terminal, ben: Terminal, tmp_path: Path, is_included: bool
+) -> None:
+    ben.commit("dotfiles", {"git/mine": "[core]\nexcludesFile = git/ignore\n"})
+    ann.run("sync")
+    (tmp_path / "settings").write_text('[include]\n\tpath = "ann/git/mine"  # dotfiles\n')
+    settings = tmp_path / ("settings" if is_included else "ann/git/mine")
+    ann.environ["GIT_CONFIG_GLOBAL"] = str(settings)
+    ann.write("tax.zip", "private")
+    ben.commit("no rules", {"git/mine": ""})
+    ann.run("sync")
+    assert "tax.zip (was ignored" in ann.run("status").out
+
+
 def test_the_deletion_of_what_only_you_ignore_needs_to_be_named(ann: Terminal) -> None:
     ann.write(".pyvcs/exclude", "videos/\n")
     ann.run("rm", "-r", "videos")
