@@ -1,7 +1,7 @@
 """Decide which changes a commit takes, and why it skips each other one.
 
 `commit`, `watch`, `stash`, `status`, `diff` and the library all ask `taken_changes`, so they agree.
-To add a guard, give it a `SkipReason`, and a line in that function.
+To add a guard, give it a `SkipReason` and its advice in skipped.py, and a line in that function.
 """
 
 from __future__ import annotations
@@ -33,10 +33,11 @@ class Selection(NamedTuple):
 def taken_changes(replica: Replica, scan: WorktreeScan, *, unattended: bool = False) -> Selection:
     """Divide the changes of a scan, and remember what is left out.
 
-    The scan has skipped what is uncovered, unreadable, or another repository. No other reason
-    applies to the paths that it was given as named.
+    The scan has already skipped what is uncovered, unreadable, or another repository. This function
+    never skips a path that the user named.
 
-    Only an `unattended` commit begins to skip what is large, or else a backup would omit data.
+    Only the watcher (`unattended`) starts to skip large files, because a scripted backup must not
+    omit them. The other callers skip those that it has recorded.
     """
     worktree, kept = scan.worktree, scan.kept
     taken = dict(scan.changes)
@@ -71,7 +72,7 @@ def _local_deletions(replica: Replica, scan: WorktreeScan, *, unattended: bool) 
     changes = scan.changes.values()
     if all(change.found is not None for change in changes):
         return set()
-    # A rule in the same commit counts as shared. But a watcher may commit it after the deletion.
+    # A rule in the same commit counts as shared, but a watcher may commit the deletion first.
     edited_rules = {
         path: scan.worktree.read(path)
         for path in scan.changes

@@ -55,23 +55,24 @@ class VanishedContent:
 
 def vanished_content(replica: Replica, changes: Collection[ChangedFile]) -> VanishedContent:
     """Find the files that were deleted, cut to less than half, or overwritten with garbage."""
-    lost: dict[bytes, int] = {}
+    missing_bytes: dict[bytes, int] = {}
     for change in changes:
         if change.before is None or parse_conflict_name(change.path):
             continue
         _, blob = change.before
         old_size = _blob_size(replica, blob)
         if change.found is None or _is_garbled(replica, blob, change.found):
-            lost[change.path] = old_size
+            missing_bytes[change.path] = old_size
         elif 2 * change.found.stat.size < old_size:
-            lost[change.path] = old_size - change.found.stat.size
-    if not lost:
+            missing_bytes[change.path] = old_size - change.found.stat.size
+    if not missing_bytes:
         return VanishedContent()
     committed = replica.stat_cache(replica.refs.position.commit)
     sizes = [_blob_size(replica, file.oid) for _, file in committed.items()]
-    gone = frozenset(lost).difference(uncommitted_renames(replica, changes).values())
-    lost_bytes = sum(lost[path] for path in gone)
-    return VanishedContent(frozenset(lost), gone, lost_bytes, len(sizes), sum(sizes))
+    paths = frozenset(missing_bytes)
+    lost = paths.difference(uncommitted_renames(replica, changes).values())
+    lost_bytes = sum(missing_bytes[path] for path in lost)
+    return VanishedContent(paths, lost, lost_bytes, len(sizes), sum(sizes))
 
 
 def _blob_size(replica: Replica, blob: Oid) -> int:

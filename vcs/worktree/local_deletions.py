@@ -1,4 +1,4 @@
-"""Hold back the deletions of files that only this machine ignores.
+"""Skip the deletions of files that only this machine ignores.
 
 If you ignore a folder and delete it, you want it gone from here. Other replicas keep a removed file
 only if a committed rule ignores it, so they would lose it, too.
@@ -29,8 +29,9 @@ def local_deletions(
 
     That includes additions which take the place of such a file, or of a folder above it.
 
-    To delete them everywhere, a person names the file, or a folder above it. That folder must be
-    ignored, or be gone without other deletions: it may just have been renamed.
+    To delete them everywhere, a person names the file, or a folder above it. A folder counts only
+    if it is ignored, or if it is gone and all its deletions are local. Otherwise, it may just have
+    been renamed.
     """
     here = worktree_ignore(worktree)
     deleted = {change.path for change in changes if change.found is None}

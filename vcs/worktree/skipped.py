@@ -17,8 +17,8 @@ class SkipReason(Enum):
     """Why commits skip a file or folder. The value is what messages and `--json` say."""
 
     SECRET = "may contain passwords or private keys"
-    UNCOVERED = "was ignored until an update or a move"
-    LARGE = "larger than 100 MiB, or 1,000 new files"
+    UNCOVERED = "was ignored until an update or a renamed folder uncovered it"
+    LARGE = "larger than 100 MiB, or a folder with 1,000 new files"
     DELETION = "deleted while only this machine ignored it"
     DATABASE = "a database is committed once it is closed, without its journal"
     TIED = "the old name or a conflict file of a skipped file"
@@ -75,7 +75,9 @@ def _advice(reason: SkipReason, paths: Sequence[bytes]) -> str:
             )
         case SkipReason.TIED:
             return "it waits for that file, unless you name it in `pyvcs commit PATH`"
-        case SkipReason.DATABASE | SkipReason.NESTED | SkipReason.UNREADABLE:
+        case SkipReason.DATABASE:
+            return "list it in .gitignore, or close its program"
+        case SkipReason.NESTED | SkipReason.UNREADABLE:
             return "list it in .gitignore to hide this"
 
 

@@ -45,7 +45,7 @@ def check_local_work(replica: Replica) -> list[str]:
         warnings.append(
             "a local edit has a conflict; `pyvcs resolve . --theirs` takes the shared version"
         )
-    elif edited:  # A plain `diff` would also print new files, such as the host's key.
+    elif edited:  # A plain `diff` would also print new files, such as the host's settings.
         warnings.append(
             f"edited here, and not sent: {some_of(edited)};"
             " `pyvcs diff FILE` shows the edits, and `pyvcs restore .` drops them"
@@ -77,7 +77,7 @@ def _drop_hint(replica: Replica, remote: str, branch: str) -> str:
 def _own_files_at_risk(replica: Replica, tip: Oid) -> list[bytes]:
     """Return the files that unsent commits added, and that a checkout of `tip` would delete.
 
-    A plain commit of a hotfix also takes the host's own files, such as its key.
+    A plain commit of a hotfix also takes the host's own files, such as its settings.
     """
     store = replica.store
     current = replica.refs.position.commit
