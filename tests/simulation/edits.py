@@ -25,6 +25,10 @@ class Editor:
         self._last += 1
         return f"t{self._last:04}q"  # long enough not to be in a hash by chance
 
+    def mark(self) -> str:
+        """Return a new mark for a private file."""
+        return self.token().replace("t", "p")
+
     def new_file(self, path: str) -> File:
         """Return a file of the kind that its name says."""
         if path.endswith(".link"):

@@ -13,6 +13,7 @@ from pyvcs.objects.oid import Oid
 from pyvcs.queries.commit_files import has_object
 from pyvcs.replica import Replica
 from simulation.checks.erased import check_erased
+from simulation.checks.left_out import check_left_out
 from simulation.shell import KILLED, Done
 from simulation.versions import State, ancestors
 from simulation.world import World
@@ -45,6 +46,7 @@ def exchanging(world: World, *names: str, new: str | None = None) -> Iterator[No
     yield
     for name in (*names, *filter(None, [new])):
         check_erased(world, name)
+        check_left_out(world, name)
         if leaked := _stored(name, private) - before.get(name, set()):
             world.fault("leak", f"{name} got {min(leaked).short()}")
 

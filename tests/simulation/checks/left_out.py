@@ -1,0 +1,71 @@
+"""Check the law: a file that a scan has left out, and its owner never released, is nowhere else.
+
+The model learns what is left out from the files and the steps, not from the record of pyvcs.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from pathlib import Path
+
+from pyvcs.objects.kind import Kind
+from pyvcs.replica import Replica
+from simulation.private_files import EXCLUDE, MARK, is_left_out
+from simulation.versions import State
+from simulation.watcher import AS_WATCHER
+from simulation.world import World
+
+_FULL_SCANS = (("status",), ("stash",), ("commit", "-m", "work"), ("commit", AS_WATCHER))
+"""The commands that look at every file."""
+
+
+def to_leave_out(world: World, name: str, state: State) -> set[str]:
+    """Return the marks of the new files that are ignored or secret, and were never committed."""
+    return {
+        mark
+        for path in state.private.keys() - state.committed.private.keys()
+        if is_left_out(path, state.private, exclude_of(name))
+        for mark in MARK.findall(state.private[path].text)
+        if mark not in world.versions.marks
+    }
+
+
+def note_left_out(
+    world: World, name: str, words: Sequence[str], marks: set[str], after: State
+) -> None:
+    """Note which of the `marks` that a command had to leave out it has seen, or has uncovered."""
+    unseen = set() if words in _FULL_SCANS else to_leave_out(world, name, after)
+    world.model.left_out |= dict.fromkeys(marks - unseen, name)
+
+
+@contextmanager
+def editing_rules(world: World, name: str) -> Iterator[None]:
+    """Release the files that a person uncovers in the block, by editing ignore rules."""
+    before = to_leave_out(world, name, world.state(name))
+    yield
+    release(world, before - to_leave_out(world, name, world.state(name)))
+
+
+def release(world: World, marks: set[str]) -> None:
+    """Note that their owner wants to commit some private files."""
+    for mark in marks:
+        world.model.left_out.pop(mark, None)
+
+
+def check_left_out(world: World, name: str) -> None:
+    """Check that no blob in the store of a replica has what another one has left out."""
+    of_others = {mark: owner for mark, owner in world.model.left_out.items() if owner != name}
+    if not of_others:
+        return
+    with Replica.open(name, search=False) as replica:
+        blobs = [oid for oid, kind in replica.store.oids() if kind is Kind.BLOB]
+        stored = {mark for oid in blobs for mark in world.versions.marks_in(replica.store, oid)}
+    for mark in sorted(stored & of_others.keys()):
+        world.fault("published", f"{name} has {mark} of {of_others[mark]}")
+
+
+def exclude_of(name: str) -> str:
+    """Return the ignore rules that only this replica has."""
+    file = Path(name, EXCLUDE)
+    return file.read_text() if file.exists() else ""
