@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from pyvcs.conflicts.open_conflicts import command_to_resolve, path_argument
+from pyvcs.conflicts.open_conflicts import command_to_resolve
 from pyvcs.conflicts.our_side import our_sides
 from pyvcs.conflicts.removed_markers import edited_conflicts, keeps_old_side, last_marked
 from pyvcs.conflicts.returned_files import returned_files
@@ -16,6 +16,7 @@ from pyvcs.merge.conflicts.conflict import OpenConflict
 from pyvcs.replica import Replica
 from pyvcs.state.watcher import read_watcher
 from pyvcs.worktree.marked_files import file_has_markers
+from pyvcs.worktree.path_text import path_argument
 
 _MERGE = "run `pyvcs merge` to get markers, edit until they are gone, and commit"
 _EDIT = "edit the file until its markers are gone, and commit"

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from shlex import quote
 
 from pyvcs.errors import ContentAbsent
 from pyvcs.objects.store.object_store import ObjectReader
@@ -13,7 +12,7 @@ from pyvcs.queries.worktree_scan import WorktreeScan
 from pyvcs.refs.erasures import listed_blobs
 from pyvcs.refs.ref import ERASED_BRANCH
 from pyvcs.replica import Replica
-from pyvcs.worktree.path_text import in_quotes, path_text, some_of
+from pyvcs.worktree.path_text import in_quotes, path_argument, some_of
 
 
 def find_placeholders(replica: Replica, scan: WorktreeScan | None = None) -> list[bytes]:
@@ -67,5 +66,5 @@ def check_no_new_placeholder(
         names = some_of([in_quotes(path) for path in paths])
         raise ContentAbsent(
             f"nothing was changed, because that version of {names} was erased",
-            hint=hint or f"`pyvcs log -- {quote(path_text(paths[0]))}` lists other versions",
+            hint=hint or f"`pyvcs log -- {path_argument(paths[0])}` lists other versions",
         )

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-import os
-import shlex
 from collections.abc import Mapping, Sequence
 from enum import Enum
 from typing import TypeAlias
 
-from pyvcs.worktree.path_text import from_here, path_text, some_of
+from pyvcs.worktree.path_text import path_argument, path_text, some_of
 
 _MAX_NAMES = 5
 
@@ -83,7 +81,4 @@ def _advice(reason: SkipReason, paths: Sequence[bytes]) -> str:
 
 def _arguments(paths: Sequence[bytes]) -> str:
     """Return the paths as you type them in a shell, or PATH if they don't fit into a line."""
-    names = [os.fsdecode(from_here(path)) for path in paths]
-    if len(names) > _MAX_NAMES or not all(name.isprintable() for name in names):
-        return "PATH"
-    return shlex.join(f"./{name}" if name.startswith("-") else name for name in names)
+    return "PATH" if len(paths) > _MAX_NAMES else " ".join(map(path_argument, paths))

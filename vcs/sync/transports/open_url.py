@@ -43,8 +43,8 @@ def _missing_pyvcs_hint(replica: Replica, url: str) -> str:
     if name is None:
         how = f"`pyvcs remote add NAME {quote(url)}` and `pyvcs config remote.NAME.pyvcs PATH`"
     else:
-        key = quote(f"remote.{name}.pyvcs")
-        how = f"`pyvcs config {key} PATH`, or for a new clone with `--remote-pyvcs PATH`"
+        key = f"remote.{name}.pyvcs"
+        how = f"`pyvcs config {quote(key)} PATH`, or for a new clone with `--remote-pyvcs PATH`"
     return f"is pyvcs installed there? Set its path with {how}"
 
 
