@@ -35,7 +35,12 @@ def commit_by_name(person: Terminal, name: str, content: str) -> None:
         ("values.yaml", f"key: |\n  -----BEGIN EC PRIVATE KEY-----\n  {BODY}\n"),
         ("keys.txt", f"# created today\nAGE-SECRET-KEY-1{BODY}\n"),
         ("putty", "PuTTY-User-Key-File-3: ssh-ed25519\r\nEncryption: none\r\n"),
+        ("ta", f"#\n-----BEGIN OpenVPN Static key V1-----\n{BODY}\n"),
+        ("ssh2", f'---- BEGIN SSH2 ENCRYPTED PRIVATE KEY ----\nComment: "ann"\n{BODY}\n'),
+        ("minisign", f"untrusted comment: minisign encrypted secret key\n{BODY}\n"),
         ("master.key", "0123abcd\n"),
+        ("notepad.key", "\ufeff0123abcd\r\n"),
+        ("mongo.key", f"{BODY}\n{BODY}\n"),
         ("begun.pem", "-----BEGIN PRIVATE KEY-----\n"),
         ("not written yet.pem", ""),
     ],
@@ -63,6 +68,11 @@ def test_a_secret_needs_to_be_named(ann: Terminal, name: str, content: str) -> N
 )
 def test_other_files_are_no_secrets(ann: Terminal, name: str, content: str) -> None:
     assert ann.commit("second", {name: content}).err == ""
+
+
+def test_a_key_that_powershell_has_written_is_a_secret(ann: Terminal) -> None:
+    (ann.folder / "deploy").write_text(KEY, encoding="utf-16")
+    assert "deploy (may contain passwords" in ann.run("status").out
 
 
 def test_what_no_commit_takes_is_no_change(ann: Terminal) -> None:
