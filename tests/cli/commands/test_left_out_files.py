@@ -85,6 +85,16 @@ def test_no_incoming_rule_releases_a_deletion(ann: Terminal, ben: Terminal) -> N
     assert ann.read("videos/a [1].mp4") == "film\n"
 
 
+def test_a_deletion_that_you_name_but_then_decline_stays_out(ann: Terminal) -> None:
+    ann.write(".pyvcs/exclude", "videos/\n")
+    shutil.rmtree(ann.folder / "videos")
+    ann.run("status")
+    ann.write(".pyvcs/exclude", "")
+    ann.write("list", "tea\n")
+    ann.run("commit", "-p", "-m", "part", "list", "videos", stdin="y\nn\n")
+    assert ann.run("status", "--short").out == ""
+
+
 def test_a_file_that_you_got_back_can_be_deleted_like_any_other(ann: Terminal) -> None:
     ann.write(".pyvcs/exclude", "videos/\n")
     shutil.rmtree(ann.folder / "videos")
