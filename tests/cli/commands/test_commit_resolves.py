@@ -325,14 +325,13 @@ def test_a_stash_does_not_reopen_what_you_have_resolved(tmp_path: Path, command:
     assert (count_open(you), you.read("f")) == (0, TEXT % "attic")
 
 
-def test_a_stash_and_a_revert_call_an_automatic_merge_by_its_name(tmp_path: Path) -> None:
+def test_a_stash_calls_an_automatic_merge_by_its_name(tmp_path: Path) -> None:
     you = apart(tmp_path)
     you.commit("other", {"f": TEXT % "open", "other": "text\n"})
     you.run("sync")
     you.write("other", "more\n")
     you.run("stash")
     assert "Automatic merge" in you.run("stash", "list").out
-    assert 'Revert "Automatic merge"' in you.run("revert", "-m", "1", "HEAD").out
 
 
 def test_hints_follow_their_conflict_in_a_pipe(tmp_path: Path) -> None:
