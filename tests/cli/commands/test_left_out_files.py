@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -10,6 +11,7 @@ import pytest
 
 from pyvcs.operations.follow import update_worktree
 from pyvcs.replica import Replica
+from support.people import files_in
 from support.terminals.terminal import Terminal
 
 
@@ -274,7 +276,6 @@ def test_rm_cached_sends_no_conflict_that_you_have_just_resolved(
     ben.commit("ignore", {".pyvcsignore": "list\n", "list": content % "soup"})
     ann.commit("tea", {"list": content % "tea"})
     ann.run("sync", check=False)
-    assert "resolve it first" in ann.run("rm", "--cached", "list", check=False).err
     ann.run("resolve", "--ours", "list")
     ann.run("rm", "--cached", "list")
     assert ann.run("status", "--porcelain").out == ""
@@ -283,3 +284,41 @@ def test_rm_cached_sends_no_conflict_that_you_have_just_resolved(
     for person, own in ((ann, "tea"), (ben, "soup")):
         assert [path.name for path in person.folder.glob("list*")] == ["list"]
         assert person.read("list") == content % own
+
+
+@pytest.mark.parametrize("content", ["%s\n", "\0%s"], ids=["text", "binary"])
+@pytest.mark.parametrize("is_committed", [True, False], ids=["committed", "edited"])
+@pytest.mark.parametrize("command", ["sync", "sync --stop-on-conflict", "markers"])
+def test_rm_cached_ends_a_conflict_and_keeps_each_copy(
+    ann: Terminal, ben: Terminal, command: str, is_committed: bool, content: str
+) -> None:
+    ben.commit("ignore", {".pyvcsignore": "list\n", "list": content % "soup"})
+    ann.write("list", content % "tea")
+    if is_committed:
+        ann.run("commit", "-m", "tea")
+    if command == "markers":
+        ann.run("sync", "--stop-on-conflict", check=False)
+        command = "merge"
+    assert ann.run(*command.split(), check=False).code == 1
+    before = ann.read("list")
+    done = ann.run("rm", "--cached", "list")
+    assert ann.read("list") == before
+    assert ann.run("status", "--porcelain").out == ""
+    saved = [ann.run("cat", oid).out for oid in re.findall(r"pyvcs cat (\w+)", done.err)]
+    assert is_committed or "tea" in before or saved
+    ann.run("sync")
+    ben.run("merge")
+    for person in (ann, ben):
+        assert [path.name for path in person.folder.glob("list*")] == ["list"]
+        assert person.run("conflicts").out == ""
+    assert ben.read("list") == content % "soup"
+
+
+def test_undo_brings_back_the_conflict_that_rm_cached_ended(ann: Terminal, ben: Terminal) -> None:
+    ben.commit("ignore", {".pyvcsignore": "list\n", "list": "soup\n"})
+    ann.commit("tea", {"list": "tea\n"})
+    ann.run("sync", check=False)
+    before = files_in(ann.folder), ann.run("status").out
+    ann.run("rm", "--cached", "list")
+    ann.run("undo")
+    assert (files_in(ann.folder), ann.run("status").out) == before
