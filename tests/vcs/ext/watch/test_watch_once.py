@@ -398,3 +398,26 @@ def test_only_a_round_that_sends_an_ignored_file_reports_it(host: Terminal) -> N
     host.write("shop", "2\n")
     assert "ignored files still sync" in mail(host)
     assert once(host) == SILENT
+
+
+@pytest.mark.parametrize("way", ["watch", "sync", "unrelated commits"])
+def test_a_line_that_differs_in_a_joining_copy_is_a_conflict(tmp_path: Path, way: str) -> None:
+    recipe = "# Soup\n\nFry an onion. Add %d g lentils.\n\nServe.\n"
+    stick = os.fspath(tmp_path / "stick")
+    laptop, desk = Terminal(tmp_path / "laptop"), Terminal.init(tmp_path / "desk")
+    laptop.write("soup.md", recipe % 200)
+    desk.write("soup.md", recipe % 250)
+    once(laptop, stick)
+    if way == "unrelated commits":
+        desk.run("commit", "-m", "mine")
+    if way != "watch":
+        desk.run("sync", "--allow-unrelated-histories", stick, check=False)
+    once(desk, stick)
+    # The conflict outlasts the next merge, which has a base, and so goes by sentences.
+    laptop.write("soup.md", recipe % 200 + "Enjoy.\n")
+    for machine in (laptop, desk):
+        once(machine, stick)
+        assert machine.read("soup.md").count("lentils") == 1
+        listed = machine.run("conflicts", check=False).out
+        assert "200 g" in listed
+        assert "250 g" in listed
