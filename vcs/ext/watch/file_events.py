@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import logging  # noqa: TID253 - only a service loads this module
 import os
+import warnings
 from threading import Event
 
 from watchdog import events
@@ -47,6 +48,7 @@ class FileEvents(events.FileSystemEventHandler):
         self._own_folder = os.fsdecode(RepositoryLocation.of_worktree(self._root).folder) + os.sep
         self._observer = Observer()
         self._written = Event()
+        self._folder_left = Event()
         self._was_written = False
         self._location: object = None
         self._scan_inputs: object = None
@@ -61,9 +63,13 @@ class FileEvents(events.FileSystemEventHandler):
         """Return whether the status may have changed since the last call. If so, you must scan."""
         mounts = mounts_of(self._root)
         location = (os.stat(self._root).st_ino, mounts)
-        if location != self._location:  # The system still reports on the folders that were here.
+        # The system still reports on the folders that were here, and watchdog can lose a folder
+        # that moves into a new one.
+        if location != self._location or self._folder_left.is_set():
             self._location = location
+            self._folder_left.clear()
             self._listen(mounts)
+            self._scan_inputs = None  # Nobody listened for a moment.
 
         refs = replica.refs
         inputs = (location, refs.position, refs.held, local_excludes(replica.worktree))
@@ -86,6 +92,8 @@ class FileEvents(events.FileSystemEventHandler):
         """Note a write, in watchdog's thread. A checkout moves files out of our own folder."""
         paths = [os.fsdecode(path) for path in (event.src_path, event.dest_path) if path]
         if not all(path.startswith(self._own_folder) for path in paths):
+            if isinstance(event, events.DirMovedEvent | events.DirDeletedEvent):
+                self._folder_left.set()
             self._written.set()
 
     def _listen(self, mounts: list[Mount]) -> None:
@@ -94,6 +102,8 @@ class FileEvents(events.FileSystemEventHandler):
         if shared := next((mount for mount in mounts if mount.is_shared), None):
             _warn_of_polling(f"{shared.path} may be a network drive ({shared.type})")
             return
+        # Watchdog gives this warning when it loses a folder, and then we listen anew.
+        warnings.filterwarnings("ignore", "Callback with id", RuntimeWarning, "watchdog")
         try:
             self._observer.schedule(self, self._root, recursive=True, event_filter=_WRITES)
             self._observer.start()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import signal
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -45,6 +46,7 @@ class Watcher:
     here: Terminal
     counts: Path
     log: Path
+    process: subprocess.Popen[bytes]
 
     def wait_for(self, letters: str) -> None:
         start = len(self.counts.read_text())
@@ -71,10 +73,10 @@ def here(tmp_path: Path) -> Terminal:
 
 @contextmanager
 def watching(here: Terminal, *prefix: str) -> Iterator[Watcher]:
-    watcher = Watcher(here, here.folder.with_suffix(".counts"), here.folder.with_suffix(".log"))
+    counts_path, log_path = here.folder.with_suffix(".counts"), here.folder.with_suffix(".log")
     with (
-        watcher.counts.open("w") as counts,
-        watcher.log.open("w") as log,
+        counts_path.open("w") as counts,
+        log_path.open("w") as log,
         subprocess.Popen(
             [*prefix, sys.executable, "-c", COUNTING_WATCHER, "watch", "--every", "0.02"],
             cwd=here.folder,
@@ -85,7 +87,7 @@ def watching(here: Terminal, *prefix: str) -> Iterator[Watcher]:
         ) as process,
     ):
         try:
-            yield watcher
+            yield Watcher(here, counts_path, log_path, process)
         finally:
             process.kill()
 
@@ -107,6 +109,19 @@ def test_each_kind_of_edit_is_scanned_and_then_the_scans_stop(here: Terminal) ->
             subprocess.run(["sh", "-ec", edit], cwd=here.folder, check=True)
             watcher.wait_until_committed()
             assert watcher.counts.read_text().count("s") >= scans + 2
+
+
+def test_a_folder_that_moves_into_a_new_one_stays_watched(here: Terminal) -> None:
+    with watching(here) as watcher:
+        watcher.wait_until_idle()
+        watcher.process.send_signal(signal.SIGSTOP)  # It hears of both commands only afterwards.
+        os.waitpid(watcher.process.pid, os.WUNTRACED)
+        subprocess.run(["sh", "-ec", "mkdir old; mv notes old"], cwd=here.folder, check=True)
+        watcher.process.send_signal(signal.SIGCONT)
+        watcher.wait_until_committed()
+        here.write("old/notes/a", "edited\n")
+        watcher.wait_until_committed()
+    assert "Warning" not in watcher.log.read_text()
 
 
 @pytest.mark.parametrize("rules", [".pyvcs/exclude", "../git/ignore"])
