@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from pyvcs.objects.oid import Oid
-from pyvcs.operations.remote_tracking import tag_names
+from pyvcs.operations.remote_tracking import tag_targets
 from pyvcs.refs.ref import Refs
 from pyvcs.replica import Replica
 from pyvcs.sync.report import ExchangeResult, FetchResult, SyncOptions, moved_branches
@@ -56,7 +56,7 @@ def exchange_with_storage(
         return ExchangeResult(pulled, FetchResult(), theirs)
     pushed, offered = _push(replica, remote, options)
     theirs_after = merge_known(replica, theirs, offered)
-    pushed = pushed.with_tag_changes(before=tag_names(theirs), after=tag_names(theirs_after))
+    pushed = pushed.with_tag_changes(before=tag_targets(theirs), after=tag_targets(theirs_after))
     return ExchangeResult(pulled, pushed, theirs_after)
 
 
