@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 
+from pyvcs.ext.watch.reporter import Reporter
 from pyvcs.state.watcher import MAX_AGE_MS, WATCHER, WatcherState, WatcherWarning
 from support.terminals.terminal import Terminal
 
@@ -65,6 +67,30 @@ def test_only_the_failure_of_a_watcher_never_expires() -> None:
     state = WatcherState(("no stick",), (WatcherWarning(0, "took back"),), 0, "wrong key")
     assert state.recent(MAX_AGE_MS) == state
     assert state.recent(MAX_AGE_MS + 1) == WatcherState(stopped_ms=0, failure="wrong key")
+
+
+def test_status_shows_one_past_warning_and_counts_the_others(tmp_path: Path) -> None:
+    here = Terminal.init(tmp_path)
+    reporter = Reporter(str(tmp_path))
+    for text in ("oldest", "older", "newest"):
+        reporter.warn(text)
+    shown = here.run("status").out
+    assert re.search(r"last warning was at .*\d:\d\d.*--json` lists 2 more\):\n  newest\n", shown)
+    assert "older" not in shown
+    warnings = json.loads(here.run("status", "--json").out)["watcher"]["warnings"]
+    assert [warning["text"] for warning in warnings] == ["oldest", "older", "newest"]
+
+
+def test_a_sync_by_hand_ends_what_a_stopped_watcher_waited_for(tmp_path: Path) -> None:
+    here = Terminal.init(tmp_path / "here")
+    here.commit("first", {"a": "1\n"})
+    here.run("watch", "--once", "../stick")
+    (tmp_path / "stick").rename(tmp_path / "away")
+    here.run("watch", "--once", check=False)
+    assert "The watcher last ran at" in here.run("status").out
+    (tmp_path / "away").rename(tmp_path / "stick")
+    here.run("sync")
+    assert "watcher" not in here.run("status").out
 
 
 def test_the_watcher_state_of_0_3_0_is_read() -> None:
