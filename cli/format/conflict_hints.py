@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
+from pyvcs.cli.format.text import is_host
 from pyvcs.conflicts.open_conflicts import command_to_resolve
 from pyvcs.conflicts.our_side import our_sides
 from pyvcs.conflicts.removed_markers import edited_conflicts, keeps_old_side, last_marked
@@ -40,15 +41,14 @@ def conflict_hints(
     """
     if not conflicts or not replica.has_worktree:
         return list(then)
-    watcher = read_watcher(replica.backend, replica.directory)
-    if watcher.only_pulls:
+    if is_host(replica):
         return [f"hint: {_RESOLVE_UPSTREAM}", *then]
     returned = untrack_steps(replica)
     if all(conflict.path in returned for conflict in conflicts):
         return [*untrack_hints(replica), *then]
     take_side = f"take one with {_command_to_take_a_side(replica, conflicts)}"
     other_way = f"hint: or see all sides with `pyvcs conflicts`, and {take_side}"
-    if watcher.is_committing:
+    if _watcher_commits(replica):
         way = f"{_EDIT_AND_RUN} `pyvcs resolve FILE`"
         then = then or [other_way]
     elif (edit := _how_to_edit(replica, conflicts)) is None:
@@ -59,6 +59,10 @@ def conflict_hints(
         way = edit
         then = [other_way]
     return [f"hint: {way}", *_suggestion_hints(replica, conflicts), *then]
+
+
+def _watcher_commits(replica: Replica) -> bool:
+    return read_watcher(replica.backend, replica.directory).is_committing
 
 
 def _suggestion_hints(replica: Replica, conflicts: Collection[OpenConflict]) -> list[str]:
@@ -75,7 +79,7 @@ def untrack_hints(replica: Replica) -> list[str]:
 
 def untrack_steps(replica: Replica) -> dict[bytes, str]:
     """Return the next step for each ignored file that came back from another machine."""
-    if read_watcher(replica.backend, replica.directory).only_pulls:
+    if is_host(replica):
         return {}
     return {path: _how_to_untrack([path]) for path in returned_files(replica)}
 
@@ -87,37 +91,34 @@ def _how_to_untrack(paths: Collection[bytes]) -> str:
 
 def hint_for_waiting(replica: Replica) -> str:
     """Return the next step for a conflict that is in no file yet."""
-    if read_watcher(replica.backend, replica.directory).only_pulls:
+    if is_host(replica):
         return _RESOLVE_UPSTREAM
     return "`pyvcs merge` brings it into your files"
 
 
 def hint_for_markers(replica: Replica) -> str:
     """Return what to do with the markers that a command has just written."""
-    watcher = read_watcher(replica.backend, replica.directory)
-    if watcher.only_pulls:
+    if is_host(replica):
         return _RESOLVE_UPSTREAM
-    last_step = "run `pyvcs resolve FILE`" if watcher.is_committing else "commit"
+    last_step = "run `pyvcs resolve FILE`" if _watcher_commits(replica) else "commit"
     return f"edit the file until they are gone, and {last_step}"
 
 
 def hint_for_resolution(replica: Replica) -> str:
     """Return what follows once a conflict is resolved in the working tree."""
-    watcher = read_watcher(replica.backend, replica.directory)
-    if watcher.only_pulls:
+    if is_host(replica):
         return "`pyvcs watch --once --pull` tells you if this machine still differs from upstream"
-    return "the watcher commits it" if watcher.is_committing else "`pyvcs commit` records it"
+    return "the watcher commits it" if _watcher_commits(replica) else "`pyvcs commit` records it"
 
 
 def next_steps(replica: Replica, conflicts: Collection[OpenConflict]) -> dict[OpenConflict, str]:
     """Return the next step for those conflicts that have a better one than taking a side."""
     if not conflicts or not replica.has_worktree:
         return {}
-    watcher = read_watcher(replica.backend, replica.directory)
-    if watcher.only_pulls:
+    if is_host(replica):
         return dict.fromkeys(conflicts, _RESOLVE_UPSTREAM)
     steps = _steps_in_editor(replica, conflicts)
-    if watcher.is_committing:
+    if _watcher_commits(replica):
         steps = {each: f"{_EDIT_AND_RUN} `{command_to_resolve(each.path)}`" for each in steps}
     return steps
 

@@ -12,6 +12,7 @@ import pytest
 from pyvcs.cli.service.deployer import Deployer
 from pyvcs.cli.session import Session
 from pyvcs.replica import Replica
+from pyvcs.state.state_file import StateFile
 from support.replication.moto_service import moto_bucket
 from support.replication.servers import serving
 from support.terminals.hosts import LOAD, loaded, new_admin, new_host, set_deploy
@@ -81,6 +82,23 @@ def test_it_stops_if_most_files_are_gone(
     assert loaded(host) == []
 
 
+@pytest.mark.parametrize("options", [(), ("--no-commit",), ("../admin",)])
+def test_the_first_round_that_pulls_sets_the_setting_and_says_so(
+    host: Terminal, options: tuple[str, ...]
+) -> None:
+    first = once(host, "--pull", *options)
+    assert (first.code, first.err.count("sync.push")) == (0, 1)
+    assert host.run("config", "sync.push").out == "false\n"
+    assert once(host, "--pull", *options) == SILENT
+
+
+def test_the_state_of_a_watcher_of_0_5_0_still_loads(host: Terminal) -> None:
+    state = StateFile[dict[str, object]]("watcher", dict, dict, dict)
+    old = {"waiting": ["the stick is away"], "mode": "pull"}
+    state.update(Replica.open(host.folder).backend, lambda _: dict(old))
+    assert "the stick is away" in host.run("status").out
+
+
 def test_a_held_file_is_reported_in_each_round(admin: Terminal, host: Terminal) -> None:
     admin.commit("second", {"shop": "2\n", "local": "theirs\n"})
     host.write(".pyvcs/exclude", "local\n")
@@ -129,6 +147,7 @@ def test_the_hint_drops_a_committed_hotfix(admin: Terminal, host: Terminal) -> N
 def test_a_deletion_that_commits_skip_is_no_problem_for_a_host(
     admin: Terminal, host: Terminal
 ) -> None:
+    host.run("config", "sync.push", "false")
     host.write(".pyvcs/exclude", "blog\nwiki\n")
     host.type_line("rm blog wiki")
     admin.commit("second", {"shop": "2\n"})
@@ -171,6 +190,7 @@ def test_no_hint_writes_markers_into_a_hotfix(admin: Terminal, host: Terminal) -
 
 
 def test_a_deleted_branch_is_not_reported_forever(admin: Terminal, host: Terminal) -> None:
+    host.run("config", "sync.push", "false")
     admin.run("switch", "-c", "topic")
     admin.commit("second", {"shop": "2\n"})
     admin.run("branch", "--share", "topic")
@@ -236,6 +256,7 @@ def test_a_mistyped_address_creates_nothing(
 
 
 def test_runs_that_overlap_deploy_once(admin: Terminal, host: Terminal) -> None:
+    host.run("config", "sync.push", "false")
     admin.commit("second", {"shop": "2\n"})
     set_deploy(host, f"pyvcs status > /dev/null && {LOAD}")
     commands = ["watch --once --pull", "watch --once --pull", "sync -q"]
@@ -272,10 +293,12 @@ def test_the_pause_begins_when_a_slow_hook_has_failed(host: Terminal) -> None:
 def test_a_conflict_on_another_branch_is_no_problem_of_a_host_that_pulls(
     admin: Terminal, host: Terminal
 ) -> None:
+    host.run("config", "sync.push", "false")
     admin.run("switch", "-c", "topic")
     admin.run("branch", "--share", "topic")
     commit_side_by_side(admin, ours={"shop": "2\n"}, theirs={"shop": "3\n"})
     assert once(host, "--pull") == SILENT
+    host.run("config", "sync.push", "true")
     assert "conflict on topic" in mail(host)
 
 
@@ -358,7 +381,7 @@ def test_a_shared_conflict_is_left_to_upstream_while_a_host_only_pulls(
     mail(host, "--pull")
     assert "pyvcs merge" not in advice(host)
     assert "upstream" in advice(host)
-    mail(host)
+    host.run("config", "sync.push", "true")
     assert "upstream" not in advice(host)
 
 
