@@ -96,14 +96,49 @@ def test_it_waits_for_a_single_vanished_file(tmp_path: Path, accident: str) -> N
     assert loaded(host) == ["1"]
 
 
-def test_dropping_a_hotfix_says_that_the_service_needs_a_reload(tmp_path: Path) -> None:
+@pytest.mark.parametrize("drop", ["pyvcs restore shop", "cp -p ../admin/shop shop"])
+def test_it_runs_when_a_hotfix_is_dropped_but_not_for_an_edit(tmp_path: Path, drop: str) -> None:
+    host = new_host(new_admin(tmp_path))
+    host.run("sync")
+    host.write("shop", "3\n")
+    host.write("blog", "another hotfix\n")
+    host.run("sync")
+    assert loaded(host) == ["1"]
+    assert host.type_line(drop).err == ""
+    for _ in range(2):
+        host.run("sync")
+    assert loaded(host) == ["1", "1"]
+
+
+def test_it_runs_even_if_no_sync_saw_the_hotfix(tmp_path: Path) -> None:
+    host = new_host(new_admin(tmp_path))
+    host.run("sync")
+    host.type_line("echo 3 > shop && pyvcs restore shop")
+    host.run("sync")
+    assert loaded(host) == ["1", "1"]
+
+
+def test_a_hook_that_touches_a_file_does_not_start_itself(tmp_path: Path) -> None:
+    host = new_host(new_admin(tmp_path))
+    set_deploy(host, f"chmod 600 shop && {LOAD}")
+    for _ in range(2):
+        host.run("sync")
+    assert loaded(host) == ["1"]
+
+
+@pytest.mark.parametrize(
+    "command", ["sync", pytest.param("watch --once --pull", marks=pytest.mark.extension)]
+)
+def test_it_waits_while_a_file_is_a_placeholder(tmp_path: Path, command: str) -> None:
     admin = new_admin(tmp_path)
     host = new_host(admin)
-    host.run("sync")
-    assert host.run("restore", ".").err == ""
-    for machine in (admin, host):
-        machine.write("shop", "3\n")
-    assert admin.run("restore", ".").err == ""
-    assert "reload your service yourself" in host.run("restore", ".").err
-    host.run("sync")
+    admin.commit("secret", {"blog": "hunter2\n"})
+    admin.commit("no secret", {"blog": "blog\n"})
+    admin.run("erase", "--yes", "blog")
+    host.run(*command.split())
+    host.run("switch", "--detach", "HEAD~1", check=False)
+    for _ in range(2):
+        done = host.run(*command.split(), check=False)
+        assert done.code == 1
+        assert "only a placeholder for blog" in done.err
     assert loaded(host) == ["1"]

@@ -16,10 +16,13 @@ class Deployed:
     """The oid of the last commit for which it succeeded, or ""."""
     failure: str = ""
     """A sentence about its last run, or "" if that run succeeded."""
+    written_ns: int = 0
+    """When a tracked file was last written, as of that success, by the clock of its disk."""
 
 
 def _from_json(document: dict[str, Any]) -> Deployed:
-    return Deployed(str(document["commit"]), str(document["failure"]))
+    written_ns = int(document.get("written_ns", 0))  # 0.5.0 doesn't write it
+    return Deployed(str(document["commit"]), str(document["failure"]), written_ns)
 
 
 DEPLOYED: StateFile[Deployed] = StateFile("deployed", asdict, _from_json, Deployed)

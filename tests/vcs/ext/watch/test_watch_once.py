@@ -113,6 +113,18 @@ def test_a_held_file_is_reported_in_each_round(admin: Terminal, host: Terminal) 
     assert loaded(host) == ["2"]
 
 
+@pytest.mark.parametrize("options", [(), ("--pull",)])
+def test_a_rollback_is_deployed_and_reported(
+    admin: Terminal, host: Terminal, options: tuple[str, ...]
+) -> None:
+    admin.commit("bad", {"shop": "2\n"})
+    once(host, *options)
+    host.run("switch", "--detach", "HEAD~1")
+    for _ in range(2):
+        assert "you are not on a" in mail(host, *options)
+    assert loaded(host) == ["2", "1"]
+
+
 def test_a_failed_sync_is_reported(admin: Terminal, host: Terminal, tmp_path: Path) -> None:
     admin.folder.rename(tmp_path / "away")
     assert "nothing to sync with" in mail(host, "--pull")
