@@ -125,6 +125,22 @@ def test_a_rollback_is_deployed_and_reported(
     assert loaded(host) == ["2", "1"]
 
 
+def test_a_round_on_a_private_branch_says_that_it_sent_nothing(
+    admin: Terminal, host: Terminal
+) -> None:
+    host.run("switch", "-c", "topic")
+    host.write("shop", "2\n")
+    report = mail(host)
+    assert "topic is private, so nothing of it was sent" in report
+    host.run("switch", "main")
+    assert once(host) == SILENT
+    host.run("switch", "topic")
+    [hint] = re.findall("`(pyvcs .*?)`", report)
+    host.type_line(hint)
+    assert once(host) == SILENT
+    assert admin.run("cat", "topic:shop").out == "2\n"
+
+
 def test_a_failed_sync_is_reported(admin: Terminal, host: Terminal, tmp_path: Path) -> None:
     admin.folder.rename(tmp_path / "away")
     assert "nothing to sync with" in mail(host, "--pull")
