@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from pyvcs.cli.format.text import is_host
+from pyvcs.cli.format.text import FIX_UPSTREAM, is_host
 from pyvcs.conflicts.open_conflicts import command_to_resolve
 from pyvcs.conflicts.our_side import our_sides
 from pyvcs.conflicts.removed_markers import edited_conflicts, keeps_old_side, last_marked
@@ -26,10 +26,6 @@ _COMMIT = "the markers are gone, so `pyvcs commit` resolves it"
 _CONFIRM = "only your old side is left; on a terminal, `pyvcs commit` asks whether to resolve it"
 # A watcher commits your edit before you can, and its commits resolve nothing.
 _EDIT_AND_RUN = "edit the file until it has what you want of each side, then run"
-_RESOLVE_UPSTREAM = (
-    "this machine only pulls, so commit the right version upstream;"
-    " then run `pyvcs watch --once --pull` here, which says how to drop any local work"
-)
 
 
 def conflict_hints(
@@ -42,7 +38,7 @@ def conflict_hints(
     if not conflicts or not replica.has_worktree:
         return list(then)
     if is_host(replica):
-        return [f"hint: {_RESOLVE_UPSTREAM}", *then]
+        return [f"hint: {FIX_UPSTREAM}", *then]
     returned = untrack_steps(replica)
     if all(conflict.path in returned for conflict in conflicts):
         return [*untrack_hints(replica), *then]
@@ -92,14 +88,14 @@ def _how_to_untrack(paths: Collection[bytes]) -> str:
 def hint_for_waiting(replica: Replica) -> str:
     """Return the next step for a conflict that is in no file yet."""
     if is_host(replica):
-        return _RESOLVE_UPSTREAM
+        return FIX_UPSTREAM
     return "`pyvcs merge` brings it into your files"
 
 
 def hint_for_markers(replica: Replica) -> str:
     """Return what to do with the markers that a command has just written."""
     if is_host(replica):
-        return _RESOLVE_UPSTREAM
+        return FIX_UPSTREAM
     last_step = "run `pyvcs resolve FILE`" if _watcher_commits(replica) else "commit"
     return f"edit the file until they are gone, and {last_step}"
 
@@ -107,7 +103,7 @@ def hint_for_markers(replica: Replica) -> str:
 def hint_for_resolution(replica: Replica) -> str:
     """Return what follows once a conflict is resolved in the working tree."""
     if is_host(replica):
-        return "`pyvcs watch --once --pull` tells you if this machine still differs from upstream"
+        return FIX_UPSTREAM
     return "the watcher commits it" if _watcher_commits(replica) else "`pyvcs commit` records it"
 
 
@@ -116,7 +112,7 @@ def next_steps(replica: Replica, conflicts: Collection[OpenConflict]) -> dict[Op
     if not conflicts or not replica.has_worktree:
         return {}
     if is_host(replica):
-        return dict.fromkeys(conflicts, _RESOLVE_UPSTREAM)
+        return dict.fromkeys(conflicts, FIX_UPSTREAM)
     steps = _steps_in_editor(replica, conflicts)
     if _watcher_commits(replica):
         steps = {each: f"{_EDIT_AND_RUN} `{command_to_resolve(each.path)}`" for each in steps}

@@ -52,6 +52,12 @@ def mail(host: Terminal, *options: str) -> str:
     return done.err
 
 
+def reset_hint(host: Terminal) -> str:
+    """Return the one command in the mail of a host that drops its local work."""
+    [hint] = set(re.findall("`(pyvcs sync .*?)`", mail(host, "--pull")))
+    return str(hint)
+
+
 def commit_side_by_side(admin: Terminal, *, ours: dict[str, str], theirs: dict[str, str]) -> None:
     """Give the branch of the admin two heads."""
     admin.run("clone", ".", "../colleague")
@@ -123,6 +129,9 @@ def test_a_rollback_is_deployed_and_reported(
     for _ in range(2):
         assert "you are not on a" in mail(host, *options)
     assert loaded(host) == ["2", "1"]
+    host.type_line(reset_hint(host))
+    assert once(host, "--pull") == SILENT
+    assert loaded(host) == ["2", "1", "2"]
 
 
 def test_a_round_on_a_private_branch_says_that_it_sent_nothing(
@@ -165,7 +174,7 @@ def test_the_hint_shows_a_hotfix_without_the_key_of_the_host(host: Terminal) -> 
 def test_the_hint_drops_a_committed_hotfix(admin: Terminal, host: Terminal) -> None:
     host.commit("hotfix", {"shop": "3\n"})
     admin.commit("second", {"shop": "2\n"})
-    [hint] = re.findall("`(pyvcs switch .*?)`", mail(host, "--pull"))
+    hint = reset_hint(host)
     assert "hotfix" not in admin.run("log", "main").out
     host.type_line(hint)
     assert once(host, "--pull") == SILENT
@@ -195,12 +204,7 @@ def test_no_hint_deletes_a_key_that_a_hotfix_took_along(admin: Terminal, host: T
     host.run("commit", "-m", "key", "tls.key")
     admin.type_line("rm blog")
     admin.commit("second", {"shop": "2\n"})
-    report = mail(host, "--pull")
-    assert "would delete shop.old, tls.key. List" in report
-    assert "pyvcs switch" not in report
-    admin.commit("ignore keys", {".pyvcsignore": "*.key\n"})
-    host.type_line("rm shop.old")
-    [hint] = re.findall("`(pyvcs switch .*?)`", mail(host, "--pull"))
+    hint = reset_hint(host)
     host.type_line(hint)
     assert once(host, "--pull") == SILENT
     assert (host.read("shop"), host.read("tls.key")) == ("2\n", "secret\n")
@@ -211,8 +215,7 @@ def test_no_hint_writes_markers_into_a_hotfix(admin: Terminal, host: Terminal) -
     admin.commit("second", {"shop": "2\n"})
     report = mail(host, "--pull")
     assert "pyvcs merge" not in report
-    assert "`pyvcs conflicts`" in report
-    host.run("restore", ".")
+    host.type_line(reset_hint(host))
     assert once(host, "--pull") == SILENT
     assert loaded(host) == ["2"]
 
@@ -333,7 +336,7 @@ def test_a_conflict_on_another_branch_is_no_problem_of_a_host_that_pulls(
 def test_the_hint_drops_a_hotfix_after_an_automatic_merge(admin: Terminal, host: Terminal) -> None:
     host.commit("hotfix", {"shop": "3\n"})
     commit_side_by_side(admin, ours={"shop": "2\n"}, theirs={"blog": "news\n"})
-    [hint] = re.findall("`(pyvcs switch .*?)`", mail(host, "--pull"))
+    hint = reset_hint(host)
     host.type_line(hint)
     assert once(host, "--pull") == SILENT
     assert host.read("blog") == "news\n"
@@ -350,8 +353,7 @@ def test_the_hint_drops_an_edit_with_its_conflict(
     mail(newcomer, "--pull", str(admin.folder))
     if has_markers:
         newcomer.run("merge", check=False)
-    for hint in re.findall("`(pyvcs .*?)`", mail(newcomer, "--pull")):
-        newcomer.type_line(hint)
+    newcomer.type_line(reset_hint(newcomer))
     assert once(newcomer, "--pull") == SILENT
     assert newcomer.read("shop") == "1\n"
 
@@ -370,7 +372,7 @@ def test_the_hint_drops_a_hotfix_of_a_deleted_file(admin: Terminal, host: Termin
     admin.run("commit", "-m", "close the blog")
     mail(host, "--pull")
     host.run("merge", check=False)
-    [hint] = re.findall("`(pyvcs resolve .*?)`", mail(host, "--pull"))
+    hint = reset_hint(host)
     host.type_line(hint)
     assert once(host, "--pull") == SILENT
     assert not (host.folder / "blog").exists()
@@ -388,7 +390,7 @@ def advice(host: Terminal) -> str:
     return "".join(done.out + done.err for done in results)
 
 
-@pytest.mark.parametrize("command", ["diff", "commit -m hotfix shop", "merge"])
+@pytest.mark.parametrize("command", ["diff", "commit -m hotfix shop", "merge", "sync"])
 @pytest.mark.parametrize("changed_upstream", ["shop", "blog"])
 def test_a_host_that_pulls_is_not_told_to_merge_commit_or_send(
     admin: Terminal, host: Terminal, command: str, changed_upstream: str
@@ -399,7 +401,7 @@ def test_a_host_that_pulls_is_not_told_to_merge_commit_or_send(
     mail(host, "--pull")
     said = host.run(*command.split(), check=False).err + advice(host)
     assert "upstream" in said
-    assert not re.search("pyvcs (merge|commit|sync)|and commit", said)
+    assert not re.search("pyvcs (merge|commit|sync`)|and commit", said)
 
 
 def test_a_shared_conflict_is_left_to_upstream_while_a_host_only_pulls(

@@ -1,0 +1,155 @@
+"""Drop the local work on the current branch, so that the branch and its files equal a remote's.
+
+A file that the remote never had belongs to this machine, as a key does. It stays, even if a dropped
+commit took it. Like a restored backup, a reset deletes nothing for others: if a dropped commit has
+reached another replica, a sync with that one brings it back.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass, replace
+
+from pyvcs.conflicts.stop import stop_at_tip
+from pyvcs.errors import Refused
+from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.paths import path_prefixes
+from pyvcs.objects.store.tree_files import File, commit_differences
+from pyvcs.operations.follow import FollowResult
+from pyvcs.operations.heads import with_heads
+from pyvcs.operations.retry import retry_if_file_changes
+from pyvcs.queries.log import last_commit_with
+from pyvcs.queries.revision import previous_branch
+from pyvcs.queries.taken_changes import taken_changes
+from pyvcs.queries.worktree_scan import WorktreeScan
+from pyvcs.refs.operation_log import LoggedCommand, OperationKind
+from pyvcs.refs.ref import Position, Refs
+from pyvcs.replica import Replica
+from pyvcs.transaction import Transaction
+from pyvcs.worktree.held_files import base_file
+from pyvcs.worktree.ignore import committed_ignore
+from pyvcs.worktree.path_text import in_quotes, some_of
+from pyvcs.worktree.plan_update import UpdatePlan
+
+
+@dataclass(frozen=True, slots=True)
+class Reset:
+    """What a reset did. The update of the files has said where their edits are saved."""
+
+    following: FollowResult
+    dropped: tuple[Oid, ...]
+    """The commits that the remote lacks, newest first, without automatic merges."""
+    kept: tuple[bytes, ...]
+    """The files that these commits added. They are still there, but no longer tracked."""
+
+
+def reset_to(replica: Replica, theirs: Refs, *, stop_on_conflict: bool) -> Reset:
+    """Give the current branch the heads that it has in `theirs`, and drop all edits.
+
+    If you are on no branch, this goes back to the last one. Their commits must be here already.
+    `undo` brings back what was dropped. Raises Refused if they lack the branch, or, with
+    `stop_on_conflict`, have a conflict on it. Raises WouldOverwrite if a file that commits leave
+    out, such as an ignored one, is in the way.
+    """
+    with replica.transaction("sync") as tx:
+        branch = tx.refs.position.branch or previous_branch(replica)
+        heads = theirs.branch(branch).oids
+        if not heads:
+            raise Refused(
+                f"nothing was reset, because the remote has no branch {branch}",
+                hint="`pyvcs branch` lists the branches; switch to a shared one, and try again",
+            )
+        refs = with_heads(replica, tx.refs, branch, heads)
+        tip = refs.tips[branch]
+        if stop_on_conflict and (stop := stop_at_tip(replica, tip)):
+            names = some_of([in_quotes(path) for path in stop.paths])
+            raise Refused(
+                f"nothing was reset, because the remote has a conflict in {names}",
+                hint="resolve it upstream, and try again",
+            )
+        refs = replace(refs, position=Position(branch, tip))
+        return retry_if_file_changes(lambda: _apply(replica, tx, refs, tip, theirs.shared_heads()))
+
+
+def _apply(
+    replica: Replica, tx: Transaction, refs: Refs, tip: Oid, their_heads: Collection[Oid]
+) -> Reset:
+    """Commit the new refs, whose position is `tip`, and update the files."""
+    current = tx.refs.position.commit
+    checked_out = [] if current is None else [current]
+    old_heads = [*tx.refs.branch(refs.position.branch or "").oids, *checked_out]
+    only_here = replica.shared.compare.only_in
+    dropped = only_here(old_heads, their_heads)
+    own_files = _own_files(replica, only_here(checked_out, their_heads), current=current, tip=tip)
+    update = _plan_update(replica, current=current, tip=tip, own_files=own_files)
+    tx.commit(refs, LoggedCommand("sync --reset", OperationKind.ADOPT), update)
+    changed = {
+        file.path: (file.before, file.after)
+        for file in update.replacements
+        if file.before != file.after
+    }
+    return Reset(FollowResult(None if tip == current else tip, changed=changed), dropped, own_files)
+
+
+def _own_files(
+    replica: Replica, commits: Collection[Oid], *, current: Oid | None, tip: Oid
+) -> tuple[bytes, ...]:
+    """Return the working files that `commits` added, and whose path `tip` leaves free, sorted."""
+    store = replica.store
+    added: set[bytes] = set()
+    for oid in commits:
+        parents = store.commit(oid).parents
+        if len(parents) <= 1:  # The files of a merge come from its parents.
+            differences = commit_differences(store, parents[0] if parents else None, oid)
+            added.update(path for path, before, _ in differences if before is None)
+    incoming = list(commit_differences(store, current, tip))
+    removed = {path for path, _, after in incoming if after is None}
+    written = {path for path, _, after in incoming if after is not None}
+    folders = {folder for path in written for folder in path_prefixes(path)}
+    return tuple(
+        path
+        for path in sorted(added & removed)
+        if replica.worktree.look(path) is not None
+        and not parse_conflict_name(path)
+        and path not in folders
+        and written.isdisjoint(path_prefixes(path))
+    )
+
+
+def _plan_update(
+    replica: Replica, *, current: Oid | None, tip: Oid, own_files: Collection[bytes]
+) -> UpdatePlan:
+    """Plan to check out `tip`, so that of all uncommitted work only new files are left."""
+    planner = replica.planner
+    wanted = _without_edits(replica, current=current, tip=tip)
+    edits = planner.plan_displace(
+        current, {path: file for path, file in wanted.items() if path not in own_files}
+    )
+    on_disk = planner.plan_overwrite(current, dict.fromkeys(own_files)).old_files
+    known = {**edits.logged, **{path: (file, file) for path, file in on_disk.items()}}
+    update = planner.plan_checkout(current, tip, known=known, held={}, overwrite=True)
+    return replace(update, displaced=[*edits.displaced, *update.displaced])
+
+
+def _without_edits(replica: Replica, *, current: Oid | None, tip: Oid) -> dict[bytes, File | None]:
+    """Return the version in `tip` of each edited file and of each local conflict file."""
+    changes = taken_changes(replica, WorktreeScan(replica, current)).changes
+    new = {change.path for change in changes if change.before is None}
+    conflict_files = set(filter(parse_conflict_name, new))
+    # An edit looks like a new file once it is in conflict with the deletion of its file.
+    deleted_upstream = {
+        path
+        for path in new.intersection(map(subject_of, conflict_files))
+        if last_commit_with(replica, [tip], path) is not None
+    }
+    edited = {change.path for change in changes} - new
+    ignore = committed_ignore(replica.store, tip)
+    versions: dict[bytes, File | None] = {}
+    for path in sorted(edited | conflict_files | deleted_upstream):
+        file = base_file(replica.store, tip, {}, path)
+        # If upstream has stopped to track a file, and ignores it, each machine keeps its own.
+        is_untracked = file is None and ignore.is_ignored(path, is_dir=False)
+        if not is_untracked or parse_conflict_name(path):
+            versions[path] = file
+    return versions
