@@ -47,6 +47,6 @@ def test_the_top_folder_is_not_a_file_to_commit() -> None:
 
 def test_invalid_inputs_of_merges_are_pyvcs_errors() -> None:
     with pytest.raises(pyvcs.PyvcsError, match="not a JSON value"):
-        pyvcs.merge.merge_json(base={1}, ours=2, theirs=3)
+        pyvcs.merge.merge_json(base=float("nan"), ours=2, theirs=3)
     with pytest.raises(pyvcs.errors.PatchError):
         pyvcs.merge.patch_json({}, [{"op": "remove", "path": "/a"}])
