@@ -13,7 +13,7 @@ def merge_with_pyvcs() -> list[str]:
     """Return the lines that `diff3` merges."""
     from pyvcs.merge import diff3
 
-    return diff3(base=_read("base"), ours=_read("ours"), theirs=_read("theirs")).value
+    return diff3(base=_read("base"), ours=_read("ours"), theirs=_read("theirs")).shown
 
 
 def merge_with_merge3() -> list[str]:

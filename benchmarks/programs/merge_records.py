@@ -15,7 +15,7 @@ def merge_with_pyvcs() -> object:
     """Compare the three versions, and merge them."""
     from pyvcs.merge import merge_json
 
-    return merge_json(base=_read("base"), ours=_read("ours"), theirs=_read("theirs")).value
+    return merge_json(base=_read("base"), ours=_read("ours"), theirs=_read("theirs")).shown
 
 
 def merge_with_nbdime() -> object:

@@ -99,15 +99,15 @@ def test_the_library_shows_one_side_whichever_is_ours(swap: bool) -> None:
     values = {"base": base, "ours": bob if swap else ann, "theirs": ann if swap else bob}
     texts = {name: json.dumps(value).encode() for name, value in values.items()}
 
-    assert merge_json(**values, strict=False).value == ann
-    assert json.loads(merge_file("f.json", rules=None, **texts).value) == ann
+    assert merge_json(**values, strict=False).shown == ann
+    assert json.loads(merge_file("f.json", rules=None, **texts).shown) == ann
 
 
 def test_the_side_with_fewer_deletions_is_shown() -> None:
     merged = merge_json(base={"a": 0, "b": 0}, ours={"a": 9}, theirs={"a": 1, "b": 1})
-    assert merged.value == {"a": 1, "b": 1}
+    assert merged.shown == {"a": 1, "b": 1}
 
 
 def test_an_edit_beats_a_deletion_even_if_that_mixes_the_sides() -> None:
     merged = merge_json(base={"a": 0, "b": 0}, ours={"a": 1}, theirs={"b": 2})
-    assert merged.value == {"a": 1, "b": 2}
+    assert merged.shown == {"a": 1, "b": 2}

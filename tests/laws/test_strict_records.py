@@ -59,7 +59,7 @@ def drawn_versions(random: Random) -> list[Any]:
 
 
 def outcomes(merged: Merged[Any]) -> list[Any]:
-    return [merged.value, merged.take("ours"), merged.take("theirs")]
+    return [merged.shown, merged.take("ours"), merged.take("theirs")]
 
 
 def as_values(versions: Sequence[Any], rule: Rule) -> Iterator[Any]:

@@ -43,7 +43,7 @@ def test_a_namesake_with_another_id_inherits_nothing(path: str, field: str, repe
     versions = replaced_and_edited({field: 1, "name": "Kim"}, {field: 2, "name": "Kim"}, *others)
     merged = as_file(versions, path)
     assert not merged.is_clean
-    assert versions["ours"][0] in yaml.safe_load(merged.value)
+    assert versions["ours"][0] in yaml.safe_load(merged.shown)
 
 
 def test_another_id_inherits_nothing_below_a_renamed_key() -> None:
@@ -73,7 +73,7 @@ def test_mixing_lookalikes_is_only_suggested_unless_lines_of_yaml_merge(
 ) -> None:
     versions = replaced_and_edited({field: old}, {field: new})
     merged = merge_json(**versions)
-    assert merged.value in (versions["ours"], versions["theirs"])
+    assert merged.shown in (versions["ours"], versions["theirs"])
     [conflict] = merged.conflicts
     guess = suggest(conflict)
     assert guess is not None
