@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 
 from pyvcs.errors import ContentAbsent
-from pyvcs.objects.store.object_store import ObjectReader
+from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.placeholder import PLACEHOLDER_BYTES, parse_placeholder
 from pyvcs.objects.store.tree_files import File
 from pyvcs.queries.worktree_scan import WorktreeScan
-from pyvcs.refs.erasures import listed_blobs
+from pyvcs.refs.erasures import evicted_blobs, listed_blobs
 from pyvcs.refs.ref import ERASED_BRANCH
 from pyvcs.replica import Replica
 from pyvcs.worktree.path_text import in_quotes, path_argument, some_of
@@ -21,29 +21,38 @@ def find_placeholders(replica: Replica, scan: WorktreeScan | None = None) -> lis
     If you have a `scan` already, pass it to save a second one.
     """
     store = replica.store
-    refs = replica.refs
-    absent = listed_blobs(store, refs.branch(ERASED_BRANCH).oids) | store.erased | store.lost
-    if not absent or not replica.has_worktree:
-        return []
-    scan = scan or WorktreeScan(replica, refs.position.commit)
+    listed = listed_blobs(store, replica.refs.branch(ERASED_BRANCH).oids)
+    return sorted(
+        placeholders_of(replica, listed | store.erased | store.evicted | store.lost, scan)
+    )
+
+
+def placeholders_of(
+    replica: Replica, blobs: Collection[Oid], scan: WorktreeScan | None = None
+) -> dict[bytes, Oid]:
+    """Return the working files that are placeholders for one of `blobs`: the blob of each path."""
+    if not blobs or not replica.has_worktree:
+        return {}
+    scan = scan or WorktreeScan(replica, replica.refs.position.commit)
     worktree = scan.worktree
 
     # Only the disk can tell: a placeholder stays one when its content turns up in the store.
-    def is_placeholder(path: bytes) -> bool:
+    def blob_named_by(path: bytes) -> Oid | None:
         entry = worktree.look(path)
         if entry is None or entry.stat.size != PLACEHOLDER_BYTES:
-            return False
+            return None
         try:
-            return parse_placeholder(worktree.content(entry)) in absent
+            return parse_placeholder(worktree.content(entry))
         except OSError:  # an unreadable file must not hide the others
-            return False
+            return None
 
-    committed = {path for path, cached in scan.cache.items() if cached.oid in absent}
-    return sorted(filter(is_placeholder, committed.union(scan.changes)))
+    committed = {path for path, cached in scan.cache.items() if cached.oid in blobs}
+    named = {path: blob_named_by(path) for path in committed.union(scan.changes)}
+    return {path: blob for path, blob in named.items() if blob is not None and blob in blobs}
 
 
 def check_no_new_placeholder(
-    store: ObjectReader,
+    replica: Replica,
     changes: Iterable[tuple[bytes, File | None, File | None]],
     *,
     hint: str | None = None,
@@ -51,20 +60,32 @@ def check_no_new_placeholder(
     """Raise ContentAbsent if `changes` (path, before, after) bring back an erased version.
 
     Once committed, its placeholder would replace the good file on other machines, too. A
-    placeholder that is there already may stay, or move to a free path.
+    placeholder that is there already may stay, or move to a free path. An evicted version may come
+    to a free path, too, because a sync fetches its content.
     """
+    store = replica.store
     changes = list(changes)
     old_blobs = {before.oid for _, before, _ in changes if before is not None}
-    paths = []
+    evicted = evicted_blobs(store, replica.refs)
+    allowed = evicted | old_blobs
+    refused: dict[bytes, Oid] = {}
     for path, before, after in changes:
         if after is None or not store.is_stub(after.oid):
             continue
         replaces_content = before is not None and not store.is_stub(before.oid)
-        if replaces_content or after.oid not in old_blobs:
-            paths.append(path)
-    if paths:
-        names = some_of([in_quotes(path) for path in paths])
-        raise ContentAbsent(
-            f"nothing was changed, because that version of {names} was erased",
-            hint=hint or f"`pyvcs log -- {path_argument(paths[0])}` lists other versions",
+        if replaces_content or after.oid not in allowed:
+            refused[path] = after.oid
+    if not refused:
+        return
+    log = f"`pyvcs log -- {path_argument(next(iter(refused)))}`"
+    if evicted.issuperset(refused.values()):
+        advice = (
+            f"to fetch it, find its commit with {log}, run `pyvcs switch --detach COMMIT` and"
+            " `pyvcs sync`, and switch back"
         )
+    else:
+        advice = f"{log} lists other versions"
+    names = some_of([in_quotes(path) for path in refused])
+    raise ContentAbsent(
+        f"nothing was changed, because that version of {names} was erased", hint=hint or advice
+    )

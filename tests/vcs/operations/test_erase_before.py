@@ -13,7 +13,7 @@ from pyvcs.operations.commit import commit_worktree
 from pyvcs.operations.erase.erase import erase_before
 from pyvcs.replica import Replica
 from pyvcs.sync.sync import sync
-from support.replication.absent_blobs import oid_of_blob
+from support.replication.absent_blobs import make_absent, oid_of_blob
 from support.terminals.terminal import Terminal
 
 SIZE = 600_000
@@ -115,19 +115,33 @@ def test_only_the_named_paths_count(ann: Terminal) -> None:
     assert "Erased 2 versions, which freed" in ann.run(*ERASE, ".").out
 
 
-def test_you_are_told_of_the_ban_and_asked(ann: Terminal) -> None:
+def test_you_are_asked_and_nothing_is_banned(ann: Terminal) -> None:
     done = ann.run("erase", "--before", "now", stdin="n\n", check=False)
-    assert "these bytes can't be committed again" in done.out
+    assert "To erase:" in done.out
+    assert "can't be committed again" not in done.out
     assert erased_films(ann) == []
 
 
-def test_a_backup_keeps_all_and_is_warned_if_it_goes_back(ann: Terminal, tmp_path: Path) -> None:
+def test_a_backup_keeps_all_and_can_go_back(ann: Terminal, tmp_path: Path) -> None:
     ann.run("clone", ".", "../backup")
     ann.run(*ERASE)
     assert "request" not in ann.run("undo").err
     backup = ann.at(tmp_path / "backup")
     assert "warning" not in backup.run("sync").err
     assert erased_films(backup) == []
+    assert "placeholder" not in backup.run("revert", "HEAD").err
+    ann.run("sync", "../backup")
+    assert (ann.folder / "film").read_bytes() == FILMS[1]
+
+
+def test_you_are_warned_of_a_ban_that_an_older_release_has_written(
+    ann: Terminal, tmp_path: Path
+) -> None:
+    ann.run("clone", ".", "../backup")
+    with Replica.open(ann.folder) as replica:
+        make_absent(replica, FILMS[0], FILMS[1])  # It listed them, and gave no reason.
+    backup = ann.at(tmp_path / "backup")
+    backup.run("sync")
     assert "placeholder" in backup.run("revert", "HEAD").err
     assert "placeholder" in backup.commit("back", {"film": FILMS[0]}).err
     assert "placeholder" not in backup.commit("new", {"film": FILMS[3]}).err

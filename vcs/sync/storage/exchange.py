@@ -132,6 +132,7 @@ def _push(
     moved = () if count is None else moved_branches(replica, stored, refs)
     dropped: tuple[bytes, ...] = ()
     if stubs := remote.inventory.stubs():
+        stubs -= remote.put_back(refs)
         store = replica.store
         commits = _new_commits(replica, refs, stored=stored)
         dropped = paths_with_content(store, dropped_files(store, commits, stubs.__contains__))

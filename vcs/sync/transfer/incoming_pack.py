@@ -2,11 +2,12 @@
 
 The pack has no name until it is published, so no reader of the store sees it. Content that was
 erased here may arrive, because other blocks may be compressed against it, but is never published.
+The same holds for evicted content, unless it is wanted again.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from contextlib import ExitStack
 
 from pyvcs.objects.kind import Kind
@@ -98,18 +99,26 @@ class IncomingPack:
 
         Returns NO_CLOSURE if these blocks can't be passed on to a clone as they are.
         """
-        if self._pack is None or self._has_erased_content():
+        if self._pack is None:
             return NO_CLOSURE
         if len(self._pack.entries) < object_count:
             return NO_CLOSURE  # The blocks have duplicates or stubs that the index doesn't list.
         return self._pack.closure(map(Oid, heads))
 
-    def publish(self, closure: Closure) -> None:
-        """Add the pack to the store, unless it is empty. The caller must hold the lock."""
+    def with_content(self, blobs: Iterable[Oid]) -> set[Oid]:
+        """Return those of `blobs` that the pack has."""
+        return set() if self._pack is None else set(filter(self._pack.has, blobs))
+
+    def publish(self, closure: Closure, *, unwanted: Collection[Oid]) -> None:
+        """Add the pack to the store, unless it is empty. The caller must hold the lock.
+
+        The `unwanted` blobs, and those that were erased here, are stored only as stubs.
+        """
         if self._pack is None:
             return
-        if self._has_erased_content():
-            self._copy_without_erased_content()
+        if left_out := self.with_content(self._store.erased.union(unwanted)):
+            self._copy_without_content(left_out)
+            closure = NO_CLOSURE
         self._write_stubs()
         if not self._pack.is_empty:
             size_as_sent = self._pack.size - self._inflation
@@ -121,7 +130,7 @@ class IncomingPack:
 
     def save_as_partial(self) -> None:
         """Keep the blocks for the next attempt, unless they are incomplete or must not be kept."""
-        if self._pack is None or not self._pack.is_open or self._has_erased_content():
+        if self._pack is None or not self._pack.is_open or self.with_content(self._store.erased):
             return
         self._write_stubs()
         self._pack.out.publish(pack_key(self._pack.finish(), PARTIAL_PREFIX))
@@ -133,15 +142,11 @@ class IncomingPack:
             self._pack = PackWriter(out)
         return self._pack
 
-    def _has_erased_content(self) -> bool:
-        pack = self._writer()
-        return any(pack.has(oid) for oid in self._store.erased)
-
-    def _copy_without_erased_content(self) -> None:
-        """Continue with a new pack, which has stubs for the blobs that were erased here."""
+    def _copy_without_content(self, blobs: Collection[Oid]) -> None:
+        """Continue with a new pack, which has stubs for these blobs."""
         old = self._writer()
         self._pack = None
-        for oid, entry, record in without_content(old.entries, old.read_back, self._store.erased):
+        for oid, entry, record in without_content(old.entries, old.read_back, blobs):
             self._writer().add(oid, entry.kind, record, chunked=entry.chunked)
 
     def _write_stubs(self) -> None:

@@ -42,13 +42,15 @@ from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import PartialPacks
 from pyvcs.objects.store.store_writer import MAX_OBJECT_BYTES
 from pyvcs.objects.store.untrusted_objects import Links, decode_untrusted, join_chunks, missing
-from pyvcs.refs.ref import ERASED_BRANCH
+from pyvcs.refs.erasures import evicted_blobs
+from pyvcs.refs.ref import ERASED_BRANCH, Refs
 from pyvcs.sync.protocol.blocks import (
     MAX_BASES_BYTES,
     Bases,
     records,
     split_block,
 )
+from pyvcs.sync.transfer.evicted import added_files, current_among
 from pyvcs.sync.transfer.incoming_pack import IncomingPack
 from pyvcs.sync.transfer.stubs import unlisted
 from pyvcs.sync.transfer.visible_store import VisibleStore
@@ -96,6 +98,7 @@ class ObjectReceiver:
         """The objects that the stream needs, and that we already had."""
         self._heads: set[bytes] = set()
         """The accepted objects that no other refers to. Valid while there are no prerequisites."""
+        self._wants: Collection[Oid] = ()
 
     def __enter__(self) -> Self:
         return self
@@ -124,6 +127,10 @@ class ObjectReceiver:
     def stubs(self) -> Collection[Oid]:
         """The blobs for which the sender has sent only a stub."""
         return self._pack.stubs.keys()
+
+    def with_content(self, blobs: Collection[Oid]) -> set[Oid]:
+        """Return those of `blobs` whose content has arrived."""
+        return self._pack.with_content(blobs)
 
     # -- step 1: accept blocks -------------------------------------------------------------------
 
@@ -268,6 +275,7 @@ class ObjectReceiver:
         erasures, ours and theirs: they must list each new stub. The caller must hold the lock.
         """
         self._check_prerequisites()
+        self._wants = wants
         for oid in wants:
             kind = self._kind_of(oid)
             if kind is None:
@@ -335,19 +343,37 @@ class ObjectReceiver:
 
     # -- step 3: publish -------------------------------------------------------------------------
 
-    def publish(self) -> list[Oid]:
+    def publish(self, ours: Refs | None = None) -> list[Oid]:
         """Make the accepted objects visible in one pack, and return the new commits.
 
+        Content that was evicted here is stored only if it is among the wants. If you pass `ours`,
+        which are our refs, it is also stored if a new commit adds it, or if one of our tips has it.
         The caller must hold the lock.
         """
         if self._prerequisites:
             closure = NO_CLOSURE
         else:
             closure = self._pack.closure(self._heads, object_count=self.count)
-        earlier_commits = self._pack.add_partial_packs(self.partial)
-        self._pack.publish(closure)
+        commits = [*self._pack.add_partial_packs(self.partial), *self.commits]
+        self._pack.publish(closure, unwanted=self._unwanted(commits, ours))
         self.partial.remove()
-        return [*earlier_commits, *self.commits]
+        return commits
+
+    def _unwanted(self, new_commits: Collection[Oid], ours: Refs | None) -> set[Oid]:
+        """Return the evicted blobs that came with old history, or that someone asks to erase."""
+        store = self._store
+        arrived = set(filter(store.is_stub, self._pack.with_content(store.evicted)))
+        arrived.difference_update(self._wants)
+        if not arrived or ours is None:
+            return arrived
+
+        def read(oid: Oid) -> bytes:
+            received = self._pack.read(oid)
+            return store.canonical(oid) if received is None else received[0]
+
+        added = {file.blob for commit in new_commits for file in added_files(read, commit)}
+        put_back = added | current_among(store, arrived, ours)
+        return arrived - put_back.intersection(evicted_blobs(store, ours))
 
     # -- lookups in this stream, the partial packs and the store ---------------------------------
 

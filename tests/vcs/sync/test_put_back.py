@@ -1,0 +1,298 @@
+"""After you make room, a photo that is put back is a photo, and old versions stay away."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+
+from pyvcs import Repository
+from pyvcs.objects.store.erase_blobs import Absence
+from pyvcs.objects.store.placeholder import placeholder
+from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.operations.erase.requests import commit_request
+from pyvcs.replica import Replica
+from pyvcs.sync.client import Client
+from pyvcs.sync.report import SyncOptions
+from pyvcs.sync.storage.connect import init_folder
+from pyvcs.sync.storage.files import new_key
+from support.people import ADA
+from support.replication.absent_blobs import has_bytes, oid_of_blob
+from support.replication.servers import new_token, serving
+from support.replication.wires import Wire
+from support.terminals.terminal import Terminal
+
+SIZE = 600_000
+PHOTO, OLD = (b"\0" + random.Random(seed).randbytes(SIZE) for seed in range(2))
+MAKE_ROOM = ("erase", "--yes", "--before", "now")
+
+
+@dataclass(frozen=True)
+class Machines:
+    """Two machines that have had both photos, and their hub, which is a repository or a storage."""
+
+    big: Terminal
+    small: Terminal
+    hub: Terminal
+    address: str
+    is_storage: bool
+
+    def delete_photos(self) -> None:
+        self.small.run("rm", "-r", "trip", "old.jpg")
+        self.small.run("commit", "-m", "tidy")
+        self.small.run("sync")
+
+    def make_room(self, *, on_hub: bool = False) -> None:
+        self.delete_photos()
+        self.small.run(*MAKE_ROOM)
+        if on_hub and not self.is_storage:
+            self.hub.run(*MAKE_ROOM)
+        self.small.run("sync", *(["--repack"] if on_hub and self.is_storage else []))
+
+    def new_clone(self) -> Terminal:
+        self.big.run("clone", self.address, "../new")
+        return self.big.at(self.big.folder.parent / "new")
+
+
+@pytest.fixture
+def machines(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Machines]:
+    kind = getattr(request, "param", "path")
+    big = Terminal.init(tmp_path / "big")
+    big.commit("photos", {"trip/photo.jpg": PHOTO, "old.jpg": OLD, "note": "1"})
+    hub = tmp_path / "hub"
+
+    def joined(address: str, *, is_storage: bool) -> Machines:
+        big.run("remote", "add", "origin", address)
+        big.run("sync")
+        big.run("clone", address, "../small")
+        return Machines(big, big.at(tmp_path / "small"), big.at(hub), address, is_storage)
+
+    if kind == "encrypted":
+        big.environ["PYVCS_KEY"] = new_key()
+    if kind in ("folder", "encrypted"):
+        yield joined(init_folder(hub, key=big.environ.get("PYVCS_KEY")), is_storage=True)
+        return
+    with Replica.init(hub) as replica:
+        replica.config.set("sync.follow", True)
+        if kind == "path":
+            yield joined(str(hub), is_storage=False)
+            return
+        big.environ["PYVCS_TOKEN"] = new_token(replica)
+        with serving(replica) as url:
+            yield joined(url, is_storage=False)
+
+
+def through(*kinds: str) -> pytest.MarkDecorator:
+    hubs = [
+        pytest.param(kind, marks=pytest.mark.extension) if kind == "http" else kind
+        for kind in kinds
+    ]
+    return pytest.mark.parametrize("machines", hubs, indirect=True)
+
+
+def stores(terminal: Terminal, content: bytes) -> bool:
+    with Replica.open(terminal.folder) as replica:
+        return has_bytes(replica, content[:100])
+
+
+def shows_photo(terminal: Terminal, path: str) -> bool:
+    return (terminal.folder / path).read_bytes() == PHOTO
+
+
+@through("path", "http", "encrypted")
+@pytest.mark.parametrize("way", ["commit here", "revert there", "offline copy"])
+def test_a_photo_comes_back_through_a_hub_that_has_made_room(machines: Machines, way: str) -> None:
+    big, small = machines.big, machines.small
+    machines.make_room(on_hub=True)
+    path = "trip/photo.jpg" if way == "revert there" else "back.jpg"
+    if way == "commit here":
+        small.commit("back", {path: PHOTO})
+    elif way == "revert there":
+        big.run("sync")
+        big.run("revert", "HEAD")
+    else:
+        big.commit("copy", {path: PHOTO})
+    for each in (small, big, small):
+        assert "placeholder" not in each.run("sync").err
+    assert all(shows_photo(each, path) for each in (small, big, machines.new_clone()))
+    if machines.address.startswith("http"):  # Only then does sync.follow count.
+        assert shows_photo(machines.hub, path)
+    assert stores(small, OLD) == (way == "revert there")
+
+
+@through("folder")
+def test_a_photo_comes_back_in_a_copied_folder(machines: Machines) -> None:
+    machines.make_room(on_hub=True)
+    machines.big.commit("copy", {"archive/trip/photo.jpg": PHOTO})
+    machines.big.run("sync")
+    machines.small.run("sync")
+    assert shows_photo(machines.small, "archive/trip/photo.jpg")
+
+
+def test_a_program_puts_a_photo_back(machines: Machines) -> None:
+    machines.make_room(on_hub=True)
+    machines.small.write("back.jpg", PHOTO)
+    with Repository.open(machines.small.folder) as repository:
+        repository.commit("back")
+        repository.sync()
+    assert shows_photo(machines.new_clone(), "back.jpg")
+
+
+def test_a_host_that_only_pulls_fetches_the_photo_and_no_other_history(machines: Machines) -> None:
+    big, small = machines.big, machines.small
+    machines.delete_photos()
+    big.run("sync")
+    big.commit("other", {"other.bin": random.Random(3).randbytes(SIZE)})
+    big.run("sync")
+    small.run("sync")
+    small.run(*MAKE_ROOM)
+    big.commit("back", {"back.jpg": PHOTO})
+    big.run("sync")
+    with Replica.open(small.folder) as here, Replica.open(machines.hub.folder) as hub:
+        wire = Wire(hub)
+        Client(here, wire, SyncOptions(push=False)).run()
+    assert SIZE < wire.received < 1.1 * SIZE
+    small.run("merge")
+    assert shows_photo(small, "back.jpg")
+
+
+@through("path", "http")
+@pytest.mark.parametrize("command", ["restore --source HEAD~1 trip", "switch --detach HEAD~1"])
+def test_a_sync_fills_the_placeholder_of_an_old_photo(machines: Machines, command: str) -> None:
+    small = machines.small
+    machines.make_room()
+    done = small.run(*command.split(), check=False)
+    assert (done.code, "until a sync finds the content" in done.err) == (1, True)
+    small.run("sync")
+    assert shows_photo(small, "trip/photo.jpg")
+    assert "placeholder" not in small.run("status").out
+
+
+def test_a_machine_that_has_the_photo_gives_it_to_those_that_lack_it(machines: Machines) -> None:
+    big, small = machines.big, machines.small
+    machines.make_room(on_hub=True)
+    assert small.run("revert", "HEAD", check=False).code == 1
+    for each in (small, big, big, small):
+        each.run("sync")
+    assert all(shows_photo(each, "trip/photo.jpg") for each in (small, big))
+
+
+def test_a_placeholder_replaces_no_file_and_the_hint_fetches_the_photo(machines: Machines) -> None:
+    small = machines.small
+    small.commit("retouch", {"trip/photo.jpg": "retouched"})
+    small.run(*MAKE_ROOM)
+    assert "switch --detach" in small.run("revert", "HEAD", check=False).err
+    assert small.read("trip/photo.jpg") == "retouched"
+    small.run("switch", "--detach", "HEAD~1", check=False)
+    for command in ("sync", "switch main", "revert HEAD"):
+        small.run(*command.split())
+    assert shows_photo(small, "trip/photo.jpg")
+
+
+@through("folder")
+def test_the_hint_fetches_only_current_files_from_a_storage(machines: Machines) -> None:
+    big, small = machines.big, machines.small
+    machines.delete_photos()
+    small.run(*MAKE_ROOM)
+    big.commit("copy", {"back.jpg": PHOTO})
+    big.run("sync")  # It can't know yet that anyone lacks the photo.
+    assert "`pyvcs fsck --repair --from origin`" in small.run("sync").err
+    assert "could destroy" in small.run("sync", "--repack", check=False).err
+    small.run("fsck", "--repair", "--from", "origin")
+    assert shows_photo(small, "back.jpg")
+    assert not stores(small, OLD)
+    assert "fsck" not in small.run("sync", "--repack").err
+    assert shows_photo(machines.new_clone(), "back.jpg")
+
+
+def test_a_repair_takes_a_photo_that_you_have_copied_over_its_placeholder(
+    machines: Machines,
+) -> None:
+    small = machines.small
+    machines.make_room()
+    small.run("revert", "HEAD", check=False)
+    small.write("trip/photo.jpg", PHOTO)
+    small.run("fsck", "--repair")
+    assert stores(small, PHOTO)
+
+
+@through("folder")
+def test_the_repack_of_a_full_machine_brings_no_old_version_back(machines: Machines) -> None:
+    big, small = machines.big, machines.small
+    machines.make_room()
+    big.commit("offline, so it still has both photos", {"note": "2"})
+    big.run("sync", "--repack")
+    small.run("sync")
+    assert small.read("note") == "2"
+    assert not stores(small, PHOTO)
+    small.run("sync", "--repack")
+    big.run("sync", "--repack")
+    assert not stores(machines.new_clone(), PHOTO)
+
+
+@through("path", "folder")
+@pytest.mark.parametrize("order", ["room first", "secret first", "secret elsewhere"])
+def test_a_secret_stays_banned_whatever_makes_room(machines: Machines, order: str) -> None:
+    big, small = machines.big, machines.small
+    machines.delete_photos()
+    if order == "secret first":
+        small.run("erase", "--yes", "trip")
+    small.run(*MAKE_ROOM)
+    if order == "room first":
+        small.run("erase", "--yes", "trip")
+    big.run("sync")
+    if order == "secret elsewhere":
+        big.run("clone", ".", "../third")
+        big.run("-C", "../third", "erase", "--yes", "trip")
+        assert "asks to erase" in small.run("sync", "../third").err
+        small.run("erase", "--accept", "--yes")
+    small.run("sync", *["--repack"] * machines.is_storage)
+    big.commit("back", {"back.jpg": PHOTO})
+    assert "asks to erase" in big.run("sync").err
+    small.run("sync")
+    small.run("fsck", "--repair", "--from", "../big")
+    assert not stores(small, PHOTO)
+    small.write("again.jpg", PHOTO)
+    assert "can't be committed" in small.run("commit", "-m", "again", check=False).err
+    if machines.is_storage:
+        assert not stores(machines.new_clone(), PHOTO)
+
+
+def test_no_sync_brings_back_what_someone_asks_to_erase(machines: Machines) -> None:
+    big, small = machines.big, machines.small
+    machines.make_room()
+    big.run("sync")
+    big.run("clone", ".", "../third")
+    big.run("-C", "../third", "erase", "--yes", "trip")
+    big.run("sync", "../third")
+    big.run("sync")
+    small.run("sync")
+    big.commit("back", {"back.jpg": PHOTO})
+    assert "did not store" in big.run("sync", "../small").err
+    small.run("sync")
+    assert not stores(small, PHOTO)
+
+
+def test_a_peer_gets_no_private_file_by_calling_it_evicted(machines: Machines) -> None:
+    big = machines.big
+    private = b"\0" + random.Random(4).randbytes(SIZE)
+    big.run("switch", "-c", "diary")
+    big.commit("private", {"diary": private})
+    big.run("switch", "main")
+    blob = oid_of_blob(private)
+    with Replica.open(machines.hub.folder) as hub:
+        with hub.transaction("erase") as tx:
+            commit_request(hub, tx, [blob], subject="room", author=ADA, absence=Absence.EVICTED)
+        with StoreWriter(hub.store) as writer:
+            writer.put_stub(blob, len(private))
+            writer.publish()
+    big.run("sync", "--pull")
+    big.commit("news", {"note": "2"})
+    big.run("sync", "--push")  # Now the hub names all its stubs.
+    assert not stores(machines.hub, private)
+    big.write("bait", placeholder(blob))
+    big.run("sync")
+    assert (big.folder / "bait").read_bytes() == placeholder(blob)

@@ -1,0 +1,126 @@
+"""Evicted blobs in a sync: a file that is put back gets its content, and old versions don't.
+
+Idea.        A commit that adds an evicted blob travels with its content, even if an older commit
+             has the same blob. A replica that has evicted the blob stores it again only if a new
+             commit adds it, or if it is current. If a peer still lacks a current blob afterwards,
+             the client sends or fetches it in a request of its own.
+Invariant.   A blob that anyone asks to erase is not evicted, so nothing here sends or fetches it.
+Cost.        Nothing until a replica makes room. Then a sync reads the trees of the tips.
+Not handled. A storage can't be asked for one blob. `repair` reads all of it into a temporary clone.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator
+from dataclasses import dataclass
+
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.partial_decode import FOLDER, parents_of, tree_entries, tree_of
+from pyvcs.objects.store.object_store import ObjectStore
+from pyvcs.refs.erasures import evicted_blobs
+from pyvcs.refs.ref import Refs
+from pyvcs.replica import Replica
+
+
+@dataclass(frozen=True, slots=True)
+class AddedFile:
+    """The `blob` of a file that a commit adds or changes, and the `trees` above it, top first."""
+
+    blob: Oid
+    trees: tuple[Oid, ...]
+
+
+def added_files(read: Callable[[Oid], bytes], commit: Oid) -> Iterator[AddedFile]:
+    """Yield the files of a commit that none of its parents has at the same path.
+
+    `read` returns the canonical bytes of a commit or tree, which need not be in a store yet.
+    """
+    record = read(commit)
+    parent_trees = frozenset(tree_of(read(Oid(parent))) for parent in parents_of(record))
+    waiting: list[tuple[tuple[Oid, ...], frozenset[Oid]]] = [((tree_of(record),), parent_trees)]
+    # A few forged trees can repeat one folder at billions of paths.
+    compared: set[tuple[Oid, frozenset[Oid]]] = set()
+    while waiting:
+        trees, bases = waiting.pop()
+        tree = trees[-1]
+        if tree in bases or (tree, bases) in compared:
+            continue
+        compared.add((tree, bases))
+        old_rows = {row for base in bases for row in tree_entries(read(base))}
+        old_folders: dict[bytes, set[Oid]] = {}
+        for mode, name, oid in old_rows:
+            if mode == FOLDER:
+                old_folders.setdefault(name, set()).add(Oid(oid))
+        for mode, name, oid in sorted(set(tree_entries(read(tree))) - old_rows):
+            if mode == FOLDER:
+                waiting.append(((*trees, Oid(oid)), frozenset(old_folders.get(name, ()))))
+            else:
+                yield AddedFile(Oid(oid), trees)
+
+
+def current_among(store: ObjectStore, blobs: Collection[Oid], refs: Refs) -> set[Oid]:
+    """Return those of `blobs` that the tip of a branch has. If it is unknown, the heads count."""
+    if not blobs:
+        return set()
+    # Most syncs needn't load the code that erases.
+    from pyvcs.operations.erase.find_blobs import files_of_commits
+
+    tips: list[Oid] = []
+    for name, ref in refs.branches.items():
+        tip = refs.tips.get(name) or ref.tip
+        tips += ref.oids if tip is None else [tip]
+    return {oid for oid, _ in files_of_commits(store, store.commits_of(tips)) if oid in blobs}
+
+
+def evicted_stubs(replica: Replica) -> set[Oid]:
+    """Return the evicted blobs whose content is absent here."""
+    return set(filter(replica.store.is_stub, evicted_blobs(replica.store, replica.refs)))
+
+
+def blobs_to_fetch(replica: Replica) -> set[Oid]:
+    """Return the evicted blobs that are absent here, although a tip or a working file needs one."""
+    stubs = evicted_stubs(replica)
+    if not stubs:
+        return set()
+    from pyvcs.queries.placeholders import placeholders_of
+
+    on_disk = placeholders_of(replica, stubs).values()
+    return current_among(replica.store, stubs, replica.refs).union(on_disk)
+
+
+@dataclass(frozen=True, slots=True)
+class BlobRequest:
+    """What to tell a server that we have, so that it sends some `blobs` and little else."""
+
+    blobs: set[Oid]
+    haves: list[Oid]
+    resumed: set[Oid]
+
+
+def request_for(replica: Replica, blobs: Collection[Oid], heads: Collection[Oid]) -> BlobRequest:
+    """Plan to fetch those of `blobs` that are in the history of `heads`, which the server has too.
+
+    Idea.        The protocol can only say what we have. So claim to lack the commits that first
+                 added the blobs, and name all trees and files that don't lead to one as resumed.
+    Cost.        Compares each commit with its parents, until all blobs are found. Besides the
+                 blobs, the server sends the later commits again, but not their files.
+    """
+    store, graph = replica.store, replica.history.graph
+    unfound = set(blobs)
+    haves: list[Oid] = []
+    leading_to_blobs: set[Oid] = set()
+    for commit in replica.history.missing(wants=heads, haves=()):
+        if not unfound:
+            break
+        for file in added_files(store.canonical, commit):
+            if file.blob in unfound:
+                if not leading_to_blobs:
+                    haves = list(graph.parents(commit))
+                unfound.remove(file.blob)
+                leading_to_blobs.update(file.trees)
+    found = set(blobs) - unfound
+    later_commits = replica.history.missing(wants=heads, haves=haves)
+    others = {graph.tree(commit) for commit in later_commits}
+    for tree in leading_to_blobs:
+        others.update(Oid(oid) for _, _, oid in tree_entries(store.canonical(tree)))
+    return BlobRequest(found, haves, others - leading_to_blobs - found)
