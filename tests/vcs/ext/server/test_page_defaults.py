@@ -55,6 +55,10 @@ def visit(browser: Any, replica: Replica) -> Iterator[Visit]:
     assert [error for person in people for error in person.errors] == []
 
 
+def make_live(replica: Replica) -> None:
+    commit_changes(replica, "live", {".pyvcs.toml": b'version = 1\nlive = ["a.json"]\n'})
+
+
 def follow(person: Person, name: str) -> None:
     person.page.get_by_role("link", name=name, exact=True).first.click()
 
@@ -73,20 +77,20 @@ def test_a_file_opens_for_reading_and_editing_is_a_choice(replica: Replica, visi
     expect(reader.page.locator(".tabs a")).to_have_text(["View", "Blame", "History"])
     expect(reader.page.locator(".source")).to_be_visible()
     follow(writer, "Edit")
-    expect(writer.page.locator("main")).to_contain_text("What you type is committed to main.")
+    expect(writer.page.locator("main")).to_contain_text("Saving makes a commit on main.")
     assert replica.refs.tips["main"] == first
-    writer.page.locator("textarea").fill("typed")
-    wait_until(lambda: read_file(replica, "main", "a.py") == b"typed", "the edit")
 
 
 def test_a_live_document_opens_as_a_form(replica: Replica, visit: Visit) -> None:
-    rules = b'version = 1\nlive = ["a.json"]\n'
-    commit_changes(replica, "start", {".pyvcs.toml": rules, "a.json": {"title": "Pier"}})
+    make_live(replica)
+    commit_changes(replica, "start", {"a.json": {"title": "Pier"}})
     writer, reader = visit(ALL_RIGHTS), visit(READ_ONLY)
     for person in (writer, reader):
         follow(person, "a.json")
     writer.field("/title").fill("Quay")
     reader.sees("/title", "Quay")
+    expect(writer.page.locator("main")).to_contain_text("What you type is committed to main.")
+    expect(writer.page.get_by_role("button", name="Save")).to_have_count(0)
     expect(reader.field("/title")).to_be_disabled()
 
 
@@ -164,6 +168,7 @@ def test_the_button_of_a_deletion_says_delete(replica: Replica, visit: Visit) ->
 def test_a_side_does_not_overwrite_a_later_edit(
     replica: Replica, visit: Visit, is_offline: bool
 ) -> None:
+    make_live(replica)
     disagree(replica, "a.json", base={"at": "dock"}, ours={"at": "pier"}, theirs={"at": "quay"})
     writer = visit(ALL_RIGHTS)
     writer.go("#/edit/a.json")
@@ -184,6 +189,7 @@ def test_a_side_does_not_overwrite_a_later_edit(
 
 
 def test_a_side_that_fits_can_be_taken_offline(replica: Replica, visit: Visit) -> None:
+    make_live(replica)
     base, ours, theirs = ({"at": place, "note": ""} for place in ("dock", "pier", "quay"))
     disagree(replica, "a.json", base=base, ours=ours, theirs=theirs)
     writer = visit(ALL_RIGHTS)
@@ -264,11 +270,13 @@ def test_the_page_keeps_the_digits_of_a_number(replica: Replica, visit: Visit, n
     writer.go("#/edit/a.json")
     writer.sees("/a", number)
     writer.field("/a").fill(f"-{number}")
-    wait_until(lambda: is_saved(replica, f'{{"a": -{number}, "b": {number}}}'), "the edit")
+    writer.save()
+    assert is_saved(replica, f'{{"a": -{number}, "b": {number}}}')
     writer.page.get_by_title("Who set this?").first.click()
     expect(writer.page.locator("#side pre")).to_have_text([f"-{number}", number])
     writer.page.get_by_text("Set again").last.click()
-    wait_until(lambda: is_saved(replica, text), "the old value")
+    writer.save()
+    assert is_saved(replica, text)
     writer.go("#/commit/main")
     expect(writer.page.locator(".values ins")).to_have_text(number)
 
@@ -310,6 +318,7 @@ def test_a_new_item_gets_only_what_you_type(replica: Replica, visit: Visit) -> N
 
 
 def test_a_text_that_is_no_number_leaves_the_old_number(replica: Replica, visit: Visit) -> None:
+    make_live(replica)
     commit_changes(replica, "start", {"a.json": b'{"price": 3.20, "name": "Soup"}'})
     writer = visit(ALL_RIGHTS)
     writer.go("#/edit/a.json")

@@ -14,7 +14,7 @@ import {
   withCode,
 } from './common.js';
 import {conflictsView} from './conflicts.js';
-import {closeDocument, documentView, isEditing, useToken} from './editor.js';
+import {closeDocument, documentView, hasDraft, isEditing, mayLeave, useToken} from './editor.js';
 import {blameView, isText, treeView} from './files.js';
 import {element} from './form.js';
 import {branchesView, historyView} from './history.js';
@@ -53,10 +53,11 @@ async function fileView(path, query, isCurrent) {
 async function editView(path, query, isCurrent) {
   const found = await ask(address('files', path)).catch(() => ({kind: 'text'}));
   const {editable, live, branch} = session.repository;
+  const isLive = found.live ?? live.includes(path); // the list may be outdated
   const canEdit = editable && isText(found);
-  const canWatch = branch && live.includes(path) && found.kind === 'text';
+  const canWatch = branch && isLive && found.kind === 'text';
   if (!canEdit && !canWatch) return treeView(path, {});
-  return isCurrent() ? documentView(path, Boolean(query.text)) : [];
+  return isCurrent() ? documentView(path, {asText: Boolean(query.text), isLive}) : [];
 }
 
 let visits = 0;
@@ -251,9 +252,9 @@ async function start() {
   try {
     await refresh();
   } catch (error) {
-    return fail(error);
+    return hasDraft() ? undefined : fail(error);
   }
-  await route();
+  if (!hasDraft()) await route(); // a new login must leave it as it is
 }
 
 // A view opens without waiting for the menu. If the refs have moved meanwhile, it loads again,
@@ -271,10 +272,13 @@ if (given) {
 session.token = localStorage.getItem(KEY) ?? '';
 history.scrollRestoration = 'manual'; // a view is not there yet when the browser would scroll
 
-addEventListener('hashchange', () => {
-  if (location.hash.startsWith('#token='))
+addEventListener('hashchange', ({oldURL}) => {
+  if (!mayLeave())
+    history.pushState(scrollY, '', oldURL); // a browser tells us only after it has left
+  else if (location.hash.startsWith('#token=')) {
+    closeDocument(); // or the browser would ask about its draft again
     location.reload(); // somebody followed a link with a token
-  else if (session.status) {
+  } else if (session.status) {
     route();
     catchUp();
   }

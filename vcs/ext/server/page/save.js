@@ -1,0 +1,60 @@
+// The bar above a draft, with Save and Cancel.
+
+import {$, button, counted, link, session, span} from './common.js';
+import {element} from './form.js';
+
+// Return the bar for a draft whose fields are in `body`. Errors go into the element `failure`.
+export function saveBar(draft, body, failure) {
+  const note = span('soft'),
+    count = span('');
+  const save = button(
+    'Save',
+    async () => {
+      const invalid = body.querySelector('input:invalid');
+      if (invalid) return invalid.reportValidity();
+      failure.textContent = '';
+      try {
+        await draft.commit();
+      } catch (error) {
+        const reason = error.status ? error.message : 'the server does not respond';
+        failure.textContent = `Not saved: ${reason}. Your changes are still here.`;
+        if (error.status === 401) session.dispatchEvent(new Event('login'));
+      }
+    },
+    {id: 'save', className: 'primary', title: 'Ctrl-S or Cmd-S'},
+  );
+  const cancel = button('Cancel', () => {
+    location.hash = link('tree', draft.path); // the page then asks, as it does for any link
+  });
+  // In a long file, the card of a conflict is out of sight.
+  const conflicts = element(
+    'p',
+    {className: 'said warn', role: 'status'},
+    count,
+    button('Show', () => document.querySelector('.conflict')?.scrollIntoView({block: 'center'})),
+  );
+  const update = () => {
+    const also = session.status.worktree ? ', and updates your files' : '';
+    note.textContent = `Saving makes a commit on ${draft.branch || session.status.branch}${also}.`;
+    save.disabled = !draft.isChanged || draft.isCommitting;
+    conflicts.hidden = !draft.conflicts.length;
+    count.textContent = `This file has ${counted(draft.conflicts.length, 'conflict')}.`;
+  };
+  draft.addEventListener('change', update);
+  update();
+  return element(
+    'div',
+    {className: 'save'},
+    note,
+    span('actions', cancel, save),
+    failure,
+    conflicts,
+  );
+}
+
+addEventListener('keydown', event => {
+  const hasModifier = (event.ctrlKey || event.metaKey) && !event.shiftKey && !event.altKey;
+  if (!hasModifier || event.key.toLowerCase() !== 's' || !$('save')) return;
+  event.preventDefault(); // the browser would offer to save the page
+  $('save').click();
+});
