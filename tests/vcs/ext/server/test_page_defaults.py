@@ -317,6 +317,24 @@ def test_a_new_item_gets_only_what_you_type(replica: Replica, visit: Visit) -> N
         writer.sees(pointer, text)
 
 
+def test_the_form_gives_a_null_a_value_of_the_kind_you_choose(
+    replica: Replica, visit: Visit
+) -> None:
+    start = b'{"done": null, "note": null, "fee": null, "slip": null, "more": [null]}'
+    commit_changes(replica, "start", {"a.json": start})
+    writer = visit(ALL_RIGHTS)
+    writer.go("#/edit/a.json")
+    choices = {"/done": "true", "/slip": "false", "/note": "text", "/fee": "number"}
+    for pointer, kind in choices.items():
+        writer.field(pointer).get_by_role("button", name=kind).click()
+        writer.page.keyboard.type("12")
+    writer.page.locator('.member[data-pointer="/slip"]').get_by_title("Set to null").click()
+    writer.page.get_by_role("button", name="Add").click()
+    writer.save()
+    saved = '{"done": true, "note": "12", "fee": 12, "slip": null, "more": [null, null]}'
+    assert is_saved(replica, saved)
+
+
 def test_a_text_that_is_no_number_leaves_the_old_number(replica: Replica, visit: Visit) -> None:
     make_live(replica)
     commit_changes(replica, "start", {"a.json": b'{"price": 3.20, "name": "Soup"}'})

@@ -110,6 +110,9 @@ function kindOf(value) {
   return value === null ? 'null' : typeof value;
 }
 
+// What a null can become. You choose, because its first key can't tell "true" from "tea".
+const FOR_NULL = {true: true, false: false, text: '', number: 0};
+
 let fieldCount = 0;
 
 export class Form {
@@ -139,7 +142,16 @@ export class Form {
     return element('fieldset', {className: 'list'});
   }
   null() {
-    return element('span', {className: 'soft', textContent: 'empty'});
+    const shown = element('span', {className: 'null', role: 'group'}, element('code', {}, 'null'));
+    const choice = ([name, value]) =>
+      element('button', {
+        type: 'button',
+        textContent: name,
+        title: `Set to ${name}`,
+        onclick: () => this.replace(shown, value),
+      });
+    if (this.editable) shown.append('→', ...Object.entries(FOR_NULL).map(choice));
+    return shown;
   }
   string() {
     return this.field('textarea', {rows: 1}, text => text);
@@ -156,6 +168,13 @@ export class Form {
     box.onchange = () =>
       this.actions.edit({op: 'replace', path: box.dataset.pointer, value: box.checked});
     return box;
+  }
+
+  // Give the value in an element another kind, and go on in the element that then shows it.
+  replace(shown, value) {
+    const parent = shown.parentNode;
+    this.actions.edit({op: 'replace', path: shown.dataset.pointer, value});
+    focusOn(parent.querySelector('input, textarea, [data-kind] > button'));
   }
 
   field(tag, properties, read) {
@@ -208,6 +227,8 @@ export class Form {
           onclick: () => act(row.dataset.pointer),
         }),
       );
+    if (this.editable)
+      tool('∅', 'Set to null again', () => this.replace(row.querySelector('[data-kind]'), null));
     tool('◷', 'Who set this?', pointer => this.actions.history(pointer));
     if (isList && this.editable)
       tool('✕', 'Remove', pointer => this.actions.edit({op: 'remove', path: pointer}));
@@ -230,9 +251,11 @@ export class Form {
     }
     Object.assign(row.dataset, {key, pointer});
     row.classList.toggle('deep', isDeep);
+    row.wasNull ||= value === null; // other values may not allow it
+    if (this.editable) tools.firstChild.hidden = !row.wasNull || value === null;
     name.textContent = isList ? `${key + 1}` : key;
     shown.id ||= `field-${++fieldCount}`;
-    if (isDeep) shown.ariaLabel = name.textContent;
+    if (isDeep || value === null) shown.ariaLabel = name.textContent;
     else name.htmlFor = shown.id;
     notes(row, pointer);
     return row;
@@ -246,17 +269,21 @@ export class Form {
       onclick: () => {
         const last = this.actions.value(list.dataset.pointer).at(-1);
         this.actions.edit({op: 'add', path: `${list.dataset.pointer}/-`, value: blank(last)});
-        const field = list.querySelector(':scope > .member:last-of-type :is(input, textarea)');
-        field?.focus();
-        field?.select(); // so that typing replaces a generated id or a 0
+        focusOn(list.querySelector(':scope > .member:last-of-type :is(input, textarea)'));
       },
     });
   }
 }
 
+function focusOn(field) {
+  field?.focus();
+  field?.select?.(); // so that typing replaces a generated id or a 0
+}
+
 // A new item has the members of the last one, empty, and an id of its own.
 function blank(like, key) {
   if (Array.isArray(like)) return [];
+  if (like === null && key !== 'id') return null;
   if (like instanceof Object)
     return Object.fromEntries(
       Object.entries(like).map(([name, value]) => [name, blank(value, name)]),
