@@ -150,6 +150,25 @@ def test_a_conflict_marks_the_words_that_differ(replica: Replica, visit: Visit, 
         expect(side_with(writer, "Friday").locator("mark")).to_have_text(["Friday", "new"])
 
 
+def test_a_conflict_names_its_record_and_starts_with_its_suggestion(
+    replica: Replica, visit: Visit
+) -> None:
+    def menu(note: str) -> object:
+        soup = {"id": 7, "name": "Soup", "sizes": [{"name": "large", "note": note}]}
+        return {"products": [{"id": 3, "name": "Tea"}, soup]}
+
+    base, ours, theirs = map(menu, ("hot and mild", "cold and mild", "hot and spicy"))
+    disagree(replica, "a.json", base=base, ours=ours, theirs=theirs)
+    writer = visit(ALL_RIGHTS)
+    for view in ("conflicts", "edit"):
+        writer.go(f"#/{view}/a.json")
+        expect(writer.page.locator(".records")).to_contain_text('id 7, name "Soup"')
+        expect(writer.page.locator(".records")).to_contain_text('name "large"')
+        expect(writer.page.locator(".sides > div").first).to_contain_text("cold and spicy")
+    writer.page.get_by_role("button", name="Accept").click()
+    writer.sees("/products/1/sizes/0/note", "cold and spicy")
+
+
 def test_the_button_of_a_deletion_says_delete(replica: Replica, visit: Visit) -> None:
     disagree(replica, "file.txt", base=b"dock\n", ours=b"pier\n", theirs=None)
     disagree(replica, "line.txt", base=b"a\nb\n", ours=b"a\nc\n", theirs=b"a\n")
