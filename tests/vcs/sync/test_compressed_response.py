@@ -30,7 +30,7 @@ def test_a_compressed_response_is_refused() -> None:
         thread = Thread(target=server.handle_request, daemon=True)
         thread.start()
         with (
-            HttpTransport(f"http://127.0.0.1:{server.server_port}/") as transport,
+            HttpTransport(f"http://127.0.0.1:{server.server_port}/", replica_id="1") as transport,
             pytest.raises(RemoteProtocolError, match="compressed"),
         ):
             next(transport.exchange([]))

@@ -12,7 +12,7 @@ class Limits:
     """The limits of a server."""
 
     body_bytes: int = 4 * 1024**3
-    """The most bytes in one request."""
+    """The most bytes in one request, also if it comes in parts."""
     idle_seconds: float = 30.0
     """How long a client may be silent during a request."""
     request_seconds: float = 3600.0
@@ -61,3 +61,9 @@ class RateLimit:
         if len(self._buckets) > _MAX_CLIENTS:
             del self._buckets[next(iter(self._buckets))]
         return is_allowed
+
+    def refund(self, client: str) -> None:
+        """Don't count a request that was allowed."""
+        if client in self._buckets:
+            tokens, last_seen = self._buckets[client]
+            self._buckets[client] = (tokens + 1, last_seen)

@@ -6,6 +6,7 @@ the session knows what the bytes mean, and how many are allowed.
 
 from __future__ import annotations
 
+import errno
 from collections.abc import Iterable, Iterator
 from typing import Protocol
 
@@ -14,6 +15,13 @@ MEDIA_TYPE = "application/x-pyvcs-sync"
 
 SILENT_SECONDS = 300.0
 """Default timeout; the setting is `sync.timeout`. A peer may have to write many files."""
+
+
+class PeerIsFull(OSError):
+    """The peer has no room for our push. Callers treat this like a full plain folder."""
+
+    def __init__(self, address: str) -> None:
+        super().__init__(errno.ENOSPC, "no space left", address)
 
 
 class Transport(Protocol):

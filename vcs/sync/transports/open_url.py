@@ -33,7 +33,7 @@ def open_transport(
         from pyvcs.sync.transports.http import HttpTransport
 
         token = token_for(replica, remote, token)
-        return HttpTransport(url, token, seconds=_timeout_seconds(replica))
+        return HttpTransport(url, token, replica_id=replica.id, seconds=_timeout_seconds(replica))
     raise unsupported_protocol(url)
 
 

@@ -1,0 +1,65 @@
+"""Split a long request into parts, which go over HTTP one by one (docs/formats/wire.md).
+
+Idea.    The content decides where a part ends. So if a request changes a little between two
+         attempts, as by a new commit, most of its parts keep their names, and aren't sent again.
+Source.  Muthitacharoen et al., "A Low-bandwidth Network File System", 2001.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+
+from blake3 import blake3
+
+MAX_PART_BYTES = 1_000_000
+"""By default, nginx refuses a request of more than 1 MiB."""
+
+MIN_PART_BYTES = 125_000
+"""Only the first and the last part of a request can be shorter."""
+
+MAX_NAMES_BYTES = 16 * 1024 * 1024
+"""The most bytes in a list of names. That is enough for a request of about 100 GB."""
+
+_AVERAGE_PART_BYTES = 4 * MIN_PART_BYTES
+_AVERAGE_FIRST_PART_BYTES = 64_000
+"""A request begins with a digest of the refs, so each new commit makes us send this part again."""
+
+
+def in_parts(request: Iterable[bytes]) -> Iterator[bytes]:
+    """Yield the parts of a request. One of up to `MAX_PART_BYTES` has a single part.
+
+    >>> list(in_parts([b"a ", b"short ", b"request"]))
+    [b'a short request']
+    """
+    rest = b""
+    average_bytes = _AVERAGE_FIRST_PART_BYTES
+    for data in request:
+        rest += data
+        while len(rest) > MAX_PART_BYTES:
+            end = _first_cut(rest, average_bytes)
+            yield rest[:end]
+            rest = rest[end:]
+            average_bytes = _AVERAGE_PART_BYTES
+    yield rest
+
+
+def part_name(part: bytes) -> str:
+    """Return the name of a part: its hash in hex."""
+    return blake3(part).hexdigest()
+
+
+def parse_names(text: bytes) -> list[str]:
+    r"""Return the names in a list. Other lines are ignored, so they take no memory.
+
+    >>> len(parse_names(b"0" * 64 + b"\n../refs"))
+    1
+    """
+    return [name.decode() for name in re.findall(rb"(?m)^[0-9a-f]{64}$", text)]
+
+
+def _first_cut(data: bytes, average_bytes: int) -> int:
+    from pyfastcdc import FastCDC  # Most requests are short.
+
+    cutter = FastCDC(average_bytes, min_size=average_bytes // 4, max_size=MAX_PART_BYTES)
+    return next(iter(cutter.cut_buf(data))).length
