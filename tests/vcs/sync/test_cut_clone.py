@@ -1,0 +1,157 @@
+"""A clone resumes after a lost connection. What it keeps in between is private, and its own."""
+
+from __future__ import annotations
+
+import os
+import random
+import stat
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from pyvcs.errors import ConnectionLost, LocationTaken, NotARepository, Refused
+from pyvcs.operations.erase.erase import erase
+from pyvcs.operations.gc import collect
+from pyvcs.operations.status import status
+from pyvcs.queries.branches import tip
+from pyvcs.replica import Replica
+from pyvcs.sync.clone import clone
+from support.people import commit, files_in, new_repository, root_of
+from support.replication.dying_link import DyingLink
+from support.replication.replicas import assert_whole
+from support.replication.servers import serving
+
+pytestmark = pytest.mark.extension
+
+PHOTO = random.Random(1).randbytes(2_000_000)
+
+
+@pytest.fixture
+def there(tmp_path: Path) -> Replica:
+    replica = new_repository(tmp_path / "there")
+    commit(replica, {"photo": PHOTO})
+    return replica
+
+
+@pytest.fixture
+def link(there: Replica) -> Iterator[DyingLink]:
+    with serving(there, public_read=True) as url, DyingLink(url) as link:
+        yield link
+
+
+def cut_clone(link: DyingLink, target: Path, *, bare: bool = False, after: int = 1_500_000) -> str:
+    """Let a clone lose its connection, and return its hint. The link then carries as much again."""
+    link.bytes_left = after
+    with pytest.raises(ConnectionLost) as told:
+        clone(link.url, target, bare=bare)
+    link.bytes_left = after
+    return told.value.hint
+
+
+def has_piece_of_photo(folder: Path) -> bool:
+    return any(PHOTO[1000:1100] in pack.read_bytes() for pack in folder.rglob("*.pack"))
+
+
+@pytest.mark.parametrize("bare", [False, True])
+def test_a_cut_clone_resumes(there: Replica, link: DyingLink, tmp_path: Path, bare: bool) -> None:
+    target = tmp_path / "clone"
+    assert "resumes" in cut_clone(link, target, bare=bare)
+    with pytest.raises(NotARepository):
+        Replica.open(target, search=False)
+    assert "resumes" in cut_clone(link, target, bare=bare, after=0)
+    link.bytes_left = 1_500_000
+    here = clone(link.url, target, bare=bare)
+    assert tip(here) == tip(there)
+    assert_whole([here])
+    assert not list(target.rglob("tmp-*"))
+    assert (target / ".pyvcs").exists() != bare
+
+
+def test_a_clone_that_has_received_nothing_leaves_nothing(link: DyingLink, tmp_path: Path) -> None:
+    assert "resumes" not in cut_clone(link, tmp_path / "clone", after=10)
+    assert not (tmp_path / "clone").exists()
+
+
+@pytest.mark.posix
+@pytest.mark.parametrize("bare", [False, True])
+def test_neither_other_accounts_nor_a_repository_around_it_get_a_cut_clone(
+    link: DyingLink, tmp_path: Path, bare: bool
+) -> None:
+    around = new_repository(tmp_path / "around")
+    target = root_of(around) / "clone"
+    cut_clone(link, target, bare=bare)
+    assert os.listdir(target) == [".pyvcs"]
+    assert stat.S_IMODE((target / ".pyvcs").stat().st_mode) == 0o700
+    assert status(around).is_clean
+
+
+def test_a_clone_of_another_source_gets_nothing_of_a_cut_one(
+    link: DyingLink, tmp_path: Path
+) -> None:
+    cut_clone(link, tmp_path / "clone")
+    assert has_piece_of_photo(tmp_path / "clone")
+    commit(new_repository(tmp_path / "other"), {"a": "1"})
+    clone(tmp_path / "other", tmp_path / "clone")
+    assert files_in(tmp_path / "clone") == {"a": b"1"}
+    assert not has_piece_of_photo(tmp_path / "clone")
+
+
+def test_gc_removes_a_cut_clone_that_became_a_new_repository(
+    link: DyingLink, tmp_path: Path
+) -> None:
+    cut_clone(link, tmp_path / "clone")
+    collect(new_repository(tmp_path / "clone"))
+    assert not has_piece_of_photo(tmp_path / "clone")
+
+
+@pytest.mark.parametrize("name", ["mine", ".pyvcs/config"])
+def test_a_file_beside_a_cut_clone_is_neither_taken_nor_deleted(
+    link: DyingLink, tmp_path: Path, name: str
+) -> None:
+    cut_clone(link, tmp_path / "clone")
+    (tmp_path / "clone" / name).write_text("mine")
+    with pytest.raises(Refused, match="is not empty"):
+        clone(link.url, tmp_path / "clone")
+    assert (tmp_path / "clone" / name).read_text() == "mine"
+
+
+@pytest.mark.posix
+@pytest.mark.parametrize("pattern", [".pyvcs", ".pyvcs/tmp-*"])
+def test_a_clone_follows_no_link_to_packs(link: DyingLink, tmp_path: Path, pattern: str) -> None:
+    cut_clone(link, tmp_path / "clone")
+    [folder] = (tmp_path / "clone").glob(pattern)
+    folder.symlink_to(folder.rename(tmp_path / "elsewhere"))
+    with pytest.raises(Refused, match="is not empty"):
+        clone(link.url, tmp_path / "clone")
+    assert has_piece_of_photo(tmp_path / "elsewhere")
+
+
+@pytest.mark.git
+def test_a_clone_takes_no_packs_that_git_has_checked_out(link: DyingLink, tmp_path: Path) -> None:
+    target = tmp_path / "project" / "clone"
+    cut_clone(link, target, bare=True)
+    for command in (["init", "--quiet"], ["add", "--force", "."]):
+        subprocess.run(["git", *command], cwd=target.parent, check=True)
+    with pytest.raises(NotARepository, match="git tracks"):
+        clone(link.url, target, bare=True)
+
+
+@pytest.mark.root
+def test_a_clone_takes_no_packs_of_another_user(link: DyingLink, tmp_path: Path) -> None:
+    cut_clone(link, tmp_path / "clone", bare=True)
+    os.chown(tmp_path / "clone" / ".pyvcs", 12345, 12345)
+    with pytest.raises(LocationTaken, match="belongs to another user"):
+        clone(link.url, tmp_path / "clone", bare=True)
+
+
+def test_a_clone_keeps_no_piece_of_a_file_that_was_erased_between_its_attempts(
+    there: Replica, link: DyingLink, tmp_path: Path
+) -> None:
+    cut_clone(link, tmp_path / "clone")
+    assert has_piece_of_photo(tmp_path / "clone")
+    commit(there, {"photo": "harmless"})
+    erase(there, ["photo"])
+    assert_whole([clone(link.url, tmp_path / "clone")])
+    assert not has_piece_of_photo(tmp_path / "clone")

@@ -1,0 +1,97 @@
+"""CutClone: what a clone has received before it lost its connection.
+
+Its partial packs wait in `.pyvcs/tmp-clone-HASH` in the target, also those of a bare clone, and all
+else is removed. So the target is no repository, and the same clone can start anew with these packs.
+If you run `init` there instead, `gc` and `erase` remove them like any other temporary file.
+
+Nothing checks partial packs again, so they must be our own. That is why they are in a `.pyvcs`:
+no commit can bring one, no other account can open it, and `RepositoryLocation.create` refuses one
+that is a link, belongs to another user, or is tracked by git.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import stat
+from collections.abc import Collection
+from contextlib import suppress
+
+from blake3 import blake3
+
+from pyvcs.errors import UnsafeFile
+from pyvcs.objects.backends.directory import DirectoryBackend
+from pyvcs.objects.backends.folder import Folder
+from pyvcs.objects.store.pack_list import PARTIAL_PREFIX
+from pyvcs.state.location import FOLDER, RepositoryLocation
+
+_STORE = os.fsdecode(FOLDER)
+_GITIGNORE = ".gitignore"
+_PACKS_OF_ANY_SOURCE = re.compile("tmp-clone-[0-9a-f]{16}")
+
+
+class CutClone:
+    """The partial packs that a clone of `address` keeps in the folder `target` between attempts."""
+
+    def __init__(self, target: str, *, address: str, bare: bool) -> None:
+        self._target = Folder(target)
+        self._bare = bare
+        self._name = f"tmp-clone-{blake3(os.fsencode(address)).hexdigest(8)}"
+        self._kept = f"{_STORE}/{self._name}"
+        partial = PARTIAL_PREFIX.removesuffix("/")
+        self._partial = partial if bare else f"{_STORE}/{partial}"
+
+    def exists(self) -> bool:
+        """Return whether the target has what a cut clone of any address has left, and no more."""
+        try:
+            if self._names_in("") != {_STORE}:
+                return False
+            names = self._names_in(_STORE) - {_GITIGNORE}
+            return bool(names) and all(map(self._is_folder_of_packs, names))
+        except (OSError, UnsafeFile):
+            return False
+
+    def check_is_ours(self) -> None:
+        """Raise LocationTaken or NotARepository if someone else may have put the packs there."""
+        RepositoryLocation.of_worktree(self._target.root).create()
+
+    def resume(self) -> None:
+        """Give the packs to the replica that has just begun, unless they are of another address."""
+        names = self._names_in(_STORE)
+        if self._name in names:
+            self._target.replace(self._kept, self._partial)
+        for name in filter(_PACKS_OF_ANY_SOURCE.fullmatch, names - {self._name}):
+            self._target.remove_folder(f"{_STORE}/{name}")
+        if self._bare:
+            self._target.remove_folder(_STORE)
+
+    def keep(self) -> bool:
+        """Remove all of an unfinished replica but its partial packs. Return whether it had any."""
+        with suppress(OSError):
+            if self._names_in(self._partial):
+                # A clone flushes only at its end, and a power cut may come before the next attempt.
+                DirectoryBackend(self._target.path(self._partial)).flush_all()
+                if self._bare:
+                    RepositoryLocation.of_worktree(self._target.root).create()
+                self._target.replace(self._partial, self._kept)
+                self._clear("", keep={_STORE})
+                self._clear(f"{_STORE}/", keep={self._name, _GITIGNORE})
+                return True
+        return False
+
+    def _is_folder_of_packs(self, name: str) -> bool:
+        if not _PACKS_OF_ANY_SOURCE.fullmatch(name):
+            return False
+        return stat.S_ISDIR(self._target.status(f"{_STORE}/{name}").st_mode)
+
+    def _names_in(self, folder: str) -> set[str]:
+        with self._target.scan(folder) as entries:
+            return {entry.name for entry in entries}
+
+    def _clear(self, prefix: str, *, keep: Collection[str]) -> None:
+        with self._target.scan(prefix.removesuffix("/")) as entries:
+            for entry in [entry for entry in entries if entry.name not in keep]:
+                if entry.is_dir(follow_symlinks=False):
+                    self._target.remove_folder(prefix + entry.name)
+                else:
+                    self._target.remove(prefix + entry.name)
