@@ -1,0 +1,148 @@
+"""A server behind Debian's nginx with its default settings, on a link that dies after 3 MB."""
+
+from __future__ import annotations
+
+import random
+import socket
+import subprocess
+from collections.abc import Iterator
+from itertools import count
+from pathlib import Path
+
+import httpx
+import pytest
+
+from pyvcs import Repository
+from support.people import ADA
+from support.replication.dying_link import DyingLink
+from support.replication.ports import reserved_ports
+from support.replication.servers import Server
+from support.waiting import PATIENCE_SECONDS, wait_until
+
+NGINX = "/usr/sbin/nginx"
+
+pytestmark = [pytest.mark.slow, pytest.mark.extension, pytest.mark.root, pytest.mark.needs(NGINX)]
+
+BYTES_EACH = 3_000_000
+MAX_ATTEMPTS = 8
+
+# Only the lines about its process and its files differ from the defaults.
+CONFIG = """\
+daemon off;
+master_process off;
+user root;
+pid {folder}/nginx.pid;
+events {{}}
+http {{
+    access_log off;
+    client_body_temp_path {folder}/bodies;
+    proxy_temp_path {folder}/responses;
+    server {{
+        listen 127.0.0.1:{port};
+        location / {{ proxy_pass {server}; }}
+    }}
+}}
+"""
+
+
+@pytest.fixture
+def store(tmp_path: Path) -> Repository:
+    store = Repository.init(tmp_path / "store", bare=True)
+    store.save({"a.json": {"n": 1}}, "start", author=ADA)
+    return store
+
+
+@pytest.fixture
+def token(store: Repository) -> str:
+    from pyvcs.ext.server import add_token
+
+    return add_token(store, "tablet")
+
+
+@pytest.fixture
+def url(store: Repository, tmp_path: Path) -> Iterator[str]:
+    """The address of nginx."""
+    with Server(tmp_path / "store") as server, reserved_ports(1) as [port]:
+        config = tmp_path / "nginx.conf"
+        config.write_text(CONFIG.format(folder=tmp_path, port=port, server=server.url))
+        with subprocess.Popen([NGINX, "-e", "stderr", "-c", config]) as nginx:
+            try:
+                wait_until(lambda: is_listening(port), "nginx to listen")
+                yield f"http://127.0.0.1:{port}/"
+            finally:
+                nginx.terminate()
+
+
+def is_listening(port: int) -> bool:
+    with socket.socket() as client:
+        return client.connect_ex(("127.0.0.1", port)) == 0
+
+
+def add_12_megabytes(repository: Repository) -> None:
+    for number in range(6):
+        photo = random.Random(number).randbytes(2_000_000)
+        repository.save({f"{number}.jpg": photo}, "photo", author=ADA)
+
+
+@pytest.mark.parametrize("is_busy", [False, True])
+def test_a_push_finishes(
+    store: Repository, url: str, token: str, tmp_path: Path, is_busy: bool
+) -> None:
+    tablet = Repository.clone(tmp_path / "store", tmp_path / "tablet", bare=True)
+    other = Repository.clone(tmp_path / "store", tmp_path / "other", bare=True)
+    add_12_megabytes(tablet)
+    numbers = count()
+
+    def commit_everywhere() -> None:
+        if is_busy:
+            other.save({"other.json": {"n": next(numbers)}}, "other", author=ADA)
+            other.sync(url, token=token)
+            tablet.save({"tablet.json": {"n": next(numbers)}}, "more", author=ADA)
+
+    with DyingLink(url) as link:
+        attempts = link.attempts(
+            lambda: tablet.sync(link.url, token=token),
+            bytes_each=BYTES_EACH,
+            between=commit_everywhere,
+        )
+    assert 4 < attempts <= MAX_ATTEMPTS
+    assert store.lookup() == tablet.lookup()
+    assert store.fsck() == []
+
+
+def test_a_pull_finishes(store: Repository, url: str, token: str, tmp_path: Path) -> None:
+    tablet = Repository.clone(tmp_path / "store", tmp_path / "tablet", bare=True)
+    add_12_megabytes(store)
+    with DyingLink(url) as link:
+        attempts = link.attempts(lambda: tablet.sync(link.url, token=token), bytes_each=BYTES_EACH)
+    assert 4 < attempts <= MAX_ATTEMPTS
+    assert tablet.lookup() == store.lookup()
+    assert tablet.fsck() == []
+
+
+def test_a_clone_finishes(store: Repository, url: str, token: str, tmp_path: Path) -> None:
+    add_12_megabytes(store)
+    with DyingLink(url) as link:
+        attempts = link.attempts(
+            lambda: Repository.clone(link.url, tmp_path / "tablet", token=token),
+            bytes_each=BYTES_EACH,
+        )
+    assert 4 < attempts <= MAX_ATTEMPTS
+    tablet = Repository.open(tmp_path / "tablet")
+    assert tablet.lookup() == store.lookup()
+    assert tablet.fsck() == []
+
+
+def test_live_events_arrive(store: Repository, url: str, token: str) -> None:
+    headers = {"authorization": f"Bearer {token}"}
+    with httpx.stream(
+        "GET",
+        f"{url}api/events?branch=main",
+        headers=headers,
+        timeout=PATIENCE_SECONDS,
+        trust_env=False,
+    ) as stream:
+        events = (line for line in stream.iter_lines() if line.startswith("data: "))
+        assert store.lookup().id in next(events)
+        store.save({"a.json": {"n": 2}}, "edit", author=ADA)
+        assert store.lookup().id in next(events)
