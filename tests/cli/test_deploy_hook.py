@@ -118,9 +118,18 @@ def test_it_runs_even_if_no_sync_saw_the_hotfix(tmp_path: Path) -> None:
     assert loaded(host) == ["1", "1"]
 
 
+def test_a_backup_with_hard_links_does_not_start_it(tmp_path: Path) -> None:
+    host = new_host(new_admin(tmp_path))
+    host.run("sync")
+    host.write("blog", "half typed\n")
+    host.type_line("ln shop ../backup && chmod 640 shop")
+    host.run("sync")
+    assert loaded(host) == ["1"]
+
+
 def test_a_hook_that_touches_a_file_does_not_start_itself(tmp_path: Path) -> None:
     host = new_host(new_admin(tmp_path))
-    set_deploy(host, f"chmod 600 shop && {LOAD}")
+    set_deploy(host, f"touch shop && {LOAD}")
     for _ in range(2):
         host.run("sync")
     assert loaded(host) == ["1"]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from dataclasses import asdict, dataclass
 from typing import Any
 
@@ -18,11 +19,19 @@ class Deployed:
     """A sentence about its last run, or "" if that run succeeded."""
     written_ns: int = 0
     """When a tracked file was last written, as of that success, by the clock of its disk."""
+    edited: frozenset[bytes] = frozenset()
+    """The tracked files that differed from the commit at the last sync."""
+
+
+def _to_json(deployed: Deployed) -> dict[str, Any]:
+    return {**asdict(deployed), "edited": sorted(map(os.fsdecode, deployed.edited))}
 
 
 def _from_json(document: dict[str, Any]) -> Deployed:
-    written_ns = int(document.get("written_ns", 0))  # 0.5.0 doesn't write it
-    return Deployed(str(document["commit"]), str(document["failure"]), written_ns)
+    # 0.5.0 writes neither of these.
+    written_ns = int(document.get("written_ns", 0))
+    edited = frozenset(map(os.fsencode, document.get("edited", ())))
+    return Deployed(str(document["commit"]), str(document["failure"]), written_ns, edited)
 
 
-DEPLOYED: StateFile[Deployed] = StateFile("deployed", asdict, _from_json, Deployed)
+DEPLOYED: StateFile[Deployed] = StateFile("deployed", _to_json, _from_json, Deployed)
