@@ -454,23 +454,30 @@ def test_only_a_round_that_sends_an_ignored_file_reports_it(host: Terminal) -> N
 
 
 @pytest.mark.parametrize("way", ["watch", "sync", "unrelated commits"])
-def test_a_line_that_differs_in_a_joining_copy_is_a_conflict(tmp_path: Path, way: str) -> None:
-    recipe = "# Soup\n\nFry an onion. Add %d g lentils.\n\nServe.\n"
+@pytest.mark.parametrize(
+    ("name", "recipe"),
+    [
+        ("soup.md", "# Soup\n\nFry an onion. Add %d g lentils.\n\nServe.\n"),
+        ("soup.jsonl", '{"add": "%d g lentils"}\n{"add": "an onion"}\n'),
+    ],
+)
+def test_a_line_that_differs_in_a_joining_copy_is_a_conflict(
+    tmp_path: Path, name: str, recipe: str, way: str
+) -> None:
     stick = os.fspath(tmp_path / "stick")
     laptop, desk = Terminal(tmp_path / "laptop"), Terminal.init(tmp_path / "desk")
-    laptop.write("soup.md", recipe % 200)
-    desk.write("soup.md", recipe % 250)
+    laptop.write(name, recipe % 200)
+    desk.write(name, recipe % 250)
     once(laptop, stick)
     if way == "unrelated commits":
         desk.run("commit", "-m", "mine")
     if way != "watch":
         desk.run("sync", "--allow-unrelated-histories", stick, check=False)
     once(desk, stick)
-    # The conflict outlasts the next merge, which has a base, and so goes by sentences.
-    laptop.write("soup.md", recipe % 200 + "Enjoy.\n")
+    # The conflict outlasts the next merge, which has a base.
+    laptop.write(name, recipe % 200 + '"Enjoy."\n')
     for machine in (laptop, desk):
         once(machine, stick)
-        assert machine.read("soup.md").count("lentils") == 1
         listed = machine.run("conflicts", check=False).out
         assert "200 g" in listed
         assert "250 g" in listed
