@@ -7,9 +7,10 @@ reached another replica, a sync with that one brings it back.
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
 
+from pyvcs.conflicts.open_conflicts import conflicts_in_worktree
 from pyvcs.conflicts.stop import stop_at_tip
 from pyvcs.errors import Refused
 from pyvcs.merge.conflicts.names import parse_conflict_name, subject_of
@@ -77,11 +78,14 @@ def _apply(
 ) -> Reset:
     """Commit the new refs, whose position is `tip`, and update the files."""
     current = tx.refs.position.commit
-    checked_out = [] if current is None else [current]
-    old_heads = [*tx.refs.branch(refs.position.branch or "").oids, *checked_out]
+    # After a rollback, the old tip of the branch may have files that are no longer on disk.
+    old_tip = tx.refs.tips.get(refs.position.branch or "")
+    old_commits = [commit for commit in (old_tip, current) if commit is not None]
     only_here = replica.shared.compare.only_in
-    dropped = only_here(old_heads, their_heads)
-    own_files = _own_files(replica, only_here(checked_out, their_heads), current=current, tip=tip)
+    dropped = only_here(old_commits, their_heads)
+    own_files: dict[bytes, File] = {}
+    for commit in old_commits:
+        own_files |= _own_files(replica, only_here([commit], their_heads), last=commit, tip=tip)
     update = _plan_update(replica, current=current, tip=tip, own_files=own_files)
     tx.commit(refs, LoggedCommand("sync --reset", OperationKind.ADOPT), update)
     changed = {
@@ -89,13 +93,14 @@ def _apply(
         for file in update.replacements
         if file.before != file.after
     }
-    return Reset(FollowResult(None if tip == current else tip, changed=changed), dropped, own_files)
+    kept = tuple(path for path in sorted(own_files) if replica.worktree.look(path))
+    return Reset(FollowResult(None if tip == current else tip, changed=changed), dropped, kept)
 
 
 def _own_files(
-    replica: Replica, commits: Collection[Oid], *, current: Oid | None, tip: Oid
-) -> tuple[bytes, ...]:
-    """Return the working files that `commits` added, and whose path `tip` leaves free, sorted."""
+    replica: Replica, commits: Collection[Oid], *, last: Oid, tip: Oid
+) -> dict[bytes, File]:
+    """Return the files of the commit `last` that `commits` added, and for which `tip` has room."""
     store = replica.store
     added: set[bytes] = set()
     for oid in commits:
@@ -103,22 +108,22 @@ def _own_files(
         if len(parents) <= 1:  # The files of a merge come from its parents.
             differences = commit_differences(store, parents[0] if parents else None, oid)
             added.update(path for path, before, _ in differences if before is None)
-    incoming = list(commit_differences(store, current, tip))
-    removed = {path for path, _, after in incoming if after is None}
+    incoming = list(commit_differences(store, last, tip))
+    removed = {path: before for path, before, after in incoming if before and after is None}
     written = {path for path, _, after in incoming if after is not None}
     folders = {folder for path in written for folder in path_prefixes(path)}
-    return tuple(
-        path
-        for path in sorted(added & removed)
-        if replica.worktree.look(path) is not None
+    return {
+        path: file
+        for path, file in removed.items()
+        if path in added
         and not parse_conflict_name(path)
         and path not in folders
         and written.isdisjoint(path_prefixes(path))
-    )
+    }
 
 
 def _plan_update(
-    replica: Replica, *, current: Oid | None, tip: Oid, own_files: Collection[bytes]
+    replica: Replica, *, current: Oid | None, tip: Oid, own_files: Mapping[bytes, File]
 ) -> UpdatePlan:
     """Plan to check out `tip`, so that of all uncommitted work only new files are left."""
     planner = replica.planner
@@ -126,17 +131,25 @@ def _plan_update(
     edits = planner.plan_displace(
         current, {path: file for path, file in wanted.items() if path not in own_files}
     )
-    on_disk = planner.plan_overwrite(current, dict.fromkeys(own_files)).old_files
-    known = {**edits.logged, **{path: (file, file) for path, file in on_disk.items()}}
+    known = dict(edits.logged)
+    for path, on_disk in planner.plan_overwrite(
+        current, dict.fromkeys(own_files)
+    ).old_files.items():
+        if on_disk is not None:
+            known[path] = on_disk, on_disk
+        elif base_file(replica.store, current, {}, path) is None:  # You haven't deleted it.
+            known[path] = None, own_files[path]
     update = planner.plan_checkout(current, tip, known=known, held={}, overwrite=True)
     return replace(update, displaced=[*edits.displaced, *update.displaced])
 
 
 def _without_edits(replica: Replica, *, current: Oid | None, tip: Oid) -> dict[bytes, File | None]:
     """Return the version in `tip` of each edited file and of each local conflict file."""
-    changes = taken_changes(replica, WorktreeScan(replica, current)).changes
+    scan = WorktreeScan(replica, current)
+    changes = taken_changes(replica, scan).changes
     new = {change.path for change in changes if change.before is None}
-    conflict_files = set(filter(parse_conflict_name, new))
+    conflicts = conflicts_in_worktree(scan, with_pointers=False)
+    conflict_files = new.intersection(conflict.file for conflict in conflicts)
     # An edit looks like a new file once it is in conflict with the deletion of its file.
     deleted_upstream = {
         path

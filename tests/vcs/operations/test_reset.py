@@ -98,7 +98,17 @@ def test_a_new_file_stays_beside_a_conflict_file(admin: Terminal, host: Terminal
     host.write("other", "mine\n")
     host.write("other.conflict", "left over\n")
     host.run("sync", "--reset")
-    assert own_files(host, admin) == {"other"}
+    assert own_files(host, admin) == {"other", "other.conflict"}
+
+
+def test_own_files_come_back_after_a_rollback(admin: Terminal, host: Terminal) -> None:
+    host.commit("second hotfix", {"own": "mine\n"})
+    host.run("switch", "--detach", "HEAD~1")
+    rolled_back = files_in(host.folder)
+    assert "kept, but no longer tracked: own" in host.run("sync", "--reset").out
+    assert "own" in own_files(host, admin)
+    host.run("undo")
+    assert files_in(host.folder) == rolled_back
 
 
 def test_an_edited_file_stays_if_upstream_stops_tracking_it(
