@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -160,6 +161,20 @@ def test_a_conflict_upstream_is_not_checked_out(admin: Terminal, host: Terminal)
     before = files_in(host.folder)
     assert "the remote has a conflict in 'shop'" in host.run("sync", "--reset", check=False).err
     assert files_in(host.folder) == before
+
+
+def test_the_hint_drops_a_commit_on_another_branch(admin: Terminal, host: Terminal) -> None:
+    host.run("sync", "--reset")
+    admin.run("branch", "staging")
+    admin.run("branch", "--share", "staging")
+    host.run("sync")
+    host.run("switch", "staging")
+    host.commit("hotfix", {"shop": "staged\n"})
+    host.run("switch", "main")
+    hint = host.run("sync", check=False).err.partition("; or allow")[0]
+    for command in re.findall("`pyvcs (.*?)`", hint):
+        host.run(*command.split())
+    host.run("sync")
 
 
 def test_a_private_branch_is_not_reset(host: Terminal) -> None:
