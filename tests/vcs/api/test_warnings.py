@@ -81,7 +81,8 @@ def test_status_shows_one_past_warning_and_counts_the_others(tmp_path: Path) -> 
     assert [warning["text"] for warning in warnings] == ["oldest", "older", "newest"]
 
 
-def test_a_sync_by_hand_ends_what_a_stopped_watcher_waited_for(tmp_path: Path) -> None:
+@pytest.mark.parametrize("command", ["sync", "tag v1"])
+def test_a_command_ends_what_a_stopped_watcher_waited_for(tmp_path: Path, command: str) -> None:
     here = Terminal.init(tmp_path / "here")
     here.commit("first", {"a": "1\n"})
     here.run("watch", "--once", "../stick")
@@ -89,7 +90,7 @@ def test_a_sync_by_hand_ends_what_a_stopped_watcher_waited_for(tmp_path: Path) -
     here.run("watch", "--once", check=False)
     assert "The watcher last ran at" in here.run("status").out
     (tmp_path / "away").rename(tmp_path / "stick")
-    here.run("sync")
+    here.run(*command.split())
     assert "watcher" not in here.run("status").out
 
 
