@@ -16,7 +16,12 @@ _INDEX = re.compile("0|[1-9][0-9]{0,11}")
 
 def escape_token(key: str | int) -> str:
     """Return a key or an index as it is written in a pointer."""
-    return str(key).replace("~", "~0").replace("/", "~1")
+    return step_text(key).replace("~", "~0").replace("/", "~1")
+
+
+def step_text(step: str | int) -> str:
+    """Return a key or an index as text. `str` would give the name of an enum that is a string."""
+    return step if isinstance(step, str) else str(step)
 
 
 def join_pointer(path: Iterable[str | int]) -> str:
