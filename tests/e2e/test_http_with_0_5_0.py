@@ -33,3 +33,29 @@ def test_a_long_push_and_a_clone_work(tmp_path: Path, old_side: str) -> None:
         client.run_process("clone", server.url, "bob")
     assert files_in(tmp_path / "bob") == {"photo": photo}
     assert "POST /uploads" not in "".join(server.said)
+
+
+@pytest.mark.parametrize("old_side", ["client", "server"])
+def test_no_client_takes_a_refused_ref_for_accepted(tmp_path: Path, old_side: str) -> None:
+    release = unpack_release("0.5.0", tmp_path / "release")
+    new = Terminal(tmp_path)
+    old = with_release(new, release)
+    owner, client = (old, new) if old_side == "server" else (new, old)
+    within = ["env", f"PYTHONPATH={release}"] if old_side == "server" else []
+    owner.run_process("init", "--bare", "hub")
+    token = owner.run_process("-C", "hub", "token", "add", "a", "--write", "main").out.strip()
+    client.environ["PYVCS_TOKEN"] = token
+    client.run_process("init", "ada")
+    with Server(tmp_path / "hub", within=within) as server:
+        client.write("ada/note", "1")
+        client.run_process("-C", "ada", "commit", "-m", "one")
+        client.run_process("-C", "ada", "sync", server.url)
+        client.write("ada/note", "2")
+        client.run_process("-C", "ada", "commit", "-m", "two")
+        client.run_process("-C", "ada", "tag", "v1")
+        for _ in range(2):
+            done = client.run_process("-C", "ada", "sync", server.url, check=False)
+            assert done.code == 5
+            assert "you may not move the tag 'v1'" in done.err
+    on_hub = owner.run_process("-C", "hub", "cat", "main:note").out
+    assert on_hub == ("1" if old_side == "server" else "2")

@@ -123,6 +123,19 @@ def test_a_photo_comes_back_through_a_hub_that_has_made_room(machines: Machines,
     assert stores(small, OLD) == (way == "revert there")
 
 
+@through("http")
+def test_a_refused_tag_holds_no_photo_back(machines: Machines) -> None:
+    big, small = machines.big, machines.small
+    machines.make_room(on_hub=True)
+    token = machines.hub.run("token", "add", "narrow", "--write", "main").out.strip()
+    big.environ["PYVCS_TOKEN"] = small.environ["PYVCS_TOKEN"] = token
+    big.commit("copy", {"back.jpg": PHOTO})
+    for each in (big, small):
+        each.run("tag", "v1")
+        assert "may not move the tag 'v1'" in each.run("sync", check=False).err
+    assert shows_photo(small, "back.jpg")
+
+
 @through("folder")
 def test_a_photo_comes_back_in_a_copied_folder(machines: Machines) -> None:
     machines.make_room(on_hub=True)

@@ -12,6 +12,7 @@ from pathlib import Path
 import httpx
 import pytest
 
+from pyvcs import Repository
 from pyvcs.errors import ConnectionLost, Refused
 from pyvcs.ext.server.limits import Limits
 from pyvcs.ext.server.upload import MAX_AGE_SECONDS
@@ -115,7 +116,7 @@ def test_a_reader_can_store_no_part(here: Replica, there: Replica, url: str) -> 
     assert [put(url, token, b"x") for token in (reader, None, "wrong")] == [404, 404, 401]
     add_photos(here, 2)
     with pytest.raises(Refused, match="may read this repository, but not write"):
-        sync(here, url, token=reader)
+        Repository(here).sync(url, token=reader)
     assert parts_in(there) == []
 
 

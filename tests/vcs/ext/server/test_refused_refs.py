@@ -1,0 +1,139 @@
+"""A ref that a server refuses blocks neither the other refs nor the pull."""
+
+from __future__ import annotations
+
+import json
+import random
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from pyvcs import Repository
+from pyvcs.api.repository import replica_of
+from pyvcs.errors import Refused
+from pyvcs.ext.live import open_document
+from pyvcs.ext.server import add_token
+from pyvcs.operations.erase.erase import erase
+from pyvcs.sync.client import MAX_SPECULATIVE_BYTES
+from support.people import ADA, new_repository
+from support.replication.servers import serving
+from support.terminals.terminal import Terminal
+
+ONLY_PULL = "`pyvcs sync --pull` only receives"
+
+
+@pytest.fixture
+def store(tmp_path: Path) -> Repository:
+    store = Repository(new_repository(tmp_path / "store"))
+    store.save({"a.json": {"n": 1}}, "start")
+    return store
+
+
+@pytest.fixture
+def url(store: Repository) -> Iterator[str]:
+    with serving(replica_of(store)) as url:
+        yield url
+
+
+@pytest.fixture
+def ada(store: Repository, url: str, tmp_path: Path) -> Terminal:
+    """Return a terminal in a clone whose token may move only main."""
+    ada = Terminal(tmp_path / "ada")
+    ada.environ["PYVCS_TOKEN"] = add_token(store, "ada", move=["main"])
+    ada.run("clone", url, ".")
+    return ada
+
+
+@pytest.mark.parametrize("size", [1, 2 * MAX_SPECULATIVE_BYTES], ids=["small", "large"])
+def test_a_sync_pushes_the_rest_and_updates_the_files(
+    store: Repository, ada: Terminal, size: int
+) -> None:
+    ada.commit("work", {"work": random.Random(0).randbytes(size)})
+    ada.run("tag", "v1")
+    ada.run("switch", "-c", "topic")
+    ada.commit("idea", {"idea": "1"})
+    ada.run("switch", "main")
+    store.save({"news": b"1"}, "news")
+    done = ada.run("sync", "-b", "topic", check=False)
+    assert done.code == 5
+    assert "you may not move the branch 'topic', the tag 'v1', only: main\n" in done.err
+    assert done.err.endswith(f"hint: {ONLY_PULL}\n")
+    assert "v1" not in done.out
+    assert ada.read("news") == "1"
+    assert store.files() == ["a.json", "news", "work"]
+    assert list(store.branches()) == ["main"]
+    assert not replica_of(store).refs.tags
+
+
+def test_each_sync_repeats_the_refusal_until_the_token_allows_it(
+    store: Repository, ada: Terminal
+) -> None:
+    ada.run("tag", "v1")
+    for _ in range(2):
+        done = ada.run("sync", "--json", check=False)
+        assert (done.code, json.loads(done.out)["complete"]) == (5, False)
+    ada.environ["PYVCS_TOKEN"] = add_token(store, "admin")
+    assert "new tag: v1" in ada.run("sync").out
+    assert store.lookup("v1") == store.lookup()
+
+
+def test_a_reader_with_commits_of_its_own_still_receives(store: Repository, ada: Terminal) -> None:
+    ada.environ["PYVCS_TOKEN"] = add_token(store, "reader", move=[])
+    ada.commit("work", {"work": "1"})
+    store.save({"news": b"1"}, "news")
+    done = ada.run("sync", check=False)
+    assert (done.code, ada.read("news")) == (5, "1")
+    assert done.err.endswith(f"but not write to it\nhint: {ONLY_PULL}\n")
+    assert json.loads(ada.run("status", "--json").out)["remotes"][0]["ahead"] == 1
+
+
+def test_a_watcher_syncs_the_rest_and_reports_the_refusal(
+    store: Repository, ada: Terminal, url: str
+) -> None:
+    ada.run("tag", "v1")
+    ada.write("work", "1")
+    done = ada.run_process("watch", "--once", check=False)
+    assert done.code == 1
+    assert f"{url} says: you may not move the tag 'v1', only: main; {ONLY_PULL}" in done.err
+    assert "work" in store.files()
+
+
+def test_a_follower_warns_once_of_a_tag_but_fails_for_its_own_branch(
+    store: Repository, url: str, tmp_path: Path, caplog: pytest.LogCaptureFixture
+) -> None:
+    tablet = Repository.clone(tmp_path / "store", tmp_path / "tablet", bare=True)
+    tablet.create_tag("v1")
+    with open_document(tablet, "a.json", author=ADA) as document:
+        document.follow(url, token=add_token(store, "tablet", move=["topic"]))
+        for number in (2, 3):
+            store.save({"a.json": {"n": number}}, "count")
+            document.poll()
+            assert document["n"] == number
+        assert caplog.text.count("may not move the tag 'v1'") == 1
+        document["n"] = 4
+        with pytest.raises(Refused, match="may not move the branch 'main'"):
+            document.poll()
+
+
+@pytest.mark.parametrize("has_the_content", [True, False])
+def test_main_waits_for_the_list_of_erasures_only_if_the_server_needs_it(
+    store: Repository, url: str, tmp_path: Path, has_the_content: bool
+) -> None:
+    """The server was restored from a backup that is older than an erasure."""
+    tablet = Repository.clone(tmp_path / "store", tmp_path / "tablet", bare=True)
+    if not has_the_content:
+        tablet.save({"a.json": {"n": 2}}, "after the backup", author=ADA)
+    tablet.save({"a.json": {"n": 3}}, "forget", author=ADA)
+    tablet.config.set("user.name", "Ada")
+    tablet.config.set("user.email", "ada@example.org")
+    erase(replica_of(tablet), ["a.json"])
+    store.save({"news": b"1"}, "news")
+    with pytest.raises(Refused, match="may not move the branch 'pyvcs/erased'") as refused:
+        tablet.sync(url, token=add_token(store, "tablet", move=["main"]))
+    assert refused.value.hint == ONLY_PULL
+    assert "news" in tablet.files()
+    assert store.read_json("a.json") == {"n": 3 if has_the_content else 1}
+    assert ("have erased files" in refused.value.message) != has_the_content
+    tablet.sync(url, token=add_token(store, "wider", move=["main", "pyvcs/erased"]))
+    assert store.lookup() == tablet.lookup()
