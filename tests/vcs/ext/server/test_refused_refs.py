@@ -59,6 +59,7 @@ def test_a_sync_pushes_the_rest_and_updates_the_files(
     assert done.code == 5
     assert "you may not move the branch 'topic', the tag 'v1', only: main\n" in done.err
     assert done.err.endswith(f"hint: {ONLY_PULL}\n")
+    assert "pushed 1 commit" in done.out
     assert "v1" not in done.out
     assert ada.read("news") == "1"
     assert store.files() == ["a.json", "news", "work"]
