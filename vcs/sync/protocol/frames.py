@@ -112,7 +112,8 @@ class FieldWriter:
 
     def text(self, text: str) -> None:
         """Write the length in bytes and a text in UTF-8, truncated to 65,535 bytes."""
-        content = text.encode("utf-8", "replace")[:0xFFFF]
+        start = text.encode("utf-8", "replace")[:0xFFFF]
+        content = start.decode(errors="ignore").encode()  # The cut may be inside a character.
         self.u16(len(content))
         self._parts.append(content)
 

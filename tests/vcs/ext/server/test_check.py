@@ -1,0 +1,327 @@
+"""`create_app(check=...)` judges every way in which a client can move a branch."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from threading import Barrier
+from typing import Any
+
+import httpx
+import pytest
+
+from pyvcs import Repository
+from pyvcs.errors import Refused
+from pyvcs.ext.live import open_document
+from pyvcs.ext.server import Update, add_token, create_app
+from pyvcs.sync.client import MAX_SPECULATIVE_BYTES
+from support.people import ADA
+from support.replication.moto_service import moto_bucket
+from support.replication.servers import running
+from support.sample_sizes import sweep
+from support.waiting import PATIENCE_SECONDS
+
+
+@dataclass(frozen=True)
+class Device:
+    """A client with a token. It syncs its `replica`, or makes the requests of a page."""
+
+    url: str
+    token: str
+    replica: Repository
+
+    def sync(self) -> None:
+        self.replica.sync(self.url, token=self.token)
+
+    def request(self, method: str, route: str, **body: Any) -> Any:
+        """Return the JSON of the response. Raises Refused for the status 403."""
+        response = httpx.request(
+            method,
+            f"{self.url}api/{route}",
+            json=body or None,
+            headers={"authorization": f"Bearer {self.token}"},
+            timeout=PATIENCE_SECONDS,
+            verify=False,  # There is no TLS, and loading certificates is slow.
+        )
+        if response.status_code == 403:
+            raise Refused(response.json()["error"])
+        return response.raise_for_status().json()
+
+    def edit(self, method: str, path: str, **body: Any) -> None:
+        self.request(method, f"documents/{path}", id="1", rev=self.replica.lookup().rev, **body)
+
+
+def new_device(store: Repository, url: str, name: str = "tablet") -> Device:
+    device = Device(url, add_token(store, name), Repository.in_memory())
+    device.sync()
+    return device
+
+
+@contextmanager
+def served(store: Repository, check: Callable[[Update], object]) -> Iterator[Device]:
+    with running(create_app(store, check=check)) as url:
+        yield new_device(store, url)
+
+
+@pytest.fixture
+def store(tmp_path: Path) -> Repository:
+    """Return a store with a document that has a history, and one that has a conflict."""
+    store = Repository.init(tmp_path / "store", bare=True)
+    first = store.save({"a.json": {"n": 0}, "b.json": {"n": 0}, "c.txt": b"c"}, "0", author=ADA)
+    store.create_tag("first")
+    store.create_branch("topic")
+    store.save({"a.json": {"n": 1}, "b.json": {"n": 1}}, "1", author=ADA)
+    store.save({"b.json": {"n": 2}}, "2", onto=first, author=ADA)
+    return store
+
+
+def push(device: Device) -> None:
+    device.replica.save({"a.json": {"n": 5}}, "edit", author=ADA)
+    device.sync()
+
+
+def large_push(device: Device) -> None:
+    photo = random.Random(0).randbytes(2 * MAX_SPECULATIVE_BYTES)
+    device.replica.save({"photo": photo}, "add", author=ADA)
+    device.sync()
+
+
+def only_push(device: Device) -> None:
+    device.replica.save({"a.json": None}, "remove", author=ADA)
+    device.replica.sync(device.url, pull=False, token=device.token)
+
+
+def new_branch(device: Device) -> None:
+    device.replica.create_branch("new", at="first")
+    device.sync()
+
+
+def deleted_branch(device: Device) -> None:
+    device.replica.delete_branch("topic")
+    device.sync()
+
+
+def live_document(device: Device) -> None:
+    with open_document(device.replica, "a.json", author=ADA) as document:
+        document.follow(device.url, token=device.token)
+        document["n"] = 5
+        document.poll()
+
+
+def post(device: Device) -> None:
+    device.edit("POST", "a.json", ops=[{"op": "replace", "path": "/n", "value": 5}])
+
+
+def typing(device: Device) -> None:
+    splice = {"op": "splice", "path": "", "at": 0, "remove": 0, "value": "x"}
+    device.edit("POST", "c.txt", ops=[splice])
+
+
+def put(device: Device) -> None:
+    device.edit("PUT", "new.json", value={})
+
+
+def delete(device: Device) -> None:
+    device.edit("DELETE", "a.json")
+
+
+def restore(device: Device) -> None:
+    device.request("POST", "restore", branch="main", rev="first", path="a.json")
+
+
+def resolve(device: Device) -> None:
+    [conflict] = device.request("GET", "conflicts")["conflicts"]
+    fingerprint = conflict["fingerprint"]
+    device.request("POST", "conflicts", branch="main", fingerprint=fingerprint, take="base")
+
+
+WAYS: dict[Callable[[Device], None], tuple[str, tuple[str, ...], tuple[str, ...]]] = {
+    push: ("main", ("a.json",), ()),
+    post: ("main", ("a.json",), ()),
+    large_push: ("main", ("photo",), ()),
+    only_push: ("main", (), ("a.json",)),
+    new_branch: ("new", ("a.json", "b.json", "c.txt"), ()),
+    deleted_branch: ("topic", (), ("a.json", "b.json", "c.txt")),
+    live_document: ("main", ("a.json",), ()),
+    typing: ("main", ("c.txt",), ()),
+    put: ("main", (".pyvcs.toml", "new.json"), ()),
+    delete: ("main", (), ("a.json",)),
+    restore: ("main", ("a.json",), ()),
+    resolve: ("main", ("b.json",), ("b.json.conflict",)),
+}
+"""Each way to move a branch, with that branch and the paths that it changes and removes."""
+
+
+def assert_is_judged(way: Callable[[Device], None], store: Repository, source: str) -> None:
+    """Try a way on two devices, of which the check refuses one. `source` has the real refs."""
+    updates: list[Update] = []
+
+    def check(update: Update) -> None:
+        updates.append(update)
+        if update.client == "tablet":
+            raise ValueError("not from you")
+
+    def tips() -> dict[str, Any]:
+        reader = Repository.in_memory()
+        reader.sync(source, push=False)
+        return reader.branches()
+
+    branch, changed, removed = WAYS[way]
+    before = tips()
+    with served(store, check) as tablet:
+        with pytest.raises(Refused, match=f"the change of {branch} was refused: not from you"):
+            way(tablet)
+        assert tips() == before
+        way(new_device(store, tablet.url, "laptop"))
+    after = tips()
+    assert after != before
+    update = updates[-1]
+    assert (update.client, update.branch) == ("laptop", branch)
+    assert (update.before, update.after) == (before.get(branch), after.get(branch))
+    assert (update.changed, update.removed) == (changed, removed)
+
+
+@pytest.mark.parametrize("way", WAYS)
+def test_no_branch_moves_without_the_check(
+    way: Callable[[Device], None], store: Repository, tmp_path: Path
+) -> None:
+    assert_is_judged(way, store, str(tmp_path / "store"))
+
+
+@pytest.mark.parametrize("way", sweep(WAYS, quick=2))
+def test_nothing_reaches_a_bucket_without_the_check(
+    way: Callable[[Device], None],
+    store: Repository,
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
+    address = moto_bucket().address()
+    store.sync(address)
+    assert_is_judged(way, Repository.open(address), address)
+
+
+def at_most_ten(update: Update) -> None:
+    document = update.repository.read_json("a.json", at=update.after)
+    if sum(document.values()) > 10:
+        raise ValueError("more than ten")
+
+
+def test_a_refused_branch_blocks_neither_another_one_nor_the_pull(store: Repository) -> None:
+    with served(store, at_most_ten) as tablet:
+        tablet.replica.save({"a.json": {"n": 11}}, "too many", author=ADA)
+        idea = tablet.replica.save({"idea": b""}, "idea", branch="topic", author=ADA)
+        news = store.save({"news": b""}, "news", author=ADA)
+        with pytest.raises(Refused, match=r"main was refused: more than ten\n") as refused:
+            tablet.sync()
+    assert refused.value.hint == "correct it with a new commit, and sync again"
+    assert store.branches() == {"main": news, "topic": idea}
+    assert "news" in tablet.replica.files()
+
+
+def test_an_invalid_merge_of_valid_edits_is_refused_until_a_commit_corrects_it(
+    store: Repository,
+) -> None:
+    with served(store, at_most_ten) as tablet:
+        tablet.replica.save({"a.json": {"n": 1, "ours": 5}}, "valid", author=ADA)
+        store.save({"a.json": {"n": 1, "theirs": 5}}, "valid, too", author=ADA)
+        with pytest.raises(Refused, match="more than ten"):
+            tablet.sync()
+        tablet.replica.save({"a.json": {"ours": 5, "theirs": 5}}, "correct", author=ADA)
+        assert tablet.replica.sync(tablet.url, token=tablet.token).pushed == 2
+    assert store.lookup() == tablet.replica.lookup()
+
+
+def has_a_bug(_update: Update) -> None:
+    raise KeyError("a secret")
+
+
+def writes(update: Update) -> None:
+    update.repository.save({"log": b""}, "in a check", author=ADA)
+
+
+def says_too_much(_update: Update) -> None:
+    raise ValueError("é" * 50_000)
+
+
+class Later:
+    """What a lambda returns if it calls an async function."""
+
+    def __await__(self) -> Any:
+        yield
+
+
+@pytest.mark.parametrize(
+    ("check", "reason"),
+    [
+        (lambda _: False, "the check of the server gave no reason"),
+        (lambda _: Later(), "the check of the server failed; see its log"),
+        (has_a_bug, "the check of the server failed; see its log"),
+        (writes, "the check of the server failed; see its log"),
+        (says_too_much, "é+"),
+    ],
+)
+def test_a_check_that_fails_refuses_and_the_client_still_receives(
+    store: Repository,
+    check: Callable[[Update], object],
+    reason: str,
+    caplog: pytest.LogCaptureFixture,
+) -> None:
+    with served(store, check) as tablet:
+        news = store.save({"news": b""}, "news", author=ADA)
+        with pytest.raises(Refused, match=f"main was refused: {reason}\n"):
+            push(tablet)
+    assert store.lookup() == news
+    assert "news" in tablet.replica.files()
+    assert ("Traceback" in caplog.text) == ("see its log" in reason)
+
+
+def test_a_check_must_be_a_plain_function(store: Repository) -> None:
+    async def check(_update: Update) -> None:
+        pass
+
+    with pytest.raises(TypeError, match="can't be async"):
+        create_app(store, check=check)
+
+
+def test_a_private_branch_that_makes_room_is_not_the_clients_change(tmp_path: Path) -> None:
+    store = Repository.init(tmp_path / "store")
+    store.save({"a": b""}, "start", author=ADA)
+    store.create_branch("new")
+    store.save({"private": b""}, "private", branch="new", author=ADA)
+    updates: list[Update] = []
+    with served(store, updates.append) as tablet:
+        tablet.replica.create_branch("new")
+        tablet.sync()
+    assert [(it.branch, it.before, it.removed) for it in updates] == [("new", None, ())]
+    assert "new.private" in store.branches()
+
+
+@pytest.mark.parametrize("is_push", [True, False])
+def test_requests_at_the_same_time_are_judged_each_as_its_own_clients(
+    store: Repository, is_push: bool
+) -> None:
+    names = ["ann", "ben", "cat", "dan"]
+    start = Barrier(len(names))
+
+    def write_own_file(name: str, device: Device) -> None:
+        device.replica.save({f"{name}.json": {}}, "add", author=ADA)
+        start.wait(PATIENCE_SECONDS)
+        if is_push:
+            device.sync()
+        else:
+            device.request("PUT", f"documents/{name}.json", id="1", rev=seen, value={})
+
+    def check(update: Update) -> bool:
+        return set(update.changed) - {".pyvcs.toml"} == {f"{update.client}.json"}
+
+    seen = store.lookup().rev
+    with served(store, check) as tablet:
+        devices = [new_device(store, tablet.url, name) for name in names]
+        with ThreadPoolExecutor(len(names)) as threads:
+            list(threads.map(write_own_file, names, devices))
+    assert {f"{name}.json" for name in names} <= set(store.files())

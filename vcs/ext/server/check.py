@@ -1,0 +1,99 @@
+"""Let an application refuse what a client would make of a branch: `create_app(check=...)`.
+
+`Access` gives `check_branches` to the replica of each request. The transaction calls it just before
+it swaps the refs, so no route can move a branch without it.
+"""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from inspect import isawaitable
+from typing import TypeAlias
+
+from pyvcs.api.repository import Repository
+from pyvcs.api.results import Commit, public_commit
+from pyvcs.errors import BranchesRefused, Refused
+from pyvcs.objects.arguments import path_str
+from pyvcs.objects.store.tree_files import commit_differences
+from pyvcs.refs.ref import ERASED_BRANCH, BranchUpdate, Refs, branch_updates
+from pyvcs.replica import Replica
+
+CANT_BE_ASYNC = "check runs in a thread, so it can't be async"
+
+_NO_REASON = "the check of the server gave no reason"
+_log = logging.getLogger(__name__)
+
+
+@dataclass(frozen=True, slots=True)
+class Update:
+    """What a client would make of a `branch`: its tip `before`, and its tip `after` the merge.
+
+    `client` is the name of the token. `before` is None for a new branch, and `after` for a deleted
+    one. `changed` has the paths of all new and changed files, including conflict files, and
+    `removed` has those that are gone.
+
+    Read them from `repository`, **with `at=update.after`**, because the branch has not moved yet.
+    Don't write to it, and don't keep it.
+    """
+
+    client: str
+    branch: str
+    before: Commit | None
+    after: Commit | None
+    changed: tuple[str, ...]
+    removed: tuple[str, ...]
+    repository: Repository
+
+
+Check: TypeAlias = Callable[[Update], object]
+
+
+def check_branches(check: Check, client: str, replica: Replica, old: Refs, new: Refs) -> None:
+    """Raise BranchesRefused unless `check` accepts each shared branch that would move."""
+    reasons = {}
+    for move in branch_updates(_checked_part(old), _checked_part(new)):
+        reason = _reason_to_refuse(check, _public_update(replica, client, move))
+        if reason is not None:
+            reasons[move.branch] = reason
+    if reasons:
+        sentences = [f"the change of {name} was refused: {why}" for name, why in reasons.items()]
+        refusal = BranchesRefused("; ".join(sentences))
+        refusal.branches = frozenset(reasons)
+        raise refusal
+
+
+def _checked_part(refs: Refs) -> Refs:
+    """Return refs without the tips of private branches, and of the list of erasures."""
+    unchecked = {*refs.private, ERASED_BRANCH}
+    tips = {name: tip for name, tip in refs.tips.items() if name not in unchecked}
+    return replace(refs, tips=tips)
+
+
+def _public_update(replica: Replica, client: str, move: BranchUpdate) -> Update:
+    files = list(commit_differences(replica.store, move.before, move.after))
+    return Update(
+        client=client,
+        branch=move.branch,
+        before=None if move.before is None else public_commit(replica, move.before),
+        after=None if move.after is None else public_commit(replica, move.after),
+        changed=tuple(path_str(path) for path, _, file in files if file is not None),
+        removed=tuple(path_str(path) for path, _, file in files if file is None),
+        repository=Repository(replica),
+    )
+
+
+def _reason_to_refuse(check: Check, update: Update) -> str | None:
+    """Return what to tell the client, or None if `check` accepts the update."""
+    try:
+        answer = check(update)
+        if isawaitable(answer):  # Nothing would have been checked.
+            raise TypeError(CANT_BE_ASYNC)
+    except (ValueError, Refused) as error:
+        return str(error) or _NO_REASON
+    except Exception:  # noqa: BLE001 - a bug must not end the client's pull
+        # Its text may have secrets, so the client doesn't get it.
+        _log.exception("the check failed for %s, from %s", update.branch, update.client)
+        return "the check of the server failed; see its log"
+    return _NO_REASON if answer is False else None
