@@ -1,6 +1,6 @@
 """Drop the local work on the current branch, so that the branch and its files equal a remote's.
 
-A file that the remote never had belongs to this machine, as a key does. It stays, even if a dropped
+A new file that the remote lacks belongs to this machine, as a key does. It stays, even if a dropped
 commit took it. Like a restored backup, a reset deletes nothing for others: if a dropped commit has
 reached another replica, a sync with that one brings it back.
 """
@@ -139,7 +139,7 @@ def _plan_update(
             known[path] = on_disk, on_disk
         elif base_file(replica.store, current, {}, path) is None:  # You haven't deleted it.
             known[path] = None, own_files[path]
-    update = planner.plan_checkout(current, tip, known=known, held={}, overwrite=True)
+    update = planner.plan_checkout(current, tip, known=known, held={}, displace=True)
     return replace(update, displaced=[*edits.displaced, *update.displaced])
 
 

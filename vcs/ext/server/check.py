@@ -1,7 +1,8 @@
 """Let an application refuse what a client would make of a branch: `create_app(check=...)`.
 
 `Access` gives `check_branches` to the replica of each request. The transaction calls it just before
-it swaps the refs, so no route can move a branch without it.
+it swaps the refs, so no route can move a branch without it. By then, the pushed objects are in the
+store, so a check keeps nothing secret.
 """
 
 from __future__ import annotations

@@ -7,6 +7,7 @@ Idea.        A commit that adds an evicted blob travels with its content, even i
 Invariant.   A blob that anyone asks to erase is not evicted, so nothing here sends or fetches it.
 Cost.        Nothing until a replica makes room. Then a sync reads the trees of the tips.
 Not handled. A storage can't be asked for one blob. `repair` reads all of it into a temporary clone.
+             The same goes for a peer, if a request would name more than MAX_RESUMED objects.
 """
 
 from __future__ import annotations
@@ -59,7 +60,7 @@ def added_files(read: Callable[[Oid], bytes], commit: Oid) -> Iterator[AddedFile
 
 
 def current_among(store: ObjectStore, blobs: Collection[Oid], refs: Refs) -> set[Oid]:
-    """Return those of `blobs` that the tip of a branch has. If it is unknown, the heads count."""
+    """Return those of `blobs` that the tip of a branch has, or a head if it has no tip."""
     if not blobs:
         return set()
     # Most syncs needn't load the code that erases.
