@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 from playwright import sync_api
 
+from pyvcs.conflicts.open_conflicts import conflicts
 from pyvcs.ext.server.tokens import TokenStore
 from pyvcs.objects.oid import Oid
 from pyvcs.operations.branch import switch
@@ -233,6 +234,22 @@ def test_a_save_whose_response_was_lost_can_be_repeated(ada: Person, replica: Re
     sees_failure(ada, "does not respond")
     ada.save()
     assert (len(commits(replica)), settings(replica)["timeout"]) == (2, 120)
+
+
+def test_typing_on_after_a_lost_response_applies_no_edit_twice(
+    ada: Person, replica: Replica
+) -> None:
+    def lose(route: Any) -> None:
+        route.fetch()
+        route.abort()
+
+    start_draft(ada)
+    ada.page.route("**/api/documents/**", lose, times=1)
+    click(ada, "Save")
+    sees_failure(ada, "does not respond")
+    ada.field("/timeout").fill("121")
+    ada.save()
+    assert (settings(replica)["timeout"], conflicts(replica)) == (121, ())
 
 
 def test_what_you_type_during_a_save_is_the_next_draft(ada: Person, replica: Replica) -> None:

@@ -7,17 +7,13 @@ import {LiveDocument, append, applied, newId, splice} from './live.js';
 // back the changes of others. So `rev` stays the version that you edit, and the server merges.
 // Its edits never reach the outbox, which is all that `save` and `unsaved` are about.
 export class Draft extends LiveDocument {
+  isCommitting = false;
   #ops = [];
-  #sending; // the operations of a commit that waits for its response
-  #stamp; // the id and time of the commit, which a retry must repeat to be recognized
+  #unconfirmed; // a request that the server may have committed, although we have no response
   #isComposing = false;
 
   get isChanged() {
-    return this.#ops.length > 0 || this.isCommitting;
-  }
-
-  get isCommitting() {
-    return Boolean(this.#sending);
+    return this.#ops.length > 0 || Boolean(this.#unconfirmed) || this.isCommitting;
   }
 
   edit(...ops) {
@@ -26,7 +22,6 @@ export class Draft extends LiveDocument {
       this.value = applied(before, op);
       append(this.#ops, this.text ? splice('', before, this.value) : op);
     }
-    this.#stamp = undefined;
     this.#changed();
   }
 
@@ -38,24 +33,45 @@ export class Draft extends LiveDocument {
   // Make one commit of all edits, unless you say no to a question. If it throws, the draft stays.
   // What you type meanwhile is a new draft on top of that commit.
   async commit() {
-    this.#stamp ??= {id: newId(), time: Date.now()};
-    const edit = {...this.#stamp, rev: this.rev, message: `update ${this.path}`, ops: this.#ops};
-    [this.#sending, this.#ops] = [this.#ops, []];
+    let ops = this.#ops;
+    [this.#ops, this.isCommitting] = [[], true];
     this.#changed();
     try {
-      const {branch} = await ask('status');
-      const post = name =>
-        ask(address(name, this.path, {text: Number(this.text)}), {...edit, branch});
-      const isSwitched = branch && branch !== this.branch;
-      if (isSwitched && !confirm(`The current branch is now ${branch}. Save to ${branch}?`)) return;
-      const {warning} = this.text ? await post('syntax') : {};
-      if (warning && !confirm(`${this.path} doesn't parse: ${warning}\n\nSave it anyway?`)) return;
-      const {mine} = await post('documents');
-      [this.rev, this.branch, this.#sending] = [mine, branch, []];
+      // Repeat it as it was, so that the server recognizes it, and applies no edit twice.
+      if (this.#unconfirmed) await this.#send();
+      const request = ops.length > 0 && (await this.#approvedRequest(ops));
+      if (!request) return;
+      [this.#unconfirmed, ops] = [request, []];
+      await this.#send();
+    } catch (error) {
+      if (this.#unconfirmed && isRejection(error))
+        [ops, this.#unconfirmed] = [[...this.#unconfirmed.ops, ...ops], undefined];
+      throw error;
     } finally {
-      [this.#ops, this.#sending] = [[...this.#sending, ...this.#ops], undefined];
+      [this.#ops, this.isCommitting] = [[...ops, ...this.#ops], false];
       this.#changed();
     }
+  }
+
+  // Return the request that commits some edits, or nothing if you say no to a question.
+  async #approvedRequest(ops) {
+    const {branch} = await ask('status');
+    const isSwitched = branch && branch !== this.branch;
+    if (isSwitched && !confirm(`The current branch is now ${branch}. Save to ${branch}?`)) return;
+    const message = `update ${this.path}`;
+    const request = {id: newId(), time: Date.now(), rev: this.rev, message, ops, branch};
+    const {warning} = this.text ? await this.#post('syntax', request) : {};
+    if (warning && !confirm(`${this.path} doesn't parse: ${warning}\n\nSave it anyway?`)) return;
+    return request;
+  }
+
+  async #send() {
+    const {mine} = await this.#post('documents', this.#unconfirmed);
+    [this.rev, this.branch, this.#unconfirmed] = [mine, this.#unconfirmed.branch, undefined];
+  }
+
+  #post(name, request) {
+    return ask(address(name, this.path, {text: Number(this.text)}), request);
   }
 
   #changed() {
@@ -63,3 +79,6 @@ export class Draft extends LiveDocument {
     this.dispatchEvent(Object.assign(new Event('change'), {ops: []}));
   }
 }
+
+// Return whether the server has looked at a request, and has not committed it.
+const isRejection = ({status}) => status < 500 && ![401, 408, 429].includes(status);
