@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import asyncio
 import re
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -58,6 +60,8 @@ def test_a_request_waits_until_the_check_accepts_it(tablet: Repository) -> None:
         tablet.accept_erasures(check=lambda _: False)
     assert tablet.read_json("people/ann.json", at="old") == {"phone": 1}
     plans: list[Erased] = []
+    with closing(asyncio.sleep(0, False)) as answer, pytest.raises(TypeError, match="async"):
+        tablet.accept_erasures(check=lambda _: answer)
     erased = tablet.accept_erasures(check=plans.append)
     assert plans == [erased]
     assert erased.versions == {"people/ann.json": 1}
