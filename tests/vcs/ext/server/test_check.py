@@ -223,6 +223,17 @@ def test_a_refused_branch_blocks_neither_another_one_nor_the_pull(store: Reposit
     assert "news" in tablet.replica.files()
 
 
+def test_a_refused_live_document_still_shows_the_edits_of_others(store: Repository) -> None:
+    with served(store, at_most_ten) as tablet, open_document(tablet.replica, "a.json") as document:
+        document.follow(tablet.url, token=tablet.token)
+        document["n"] = 11
+        store.save({"a.json": {"n": 1, "theirs": 2}}, "theirs", author=ADA)
+        with pytest.raises(Refused, match="more than ten"):
+            document.poll()
+        assert document["theirs"] == 2
+        document["n"] = 8
+
+
 def test_an_invalid_merge_of_valid_edits_is_refused_until_a_commit_corrects_it(
     store: Repository,
 ) -> None:
