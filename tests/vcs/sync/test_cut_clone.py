@@ -22,6 +22,7 @@ from support.people import commit, files_in, new_repository, root_of
 from support.replication.dying_link import DyingLink
 from support.replication.replicas import assert_whole
 from support.replication.servers import serving
+from support.terminals.terminal import Terminal
 
 pytestmark = pytest.mark.extension
 
@@ -67,6 +68,16 @@ def test_a_cut_clone_resumes(there: Replica, link: DyingLink, tmp_path: Path, ba
     assert_whole([here])
     assert not list(target.rglob("tmp-*"))
     assert (target / ".pyvcs").exists() != bare
+
+
+def test_the_first_sync_of_a_watcher_resumes(link: DyingLink, tmp_path: Path) -> None:
+    here = Terminal(tmp_path / "here")
+    for has_finished in (False, True):
+        link.bytes_left = 1_500_000
+        assert (
+            here.run("watch", "--once", "--pull", link.url, check=False).code == 0
+        ) == has_finished
+    assert files_in(here.folder) == {"photo": PHOTO}
 
 
 def test_a_clone_that_has_received_nothing_leaves_nothing(link: DyingLink, tmp_path: Path) -> None:
