@@ -17,11 +17,9 @@ SILENT_SECONDS = 300.0
 """Default timeout; the setting is `sync.timeout`. A peer may have to write many files."""
 
 
-class PeerIsFull(OSError):
-    """The peer has no room for our push. Callers treat this like a full plain folder."""
-
-    def __init__(self, address: str) -> None:
-        super().__init__(errno.ENOSPC, "no space left", address)
+def peer_is_full(address: str) -> OSError:
+    """Return the error for a peer that has no room for our push: that of a full plain folder."""
+    return OSError(errno.ENOSPC, "no space left", address)
 
 
 class Transport(Protocol):
