@@ -206,6 +206,8 @@ def test_nothing_reaches_a_bucket_without_the_check(
 
 
 def at_most_ten(update: Update) -> None:
+    if update.after is None:
+        return
     document = update.repository.read_json("a.json", at=update.after)
     if sum(document.values()) > 10:
         raise ValueError("more than ten")
@@ -232,6 +234,21 @@ def test_a_refused_live_document_still_shows_the_edits_of_others(store: Reposito
             document.poll()
         assert document["theirs"] == 2
         document["n"] = 8
+
+
+def test_a_branch_stays_until_the_check_accepts_its_merge(store: Repository) -> None:
+    with served(store, at_most_ten) as tablet:
+        work = tablet.replica.save({"work": b""}, "work", branch="topic", author=ADA)
+        tablet.sync()
+        tablet.replica.merge("topic", author=ADA)
+        tablet.replica.delete_branch("topic")
+        tablet.replica.save({"a.json": {"n": 11}}, "too many", author=ADA)
+        with pytest.raises(Refused, match=r"more than ten; .* also keeps topic unchanged"):
+            tablet.sync()
+        assert store.lookup("topic") == work
+        tablet.replica.save({"a.json": {"n": 10}}, "correct", author=ADA)
+        tablet.sync()
+    assert store.branches() == {"main": tablet.replica.lookup()}
 
 
 def test_an_invalid_merge_of_valid_edits_is_refused_until_a_commit_corrects_it(

@@ -67,6 +67,49 @@ def test_a_sync_pushes_the_rest_and_updates_the_files(
     assert not replica_of(store).refs.tags
 
 
+def test_a_refused_rename_deletes_no_branch(store: Repository, ada: Terminal) -> None:
+    before = store.branches()
+    ada.run("branch", "-m", "main", "trunk")
+    for _ in range(2):  # Only the first sync pushes before it has fetched.
+        done = ada.run("sync", check=False)
+        assert (done.code, store.branches()) == (5, before)
+        assert "while a branch is refused, the server also keeps main unchanged\n" in done.err
+    ada.environ["PYVCS_TOKEN"] = add_token(store, "admin")
+    ada.run("sync")
+    assert store.branches() == {"trunk": before["main"]}
+
+
+def test_a_merged_branch_and_its_tag_stay_while_the_merge_is_refused(
+    store: Repository, ada: Terminal
+) -> None:
+    ada.environ["PYVCS_TOKEN"] = add_token(store, "guest", move=["topic", "tag:*"])
+    ada.run("switch", "-c", "topic")
+    ada.commit("work", {"work": "1"})
+    ada.run("tag", "v1")
+    ada.run("sync", "-b", "topic")
+    ada.run("switch", "main")
+    ada.run("merge", "topic")
+    ada.run("branch", "-d", "topic")
+    ada.run("tag", "-d", "v1")
+    assert "also keeps tag:v1, topic unchanged" in ada.run("sync", check=False).err
+    assert store.files(at="topic") == store.files(at="v1") == ["a.json", "work"]
+
+
+def test_a_refused_tag_or_deletion_holds_back_no_deletion(store: Repository, url: str) -> None:
+    tablet = Repository.in_memory()
+    tablet.sync(store)
+    tablet.create_branch("topic")
+    tablet.create_branch("release")
+    tablet.sync(store)
+    token = add_token(store, "tablet", move=["topic"])
+    tablet.create_tag("v1")
+    tablet.delete_branch("topic")
+    tablet.delete_branch("release")
+    with pytest.raises(Refused, match="the branch 'release', the tag 'v1', only: topic\n"):
+        tablet.sync(url, token=token)
+    assert list(store.branches()) == ["main", "release"]
+
+
 def test_each_sync_repeats_the_refusal_until_the_token_allows_it(
     store: Repository, ada: Terminal
 ) -> None:
