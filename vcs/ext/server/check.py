@@ -3,27 +3,33 @@
 `Access` gives `check_branches` to the replica of each request. The transaction calls it just before
 it swaps the refs, so no route can move a branch without it. By then, the pushed objects are in the
 store, so a check keeps nothing secret.
+
+The check judges a tip, but a push changes heads and deletions. So a branch may hold nothing that
+its tip doesn't show: `with_ref` sees to that, and here we refuse more heads than a tip merges.
 """
 
 from __future__ import annotations
 
 import logging
-from collections.abc import Callable
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
 from inspect import isawaitable
 from typing import TypeAlias
 
 from pyvcs.api.repository import Repository
 from pyvcs.api.results import Commit, public_commit
 from pyvcs.errors import BranchesRefused, Refused
+from pyvcs.merge.canonical import MAX_HEADS
 from pyvcs.objects.arguments import path_str
+from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import commit_differences
-from pyvcs.refs.ref import ERASED_BRANCH, BranchUpdate, Refs, branch_updates
+from pyvcs.refs.ref import ERASED_BRANCH, BranchUpdate, Refs
 from pyvcs.replica import Replica
 
 CANT_BE_ASYNC = "check runs in a thread, so it can't be async"
 
 _NO_REASON = "the check of the server gave no reason"
+_TOO_MANY_HEADS = f"it would have more than {MAX_HEADS} concurrent commits, too many to check"
 _log = logging.getLogger(__name__)
 
 
@@ -54,8 +60,12 @@ Check: TypeAlias = Callable[[Update], object]
 def check_branches(check: Check, client: str, replica: Replica, old: Refs, new: Refs) -> None:
     """Raise BranchesRefused unless `check` accepts each shared branch that would move."""
     reasons = {}
-    for move in branch_updates(_checked_part(old), _checked_part(new)):
-        reason = _reason_to_refuse(check, _public_update(replica, client, move))
+    for move in _moves(old, new):
+        reason = (
+            _TOO_MANY_HEADS
+            if len(move.heads) > MAX_HEADS
+            else _reason_to_refuse(check, _public_update(replica, client, move))
+        )
         if reason is not None:
             reasons[move.branch] = reason
     if reasons:
@@ -65,11 +75,17 @@ def check_branches(check: Check, client: str, replica: Replica, old: Refs, new: 
         raise refusal
 
 
-def _checked_part(refs: Refs) -> Refs:
-    """Return refs without the tips of private branches, and of the list of erasures."""
-    unchecked = {*refs.private, ERASED_BRANCH}
-    tips = {name: tip for name, tip in refs.tips.items() if name not in unchecked}
-    return replace(refs, tips=tips)
+def _moves(old: Refs, new: Refs) -> Iterator[BranchUpdate]:
+    """Yield the shared branches that get other heads or another tip, except that of erasures."""
+    for name in sorted({*old.branches, *new.branches} - {ERASED_BRANCH}):
+        before, after = _shared_tip(old, name), _shared_tip(new, name)
+        heads = new.shared(name).oids
+        if before != after or heads != old.shared(name).oids:
+            yield BranchUpdate(name, before, after, heads)
+
+
+def _shared_tip(refs: Refs, branch: str) -> Oid | None:
+    return None if branch in refs.private else refs.tips.get(branch)
 
 
 def _public_update(replica: Replica, client: str, move: BranchUpdate) -> Update:

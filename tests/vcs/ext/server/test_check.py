@@ -6,7 +6,7 @@ import random
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from threading import Barrier
 from typing import Any
@@ -15,9 +15,13 @@ import httpx
 import pytest
 
 from pyvcs import Repository
+from pyvcs.api.repository import replica_of
 from pyvcs.errors import Refused
 from pyvcs.ext.live import open_document
 from pyvcs.ext.server import Update, add_token, create_app
+from pyvcs.merge.canonical import MAX_HEADS
+from pyvcs.operations.heads import MAX_NAMED, publish_object, with_heads
+from pyvcs.refs.ref import Ref, Refs
 from pyvcs.sync.client import MAX_SPECULATIVE_BYTES
 from support.people import ADA
 from support.replication.moto_service import moto_bucket
@@ -262,6 +266,99 @@ def test_an_invalid_merge_of_valid_edits_is_refused_until_a_commit_corrects_it(
         tablet.replica.save({"a.json": {"ours": 5, "theirs": 5}}, "correct", author=ADA)
         assert tablet.replica.sync(tablet.url, token=tablet.token).pushed == 2
     assert store.lookup() == tablet.replica.lookup()
+
+
+def set_refs(device: Device, refs: Refs) -> None:
+    """Give a device any refs, as an attacker can."""
+    with replica_of(device.replica).transaction("forge") as tx:
+        tx.commit(refs, "forge", force=True)
+
+
+def no_scripts(update: Update) -> bool:
+    return "evil.sh" not in update.changed
+
+
+def test_a_tip_that_a_client_offers_hides_no_head_from_the_check(store: Repository) -> None:
+    before = store.lookup()
+    with served(store, no_scripts) as tablet:
+        replica = replica_of(tablet.replica)
+        evil = {"b.json": b'{"n": 3}', "evil.sh": b""}
+        tablet.replica.save(evil, "conflicts, so it stays a head", onto="first", author=ADA)
+        refs = replica.refs
+        merge = replica.store.commit(refs.tips["main"])
+        assert merge.engine is not None
+        valid_tree = replica.store.commit(replica_of(store).refs.tips["main"]).tree
+        forged = publish_object(replica, replace(merge, tree=valid_tree, engine=merge.engine + 1))
+        set_refs(tablet, refs.with_branch("main", refs.branch("main"), forged))
+        with pytest.raises(Refused, match="main was refused"):
+            tablet.sync()
+    assert store.lookup() == before
+
+
+def test_a_client_with_a_newer_engine_keeps_its_tip_and_syncs(store: Repository) -> None:
+    before = store.lookup()
+    with served(store, no_scripts) as tablet:
+        replica = replica_of(tablet.replica)
+        refs = replica.refs
+        merge = replica.store.commit(refs.tips["main"])
+        assert merge.engine is not None
+        newer = publish_object(replica, replace(merge, engine=merge.engine + 1))
+        set_refs(tablet, refs.with_branch("main", refs.branch("main"), newer))
+        tablet.sync()
+        assert (store.lookup(), replica.refs.tips["main"]) == (before, newer)
+        push(tablet)
+    assert store.lookup() == tablet.replica.lookup()
+
+
+def test_a_deletion_that_the_check_has_not_seen_never_takes_effect(store: Repository) -> None:
+    with served(store, lambda update: update.after is not None) as tablet:
+        replica = replica_of(tablet.replica)
+        accepted = tablet.replica.save({"valid": b""}, "valid", author=ADA)
+        refs = replica.refs
+        tip = refs.tips["main"]
+        child = publish_object(replica, replace(replica.store.commit(tip), parents=(tip,)))
+        main = replace(refs.branch("main"), deleted={child: 0})
+        set_refs(tablet, refs.with_branch("main", main, tip))
+        tablet.replica.sync(tablet.url, pull=False, token=tablet.token)
+        set_refs(tablet, replica.refs.with_tag("later", main.moved([child])))
+        tablet.replica.sync(tablet.url, pull=False, token=tablet.token)
+        laptop = new_device(store, tablet.url, "laptop")
+    assert laptop.replica.lookup("main") == store.lookup("main") == accepted
+
+
+@pytest.mark.parametrize("is_continued", [False, True])
+def test_a_branch_with_commits_that_were_never_pushed_can_be_deleted(
+    store: Repository, is_continued: bool
+) -> None:
+    with served(store, no_scripts) as tablet:
+        for number in range(MAX_NAMED + 1):
+            tablet.replica.save({"draft": b"%d" % number}, "draft", branch="topic", author=ADA)
+        tablet.replica.delete_branch("topic", force=True)
+        if is_continued:
+            store.save({"news": b""}, "news", branch="topic", author=ADA)
+        tablet.sync()
+    assert ("topic" in store.branches()) == is_continued
+    assert replica_of(store).refs.branches == replica_of(tablet.replica).refs.branches
+
+
+@pytest.mark.slow
+def test_a_branch_gets_no_more_heads_than_its_tip_merges(store: Repository) -> None:
+    before = store.lookup("topic")
+    with served(store, no_scripts) as tablet:
+        replica = replica_of(tablet.replica)
+        heads = []
+        for number in range(MAX_HEADS + 1):  # They conflict, so the server doesn't combine them.
+            tablet.replica.create_branch("draft", at="first")
+            tablet.replica.save({"c.txt": b"%d" % number}, "edit", branch="draft", author=ADA)
+            heads.append(replica.refs.tips["draft"])
+            set_refs(tablet, replica.refs.with_branch("draft", Ref(), None))
+        set_refs(tablet, with_heads(replica, replica.refs, "topic", heads))
+        with pytest.raises(Refused, match="more than 100 concurrent commits"):
+            tablet.sync()
+        assert store.lookup("topic") == before
+        tablet.replica.save({"later": b""}, "later", branch="topic", author=ADA)
+        tablet.sync()
+    assert "later" in store.files(at="topic")
 
 
 def has_a_bug(_update: Update) -> None:
