@@ -113,10 +113,14 @@ def test_a_sync_that_reaches_no_server_shares_no_commit(here: Replica, there: Re
 
 def test_a_reader_can_store_no_part(here: Replica, there: Replica, url: str) -> None:
     reader = new_token(there, rights=READ_ONLY)
-    assert [put(url, token, b"x") for token in (reader, None, "wrong")] == [404, 404, 401]
+    assert [put(url, token, b"x") for token in (reader, None, "wrong")] == [403, 403, 401]
     add_photos(here, 2)
-    with pytest.raises(Refused, match="may read this repository, but not write"):
-        Repository(here).sync(url, token=reader)
+    commit(there, {"news": "1"})
+    with DyingLink(url) as link:
+        with pytest.raises(Refused, match="may read this repository, but not write"):
+            Repository(here).sync(link.url, token=reader)
+        assert link.carried < MB  # A proxy would refuse more.
+    assert Path(root_of(here), "news").exists()
     assert parts_in(there) == []
 
 
@@ -154,9 +158,11 @@ def test_no_name_leads_to_another_file(there: Replica, url: str) -> None:
 def test_the_limit_of_a_request_holds_for_its_parts(here: Replica, there: Replica) -> None:
     token = new_token(there)
     add_photos(here, 3)
+    commit(there, {"news": "1"})
     with serving(there, limits=Limits(body_bytes=MB)) as url, DyingLink(url) as link:
         with pytest.raises(Refused, match="at most 1,000,000 bytes") as told:
-            sync(here, link.url, token=token)
+            Repository(here).sync(link.url, token=token)
+        assert Path(root_of(here), "news").exists()
         assert "--max-body" in told.value.hint
         assert link.carried < 2.1 * MB
         assert parts_in(there) == []
