@@ -175,7 +175,7 @@ def test_main_waits_for_the_list_of_erasures_only_if_the_server_needs_it(
     store.save({"news": b"1"}, "news")
     with pytest.raises(Refused, match="may not move the branch 'pyvcs/erased'") as refused:
         tablet.sync(url, token=add_token(store, "tablet", move=["main"]))
-    assert refused.value.hint == ONLY_PULL
+    assert refused.value.hint.endswith("a token that also has `--write pyvcs/erased`")
     assert "news" in tablet.files()
     assert store.read_json("a.json") == {"n": 3 if has_the_content else 1}
     assert ("have erased files" in refused.value.message) != has_the_content
