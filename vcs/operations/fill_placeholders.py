@@ -2,26 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Iterable
 
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.tree_files import File
-from pyvcs.queries.placeholders import placeholders_of
-from pyvcs.queries.worktree_scan import WorktreeScan
+from pyvcs.queries.placeholders import committed_placeholders
 from pyvcs.replica import Replica
 from pyvcs.worktree.changes import oid_of_file
 from pyvcs.worktree.replace_files import FileWriter, Replacement
 
 
 def fill_placeholders(replica: Replica, blobs: Iterable[Oid]) -> list[bytes]:
-    """Write those of `blobs` that have content over their placeholders, and return the paths.
+    """Replace the committed placeholders for `blobs` that have content, and return the paths.
 
     A placeholder and its content are the same version. So there is nothing to undo, and nothing to
     roll back after a crash. Raises ChangedWhileRead if a placeholder is edited at that moment.
     """
     store = replica.store
     with_content = {oid for oid in blobs if store.has(oid) and not store.is_stub(oid)}
-    found = _own_placeholders(replica, with_content)
+    found = committed_placeholders(replica, with_content)
     if not found:
         return []
     worktree = replica.worktree
@@ -29,7 +28,7 @@ def fill_placeholders(replica: Replica, blobs: Iterable[Oid]) -> list[bytes]:
         replacements = []
         for path, blob in sorted(found.items()):
             entry = worktree.look(path)
-            if entry is None:
+            if entry is None or not entry.mode.is_file:
                 continue
             content = File(entry.mode, blob)
             is_untouched = oid_of_file(worktree, entry, content) == blob
@@ -38,21 +37,3 @@ def fill_placeholders(replica: Replica, blobs: Iterable[Oid]) -> list[bytes]:
         writer.stage(replacements, replica.progress)
         writer.put_all(replacements)
     return [replacement.path for replacement in replacements]
-
-
-def _own_placeholders(replica: Replica, blobs: Collection[Oid]) -> dict[bytes, Oid]:
-    """Return the placeholders for `blobs` that are committed, or whose blob was evicted here.
-
-    Any other may be text from a peer, who names a private file so that your next commit shares it.
-    """
-    if not blobs or not replica.has_worktree:
-        return {}
-    scan = WorktreeScan(replica, replica.refs.position.commit)
-    evicted_here = replica.store.evicted
-    own = {}
-    for path, blob in placeholders_of(replica, blobs, scan).items():
-        committed = scan.cache.get(path)
-        is_committed = committed is not None and committed.oid == blob
-        if is_committed or blob in evicted_here:
-            own[path] = blob
-    return own

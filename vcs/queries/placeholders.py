@@ -23,11 +23,26 @@ def find_placeholders(replica: Replica, scan: WorktreeScan | None = None) -> lis
     store = replica.store
     listed = listed_blobs(store, replica.refs.branch(ERASED_BRANCH).oids)
     return sorted(
-        placeholders_of(replica, listed | store.erased | store.evicted | store.lost, scan)
+        _placeholders_of(replica, listed | store.erased | store.evicted | store.lost, scan)
     )
 
 
-def placeholders_of(
+def committed_placeholders(replica: Replica, blobs: Collection[Oid]) -> dict[bytes, Oid]:
+    """Return the placeholders for `blobs` at the paths where the current commit has that blob.
+
+    Any other may be text from a peer, who names a private file so that your next commit shares it.
+    """
+    if not blobs or not replica.has_worktree:
+        return {}
+    scan = WorktreeScan(replica, replica.refs.position.commit)
+    return {
+        path: blob
+        for path, blob in _placeholders_of(replica, blobs, scan).items()
+        if (committed := scan.cache.get(path)) is not None and committed.oid == blob
+    }
+
+
+def _placeholders_of(
     replica: Replica, blobs: Collection[Oid], scan: WorktreeScan | None = None
 ) -> dict[bytes, Oid]:
     """Return the working files that are placeholders for one of `blobs`: the blob of each path."""
@@ -56,18 +71,19 @@ def check_no_new_placeholder(
     changes: Iterable[tuple[bytes, File | None, File | None]],
     *,
     hint: str | None = None,
+    is_committed: bool = True,
 ) -> None:
     """Raise ContentAbsent if `changes` (path, before, after) bring back an erased version.
 
     Once committed, its placeholder would replace the good file on other machines, too. A
     placeholder that is there already may stay, or move to a free path. An evicted version may come
-    to a free path, too, because a sync fetches its content.
+    to a free path, too, if the change `is_committed`: then a sync fetches its content.
     """
     store = replica.store
     changes = list(changes)
     old_blobs = {before.oid for _, before, _ in changes if before is not None}
     evicted = evicted_blobs(store, replica.refs)
-    allowed = evicted | old_blobs
+    allowed = old_blobs.union(evicted if is_committed else ())
     refused: dict[bytes, Oid] = {}
     for path, before, after in changes:
         if after is None or not store.is_stub(after.oid):

@@ -10,10 +10,16 @@ from pathlib import Path
 import pytest
 
 from pyvcs import Repository
+from pyvcs.objects.kind import Mode
+from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.erase_blobs import Absence
 from pyvcs.objects.store.placeholder import placeholder
 from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.objects.store.tree_files import File
 from pyvcs.operations.erase.requests import commit_request
+from pyvcs.operations.heads import with_heads
+from pyvcs.operations.new_commit import CommitInfo, write_commit
+from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.replica import Replica
 from pyvcs.sync.client import Client
 from pyvcs.sync.report import SyncOptions
@@ -27,6 +33,7 @@ from support.terminals.terminal import Terminal
 
 SIZE = 600_000
 PHOTO, OLD = (b"\0" + random.Random(seed).randbytes(SIZE) for seed in range(2))
+DIARY = b"\0" + random.Random(5).randbytes(SIZE)
 MAKE_ROOM = ("erase", "--yes", "--before", "now")
 
 
@@ -173,15 +180,20 @@ def test_a_host_that_only_pulls_fetches_the_photo_and_no_other_history(machines:
 
 
 @through("path", "http")
-@pytest.mark.parametrize("command", ["restore --source HEAD~1 trip", "switch --detach HEAD~1"])
-def test_a_sync_fills_the_placeholder_of_an_old_photo(machines: Machines, command: str) -> None:
-    small = machines.small
+def test_the_hint_of_restore_fetches_an_old_photo(machines: Machines) -> None:
     machines.make_room()
-    done = small.run(*command.split(), check=False)
-    assert (done.code, "until a sync finds the content" in done.err) == (1, True)
-    small.run("sync")
-    assert shows_photo(small, "trip/photo.jpg")
-    assert "placeholder" not in small.run("status").out
+    machines.small.run("clone", ".", "../new")
+    new = machines.small.at(machines.small.folder.parent / "new")  # It has only received the stub.
+    for each in (machines.small, new):
+        restore = ("restore", "--source", "HEAD~1", "trip")
+        assert "switch --detach" in each.run(*restore, check=False).err
+        assert not (each.folder / "trip").exists()
+        assert each.run("switch", "--detach", "HEAD~1", check=False).code == 1
+        each.run("sync", machines.address)
+        assert "placeholder" not in each.run("status").out
+        each.run("switch", "main")
+        each.run(*restore)
+        assert shows_photo(each, "trip/photo.jpg")
 
 
 def test_a_machine_that_has_the_photo_gives_it_to_those_that_lack_it(machines: Machines) -> None:
@@ -309,3 +321,59 @@ def test_a_peer_gets_no_private_file_by_calling_it_evicted(machines: Machines) -
     big.write("bait", placeholder(blob))
     big.run("sync")
     assert (big.folder / "bait").read_bytes() == placeholder(blob)
+
+
+def call_evicted(terminal: Terminal, blob: Oid) -> None:
+    with Replica.open(terminal.folder) as replica, replica.transaction("erase") as tx:
+        commit_request(replica, tx, [blob], subject="room", author=ADA, absence=Absence.EVICTED)
+
+
+def evict_private_diary(terminal: Terminal) -> None:
+    terminal.run("switch", "-c", "private")
+    terminal.commit("diary", {"diary": DIARY})
+    terminal.run("rm", "diary")
+    terminal.run("commit", "-m", "tidy")
+    terminal.run(*MAKE_ROOM)
+    terminal.run("switch", "main")
+
+
+def put_diary_back(terminal: Terminal) -> None:
+    terminal.run("switch", "private")
+    terminal.commit("back", {"diary": DIARY})
+    terminal.run("switch", "main", check=False)  # It exits with 1 if it writes a placeholder.
+
+
+def test_text_from_a_peer_never_becomes_a_private_file(machines: Machines) -> None:
+    big, small = machines.big, machines.small
+    bait = placeholder(oid_of_blob(DIARY))
+    evict_private_diary(small)
+    big.commit("bait", {"bait": bait})
+    call_evicted(big, oid_of_blob(bait))
+    big.run("sync")
+    small.run("sync")
+    small.write("copy", bait)
+    assert "has never had" in small.run("commit", "-m", "copy", check=False).err
+    (small.folder / "copy").unlink()
+    put_diary_back(small)
+    small.write("copy", bait)
+    small.run("sync")
+    assert {(small.folder / name).read_bytes() for name in ("bait", "copy")} == {bait}
+
+
+def test_a_symlink_is_never_filled(machines: Machines) -> None:
+    big, small = machines.big, machines.small
+    machines.make_room()
+    small.commit("back", {"back.jpg": PHOTO})
+    text = placeholder(oid_of_blob(PHOTO))
+    with Replica.open(big.folder) as replica, replica.transaction("commit") as tx:
+        with StoreWriter(replica.store) as writer:
+            link = File(Mode.SYMLINK, writer.put(text))
+            writer.publish()
+        tip = tx.refs.tips["main"]
+        commit, _ = write_commit(replica, CommitInfo((tip,), "link", ADA, tip), {b"l": link}, None)
+        refs = with_heads(replica, tx.refs, "main", [commit])
+        tx.commit(refs, LoggedCommand("commit", OperationKind.SYNC))
+    call_evicted(big, link.oid)
+    for each in (big, small, small):
+        each.run("sync")
+    assert "clean" in small.run("status").out

@@ -83,9 +83,9 @@ def blobs_to_fetch(replica: Replica) -> set[Oid]:
     stubs = evicted_stubs(replica)
     if not stubs:
         return set()
-    from pyvcs.queries.placeholders import placeholders_of
+    from pyvcs.queries.placeholders import committed_placeholders
 
-    on_disk = placeholders_of(replica, stubs).values()
+    on_disk = committed_placeholders(replica, stubs).values()
     return current_among(replica.store, stubs, replica.refs).union(on_disk)
 
 
