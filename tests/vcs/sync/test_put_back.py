@@ -377,3 +377,36 @@ def test_a_symlink_is_never_filled(machines: Machines) -> None:
     for each in (big, small, small):
         each.run("sync")
     assert "clean" in small.run("status").out
+
+
+@through("path", "folder")
+def test_a_peer_cannot_share_a_private_file_that_you_have_evicted(machines: Machines) -> None:
+    big, small = machines.big, machines.small
+    blob = oid_of_blob(DIARY)
+    evict_private_diary(small)
+    call_evicted(big, blob)
+    with Replica.open(big.folder) as replica, StoreWriter(replica.store) as writer:
+        writer.put_stub(blob, len(DIARY))
+        writer.publish()
+    for each in (big, small):  # The list arrives first, so the stub seems to be known.
+        each.run("sync")
+    big.commit("bait", {"bait": placeholder(blob)})
+    big.run("sync")
+    assert "never shared" in small.run("sync", check=False).err
+    put_diary_back(small)
+    small.run("sync", *["--repack"] * machines.is_storage, check=False)
+    assert not (small.folder / "bait").exists()
+    assert not stores(machines.new_clone(), DIARY)
+
+
+def test_a_peer_may_send_the_bytes_of_a_private_file_that_you_have_evicted(
+    machines: Machines,
+) -> None:
+    big, small = machines.big, machines.small
+    evict_private_diary(small)
+    call_evicted(big, oid_of_blob(DIARY))
+    big.run("sync")
+    small.run("sync")
+    big.commit("the same", {"same": DIARY})
+    small.run("sync", "../big")  # In the first sync with a peer, a client names its stubs.
+    assert (small.folder / "same").read_bytes() == DIARY

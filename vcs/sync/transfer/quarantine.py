@@ -314,9 +314,10 @@ class ObjectReceiver:
 
     def _check_no_stub_is_private(self, stubs: Collection[Oid]) -> None:
         """Raise InvalidObject if a stub would put content that we never shared on a branch."""
+        evicted = self._store.evicted  # These have content again as soon as you put them back.
         for oid in sorted(stubs):
             has_content = any(not entry.is_stub for _, entry in self._store.copies(oid))
-            if has_content and not self._visible.has(oid):
+            if (has_content or oid in evicted) and not self._visible.has(oid):
                 self.partial.remove()
                 # A server sends this error to its client, so it must not name our private path.
                 raise InvalidObject(
