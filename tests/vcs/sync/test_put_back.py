@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import random
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import pytest
@@ -20,6 +20,7 @@ from pyvcs.operations.erase.requests import commit_request
 from pyvcs.operations.heads import with_heads
 from pyvcs.operations.new_commit import CommitInfo, write_commit
 from pyvcs.refs.operation_log import LoggedCommand, OperationKind
+from pyvcs.refs.ref import Ref
 from pyvcs.replica import Replica
 from pyvcs.sync.client import Client
 from pyvcs.sync.report import SyncOptions
@@ -410,3 +411,42 @@ def test_a_peer_may_send_the_bytes_of_a_private_file_that_you_have_evicted(
     big.commit("the same", {"same": DIARY})
     small.run("sync", "../big")  # In the first sync with a peer, a client names its stubs.
     assert (small.folder / "same").read_bytes() == DIARY
+
+
+def ask_to_erase_photo(machines: Machines) -> None:
+    machines.big.run("sync")
+    machines.big.run("clone", ".", "../third")
+    machines.big.run("-C", "../third", "erase", "--yes", "trip")
+    machines.big.run("sync", "../third")
+
+
+@through("path", "folder")
+def test_a_request_counts_in_the_sync_that_brings_the_bytes(machines: Machines) -> None:
+    big, small = machines.big, machines.small
+    machines.make_room()
+    ask_to_erase_photo(machines)
+    big.commit("back", {"back.jpg": PHOTO})
+    if machines.is_storage:
+        big.run("sync")
+        small.run("sync")
+    else:
+        big.run("sync", "../small")
+    assert not stores(small, PHOTO)
+    small.run("fsck", "--repair", "--from", "../big")
+    assert not stores(small, PHOTO)
+    assert "still here" not in small.run("status").out
+    small.run("erase", "--accept", "--yes")  # A tip has the stub, but there is nothing to keep.
+    assert "asks to erase" not in small.run("status").out
+
+
+def test_a_request_bans_what_you_have_evicted(machines: Machines) -> None:
+    big, small = machines.big, machines.small
+    machines.make_room()
+    ask_to_erase_photo(machines)
+    with Replica.open(big.folder) as replica, replica.transaction("tag") as tx:
+        tags = {"bait": Ref().moved([oid_of_blob(PHOTO)])}
+        tx.commit(replace(tx.refs, tags=tags), LoggedCommand("tag", OperationKind.SYNC))
+    small.run("sync", "../big")
+    small.write("again.jpg", PHOTO)
+    assert "can't be committed" in small.run("commit", "-m", "again", check=False).err
+    assert not stores(small, PHOTO)

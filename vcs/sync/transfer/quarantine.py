@@ -42,7 +42,6 @@ from pyvcs.objects.store.object_store import ObjectStore
 from pyvcs.objects.store.pack_list import PartialPacks
 from pyvcs.objects.store.store_writer import MAX_OBJECT_BYTES
 from pyvcs.objects.store.untrusted_objects import Links, decode_untrusted, join_chunks, missing
-from pyvcs.refs.erasures import evicted_blobs
 from pyvcs.refs.ref import ERASED_BRANCH, Refs
 from pyvcs.sync.protocol.blocks import (
     MAX_BASES_BYTES,
@@ -52,7 +51,7 @@ from pyvcs.sync.protocol.blocks import (
 )
 from pyvcs.sync.transfer.evicted import added_files, current_among
 from pyvcs.sync.transfer.incoming_pack import IncomingPack
-from pyvcs.sync.transfer.stubs import unlisted
+from pyvcs.sync.transfer.stubs import unlisted, unrequested
 from pyvcs.sync.transfer.visible_store import VisibleStore
 
 _FSCK_HINT = "run `pyvcs fsck` there; nothing from this sync was saved"
@@ -99,6 +98,7 @@ class ObjectReceiver:
         self._heads: set[bytes] = set()
         """The accepted objects that no other refers to. Valid while there are no prerequisites."""
         self._wants: Collection[Oid] = ()
+        self._erasures: Collection[Oid] = ()
 
     def __enter__(self) -> Self:
         return self
@@ -276,6 +276,7 @@ class ObjectReceiver:
         """
         self._check_prerequisites()
         self._wants = wants
+        self._erasures = erasures
         for oid in wants:
             kind = self._kind_of(oid)
             if kind is None:
@@ -349,6 +350,7 @@ class ObjectReceiver:
 
         Content that was evicted here is stored only if it is among the wants. If you pass `ours`,
         which are our refs, it is also stored if a new commit adds it, or if one of our tips has it.
+        It is never stored if the `erasures` of `check_connectivity` ask to erase it.
         The caller must hold the lock.
         """
         if self._prerequisites:
@@ -364,17 +366,19 @@ class ObjectReceiver:
         """Return the evicted blobs that came with old history, or that someone asks to erase."""
         store = self._store
         arrived = set(filter(store.is_stub, self._pack.with_content(store.evicted)))
-        arrived.difference_update(self._wants)
-        if not arrived or ours is None:
+        if not arrived:
             return arrived
 
         def read(oid: Oid) -> bytes:
             received = self._pack.read(oid)
             return store.canonical(oid) if received is None else received[0]
 
-        added = {file.blob for commit in new_commits for file in added_files(read, commit)}
-        put_back = added | current_among(store, arrived, ours)
-        return arrived - put_back.intersection(evicted_blobs(store, ours))
+        put_back = arrived.intersection(self._wants)
+        if ours is not None:
+            added = {file.blob for commit in new_commits for file in added_files(read, commit)}
+            put_back |= (added & arrived) | current_among(store, arrived, ours)
+        # A request that arrives with the content has not banned it yet.
+        return arrived - unrequested(put_back, self._erasures, read)
 
     # -- lookups in this stream, the partial packs and the store ---------------------------------
 
