@@ -450,3 +450,16 @@ def test_a_request_bans_what_you_have_evicted(machines: Machines) -> None:
     small.write("again.jpg", PHOTO)
     assert "can't be committed" in small.run("commit", "-m", "again", check=False).err
     assert not stores(small, PHOTO)
+
+
+def test_erasing_a_text_bans_the_versions_that_it_cannot_search(machines: Machines) -> None:
+    small = machines.small
+    small.commit("leak", {"trip/photo.jpg": "hunter2"})
+    machines.make_room()
+    missed = small.run("erase", "--yes", "--text", stdin="no such text", check=False)
+    assert "could not search 2 versions" in missed.err
+    done = small.run("erase", "--yes", "--text", stdin="hunter2")
+    assert "could not search 1 version of 'old.jpg'" in done.err
+    small.commit("harmless", {"old.jpg": OLD})
+    small.write("again.jpg", PHOTO)
+    assert "can't be committed" in small.run("commit", "-m", "again", check=False).err
