@@ -463,3 +463,30 @@ def test_erasing_a_text_bans_the_versions_that_it_cannot_search(machines: Machin
     small.commit("harmless", {"old.jpg": OLD})
     small.write("again.jpg", PHOTO)
     assert "can't be committed" in small.run("commit", "-m", "again", check=False).err
+
+
+@through("folder")
+def test_a_repack_keeps_a_photo_that_only_a_tag_has(machines: Machines) -> None:
+    big = machines.big
+    machines.make_room(on_hub=True)
+    big.run("sync")
+    big.commit("back", {"back.jpg": PHOTO})
+    big.run("tag", "v1")
+    big.run("rm", "back.jpg")
+    big.run("commit", "-m", "tidy")
+    big.run("sync", "--repack")
+    assert stores(machines.new_clone(), PHOTO)
+
+
+@through("folder")
+def test_a_machine_that_has_the_photo_replaces_its_stub_in_a_storage(machines: Machines) -> None:
+    big, small = machines.big, machines.small
+    machines.make_room(on_hub=True)
+    small.run("revert", "HEAD", check=False)
+    for each in (small, big):
+        each.run("sync")
+    files = sorted(machines.hub.folder.rglob("*"))
+    big.run("sync")
+    assert sorted(machines.hub.folder.rglob("*")) == files
+    small.run("fsck", "--repair", "--from", "origin")
+    assert shows_photo(small, "trip/photo.jpg")

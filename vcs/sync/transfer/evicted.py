@@ -60,13 +60,13 @@ def added_files(read: Callable[[Oid], bytes], commit: Oid) -> Iterator[AddedFile
 
 
 def current_among(store: ObjectStore, blobs: Collection[Oid], refs: Refs) -> set[Oid]:
-    """Return those of `blobs` that the tip of a branch has, or a head if it has no tip."""
+    """Return those of `blobs` that a tag or the tip of a branch has, or a head without a tip."""
     if not blobs:
         return set()
     # Most syncs needn't load the code that erases.
     from pyvcs.operations.erase.find_blobs import files_of_commits
 
-    tips: list[Oid] = []
+    tips = [oid for tag in refs.tags.values() for oid in tag.oids]
     for name, ref in refs.branches.items():
         tip = refs.tips.get(name) or ref.tip
         tips += ref.oids if tip is None else [tip]
@@ -79,7 +79,7 @@ def evicted_stubs(replica: Replica) -> set[Oid]:
 
 
 def blobs_to_fetch(replica: Replica) -> set[Oid]:
-    """Return the evicted blobs that are absent here, although a tip or a working file needs one."""
+    """Return the evicted blobs that are absent here, although a tip, a tag or a file needs one."""
     stubs = evicted_stubs(replica)
     if not stubs:
         return set()
