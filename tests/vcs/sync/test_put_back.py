@@ -12,7 +12,7 @@ import pytest
 from pyvcs import Repository
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
-from pyvcs.objects.store.erase_blobs import Absence
+from pyvcs.objects.store.erase_blobs import Absence, erase_blobs
 from pyvcs.objects.store.placeholder import placeholder
 from pyvcs.objects.store.store_writer import StoreWriter
 from pyvcs.objects.store.tree_files import File
@@ -23,6 +23,7 @@ from pyvcs.refs.operation_log import LoggedCommand, OperationKind
 from pyvcs.refs.ref import Ref
 from pyvcs.replica import Replica
 from pyvcs.sync.client import Client
+from pyvcs.sync.protocol.permissions import Rights
 from pyvcs.sync.report import SyncOptions
 from pyvcs.sync.storage.connect import init_folder
 from pyvcs.sync.storage.files import new_key
@@ -490,3 +491,26 @@ def test_a_machine_that_has_the_photo_replaces_its_stub_in_a_storage(machines: M
     assert sorted(machines.hub.folder.rglob("*")) == files
     small.run("fsck", "--repair", "--from", "origin")
     assert shows_photo(small, "trip/photo.jpg")
+
+
+def test_sync_names_a_photo_that_the_hub_has_banned(machines: Machines) -> None:
+    machines.make_room()
+    machines.big.run("sync")
+    with Replica.open(machines.hub.folder) as hub, hub.transaction("erase"):
+        erase_blobs(hub.store, [oid_of_blob(PHOTO)])  # This is how 0.5.0 made room.
+    machines.big.commit("back", {"back.jpg": PHOTO})
+    assert "did not store" in machines.big.run("sync").err
+
+
+def test_a_photo_that_the_hub_lacks_costs_a_reader_nothing(machines: Machines) -> None:
+    big, small = machines.big, machines.small
+    machines.make_room(on_hub=True)
+    small.run("revert", "HEAD", check=False)
+    small.run("sync")
+    big.run("sync", "--pull")
+    with Replica.open(machines.hub.folder) as hub:
+        for each, options in ((small, SyncOptions(push=False)), (big, SyncOptions())):
+            with Replica.open(each.folder) as here:
+                wire = Wire(hub, rights=Rights(move=()))
+                Client(here, wire, options).run()
+            assert len(wire.round_trips) == 1
