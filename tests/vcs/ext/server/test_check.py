@@ -20,7 +20,9 @@ from pyvcs.errors import Refused
 from pyvcs.ext.live import open_document
 from pyvcs.ext.server import Update, add_token, create_app
 from pyvcs.merge.canonical import MAX_HEADS
-from pyvcs.operations.heads import MAX_NAMED, publish_object, with_heads
+from pyvcs.objects.oid import Oid
+from pyvcs.objects.store.store_writer import StoreWriter
+from pyvcs.operations.heads import MAX_NAMED, publish_object, with_heads, with_ref
 from pyvcs.refs.ref import Ref, Refs
 from pyvcs.sync.client import MAX_SPECULATIVE_BYTES
 from support.people import ADA
@@ -308,6 +310,17 @@ def test_a_client_with_a_newer_engine_keeps_its_tip_and_syncs(store: Repository)
         assert (store.lookup(), replica.refs.tips["main"]) == (before, newer)
         push(tablet)
     assert store.lookup() == tablet.replica.lookup()
+
+
+def test_a_stub_that_poses_as_a_deleted_commit_does_not_count(store: Repository) -> None:
+    replica = replica_of(store)
+    replica.approve_refs = lambda *_: None
+    unknown = Oid(bytes(range(32)))
+    with StoreWriter(replica.store) as writer:
+        writer.put_stub(unknown, 1)
+        writer.publish()
+    main = replace(replica.refs.branch("main"), deleted={unknown: 0})
+    assert set(with_ref(replica, replica.refs, "main", main).branch("main").heads.values()) == {1}
 
 
 def test_a_deletion_that_the_check_has_not_seen_never_takes_effect(store: Repository) -> None:
