@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from pyvcs import Repository
+from pyvcs.errors import Refused
 from pyvcs.objects.kind import Mode
 from pyvcs.objects.oid import Oid
 from pyvcs.objects.store.erase_blobs import Absence, erase_blobs
@@ -514,3 +515,21 @@ def test_a_photo_that_the_hub_lacks_costs_a_reader_nothing(machines: Machines) -
                 wire = Wire(hub, rights=Rights(move=()))
                 Client(here, wire, options).run()
             assert len(wire.round_trips) == 1
+
+
+@pytest.mark.parametrize("way", ["resolve", "stash"])
+def test_text_from_a_peer_becomes_no_private_file_by_a_detour(machines: Machines, way: str) -> None:
+    small = machines.small
+    bait = placeholder(oid_of_blob(DIARY))
+    evict_private_diary(small)
+    if way == "stash":
+        small.write("copy", bait)
+        assert "has never had" in small.run("stash", check=False).err
+        return
+    with Repository.open(machines.big.folder) as peer, Repository.open(small.folder) as owner:
+        base = peer.lookup()
+        peer.save({"note": b"theirs"}, "a conflict", author=ADA)
+        peer.save({"note": b"other"}, "with itself", onto=base, author=ADA)
+        owner.sync(peer)
+        with pytest.raises(Refused, match="has never had"):
+            owner.resolve(owner.conflicts()[0], value=bait, author=ADA)
