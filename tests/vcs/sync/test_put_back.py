@@ -533,3 +533,16 @@ def test_text_from_a_peer_becomes_no_private_file_by_a_detour(machines: Machines
         owner.sync(peer)
         with pytest.raises(Refused, match="has never had"):
             owner.resolve(owner.conflicts()[0], value=bait, author=ADA)
+
+
+def test_a_private_file_that_is_gone_blocks_no_sync(machines: Machines) -> None:
+    big, small = machines.big, machines.small
+    evict_private_diary(small)
+    small.run("branch", "-D", "private")
+    small.run("gc", "--prune=now")
+    big.commit("the same diary", {"diary": DIARY})
+    big.run("rm", "diary")
+    big.run("commit", "-m", "tidy")
+    big.run(*MAKE_ROOM)
+    big.run("sync")
+    small.run("sync")

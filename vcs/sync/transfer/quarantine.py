@@ -317,8 +317,9 @@ class ObjectReceiver:
         """Raise InvalidObject if a stub would put content that we never shared on a branch."""
         evicted = self._store.evicted  # These have content again as soon as you put them back.
         for oid in sorted(stubs):
-            has_content = any(not entry.is_stub for _, entry in self._store.copies(oid))
-            if (has_content or oid in evicted) and not self._visible.has(oid):
+            copies = self._store.copies(oid)
+            is_here = any(not entry.is_stub or oid in evicted for _, entry in copies)
+            if is_here and not self._visible.has(oid):
                 self.partial.remove()
                 # A server sends this error to its client, so it must not name our private path.
                 raise InvalidObject(
