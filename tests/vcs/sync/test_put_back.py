@@ -28,6 +28,7 @@ from pyvcs.sync.protocol.permissions import Rights
 from pyvcs.sync.report import SyncOptions
 from pyvcs.sync.storage.connect import init_folder
 from pyvcs.sync.storage.files import new_key
+from pyvcs.sync.storage.remote import COMPACT_AT
 from support.people import ADA
 from support.replication.absent_blobs import has_bytes, oid_of_blob
 from support.replication.servers import new_token, serving
@@ -221,14 +222,18 @@ def test_a_placeholder_replaces_no_file_and_the_hint_fetches_the_photo(machines:
 
 
 @through("folder")
-def test_the_hint_fetches_only_current_files_from_a_storage(machines: Machines) -> None:
+@pytest.mark.parametrize("repacks_first", [False, True])
+def test_the_hint_fetches_only_current_files_from_a_storage(
+    machines: Machines, repacks_first: bool
+) -> None:
     big, small = machines.big, machines.small
     machines.delete_photos()
     small.run(*MAKE_ROOM)
     big.commit("copy", {"back.jpg": PHOTO})
     big.run("sync")  # It can't know yet that anyone lacks the photo.
     assert "`pyvcs fsck --repair --from origin`" in small.run("sync").err
-    assert "could destroy" in small.run("sync", "--repack", check=False).err
+    if repacks_first:  # That must not destroy the only copy that it could get.
+        small.run("sync", "--repack")
     small.run("fsck", "--repair", "--from", "origin")
     assert shows_photo(small, "back.jpg")
     assert not stores(small, OLD)
@@ -546,3 +551,43 @@ def test_a_private_file_that_is_gone_blocks_no_sync(machines: Machines) -> None:
     big.run(*MAKE_ROOM)
     big.run("sync")
     small.run("sync")
+
+
+@through("folder")
+def test_a_put_back_drops_nothing_else_from_a_storage(machines: Machines) -> None:
+    small = machines.small
+    small.commit("diary", {"diary": DIARY})
+    machines.make_room(on_hub=True)
+    small.run("rm", "diary")
+    small.run("commit", "-m", "tidy")
+    small.run(*MAKE_ROOM)
+    small.commit("back", {"back.jpg": PHOTO})
+    small.run("sync")
+    clone = machines.new_clone()
+    assert (stores(clone, DIARY), shows_photo(clone, "back.jpg")) == (True, True)
+
+
+@through("folder")
+def test_a_tagged_photo_that_is_gone_stops_no_repack_and_no_compaction(machines: Machines) -> None:
+    small = machines.small
+    machines.make_room(on_hub=True)
+    small.run("tag", "v1", "HEAD~1")
+    small.run("sync", "--repack")
+    with Repository.open(small.folder) as repository:
+        for number in range(COMPACT_AT[1] + 1):
+            repository.save({"note": b"%d" % number}, "note", author=ADA)
+            repository.sync()
+    segments = sorted((machines.hub.folder / "segments").iterdir())
+    assert any(segments[1].name.encode() in later.read_bytes() for later in segments[2:])
+
+
+@through("folder")
+def test_a_photo_that_is_gone_holds_no_other_one_back(machines: Machines) -> None:
+    big, small = machines.big, machines.small
+    small.commit("only here", {"trip/diary": DIARY})
+    machines.make_room(on_hub=True)
+    small.run("revert", "HEAD", check=False)
+    for each in (small, big):
+        each.run("sync", check=False)
+    small.run("fsck", "--repair", "--from", "origin", check=False)
+    assert shows_photo(small, "trip/photo.jpg")
