@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from pyvcs.ext.watch.reporter import Reporter
+from pyvcs.replica import Replica
 from pyvcs.state.watcher import MAX_AGE_MS, WATCHER, WatcherState, WatcherWarning
 from support.terminals.terminal import Terminal
 
@@ -71,9 +71,9 @@ def test_only_the_failure_of_a_watcher_never_expires() -> None:
 
 def test_status_shows_one_past_warning_and_counts_the_others(tmp_path: Path) -> None:
     here = Terminal.init(tmp_path)
-    reporter = Reporter(str(tmp_path))
-    for text in ("oldest", "older", "newest"):
-        reporter.warn(text)
+    replica = Replica.open(tmp_path)
+    past = tuple(WatcherWarning(replica.now_ms(), text) for text in ("oldest", "older", "newest"))
+    WATCHER.update(replica.backend, lambda _: WatcherState(warnings=past))
     shown = here.run("status").out
     assert re.search(r"last warning was at .*\d:\d\d.*--json` lists 2 more\):\n  newest\n", shown)
     assert "older" not in shown
@@ -81,6 +81,7 @@ def test_status_shows_one_past_warning_and_counts_the_others(tmp_path: Path) -> 
     assert [warning["text"] for warning in warnings] == ["oldest", "older", "newest"]
 
 
+@pytest.mark.extension
 @pytest.mark.parametrize("command", ["sync", "tag v1"])
 def test_a_command_ends_what_a_stopped_watcher_waited_for(tmp_path: Path, command: str) -> None:
     here = Terminal.init(tmp_path / "here")
