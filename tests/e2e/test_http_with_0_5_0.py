@@ -15,13 +15,19 @@ from support.terminals.terminal import Terminal
 pytestmark = [pytest.mark.git, pytest.mark.slow, pytest.mark.extension, pytest.mark.posix]
 
 
+def mixed_versions(folder: Path, old_side: str) -> tuple[Terminal, Terminal, list[str]]:
+    """Return the server's owner, a client, and the words that start the owner's version."""
+    release = unpack_release("0.5.0", folder / "release")
+    new = Terminal(folder)
+    old = with_release(new, release)
+    if old_side == "server":
+        return old, new, ["env", f"PYTHONPATH={release}"]
+    return new, old, []
+
+
 @pytest.mark.parametrize("old_side", ["client", "server"])
 def test_a_long_push_and_a_clone_work(tmp_path: Path, old_side: str) -> None:
-    release = unpack_release("0.5.0", tmp_path / "release")
-    new = Terminal(tmp_path)
-    old = with_release(new, release)
-    owner, client = (old, new) if old_side == "server" else (new, old)
-    within = ["env", f"PYTHONPATH={release}"] if old_side == "server" else []
+    owner, client, within = mixed_versions(tmp_path, old_side)
     owner.run_process("init", "--bare", "hub")
     client.environ["PYVCS_TOKEN"] = owner.run_process("-C", "hub", "token", "add", "a").out.strip()
     client.run_process("init", "ada")
@@ -37,11 +43,7 @@ def test_a_long_push_and_a_clone_work(tmp_path: Path, old_side: str) -> None:
 
 @pytest.mark.parametrize("old_side", ["client", "server"])
 def test_no_client_takes_a_refused_ref_for_accepted(tmp_path: Path, old_side: str) -> None:
-    release = unpack_release("0.5.0", tmp_path / "release")
-    new = Terminal(tmp_path)
-    old = with_release(new, release)
-    owner, client = (old, new) if old_side == "server" else (new, old)
-    within = ["env", f"PYTHONPATH={release}"] if old_side == "server" else []
+    owner, client, within = mixed_versions(tmp_path, old_side)
     owner.run_process("init", "--bare", "hub")
     token = owner.run_process("-C", "hub", "token", "add", "a", "--write", "main").out.strip()
     client.environ["PYVCS_TOKEN"] = token
