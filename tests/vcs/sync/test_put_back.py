@@ -551,6 +551,7 @@ def test_a_private_file_that_is_gone_blocks_no_sync(machines: Machines) -> None:
     big.run(*MAKE_ROOM)
     big.run("sync")
     small.run("sync")
+    assert small.run("rev-parse", "main").out == big.run("rev-parse", "main").out
 
 
 @through("folder")
